@@ -9,6 +9,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * connection until their replies come.
  */
 final class CommandStream extends Retransmitter {
+  /** Signs of life of the leader, which count neither its pauses nor the client's. */
+  private static final long LEAST_PATIENCE = 50;
+
   private final LeaderConnection connection;
   private final IngressPublisher publisher;
   private final OpenCommands open;
@@ -18,6 +21,9 @@ final class CommandStream extends Retransmitter {
   private long neverSent = 1;
   private long pressure;
   private long resent;
+  private long awaited;
+  private long signsOfLife;
+  private long patience = LEAST_PATIENCE;
 
   CommandStream(
       final ClientContext context,
@@ -96,6 +102,23 @@ final class CommandStream extends Retransmitter {
               + maxCommandLength
               + " max.command.length of the cluster="
               + leaderMaxCommandLength);
+    }
+  }
+
+  /**
+   * The leader lives. Where it has said so very often and not answered the oldest command, all are
+   * sent again by a new attempt: whatever has lost them, nobody waits for ever. Each time that does
+   * not help it has twice as long, as it may only be slow.
+   */
+  void onAlive() {
+    if (awaited != open.first() || awaited >= nextToSend()) {
+      awaited = open.first();
+      signsOfLife = 0;
+      patience = LEAST_PATIENCE;
+    } else if (++signsOfLife >= patience) {
+      signsOfLife = 0;
+      patience *= 2;
+      connection.onUnanswered(awaited);
     }
   }
 

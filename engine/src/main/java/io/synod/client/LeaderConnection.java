@@ -333,6 +333,11 @@ final class LeaderConnection {
     isStreamEnded |= endedStreamId == streamId;
   }
 
+  /** The leader lives, and has left a command without a reply for long. */
+  void onUnanswered(final long sequence) {
+    askAnew(leader, "the leader at " + leader.endpoint() + " does not answer command " + sequence);
+  }
+
   /** The publication said that it is closed or not connected. */
   void onPublicationLost() {
     if (leader != null) {

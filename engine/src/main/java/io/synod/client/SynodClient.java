@@ -617,6 +617,7 @@ public final class SynodClient implements AutoCloseable {
     public void onAlive(final long attempt, final long pushedThrough) {
       if (connection.onAlive(attempt) && !closed) {
         pushes.onAlive(pushedThrough);
+        commands.onAlive();
       }
     }
 

@@ -88,6 +88,9 @@ final class Connection {
   /** Session that the client says it has; 0 where it asks for one. */
   long claimedId;
 
+  /** The round of reads after which it is known whether there is such a session; 0 for none. */
+  long confirmation;
+
   /** Most commands that the client wants to have open. */
   int wantedWindow;
 
@@ -117,6 +120,9 @@ final class Connection {
 
   /** Whether it was told so: before, it does not know the session that messages name. */
   boolean isWelcomed;
+
+  /** The last attempt by which it was told so. */
+  long welcomedAttempt;
 
   /** Whether it takes what the state machine sends of its own accord. */
   boolean listens;

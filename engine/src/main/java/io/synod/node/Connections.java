@@ -353,18 +353,27 @@ final class Connections implements ReplySink, QueryApplier.Sink {
       connection.formerAttempt = session.formerAttempt();
       accept(connection, session);
     }
+    // An entry of a former leadership may have let it in, and that of a later attempt follow.
+    final Connection admitted = bySession.get(session.id());
+    if (admitted != null && admitted.isAccepted && admitted.attempt < session.attempt()) {
+      outdate(admitted, session);
+    }
   }
 
-  /** The client is told that this node leads, and asks it by a later attempt. */
   @Override
   public void onAttemptOutdated(final ClientSession session, final long attempt) {
     final Connection connection = entrance.awaiting(session.clientId(), session.nonce());
     if (connection != null && connection.attempt == attempt) {
-      entrance.leave(connection);
-      connection.newestAttempt = session.attempt();
-      connection.notice = Connection.Notice.REDIRECT;
-      busy.add(connection);
+      outdate(connection, session);
     }
+  }
+
+  /** The client is told that this node leads, and asks it by a later attempt. */
+  private void outdate(final Connection connection, final ClientSession session) {
+    entrance.leave(connection);
+    connection.newestAttempt = session.attempt();
+    connection.notice = Connection.Notice.REDIRECT;
+    busy.add(connection);
   }
 
   @Override

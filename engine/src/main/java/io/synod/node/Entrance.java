@@ -56,6 +56,9 @@ final class Entrance {
   void decide(final Connection connection, final boolean isRepeated, final boolean isLeading) {
     if (connection.wantedWindow == 0) {
       admitReader(connection);
+    } else if (!connection.isAccepted && connection.attempt == connection.welcomedAttempt) {
+      // Commands may have been dropped since, and a second welcome would not bring them again.
+      connection.notice = Connection.Notice.REDIRECT;
     } else if (!isLeading) {
       leave(connection);
       connection.entry = Connection.Entry.WAITING;
@@ -230,7 +233,7 @@ final class Entrance {
    */
   private boolean mayGoOn(final Connection connection) {
     final ClientSession claimed = table.find(connection.claimedId);
-    if (claimed == null && proposer.mayCome(connection.claimedId)) {
+    if (claimed == null && mayExist(connection)) {
       return false;
     }
     if (claimed == null
@@ -242,7 +245,19 @@ final class Entrance {
     return !isOfAnother(claimed, connection);
   }
 
+  /** That there is no such session is a read like any other: a deposed leader must not answer it. */
+  private boolean mayExist(final Connection connection) {
+    if (!proposer.isBeyondLog(connection.claimedId)) {
+      return proposer.mayCome(connection.claimedId);
+    }
+    if (connection.confirmation == 0) {
+      connection.confirmation = proposer.confirm();
+    }
+    return !proposer.isConfirmed(connection.confirmation);
+  }
+
   private void enter(final Connection connection) {
+    connection.confirmation = 0;
     if (connection.claimedId == 0 && accepted >= limit) {
       refuse(connection, Refusal.SESSION_LIMIT);
     } else {

@@ -45,6 +45,7 @@ final class Notices {
     }
     if (connection.notice == Connection.Notice.CONNECTED) {
       connection.isWelcomed = true;
+      connection.welcomedAttempt = connection.attempt;
     } else if (connection.notice == Connection.Notice.REDIRECT) {
       counts.redirects++;
     } else if (connection.notice == Connection.Notice.REFUSED) {

@@ -127,6 +127,36 @@ public final class CommandProposer {
   }
 
   /**
+   * Whether a session lies beyond this node's log: a later leader may have opened it, of whom this
+   * node has not heard yet.
+   *
+   * @param sessionId that a client names.
+   * @return true where nothing is known of the place in the log that it is named by.
+   */
+  public boolean isBeyondLog(final long sessionId) {
+    return SessionTable.instanceOf(sessionId) > replica.tail();
+  }
+
+  /**
+   * Has a quorum confirm the leader, as for a linearizable read.
+   *
+   * @return the round to give to {@link #isConfirmed}, from 1.
+   */
+  public long confirm() {
+    return replica.joinRead();
+  }
+
+  /**
+   * Whether all is applied here that any node had answered before {@link #confirm} was called.
+   *
+   * @param round that it gave.
+   * @return false as long as that is not known.
+   */
+  public boolean isConfirmed(final long round) {
+    return replica.readableRound() >= round;
+  }
+
+  /**
    * Takes a sign of life of a session's client.
    *
    * @param sessionId of the session.

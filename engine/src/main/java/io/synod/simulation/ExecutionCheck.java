@@ -266,6 +266,13 @@ final class ExecutionCheck {
                 + reason);
   }
 
+  /** A client is told that its session has ended, and gives up what it had open. */
+  void onToldOfEnd(final long session) {
+    require(
+        !model.lives(session),
+        () -> "a client is told of the end of a session that lives: session=" + session);
+  }
+
   /** A node has executed all of an instance. */
   void onBatchApplied(final int node) {
     final Cursor cursor = cursors.get(node);

@@ -74,6 +74,11 @@ final class SessionModel {
     return timeNs;
   }
 
+  /** Whether a session was opened and has not ended. */
+  boolean lives(final long session) {
+    return sessions.containsKey(session);
+  }
+
   /** Who has opened a session, whether it lives or not; null where there never was such a one. */
   String principal(final long session) {
     return principals.get(session);

@@ -316,6 +316,7 @@ final class SimulatedClient implements EgressHandler {
     }
     leave();
     if (reason == Refusal.SESSION_ENDED) {
+      world.listener().onEnded(session);
       // What was open is of unknown outcome, for ever.
       open.clear();
       renew();

@@ -18,6 +18,9 @@ final class SimulatedClients {
 
     /** A client died with a command open that was not applied, and will use its sequence again. */
     void onForgotten(long session, long sequence);
+
+    /** A client is told that its session has ended. */
+    void onEnded(long session);
   }
 
   private record Event(long dueNs, long order, Runnable action) implements Comparable<Event> {

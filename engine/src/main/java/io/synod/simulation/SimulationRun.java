@@ -462,6 +462,11 @@ public final class SimulationRun {
     }
 
     @Override
+    public void onEnded(final long session) {
+      checker.executions().onToldOfEnd(session);
+    }
+
+    @Override
     public void onForgotten(final long session, final long sequence) {
       operations.remove(new Sent(session, sequence));
       history.forget(session, sequence);

@@ -9,6 +9,7 @@ import io.synod.client.SynodClient;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -77,6 +78,35 @@ class ClientFailoverTest implements ConnectionListener {
     }
   }
 
+  @Test
+  void shouldConnectAgainWhenTheLeaderLivesAndLeavesACommandUnanswered() {
+    try (TestCluster cluster =
+        new TestCluster(
+            directory,
+            BASE_PORT,
+            context -> context.electionTimeoutMs(context.nodeId() == 1 ? 1000 : NEVER_MS),
+            "server",
+            "server")) {
+      cluster.startAll(2);
+      final SynodClient client =
+          connect(cluster, cluster.clientContext(1, 2).keepAliveIntervalMs(5), NEVER_MS);
+      final CompletableFuture<Integer> successor = cluster.node(1).handOver(2);
+      cluster.await(
+          "a leader that never steps down",
+          () -> successor.isDone() && events.contains("connected 2"));
+      final SynodNode paused = cluster.pause(1);
+      assertTrue(client.offer(command, 0, 16) > 0);
+
+      cluster.await("the client to give it up", () -> !client.isConnected());
+      assertTrue(events.toString().contains("does not answer command 1"), events::toString);
+
+      cluster.resume(1, paused);
+      run(cluster, client, 1);
+      assertEquals(List.of(1L, 2L), replies);
+      assertEquals(2, cluster.machine(cluster.awaitLeader()).commands());
+    }
+  }
+
   /** So it is let in at once where that one comes to lead. */
   @Test
   void shouldBeKnownToANodeThatWasAwayForLong() {
@@ -116,9 +146,12 @@ class ClientFailoverTest implements ConnectionListener {
   }
 
   private SynodClient connect(final TestCluster cluster, final long leaderTimeoutMs) {
-    final ClientContext context =
-        cluster
-            .clientContext(1, 2, 3)
+    return connect(cluster, cluster.clientContext(1, 2, 3), leaderTimeoutMs);
+  }
+
+  private SynodClient connect(
+      final TestCluster cluster, final ClientContext context, final long leaderTimeoutMs) {
+    context
             .leaderTimeoutMs(leaderTimeoutMs)
             .connectionListener(this)
             .replyListener((sequence, instance, buffer, offset, length) -> replies.add(sequence));

@@ -28,7 +28,7 @@ class ScalingCommandTest {
             "--page=" + directory,
             "--port=" + CommandRun.freePort());
 
-    assertEquals(0, run.exitCode(), run::err);
+    assertEquals(0, run.exitCode(), () -> run.out() + run.err());
     assertTrue(!run.out().contains("failed"), run::out);
     final String page = Files.readString(directory.resolve("scaling.html"));
     for (final Axis axis : Axis.values()) {

@@ -1,0 +1,268 @@
+package io.synod.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.aeron.Publication;
+import io.synod.client.Outlet;
+import io.synod.codec.client.ConnectedDecoder;
+import io.synod.codec.client.MessageHeaderDecoder;
+import io.synod.codec.client.RedirectDecoder;
+import io.synod.codec.client.RefusedDecoder;
+import io.synod.codec.log.EntryKind;
+import io.synod.paxos.Ballot;
+import io.synod.paxos.Peers;
+import io.synod.paxos.Replica;
+import io.synod.paxos.Upcalls;
+import io.synod.paxos.ValueView;
+import io.synod.paxos.VoteRanges;
+import io.synod.session.BatchBuilder;
+import io.synod.session.CommandApplier;
+import io.synod.session.CommandProposer;
+import io.synod.simulation.RingStore;
+import io.synod.telemetry.CommitPoints;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * What node 1 tells a client while the lead comes and goes. The test plays the client and node 2,
+ * step by step; no time passes.
+ */
+class ShortLeadershipsTest implements Upcalls {
+  private static final long NO_SESSION = 0;
+  private static final long FAR_SESSION = 1L << 40;
+  private static final int LENGTH = 1024;
+
+  private final Client client = new Client();
+  private Replica replica;
+  private Connections connections;
+  private CommandProposer proposer;
+  private CommandApplier applier;
+
+  @BeforeEach
+  void start() {
+    final NodeContext context =
+        new NodeContext()
+            .clusterId(1)
+            .nodeId(1)
+            .members("1=127.0.0.1:20000,2=127.0.0.1:20010,3=127.0.0.1:20020")
+            .dataDirectory(Path.of("unused"))
+            .conclude();
+    final Peers takeAll =
+        (Peers)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Peers.class},
+                (proxy, method, arguments) -> true);
+    replica =
+        new Replica(PartSettings.replica(context), takeAll, new RingStore(), this, new Random(1));
+    final EgressPublisher publisher = new EgressPublisher(context, CommitPoints.UNTIMED);
+    connections = new Connections(context, client, publisher, new SessionCounts(), warning -> {});
+    proposer = new CommandProposer(replica, () -> 1, LENGTH, LENGTH);
+    applier = new CommandApplier(new EchoMachine(), connections, LENGTH);
+    connections.start(applier, proposer, () -> 1);
+    replica.start(0);
+    lead();
+    choose();
+  }
+
+  @Test
+  void shouldNotEndASessionThatItsSuccessorMayHaveOpened() {
+    ask(FAR_SESSION, 1);
+    assertEquals(List.of(), client.told);
+
+    replica.onReject(2, replica.ballot(), successor());
+    run();
+    assertEquals(List.of("redirected 1"), client.told);
+  }
+
+  @Test
+  void shouldEndASessionBeyondItsLogOnceAQuorumHasConfirmedIt() {
+    ask(FAR_SESSION, 1);
+    replica.onAccepted(2, 1, replica.ballot(), replica.tail(), 0, Integer.MAX_VALUE);
+    run();
+    assertEquals(List.of("SESSION_ENDED"), client.told);
+  }
+
+  @Test
+  void shouldRedirectWhomItsFormerEntryLetsInWhenALaterAttemptFollowsInTheLog() {
+    ask(NO_SESSION, 1);
+    choose();
+    ask(client.sessionId, 2);
+    final BatchBuilder later = new BatchBuilder(LENGTH, LENGTH);
+    later.appendMark(EntryKind.SESSION_KEEP_ALIVE, client.sessionId, 3);
+    later.seal(1);
+    final long open = replica.tail();
+    replica.onAccept(2, successor(), open, open + 1, open - 1, later.buffer(), 0, later.length());
+    ask(client.sessionId, 2);
+    client.told.clear();
+
+    lead();
+    choose();
+
+    assertEquals(List.of("redirected 2"), client.told);
+    ask(client.sessionId, 4);
+    choose();
+    assertEquals(List.of("redirected 2", "connected 4"), client.told);
+  }
+
+  @Test
+  void shouldNotLetAClientInTwiceByOneAttempt() {
+    ask(NO_SESSION, 1);
+    choose();
+    client.isFull = true;
+    replica.giveWay();
+    ask(NO_SESSION, 1);
+
+    lead();
+    choose();
+    client.isFull = false;
+    run();
+
+    assertEquals(List.of("connected 1", "redirected 1"), client.told);
+  }
+
+  @Override
+  public void onChosen(final long instance, final long ballot, final ValueView value) {
+    applier.apply(instance, value.buffer(), value.offset(), value.length());
+  }
+
+  @Override
+  public void onLeading(final long ballot) {
+    connections.onLeading(ballot);
+  }
+
+  @Override
+  public void onFollowing(final int leader, final long ballot) {
+    proposer.drop();
+    connections.onFollowing(leader);
+  }
+
+  @Override
+  public void onSnapshotNeeded(final int node) {}
+
+  private long successor() {
+    return Ballot.of(Ballot.round(replica.ballot()) + 1, 2);
+  }
+
+  private void lead() {
+    replica.campaign();
+    run();
+    replica.onPromise(2, 1, replica.ballot(), 0, 0, 0, 1, new VoteRanges());
+    run();
+  }
+
+  private void choose() {
+    replica.onAccepted(2, 1, replica.ballot(), replica.tail(), 0, 0);
+    run();
+  }
+
+  private void ask(final long sessionId, final long attempt) {
+    final int version = MessageHeaderDecoder.SCHEMA_VERSION;
+    final String at = "127.0.0.1:1";
+    final byte[] nobody = {};
+    connections.onConnect(
+        new ConnectRequest(
+            version, 1, 7, 8, sessionId, attempt, 16, false, at, 0, nobody, 0, false, 1, false));
+    run();
+  }
+
+  private void run() {
+    for (int i = 0; i < 10; i++) {
+      connections.tick(0, replica.leaderId());
+      proposer.propose();
+      replica.doWork(0);
+      connections.doWork();
+    }
+  }
+
+  /** The stream to the client. */
+  private static final class Client implements Outlets, Outlet {
+    private final List<String> told = new ArrayList<>();
+    private final UnsafeBuffer message = new UnsafeBuffer(new byte[LENGTH]);
+    private boolean isFull;
+    private long sessionId;
+
+    @Override
+    public long tryClaim(final int length) {
+      return isFull ? Publication.BACK_PRESSURED : 1;
+    }
+
+    @Override
+    public void commit() {
+      final MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(message, 0);
+      switch (header.templateId()) {
+        case ConnectedDecoder.TEMPLATE_ID -> {
+          final ConnectedDecoder welcome =
+              new ConnectedDecoder().wrapAndApplyHeader(message, 0, header);
+          sessionId = welcome.sessionId();
+          told.add("connected " + welcome.attempt());
+        }
+        case RedirectDecoder.TEMPLATE_ID ->
+            told.add(
+                "redirected "
+                    + new RedirectDecoder().wrapAndApplyHeader(message, 0, header).attempt());
+        default ->
+            told.add(new RefusedDecoder().wrapAndApplyHeader(message, 0, header).reason().name());
+      }
+    }
+
+    @Override
+    public long open(final String endpoint) {
+      return 1;
+    }
+
+    @Override
+    public Outlet find(final long registrationId) {
+      return this;
+    }
+
+    @Override
+    public void cancel(final long registrationId) {}
+
+    @Override
+    public int maxPayloadLength() {
+      return LENGTH;
+    }
+
+    @Override
+    public MutableDirectBuffer buffer() {
+      return message;
+    }
+
+    @Override
+    public int offset() {
+      return 0;
+    }
+
+    @Override
+    public long offer(final DirectBuffer buffer, final int offset, final int length) {
+      throw new AssertionError("all fits into a claim");
+    }
+
+    @Override
+    public long offer(
+        final DirectBuffer head,
+        final int headLength,
+        final DirectBuffer body,
+        final int offset,
+        final int length) {
+      throw new AssertionError("all fits into a claim");
+    }
+
+    @Override
+    public boolean isClosed() {
+      return false;
+    }
+
+    @Override
+    public void close() {}
+  }
+}
