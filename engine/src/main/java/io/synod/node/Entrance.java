@@ -245,7 +245,9 @@ final class Entrance {
     return !isOfAnother(claimed, connection);
   }
 
-  /** That there is no such session is a read like any other: a deposed leader must not answer it. */
+  /**
+   * That there is no such session is a read like any other: a deposed leader must not answer it.
+   */
   private boolean mayExist(final Connection connection) {
     if (!proposer.isBeyondLog(connection.claimedId)) {
       return proposer.mayCome(connection.claimedId);

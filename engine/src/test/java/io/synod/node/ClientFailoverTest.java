@@ -152,9 +152,9 @@ class ClientFailoverTest implements ConnectionListener {
   private SynodClient connect(
       final TestCluster cluster, final ClientContext context, final long leaderTimeoutMs) {
     context
-            .leaderTimeoutMs(leaderTimeoutMs)
-            .connectionListener(this)
-            .replyListener((sequence, instance, buffer, offset, length) -> replies.add(sequence));
+        .leaderTimeoutMs(leaderTimeoutMs)
+        .connectionListener(this)
+        .replyListener((sequence, instance, buffer, offset, length) -> replies.add(sequence));
     cluster.awaitLeader();
     final SynodClient client = cluster.connect(context);
     cluster.await("a connection", client::isConnected);

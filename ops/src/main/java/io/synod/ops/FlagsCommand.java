@@ -12,7 +12,9 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Prints the flags that a JVM needs which runs a program with Synod in it, in one line.",
-      "Aeron, Agrona and Chronicle reach into the JDK. The synod command sets them itself."
+      "Aeron, Agrona and Chronicle reach into the JDK. Those that begin with -XX may be left out: with"
+          + " them a node is fast sooner, and stays so when something happens for the first time.",
+      "The synod command sets them itself."
     })
 final class FlagsCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;

@@ -1,7 +1,6 @@
 package io.synod.ops.compare;
 
 import io.synod.bench.report.Json;
-import io.synod.ops.Await;
 import io.synod.ops.Progress;
 import io.synod.ops.UserException;
 import io.synod.ops.process.ChildProcess;
@@ -225,10 +224,7 @@ final class Comparison {
               trial.setup().isOneJvm() ? ONE_JVM_FLAGS : LocalCluster.JVM_FLAGS,
               List.of("bench-trial", file.toString()))) {
         final long measuredMs = trial.warmUpMs() + trial.loads().size() * trial.measuredMs();
-        Await.until(
-            "the end of the trial",
-            PATIENCE_S + TimeUnit.MILLISECONDS.toSeconds(measuredMs),
-            () -> !client.isAlive());
+        client.awaitEnd(PATIENCE_S + TimeUnit.MILLISECONDS.toSeconds(measuredMs));
         if (!Files.exists(outcome)) {
           client.checkAlive();
         }

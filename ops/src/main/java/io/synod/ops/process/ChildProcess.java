@@ -120,6 +120,19 @@ public final class ChildProcess implements AutoCloseable {
     }
   }
 
+  /**
+   * Waits for its end, and takes no processor time from it meanwhile.
+   *
+   * @param timeoutS seconds, at most.
+   * @throws InterruptedException where this thread is interrupted meanwhile.
+   * @throws UserException at the end of the time.
+   */
+  public void awaitEnd(final long timeoutS) throws InterruptedException {
+    if (!process.waitFor(timeoutS, TimeUnit.SECONDS)) {
+      throw new UserException(name + " has not ended after " + timeoutS + " s: " + lastLines());
+    }
+  }
+
   /** Kills it without a chance to clean up (SIGKILL), and waits for its end. */
   public void kill() {
     process.destroyForcibly();

@@ -7,8 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
 
-/** The flags that Aeron, Agrona and Chronicle need of a JVM. */
+/**
+ * The flags that Aeron, Agrona and Chronicle need of a JVM, and those that keep its code compiled.
+ */
 public final class JvmFlags {
+  /** Before the pattern of a method that is compiled by itself. */
+  static final String STEP = "-XX:CompileCommand=dontinline,io.synod.";
+
   private static final int FIRST_WITH_NEWER = 24;
 
   private JvmFlags() {}
@@ -29,6 +34,8 @@ public final class JvmFlags {
     if (Runtime.version().feature() >= FIRST_WITH_NEWER) {
       flags.addAll(split(properties.getProperty("jdk24")));
     }
+    flags.addAll(split(properties.getProperty("compiler")));
+    split(properties.getProperty("steps")).forEach(step -> flags.add(STEP + step));
     return flags;
   }
 
