@@ -121,7 +121,7 @@ final class Connection {
   /** Whether it was told so: before, it does not know the session that messages name. */
   boolean isWelcomed;
 
-  /** The last attempt by which it was told so. */
+  /** The attempt by which it takes itself for connected: until it was sent a redirect; else 0. */
   long welcomedAttempt;
 
   /** Whether it takes what the state machine sends of its own accord. */

@@ -94,7 +94,7 @@ final class Connections implements ReplySink, QueryApplier.Sink {
       final CommandApplier applier, final CommandProposer proposer, final EpochNanoClock clock) {
     entrance.start(applier.sessions(), proposer);
     missed = new MissedReplies(applier, replies);
-    keeper = new SessionKeeper(applier, proposer, clock, this::heardNs, timeoutNs);
+    keeper = new SessionKeeper(applier, proposer, clock, entrance::heardNs, timeoutNs);
   }
 
   /** Clients whose commands are taken. */
@@ -427,11 +427,6 @@ final class Connections implements ReplySink, QueryApplier.Sink {
   private void refuse(final Connection connection, final Refusal refusal) {
     entrance.refuse(connection, refusal);
     busy.add(connection);
-  }
-
-  private long heardNs(final ClientSession session, final long otherwiseNs) {
-    final Connection connection = bySession.get(session.id());
-    return connection == null || !connection.isAccepted ? otherwiseNs : connection.heardNs;
   }
 
   private Connection add(final ConnectRequest request) {

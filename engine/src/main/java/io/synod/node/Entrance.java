@@ -121,6 +121,17 @@ final class Entrance {
     return connection != null && connection.claimedId == 0 ? connection : null;
   }
 
+  /** See {@link io.synod.session.SessionKeeper.Presence}. */
+  long heardNs(final ClientSession session, final long otherwiseNs) {
+    final Connection connection = bySession.get(session.id());
+    if (connection != null && connection.isAccepted) {
+      return connection.heardNs;
+    }
+    // It is not the client's fault where the log takes long to let it in again.
+    final Connection waiting = awaiting(session.clientId(), session.nonce());
+    return waiting != null && waiting.claimedId == session.id() ? waiting.heardNs : otherwiseNs;
+  }
+
   /** The log has answered. */
   void accept(final Connection connection, final ClientSession session) {
     if (isOfAnother(session, connection)) {

@@ -47,6 +47,7 @@ final class Notices {
       connection.isWelcomed = true;
       connection.welcomedAttempt = connection.attempt;
     } else if (connection.notice == Connection.Notice.REDIRECT) {
+      connection.welcomedAttempt = 0;
       counts.redirects++;
     } else if (connection.notice == Connection.Notice.REFUSED) {
       counts.refusals++;

@@ -9,7 +9,6 @@ import io.synod.client.SynodClient;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -90,10 +89,10 @@ class ClientFailoverTest implements ConnectionListener {
       cluster.startAll(2);
       final SynodClient client =
           connect(cluster, cluster.clientContext(1, 2).keepAliveIntervalMs(5), NEVER_MS);
-      final CompletableFuture<Integer> successor = cluster.node(1).handOver(2);
-      cluster.await(
-          "a leader that never steps down",
-          () -> successor.isDone() && events.contains("connected 2"));
+      while (cluster.awaitLeader() != 2) {
+        cluster.await("a hand-over", cluster.node(1).handOver(2)::isDone);
+      }
+      cluster.await("a leader that never steps down", () -> events.contains("connected 2"));
       final SynodNode paused = cluster.pause(1);
       assertTrue(client.offer(command, 0, 16) > 0);
 

@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * What node 1 tells a client while the lead comes and goes. The test plays the client and node 2,
- * step by step; no time passes.
+ * step by step. Time passes only for the sessions.
  */
 class ShortLeadershipsTest implements Upcalls {
   private static final long NO_SESSION = 0;
@@ -45,6 +46,7 @@ class ShortLeadershipsTest implements Upcalls {
   private Connections connections;
   private CommandProposer proposer;
   private CommandApplier applier;
+  private long nowNs = 1;
 
   @BeforeEach
   void start() {
@@ -65,9 +67,9 @@ class ShortLeadershipsTest implements Upcalls {
         new Replica(PartSettings.replica(context), takeAll, new RingStore(), this, new Random(1));
     final EgressPublisher publisher = new EgressPublisher(context, CommitPoints.UNTIMED);
     connections = new Connections(context, client, publisher, new SessionCounts(), warning -> {});
-    proposer = new CommandProposer(replica, () -> 1, LENGTH, LENGTH);
+    proposer = new CommandProposer(replica, () -> nowNs, LENGTH, LENGTH);
     applier = new CommandApplier(new EchoMachine(), connections, LENGTH);
-    connections.start(applier, proposer, () -> 1);
+    connections.start(applier, proposer, () -> nowNs);
     replica.start(0);
     lead();
     choose();
@@ -114,7 +116,7 @@ class ShortLeadershipsTest implements Upcalls {
   }
 
   @Test
-  void shouldNotLetAClientInTwiceByOneAttempt() {
+  void shouldNotLetAClientInAgainBeforeItIsToldThatItWasOut() {
     ask(NO_SESSION, 1);
     choose();
     client.isFull = true;
@@ -127,6 +129,25 @@ class ShortLeadershipsTest implements Upcalls {
     run();
 
     assertEquals(List.of("connected 1", "redirected 1"), client.told);
+
+    // It knows now; who still asks so has never had the welcome.
+    ask(NO_SESSION, 1);
+    choose();
+    assertEquals(List.of("connected 1", "redirected 1", "connected 1"), client.told);
+  }
+
+  @Test
+  void shouldNotExpireTheSessionOfAClientThatWaitsForTheLog() {
+    ask(NO_SESSION, 1);
+    choose();
+    while (nowNs < TimeUnit.SECONDS.toNanos(30)) {
+      nowNs += TimeUnit.MILLISECONDS.toNanos(100);
+      ask(client.sessionId, 2);
+    }
+
+    choose();
+
+    assertEquals(List.of("connected 1", "connected 2"), client.told);
   }
 
   @Override
@@ -176,7 +197,7 @@ class ShortLeadershipsTest implements Upcalls {
 
   private void run() {
     for (int i = 0; i < 10; i++) {
-      connections.tick(0, replica.leaderId());
+      connections.tick(nowNs, replica.leaderId());
       proposer.propose();
       replica.doWork(0);
       connections.doWork();

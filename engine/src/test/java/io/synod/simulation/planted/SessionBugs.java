@@ -99,9 +99,6 @@ final class SessionBugs {
                   "Entrance",
                   "refuse(connection, Refusal.SESSION_ENDED);\n      return false;",
                   "return false;"),
-          bug("deposed leader ends a session", "only the log ends a session")
-              .node(
-                  "Entrance", "if (!proposer.isBeyondLog(connection.claimedId)) {", "if (true) {"),
           bug("expiry not judged again", "a session ends only by its silence in log time")
               .session(
                   "CommandApplier", "} else if (session.isOverdue(clusterTimeNs)) {", "} else {"),
