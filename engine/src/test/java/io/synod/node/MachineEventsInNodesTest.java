@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -216,6 +217,7 @@ class MachineEventsInNodesTest {
   /** Does what the state machine sends it, and hands in the result as a command. */
   private static final class Worker implements BackgroundWork {
     private final BlockingQueue<String> told = new LinkedBlockingQueue<>();
+    private final CountDownLatch connected = new CountDownLatch(1);
     private final UnsafeBuffer result = new UnsafeBuffer(new byte[Long.BYTES]);
     private SynodClient client;
 
@@ -241,6 +243,9 @@ class MachineEventsInNodesTest {
 
     @Override
     public int doWork() {
+      if (client.isConnected()) {
+        connected.countDown();
+      }
       return client.poll();
     }
 
@@ -263,6 +268,8 @@ class MachineEventsInNodesTest {
         told = worker.told.take();
       }
       assertEquals("leads", told);
+      // What is pushed before it has a session is not for it.
+      worker.connected.await();
       command.putLong(0, 1);
       client.call(command, 0, Long.BYTES, java.time.Duration.ofSeconds(30));
 
