@@ -42,8 +42,9 @@ class CopiesTest implements ConnectionListener {
 
   private static final int TAIL = 64;
 
-  /** Short files, for all of them are read. */
-  private static final Map<String, String> SETTINGS = Map.of("term.length", "1048576");
+  /** Short files, for all of them are read; and the client is not polled meanwhile. */
+  private static final Map<String, String> SETTINGS =
+      Map.of("term.length", "1048576", "session.timeout.ms", "180000");
 
   /** Once in a while a datagram comes twice, or another takes its place in memory. */
   private static final int ATTEMPTS = 10;
