@@ -5,6 +5,7 @@ import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
 import io.aeron.Subscription;
 import io.aeron.UnavailableImageHandler;
+import io.synod.driver.InvokedDriver;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.concurrent.TimeUnit;
@@ -14,15 +15,15 @@ import org.agrona.concurrent.YieldingIdleStrategy;
 
 /** The client's Aeron, with a media driver of its own unless another process has one. */
 public final class ClientDriver implements AutoCloseable {
-  private static final int BUSY_TURNS = 8;
   private static final int LATE_TURNS = 1024;
-
   private static final long RESOLVE_NS = TimeUnit.SECONDS.toNanos(5);
 
   /** Null where the driver is another process's. */
   private final EmbeddedDriver driver;
 
-  private final AgentInvoker driverInvoker;
+  /** Null where the driver has a thread. */
+  private final InvokedDriver invoked;
+
   private final Aeron aeron;
   private final AgentInvoker conductorInvoker;
   private boolean failed;
@@ -41,7 +42,7 @@ public final class ClientDriver implements AutoCloseable {
               ? EmbeddedDriver.share()
               : EmbeddedDriver.own(!hasAddressesOnly(context));
     }
-    driverInvoker = driver == null ? null : driver.invoker();
+    final AgentInvoker driverInvoker = driver == null ? null : driver.invoker();
     try {
       aeron =
           Aeron.connect(
@@ -57,6 +58,7 @@ public final class ClientDriver implements AutoCloseable {
       throw e;
     }
     conductorInvoker = aeron.conductorAgentInvoker();
+    invoked = driverInvoker == null ? null : driver.invokedWith(conductorInvoker);
   }
 
   /**
@@ -69,34 +71,19 @@ public final class ClientDriver implements AutoCloseable {
   }
 
   /**
-   * Runs what has no thread.
+   * Runs what has no thread: sends what was offered, and receives.
    *
-   * @param isBusy whether messages queue up: in a turn, the driver sends and takes one datagram of
-   *     each stream. A lone message is only delayed by further turns.
    * @return how much was done.
    * @throws IllegalStateException where the driver is gone.
    */
-  public int invoke(final boolean isBusy) {
-    return invoke(isBusy ? BUSY_TURNS : 1);
+  public int invoke() {
+    return invoke(System.nanoTime(), true);
   }
 
-  /** Runs what has no thread, and was not run for a while: until nothing is left to do. */
-  int catchUp() {
-    return invoke(LATE_TURNS);
-  }
-
-  private int invoke(final int most) {
-    int work = 0;
-    if (driverInvoker != null) {
-      int turns = most;
-      int done;
-      do {
-        done = driverInvoker.invoke();
-        work += done;
-        turns--;
-      } while (turns > 0 && done > 0);
-    }
-    work += conductorInvoker.invoke();
+  /** As {@link #invoke()}, for who knows the time, and whether something waits to be sent. */
+  int invoke(final long nowNs, final boolean hasOffered) {
+    final int work =
+        invoked == null ? conductorInvoker.invoke() : invoked.doWork(nowNs, hasOffered);
     if (failed || aeron.isClosed()) {
       throw new IllegalStateException(
           "Aeron's client has ended: its media driver is gone, or poll was not called for "
@@ -104,6 +91,15 @@ public final class ClientDriver implements AutoCloseable {
               + " s; open a new client");
     }
     return work;
+  }
+
+  /** Runs what has no thread, and was not run for a while: until nothing is left to do. */
+  int catchUp() {
+    int turns = 0;
+    while (invoked != null && turns < LATE_TURNS && driver.invoker().invoke() > 0) {
+      turns++;
+    }
+    return turns + invoke();
   }
 
   /** Opens the stream on which nodes answer. */
@@ -119,7 +115,7 @@ public final class ClientDriver implements AutoCloseable {
   String resolved(final Subscription subscription) {
     final long deadlineNs = System.nanoTime() + RESOLVE_NS;
     while (System.nanoTime() - deadlineNs < 0) {
-      invoke(false);
+      invoke();
       final String channel = subscription.tryResolveChannelEndpointPort();
       if (channel != null) {
         return ChannelUri.parse(channel).get(CommonContext.ENDPOINT_PARAM_NAME);

@@ -3,6 +3,7 @@ package io.synod.client;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.synod.driver.DriverSockets;
+import io.synod.driver.InvokedDriver;
 import io.synod.driver.OwnedDirectory;
 import io.synod.driver.SharedCoreIdleStrategy;
 import io.synod.driver.SocketBuffers;
@@ -23,6 +24,7 @@ final class EmbeddedDriver implements AutoCloseable {
   private static EmbeddedDriver shared;
   private static int sharers;
 
+  private final DriverSockets sockets = new DriverSockets();
   private final OwnedDirectory directory;
   private final MediaDriver driver;
 
@@ -67,6 +69,11 @@ final class EmbeddedDriver implements AutoCloseable {
     return driver.sharedAgentInvoker();
   }
 
+  /** Runs a driver that has no thread together with its client's conductor. */
+  InvokedDriver invokedWith(final AgentInvoker client) {
+    return new InvokedDriver(driver, sockets, client);
+  }
+
   String directory() {
     return driver.aeronDirectoryName();
   }
@@ -85,7 +92,7 @@ final class EmbeddedDriver implements AutoCloseable {
     CloseHelper.quietCloseAll(driver, directory);
   }
 
-  private static MediaDriver.Context context(final ThreadingMode mode, final String directory) {
+  private MediaDriver.Context context(final ThreadingMode mode, final String directory) {
     final MediaDriver.Context context =
         new MediaDriver.Context()
             .aeronDirectoryName(directory)
@@ -99,7 +106,7 @@ final class EmbeddedDriver implements AutoCloseable {
             .timerIntervalNs(TimeUnit.MILLISECONDS.toNanos(10))
             .errorHandler(ignored -> {});
     if (mode == ThreadingMode.INVOKER) {
-      return new DriverSockets().configure(context);
+      return sockets.configure(context);
     }
     // Nodes report to all streams of a socket at about the same time.
     context.socketRcvbufLength(SocketBuffers.granted(MOST_BUFFER_BYTES));

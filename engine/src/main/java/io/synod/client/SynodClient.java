@@ -44,9 +44,6 @@ public final class SynodClient implements AutoCloseable {
 
   private static final long LATE_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /** Several messages may have come meanwhile, as where other threads had the core. */
-  private static final long LONG_TURN_NS = TimeUnit.MICROSECONDS.toNanos(500);
-
   private final ReplyListener replies;
   private final ConnectionListener listener;
   private final ClientDriver driver;
@@ -63,7 +60,7 @@ public final class SynodClient implements AutoCloseable {
   private long repeatedReplies;
   private boolean closed;
   private boolean isPolling;
-  private boolean isBusy;
+  private boolean hasOffered;
   private long workedNs = System.nanoTime();
   private boolean isUnderPressure;
 
@@ -437,20 +434,19 @@ public final class SynodClient implements AutoCloseable {
     work += connection.isConnected() ? queries.send() : 0;
     final long nowNs = System.nanoTime();
     final boolean isLate = nowNs - workedNs > LATE_NS;
-    isBusy |= nowNs - workedNs > LONG_TURN_NS;
     workedNs = nowNs;
-    work += isLate ? driver.catchUp() : driver.invoke(isBusy || work > 1);
+    work += isLate ? driver.catchUp() : driver.invoke(nowNs, hasOffered || work > 0);
     int fragments = egress.poll(isLate ? LATE_POLL_LIMIT : POLL_LIMIT);
     for (int i = 0; i < localNodes.size(); i++) {
       fragments += egress.poll(localNodes.get(i), POLL_LIMIT);
     }
-    isBusy = fragments > 1;
     work += fragments;
     if (closed) {
       return work;
     }
     session.check();
-    work += connection.doWork(System.nanoTime());
+    hasOffered = connection.doWork(System.nanoTime()) > 0;
+    work += hasOffered ? 1 : 0;
     tellOfPressure();
     return work;
   }
@@ -470,7 +466,7 @@ public final class SynodClient implements AutoCloseable {
   private void free() {
     try {
       if (connection.isConnected() && publisher.disconnect(connection.publication()) > 0) {
-        driver.invoke(false);
+        driver.invoke();
       }
     } catch (final RuntimeException ignored) {
       // The media driver is gone: there is nobody left to tell.

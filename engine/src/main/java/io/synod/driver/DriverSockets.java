@@ -20,35 +20,29 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.BufferUtil;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.BackoffIdleStrategy;
-import org.agrona.concurrent.CachedNanoClock;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 
 /**
  * How a media driver that has no thread of its own looks at its sockets: seldom where nothing
- * arrives, and again at once where datagrams come faster than its turns.
+ * arrives, and again at once where datagrams come faster than duty cycles.
  */
 public final class DriverSockets {
   // Messages come here. A socket that is in use, if only by one client that waits for each answer,
-  // is looked at in every turn.
+  // is looked at in every duty cycle.
   private static final int DATA_PATIENCE = 256;
   private static final int DATA_STRIDE = 4;
-
-  // Only receivers' reports and requests for what was lost come here: nobody waits for these
-  // within microseconds.
-  private static final int CONTROL_PATIENCE = 1;
-  private static final int CONTROL_STRIDE = 8;
 
   // The driver's helper makes new streams' memory. By default it looks for work ten thousand
   // times a second, and takes a core from others each time.
   private static final long HELPER_LEAST_NS = TimeUnit.MILLISECONDS.toNanos(1);
   private static final long HELPER_MOST_NS = TimeUnit.MILLISECONDS.toNanos(8);
 
-  // In a turn the driver reads one datagram from each socket, and looks after every stream. With
-  // many clients on one socket that is too slow, and what the socket cannot hold is lost. A lone
-  // message would only be delayed by more reads: it comes in a turn that follows on idle ones.
-  private static final int TURNS_IN_A_ROW = 8;
+  // A socket is read on behind a datagram that is long, or where it is never found empty, as with
+  // many clients. A lone message would only be delayed by a read that finds nothing.
+  private static final int LONG_DATAGRAM = 1024;
+  private static final int READS_IN_A_ROW = 8;
   private static final int MOST_READS = 1024;
 
   // What was lost is asked for again after a thousand times the first delay, which is a
@@ -63,6 +57,7 @@ public final class DriverSockets {
   private final DataHeaderFlyweight data = new DataHeaderFlyweight(buffer);
   private final SetupFlyweight setup = new SetupFlyweight(buffer);
   private final RttMeasurementFlyweight roundTrip = new RttMeasurementFlyweight(buffer);
+  private boolean hearsReports = true;
 
   /**
    * Sets up a driver.
@@ -75,9 +70,7 @@ public final class DriverSockets {
         .nakUnicastRetryDelayRatio(RETRY_DELAY_RATIO)
         .asyncExecutorIdleStrategy(helperIdle())
         .sendChannelEndpointSupplier(
-            (channel, status, of) ->
-                new SendEndpoint(
-                    channel, status, of, new LookPolicy(CONTROL_PATIENCE, CONTROL_STRIDE)))
+            (channel, status, of) -> new SendEndpoint(channel, status, of, () -> hearsReports))
         .receiveChannelEndpointSupplier(QuietReceiveEndpoint::new);
   }
 
@@ -91,21 +84,32 @@ public final class DriverSockets {
     return context
         .nakUnicastRetryDelayRatio(RETRY_DELAY_RATIO)
         .sendChannelEndpointSupplier(
-            (channel, status, of) -> new SendEndpoint(channel, status, of, new LookPolicy(1, 1)));
+            (channel, status, of) -> new SendEndpoint(channel, status, of, () -> true));
   }
 
-  /** Reads what waits on the sockets, where much does. Call after each of the driver's turns. */
-  public void readOn() {
+  /** Sets whether the sender looks for receivers' reports: a system call for each socket. */
+  void hearReports(final boolean hears) {
+    hearsReports = hears;
+  }
+
+  /**
+   * Reads what waits, without a turn of the driver.
+   *
+   * @param isBehindTurn whether the driver has just looked at every socket.
+   * @return bytes read.
+   */
+  int read(final boolean isBehindTurn) {
+    int length = 0;
     for (int i = 0; i < receivers.size(); i++) {
       final QuietReceiveEndpoint receiver = receivers.get(i);
-      if (receiver.isCrowded()) {
-        int reads = 0;
-        while (reads < MOST_READS && read(receiver)) {
-          reads++;
-        }
-        receiver.reads = reads;
+      boolean mayHaveMore = isBehindTurn ? receiver.reads > 0 : receiver.policy.isDue();
+      for (int reads = 0; mayHaveMore && reads < MOST_READS && read(receiver); reads++) {
+        length += bytes.position();
+        mayHaveMore =
+            isBehindTurn || bytes.position() >= LONG_DATAGRAM || receiver.reads >= READS_IN_A_ROW;
       }
     }
+    return length;
   }
 
   /** Reads one datagram; what goes wrong with it concerns its sender alone, as in the driver. */
@@ -153,7 +157,6 @@ public final class DriverSockets {
   private final class QuietReceiveEndpoint extends ReceiveChannelEndpoint {
     private final LookPolicy policy = new LookPolicy(DATA_PATIENCE, DATA_STRIDE);
     private final ErrorHandler errors;
-    private final CachedNanoClock clock;
     private int reads;
 
     QuietReceiveEndpoint(
@@ -163,12 +166,12 @@ public final class DriverSockets {
         final MediaDriver.Context context) {
       super(channel, dispatcher, status, context);
       errors = context.errorHandler();
-      clock = context.receiverCachedNanoClock();
-      receivers.add(this);
     }
 
-    boolean isCrowded() {
-      return reads >= TURNS_IN_A_ROW;
+    @Override
+    public void indicateActive() {
+      super.indicateActive();
+      receivers.add(this);
     }
 
     @Override
@@ -179,12 +182,9 @@ public final class DriverSockets {
 
     @Override
     public InetSocketAddress receive(final ByteBuffer buffer) {
-      if (!policy.isDue(clock.nanoTime())) {
-        return null;
-      }
       final InetSocketAddress source = super.receive(buffer);
       policy.looked(source == null);
-      reads = source == null ? 0 : reads + 1;
+      reads = source == null ? 0 : Math.min(reads + 1, READS_IN_A_ROW);
       return source;
     }
   }

@@ -10,51 +10,45 @@ import io.aeron.protocol.NakFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import org.agrona.concurrent.CachedNanoClock;
+import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 
 /**
  * A socket that sends, and takes what receivers report. In a turn the driver reads one datagram
  * from it, and looks after every stream. Where a thousand streams go out by it, that is too slow:
- * what the socket cannot hold is lost, and with it the streams, which nobody seems to hear. So a
- * socket that is never empty is read on.
+ * what the socket cannot hold is lost, and with it the streams, which nobody seems to hear. So it
+ * is read until it is empty.
  */
 final class SendEndpoint extends SendChannelEndpoint {
-  private static final int TURNS_IN_A_ROW = 8;
   private static final int MOST_READS = 1024;
 
   private final StatusMessageFlyweight report = new StatusMessageFlyweight();
   private final NakFlyweight request = new NakFlyweight();
   private final UnsafeBuffer datagram = new UnsafeBuffer();
-  private final LookPolicy policy;
-  private final CachedNanoClock clock;
+  private final BooleanSupplier isHeard;
   private DriverConductorProxy conductor;
-  private int reads;
 
   SendEndpoint(
       final UdpChannel channel,
       final AtomicCounter status,
       final MediaDriver.Context context,
-      final LookPolicy policy) {
+      final BooleanSupplier isHeard) {
     super(channel, status, context);
-    this.policy = policy;
-    clock = context.senderCachedNanoClock();
+    this.isHeard = isHeard;
   }
 
   @Override
   public InetSocketAddress receive(final ByteBuffer buffer) {
-    if (!policy.isDue(clock.nanoTime())) {
+    if (!isHeard.getAsBoolean()) {
       return null;
     }
     InetSocketAddress source = super.receive(buffer);
-    policy.looked(source == null);
-    reads = source == null ? 0 : reads + 1;
-    if (reads >= TURNS_IN_A_ROW && conductor != null) {
+    if (source != null && conductor != null) {
       datagram.wrap(buffer);
       report.wrap(buffer);
       request.wrap(buffer);
-      reads = 0;
+      int reads = 0;
       while (reads < MOST_READS && source != null && take(buffer.position(), source)) {
         source = super.receive(buffer);
         reads++;

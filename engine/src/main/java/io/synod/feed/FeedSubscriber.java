@@ -100,7 +100,7 @@ public final class FeedSubscriber implements AutoCloseable {
    */
   public int poll() {
     final long nowNs = System.nanoTime();
-    int work = driver.invoke(false);
+    int work = driver.invoke();
     final EventRequests.Answer answer = order.doWork(nowNs);
     if (answer != null) {
       onAnswer(answer, nowNs);

@@ -69,7 +69,7 @@ final class LiveStream implements AutoCloseable {
   /** Runs the stream; opens it again where its media driver has ended and is back. */
   int doWork(final long nowNs) {
     if (problem.isEmpty()) {
-      return invoke(false);
+      return invoke();
     }
     if (nowNs - triedNs >= RETRY_NS) {
       triedNs = nowNs;
@@ -96,7 +96,7 @@ final class LiveStream implements AutoCloseable {
     if (result < 0 && !isSlow) {
       final long startNs = System.nanoTime();
       while (isRefusedForNow(result) && System.nanoTime() - startNs < LONGEST_WAIT_NS) {
-        invoke(true);
+        invoke();
         result = offer(event);
       }
     }
@@ -145,9 +145,9 @@ final class LiveStream implements AutoCloseable {
     }
   }
 
-  private int invoke(final boolean isBusy) {
+  private int invoke() {
     try {
-      return driver.invoke(isBusy);
+      return driver.invoke();
     } catch (final RuntimeException e) {
       // Closes the publication, too, which then refuses all.
       CloseHelper.quietClose(driver);

@@ -58,7 +58,6 @@ final class NodeAgent implements Agent, Upcalls {
   private static final int LAST_CYCLES = 16;
   private static final long LAST_VOTES_NS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long PUBLISH_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
-  private static final long LONG_CYCLE_NS = TimeUnit.MICROSECONDS.toNanos(500);
   private static final String COUNTERS = "counters.dat";
 
   private final NodeContext context;
@@ -89,11 +88,11 @@ final class NodeAgent implements Agent, Upcalls {
   private QueryApplier queries;
   private NodeFeed feed;
   private IngressAdapter ingress;
-  private boolean isBusy;
   private boolean isFailed;
   private long nowNs;
   private long longestGapNs;
   private boolean hasWorked;
+  private long offeredBytes;
   private long busyNs;
   private long publishedNs;
 
@@ -243,8 +242,7 @@ final class NodeAgent implements Agent, Upcalls {
     while (!answer.isDone() && nowNs - deadlineNs < 0) {
       idle.idle(doWork());
     }
-    // Its clients are told where to go. And it votes on for its successor: the third node may still
-    // be
+    // Its clients are told where to go. And it votes on for its successor: the third node may be
     // busy with its promise, and the end of a process takes much of a host and of its disk.
     final long lastNs = nowNs + (clients == 0 ? 0 : LAST_VOTES_NS);
     int cycles = 0;
@@ -260,6 +258,10 @@ final class NodeAgent implements Agent, Upcalls {
 
   @Override
   public void onChosen(final long instance, final long ballot, final ValueView value) {
+    if (takeOffers()) {
+      // Proposals and votes do not wait for the state machine.
+      runtime.send();
+    }
     points.onApplying(instance);
     applier.apply(instance, value.buffer(), value.offset(), value.length());
     points.onApplied();
@@ -289,24 +291,19 @@ final class NodeAgent implements Agent, Upcalls {
   private int doCycle() {
     final long startNs = System.nanoTime();
     longestGapNs = Math.max(longestGapNs, startNs - nowNs);
-    // Whatever took so long, maybe other threads that had the core: what came meanwhile is read at
-    // once, and not one message a cycle.
-    isBusy |= startNs - nowNs > LONG_CYCLE_NS;
     busyNs += hasWorked ? startNs - nowNs : 0;
     latency.onCycle(nowNs, startNs);
     nowNs = startNs;
     connections.tick(startNs, replica.leaderId());
-    int work = runtime.doWork(isBusy);
+    int work = runtime.doWork(startNs, takeOffers() || hasWorked);
     points.onPoll(startNs, proposer.isEmpty());
     work += transport.poll();
-    final int commands = ingress.poll(INGRESS_LIMIT);
-    work += commands;
+    work += ingress.poll(INGRESS_LIMIT);
     timers.doWork();
-    final int proposed = proposer.propose();
-    work += proposed;
-    if (isForcing && proposed > 0) {
+    work += proposer.propose();
+    if (isForcing && takeOffers()) {
       // What was proposed leaves before the forcing thread may take this core.
-      work += runtime.doWork(false);
+      runtime.send();
     }
     work += journal.doWork();
     work += replica.doWork(startNs);
@@ -316,7 +313,7 @@ final class NodeAgent implements Agent, Upcalls {
     work += transport.doWork(startNs);
     if (startNs - publishedNs >= PUBLISH_INTERVAL_NS) {
       publishedNs = startNs;
-      counters.publish();
+      counters.doSlowWork(replica);
       condition.tell();
       feed.onPublished(applier.tables().published());
       answerStateHash();
@@ -330,10 +327,15 @@ final class NodeAgent implements Agent, Upcalls {
       latency.doSlowWork(startNs);
       ingress.doSlowWork(startNs);
     }
-    // A lone message is not helped by more turns of the driver: they only come before its answer.
-    isBusy = transport.isBusy() || commands > 1;
     hasWorked = work > 0;
     return work;
+  }
+
+  /** Whether messages to nodes were offered since the last call. */
+  private boolean takeOffers() {
+    final long before = offeredBytes;
+    offeredBytes = transport.counts().bytesSent();
+    return offeredBytes != before;
   }
 
   private int answerQueries() {
@@ -350,6 +352,7 @@ final class NodeAgent implements Agent, Upcalls {
     if (question == null) {
       return;
     }
+    counters.publish();
     if (isLearner) {
       question.complete(new StateHash(replica.appliedThrough(), applier.stateHash()));
     } else {
@@ -361,7 +364,7 @@ final class NodeAgent implements Agent, Upcalls {
 
   /** Aeron ends a client that does nothing for long, as the reading of a long journal takes. */
   private void onRecovering(final long readBytes, final long totalBytes) {
-    runtime.doWork(false);
+    runtime.doWork(System.nanoTime(), false);
   }
 
   private PeerHandler createReplica(final Peers peers) {

@@ -17,9 +17,15 @@ final class NodeCounters {
   /** Counter of the first instance that is damaged and not repaired; 0 for none. */
   static final String FIRST_DAMAGED = "first damaged instance";
 
+  private static final int STEADY_STRIDE = 10;
+
   private final CountersFile file;
   private final List<AtomicCounter> counters = new ArrayList<>();
   private final List<LongSupplier> sources = new ArrayList<>();
+  private long appliedThrough;
+  private int leaderId;
+  private boolean isLeader;
+  private long calls;
 
   NodeCounters(final CountersFile file) {
     this.file = file;
@@ -89,6 +95,23 @@ final class NodeCounters {
     add("client messages forged or replayed", () -> counts.forged);
     add("client messages of another cluster", () -> counts.foreign);
     add("client messages without a session", () -> counts.unknownSession);
+  }
+
+  /**
+   * Call each millisecond. To copy all takes as long as several commits, so while these follow each
+   * other under one leader it is done every tenth time.
+   */
+  void doSlowWork(final Replica replica) {
+    final boolean isSteady =
+        replica.appliedThrough() > appliedThrough + 1
+            && replica.leaderId() == leaderId
+            && replica.isLeader() == isLeader;
+    appliedThrough = replica.appliedThrough();
+    leaderId = replica.leaderId();
+    isLeader = replica.isLeader();
+    if (!isSteady || ++calls % STEADY_STRIDE == 0) {
+      publish();
+    }
   }
 
   void publish() {

@@ -6,6 +6,7 @@ import io.aeron.driver.ThreadingMode;
 import io.aeron.exceptions.AeronException;
 import io.aeron.exceptions.DriverTimeoutException;
 import io.synod.driver.DriverSockets;
+import io.synod.driver.InvokedDriver;
 import io.synod.driver.OwnedDirectory;
 import io.synod.driver.SocketBuffers;
 import java.io.UncheckedIOException;
@@ -27,13 +28,11 @@ public final class AeronRuntime implements AutoCloseable {
   private final TransportSettings settings;
   private final int socketBufferBytes;
   private final OwnedDirectory directory;
-
-  /** In a turn the driver looks after every stream: with many, one turn is long enough. */
-  private static final long MOST_TURNS_NS = TimeUnit.MICROSECONDS.toNanos(50);
-
-  private final DriverSockets sockets;
   private final MediaDriver driver;
-  private final AgentInvoker driverInvoker;
+
+  /** Null where the driver has threads, or is another process. */
+  private final InvokedDriver invoked;
+
   private final Aeron aeron;
   private final ClientErrors errors;
   private final AgentInvoker clientInvoker;
@@ -49,12 +48,14 @@ public final class AeronRuntime implements AutoCloseable {
     this.settings = settings;
     this.socketBufferBytes = socketBufferBytes;
     this.directory = directory;
-    this.sockets = sockets;
     this.driver = driver;
-    this.driverInvoker = driver == null ? null : driver.sharedAgentInvoker();
     this.aeron = aeron;
     this.errors = errors;
     this.clientInvoker = aeron.conductorAgentInvoker();
+    invoked =
+        settings.driverMode() == DriverMode.INVOKER
+            ? new InvokedDriver(driver, sockets, clientInvoker)
+            : null;
   }
 
   /**
@@ -94,30 +95,25 @@ public final class AeronRuntime implements AutoCloseable {
   /**
    * Gives the driver and the client's conductor their turns. Call once each duty cycle.
    *
-   * @param isBusy whether messages queue up, so that the driver should get more turns: it reads one
-   *     datagram from each socket in a turn. See {@link PeerTransport#isBusy()}.
+   * @param nowNs as {@link System#nanoTime()} has it.
+   * @param hasOffered whether something may wait to be sent.
    * @return work done, 0 where there was none.
    * @throws TransportException where Aeron has closed: the node cannot go on.
    */
-  public int doWork(final boolean isBusy) {
-    int workCount = 0;
-    if (driverInvoker != null) {
-      final int turns = isBusy ? settings.busyInvokes() : settings.idleInvokes();
-      final long startNs = turns > 1 ? System.nanoTime() : 0;
-      for (int i = 0; i < turns && (i == 0 || System.nanoTime() - startNs < MOST_TURNS_NS); i++) {
-        final int work = driverInvoker.invoke();
-        sockets.readOn();
-        workCount += work;
-        if (work == 0) {
-          break;
-        }
-      }
-    }
-    workCount += clientInvoker.invoke();
+  public int doWork(final long nowNs, final boolean hasOffered) {
+    final int workCount =
+        invoked == null ? clientInvoker.invoke() : invoked.doWork(nowNs, hasOffered);
     if (aeron.isClosed()) {
       throw new TransportException(errors.endInWords(settings.driverMode(), aeronDirectory()));
     }
     return workCount;
+  }
+
+  /** Has what was offered leave now, where the driver has no thread. Calls nobody back. */
+  public void send() {
+    if (invoked != null) {
+      invoked.send();
+    }
   }
 
   /**

@@ -30,7 +30,6 @@ final class PeerAdapter implements AutoCloseable {
   private final int fragmentLimit;
   private final int bulkFragmentLimit;
   private final long lookIntervalNs;
-  private int lastFragments;
   private long nextLookNs;
   private long overRuns;
   private boolean isFirstLook = true;
@@ -94,12 +93,7 @@ final class PeerAdapter implements AutoCloseable {
     for (final PeerReceiver receiver : receivers) {
       fragments += receiver.pollBulk(bulkFragmentLimit);
     }
-    lastFragments = fragments;
     return fragments;
-  }
-
-  boolean isBusy() {
-    return lastFragments > 2 * receivers.length;
   }
 
   /**

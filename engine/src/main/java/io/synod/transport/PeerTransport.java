@@ -26,8 +26,6 @@ public final class PeerTransport implements AutoCloseable {
   private final PeerPublisher publisher;
   private final PeerAdapter adapter;
   private final TransportSettings settings;
-  private long bytesSentAtPoll;
-  private long bytesReceivedAtPoll;
 
   /**
    * Opens the streams. Peers need not be there yet.
@@ -137,23 +135,7 @@ public final class PeerTransport implements AutoCloseable {
    * @throws RuntimeException that the handler threw; what else had arrived is not handed on.
    */
   public int poll() {
-    bytesSentAtPoll = counts.bytesSent();
-    bytesReceivedAtPoll = counts.bytesReceived();
     return adapter.poll();
-  }
-
-  /**
-   * Whether messages queue up, so that {@link AeronRuntime#doWork} should give the driver more
-   * turns. A lone message and its answer are not busy: for them, another turn is only a delay.
-   *
-   * @return true where the last poll took several messages from each peer or a large one, or more
-   *     was sent since than one datagram holds: in a turn, the driver sends one datagram of each
-   *     stream.
-   */
-  public boolean isBusy() {
-    return adapter.isBusy()
-        || counts.bytesReceived() - bytesReceivedAtPoll > settings.mtuBytes() / 2
-        || counts.bytesSent() - bytesSentAtPoll > settings.mtuBytes();
   }
 
   /**

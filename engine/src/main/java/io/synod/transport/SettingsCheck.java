@@ -32,8 +32,6 @@ final class SettingsCheck {
       problems.add("driverMode=EXTERNAL needs aeronDirectory, the directory of that driver");
     }
     checkLengths();
-    within("busyInvokes", settings.busyInvokes(), 1, 1_000);
-    within("idleInvokes", settings.idleInvokes(), 1, 1_000);
     within("fragmentLimit", settings.fragmentLimit(), 1, 10_000);
     within("bulkFragmentLimit", settings.bulkFragmentLimit(), 1, 10_000);
     within("imageLivenessMs", settings.imageLivenessMs(), 500, MAX_TIMEOUT_MS);

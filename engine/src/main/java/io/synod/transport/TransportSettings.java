@@ -44,8 +44,6 @@ public final class TransportSettings {
   private DriverMode driverMode = DriverMode.INVOKER;
   private Path aeronDirectory;
   private Supplier<IdleStrategy> driverIdle = YieldingIdleStrategy::new;
-  private int busyInvokes = 8;
-  private int idleInvokes = 1;
 
   private int mtuBytes = 1_408;
   private int termBytes = 16 << 20;
@@ -240,46 +238,6 @@ public final class TransportSettings {
    */
   public TransportSettings driverIdle(final Supplier<IdleStrategy> supplier) {
     this.driverIdle = supplier;
-    return this;
-  }
-
-  /**
-   * Most turns that the invoked driver gets in a duty cycle while messages queue up.
-   *
-   * @return from 1 to 1000.
-   */
-  public int busyInvokes() {
-    return busyInvokes;
-  }
-
-  /**
-   * Sets {@link #busyInvokes()}.
-   *
-   * @param turns from 1 to 1000.
-   * @return this.
-   */
-  public TransportSettings busyInvokes(final int turns) {
-    this.busyInvokes = turns;
-    return this;
-  }
-
-  /**
-   * Turns that the invoked driver gets in any other duty cycle.
-   *
-   * @return from 1 to 1000.
-   */
-  public int idleInvokes() {
-    return idleInvokes;
-  }
-
-  /**
-   * Sets {@link #idleInvokes()}.
-   *
-   * @param turns from 1 to 1000.
-   * @return this.
-   */
-  public TransportSettings idleInvokes(final int turns) {
-    this.idleInvokes = turns;
     return this;
   }
 

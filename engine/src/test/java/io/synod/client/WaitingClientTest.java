@@ -213,7 +213,7 @@ class WaitingClientTest implements EgressHandler {
       assertTrue(System.nanoTime() - deadlineNs < 0, () -> letIn + " " + redirects);
       nodes.forEach(SynodNode::doWork);
       if (egress != null) {
-        driver.invoke(false);
+        driver.invoke();
         egress.poll(8);
       }
     }

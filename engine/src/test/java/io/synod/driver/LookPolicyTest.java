@@ -3,16 +3,13 @@ package io.synod.driver;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class LookPolicyTest {
   private static final int PATIENCE = 3;
   private static final int STRIDE = 4;
-  private static final long TURN_NS = TimeUnit.MICROSECONDS.toNanos(5);
 
   private final LookPolicy policy = new LookPolicy(PATIENCE, STRIDE);
-  private long nowNs;
 
   @Test
   void shouldLookInEveryTurnUntilEnoughLooksWereEmpty() {
@@ -22,7 +19,7 @@ class LookPolicyTest {
   @Test
   void shouldLookInTheVeryNextTurnsAgainWhenSomethingCame() {
     turns(PATIENCE + STRIDE - 1);
-    assertTrue(policy.isDue(nowNs += TURN_NS));
+    assertTrue(policy.isDue());
     policy.looked(false);
 
     assertEquals("XXX...X", turns(7));
@@ -32,23 +29,16 @@ class LookPolicyTest {
   void shouldLookInEveryTurnWhenSomethingComesOftenEnough() {
     for (int i = 0; i < 100; i++) {
       assertEquals("XX", turns(PATIENCE - 1));
-      assertTrue(policy.isDue(nowNs += TURN_NS));
+      assertTrue(policy.isDue());
       policy.looked(false);
     }
-  }
-
-  @Test
-  void shouldLookAfterEachTurnThatWasLong() {
-    turns(PATIENCE);
-    nowNs += TimeUnit.MILLISECONDS.toNanos(1);
-    assertEquals("X...X", turns(5));
   }
 
   /** Takes turns in which nothing is found: X for a look, a dot for none. */
   private String turns(final int count) {
     final StringBuilder looks = new StringBuilder();
     for (int i = 0; i < count; i++) {
-      final boolean due = policy.isDue(nowNs += TURN_NS);
+      final boolean due = policy.isDue();
       looks.append(due ? 'X' : '.');
       if (due) {
         policy.looked(true);

@@ -180,7 +180,7 @@ final class TestCluster implements AutoCloseable {
         return 0;
       }
       final int workCount =
-          runtime.doWork(transport.isBusy()) + transport.doWork(System.nanoTime());
+          runtime.doWork(System.nanoTime(), true) + transport.doWork(System.nanoTime());
       return workCount + (isDeaf ? 0 : transport.poll());
     }
 

@@ -63,8 +63,8 @@ class TransportAllocationTest {
       final int sent = sendAll(one.peers());
       allocated += threads.getCurrentThreadAllocatedBytes() - beforeSend;
       while (heard.calls() < calls + sent) {
-        one.runtime().doWork(true);
-        two.runtime().doWork(true);
+        one.runtime().doWork(System.nanoTime(), true);
+        two.runtime().doWork(System.nanoTime(), true);
         final long nowNs = System.nanoTime();
         final long beforePoll = threads.getCurrentThreadAllocatedBytes();
         one.transport().doWork(nowNs);

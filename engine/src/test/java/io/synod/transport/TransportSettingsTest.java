@@ -28,7 +28,6 @@ class TransportSettingsTest {
             .maxValueBytes(0)
             .socketBufferBytes(1 << 16)
             .receiveWindowBytes(1 << 20)
-            .busyInvokes(0)
             .imageLivenessMs(1)
             .driverMode(DriverMode.EXTERNAL);
     final String message =
@@ -42,7 +41,6 @@ class TransportSettingsTest {
             "controlTermBytes is from 65536",
             "maxValueBytes is from 1 to",
             "receiveWindowBytes is from 65536 to 65536: receiveWindowBytes=1048576",
-            "busyInvokes",
             "imageLivenessMs",
             "driverMode=EXTERNAL needs aeronDirectory")) {
       assertTrue(message.contains(part), part + " is not in " + message);
