@@ -29,7 +29,7 @@ import org.agrona.CloseHelper;
 final class SegmentAppender implements AutoCloseable {
   private static final int TIMEOUT_MS = 300;
   private static final int OVERLAP_DIVISOR = 4;
-  private static final int MAX_IN_PLACE_LENGTH = 4096;
+  private static final int MAX_IN_PLACE_LENGTH = 16 * 1024;
   private static final String ASIDE = "aside";
 
   private final SegmentMemory memory = new SegmentMemory();
@@ -155,8 +155,8 @@ final class SegmentAppender implements AutoCloseable {
       context.close();
       context = null;
     } else {
-      // The record is where the queue will put it, so that the queue copies it onto itself: for a
-      // short one a third faster than a document that is opened and closed.
+      // The record is where the queue will put it, so that the queue copies it onto itself: faster
+      // than a document that is opened and closed, for which it looks for its own end each time.
       inPlace.set(memory.buffer().addressOffset() + offset, claimed);
       appender.writeBytes(inPlace);
       if (memory.buffer().getInt(offset - Integer.BYTES) != claimed) {

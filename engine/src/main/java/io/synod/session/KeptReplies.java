@@ -1,6 +1,8 @@
 package io.synod.session;
 
 import io.synod.service.SnapshotOutput;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
@@ -15,6 +17,8 @@ final class KeptReplies {
   private static final int MIN_BYTES = 256;
   private static final int MAX_BYTES = 1 << 30;
   private static final int LANES = 4;
+  private static final VarHandle NUMBERS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
   private final UnsafeBuffer bytes = new UnsafeBuffer(new byte[MIN_BYTES]);
   private long[] instances = new long[MIN_REPLIES];
@@ -61,12 +65,13 @@ final class KeptReplies {
     makeRoom(length);
     final int slot = slot(next);
     final long start = start(tail, length, bytes.capacity());
-    bytes.putBytes((int) start & (bytes.capacity() - 1), buffer, offset, length);
+    final int index = (int) start & (bytes.capacity() - 1);
+    bytes.putBytes(index, buffer, offset, length);
     instances[slot] = instance;
     starts[slot] = start;
     lengths[slot] = length;
     refusals[slot] = isRefusal;
-    hashes[slot] = hashOf(isRefusal ? ~next : next, instance, buffer, offset, length);
+    hashes[slot] = hashOf(isRefusal ? ~next : next, instance, bytes.byteArray(), index, length);
     hash += hashes[slot];
     tail = start + length;
     next++;
@@ -169,7 +174,7 @@ final class KeptReplies {
   private static long hashOf(
       final long sequence,
       final long instance,
-      final DirectBuffer buffer,
+      final byte[] buffer,
       final int offset,
       final int length) {
     long value = Hash.add(Hash.add(sequence, instance), length);
@@ -191,13 +196,13 @@ final class KeptReplies {
       value = Hash.add(value, number(buffer, offset + at));
     }
     for (; at < length; at++) {
-      value = Hash.add(value, buffer.getByte(offset + at));
+      value = Hash.add(value, buffer[offset + at]);
     }
     return Hash.mix(value);
   }
 
-  private static long number(final DirectBuffer buffer, final int offset) {
-    return buffer.getLong(offset, ByteOrder.LITTLE_ENDIAN);
+  private static long number(final byte[] buffer, final int offset) {
+    return (long) NUMBERS.get(buffer, offset);
   }
 
   private int slot(final long sequence) {
