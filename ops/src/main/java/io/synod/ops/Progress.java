@@ -1,16 +1,21 @@
 package io.synod.ops;
 
+import java.util.concurrent.TimeUnit;
 import me.tongfei.progressbar.ConsoleProgressBarConsumer;
 import me.tongfei.progressbar.ProgressBar;
 import me.tongfei.progressbar.ProgressBarBuilder;
 import me.tongfei.progressbar.ProgressBarStyle;
 
-/** How far something has come: a bar on a terminal, nothing elsewhere. */
+/** How far something has come: a bar on a terminal; elsewhere a line, where it takes long. */
 public final class Progress implements AutoCloseable {
   private static final int UPDATE_MS = 200;
   private static final long MIB = 1024 * 1024;
+  private static final long LINE_NS = TimeUnit.SECONDS.toNanos(30);
 
   private final ProgressBar bar;
+  private final String task;
+  private final long total;
+  private long toldNs = System.nanoTime();
 
   /**
    * Begins.
@@ -23,6 +28,8 @@ public final class Progress implements AutoCloseable {
   }
 
   private Progress(final String task, final long total, final String unit, final long unitSize) {
+    this.task = task;
+    this.total = total;
     final int columns = Terminal.columns();
     bar =
         columns == 0
@@ -57,6 +64,9 @@ public final class Progress implements AutoCloseable {
   public void to(final long done) {
     if (bar != null) {
       bar.stepTo(done);
+    } else if (total > 0 && System.nanoTime() - toldNs >= LINE_NS) {
+      toldNs = System.nanoTime();
+      System.err.println(task + ": " + 100 * done / total + "%");
     }
   }
 
