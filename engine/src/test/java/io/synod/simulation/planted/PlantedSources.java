@@ -30,6 +30,9 @@ final class PlantedSources {
   private static final String CLASS_PATH =
       CLASSES + File.pathSeparator + System.getProperty("java.class.path");
 
+  /** Kept open: to read the class path's jars takes longer than to compile a class. */
+  private static JavaFileManager files;
+
   private PlantedSources() {}
 
   /**
@@ -73,7 +76,7 @@ final class PlantedSources {
     }
   }
 
-  private static Map<String, byte[]> compile(
+  private static synchronized Map<String, byte[]> compile(
       final PlantedBug bug, final Map<String, String> sources) {
     final JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     if (compiler == null) {
@@ -82,15 +85,15 @@ final class PlantedSources {
     final List<JavaFileObject> units = new ArrayList<>();
     sources.forEach((file, text) -> units.add(new Source(file, text)));
     final StringWriter problems = new StringWriter();
-    try (Output output = new Output(compiler.getStandardFileManager(null, null, null))) {
-      final List<String> options = List.of("-proc:none", "-nowarn", "-g", "-cp", CLASS_PATH);
-      if (!compiler.getTask(problems, output, null, options, null, units).call()) {
-        throw new GateException("the bug does not compile: bug='" + bug.name() + "': " + problems);
-      }
-      return output.classes();
-    } catch (final IOException ex) {
-      throw new GateException("the compiler failed: bug='" + bug.name() + "'", ex);
+    if (files == null) {
+      files = compiler.getStandardFileManager(null, null, null);
     }
+    final Output output = new Output(files);
+    final List<String> options = List.of("-proc:none", "-nowarn", "-g", "-cp", CLASS_PATH);
+    if (!compiler.getTask(problems, output, null, options, null, units).call()) {
+      throw new GateException("the bug does not compile: bug='" + bug.name() + "': " + problems);
+    }
+    return output.classes();
   }
 
   private static Path locationOf(final Class<?> type) {
