@@ -38,10 +38,10 @@ final class BlockingCalls {
     long sequence = client.offer(buffer, offset, length);
     while (sequence < 0) {
       if (connection.isUnwelcome()) {
-        throw new NotSentException("not sent: " + connection.problem(), null);
+        throw notSent(new NotSentException("not sent: " + connection.problem(), null));
       }
       if (isPast(deadlineNs)) {
-        throw NotSentException.within(timeout, why(sequence));
+        throw notSent(NotSentException.within(timeout, why(sequence)));
       }
       pollOrYield();
       sequence = client.offer(buffer, offset, length);
@@ -107,6 +107,14 @@ final class BlockingCalls {
     return refusal == SynodClient.NOT_CONNECTED
         ? "no node is connected: " + connection.problem()
         : SynodClient.inWords(refusal);
+  }
+
+  /** What this process has not sent, the one before it may have. */
+  private RuntimeException notSent(final NotSentException reason) {
+    return client.isReplaying()
+        ? new OutcomeUnknownException(
+            0, reason.getMessage() + "; offer it again before any other", null)
+        : reason;
   }
 
   private void checkAnswerDue(final long deadlineNs, final Duration timeout, final ReadKind kind) {

@@ -107,14 +107,13 @@ final class CommandStream extends Retransmitter {
 
   /**
    * The leader lives. Where it has said so very often and not answered the oldest command, all are
-   * sent again by a new attempt: whatever has lost them, nobody waits for ever. Each time that does
-   * not help it has twice as long, as it may only be slow.
+   * sent again by a new attempt: whatever has lost them, nobody waits for ever. From then on it has
+   * twice as long, for later commands too: it may only be slow, and this makes it slower.
    */
   void onAlive() {
     if (awaited != open.first() || awaited >= nextToSend()) {
       awaited = open.first();
       signsOfLife = 0;
-      patience = LEAST_PATIENCE;
     } else if (++signsOfLife >= patience) {
       signsOfLife = 0;
       patience *= 2;

@@ -173,7 +173,7 @@ final class LeaderConnection {
     return problem;
   }
 
-  /** Whether the last node that refused will always do so. */
+  /** Whether no leader is connected, and the last node that refused will always do so. */
   boolean isUnwelcome() {
     return isUnwelcome;
   }
@@ -292,7 +292,7 @@ final class LeaderConnection {
     if (!isSearching() && link != leader) {
       leaveAlone(link);
     } else {
-      isUnwelcome = FOR_GOOD.contains(kind);
+      isUnwelcome = FOR_GOOD.contains(kind) && (leader == null || link == leader);
       refusedNs = nowNs;
       note(reason);
     }

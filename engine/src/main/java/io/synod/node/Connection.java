@@ -75,6 +75,9 @@ final class Connection {
   /** Who the client is, as it has proved in its newest attempt; null where it has not yet. */
   String principal;
 
+  /** Who it was when it last proved that, by whichever attempt; null where it never has. */
+  String lastPrincipal;
+
   long strangeSinceNs;
 
   /** What it was last asked to prove in this attempt, and what names that; 0 before. */
@@ -140,6 +143,9 @@ final class Connection {
 
   /** Why it is refused, where the refusal's name does not say it; in words. */
   String reason = "";
+
+  /** Whether a message of it had to wait for room since the last check. */
+  boolean isPaused;
 
   boolean aliveDue;
   boolean isBusy;

@@ -66,7 +66,6 @@ final class Connections implements ReplySink, QueryApplier.Sink {
   private int leaderId = -1;
   private int opened;
   private long nowNs;
-  private long deafNs;
   private long checkedNs;
 
   Connections(
@@ -430,9 +429,7 @@ final class Connections implements ReplySink, QueryApplier.Sink {
   }
 
   private Connection add(final ConnectRequest request) {
-    if (all.size() >= (request.standsBy() ? limit / 2 : limit + EXTRA_SESSIONS)
-        || opened == MOST_OPENED
-        || Doorkeeper.isCrowded(all)) {
+    if (opened == MOST_OPENED || !Doorkeeper.hasRoom(all, request, limit)) {
       return null;
     }
     opened++;
@@ -499,11 +496,9 @@ final class Connections implements ReplySink, QueryApplier.Sink {
 
   /** Lets go of clients that are silent, or leave their replies unread. */
   private int check() {
-    if (nowNs - checkedNs > 2 * CHECK_INTERVAL_NS) {
-      // This node was stopped for a while: it has not listened, so silence means nothing.
-      deafNs = nowNs;
-      keeper.onDeaf(nowNs);
-    }
+    // While this node stood still it has not listened: that is nobody's silence.
+    final long stallNs = Math.max(0, nowNs - checkedNs - 2 * CHECK_INTERVAL_NS);
+    keeper.onStall(nowNs, stallNs);
     checkedNs = nowNs;
     doorkeeper.onInterval();
     opened = 0;
@@ -511,7 +506,8 @@ final class Connections implements ReplySink, QueryApplier.Sink {
     int work = 0;
     for (int i = all.size() - 1; i >= 0; i--) {
       final Connection connection = all.get(i);
-      final long silentNs = nowNs - Math.max(connection.heardNs, deafNs);
+      connection.heardNs = Math.min(nowNs, connection.heardNs + stallNs);
+      final long silentNs = nowNs - connection.heardNs;
       if (silentNs > (connection.mayAsk() ? timeoutNs : Math.min(timeoutNs, GRACE_NS))
           || Doorkeeper.isOverdue(connection, nowNs)) {
         counts.expired++;
@@ -520,7 +516,11 @@ final class Connections implements ReplySink, QueryApplier.Sink {
       } else if (connection.isUnread(nowNs, timeoutNs / UNREAD_SHARE)) {
         cutOff(connection);
         work++;
+      } else if (connection.isPaused && connection.mayAsk()) {
+        // Its signs of life wait behind what is not taken, and it would take this node for dead.
+        onKeepAlive(connection);
       }
+      connection.isPaused = false;
     }
     return work;
   }

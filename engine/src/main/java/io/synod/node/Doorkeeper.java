@@ -56,13 +56,22 @@ final class Doorkeeper {
     questions = MOST_QUESTIONS;
   }
 
-  /** Whether there are too many strangers for another one. */
-  static boolean isCrowded(final List<Connection> connections) {
+  /**
+   * Whether there is room for another connection. Those that only read have a bound of their own:
+   * when this node comes to lead, they must not keep out who has a session.
+   */
+  static boolean hasRoom(
+      final List<Connection> connections, final ConnectRequest request, final int sessionLimit) {
     int strangers = 0;
+    int alike = 0;
     for (int i = 0; i < connections.size(); i++) {
       strangers += connections.get(i).principal == null ? 1 : 0;
+      alike += (connections.get(i).wantedWindow == 0) == (request.window() == 0) ? 1 : 0;
     }
-    return strangers >= MOST_STRANGERS;
+    final int most = sessionLimit + Connections.EXTRA_SESSIONS;
+    return strangers < MOST_STRANGERS
+        && alike < (request.standsBy() ? sessionLimit / 2 : most)
+        && connections.size() < 2 * most;
   }
 
   /** Whether a client has not said who it is for too long. */
@@ -102,6 +111,7 @@ final class Doorkeeper {
     final Verdict verdict = ask(credentials, connection.challenge);
     if (verdict instanceof Admitted admitted) {
       connection.principal = admitted.principal();
+      connection.lastPrincipal = connection.principal;
     } else if (verdict instanceof Challenged challenged) {
       connection.ask(challenged.challenge());
     } else if (verdict instanceof Refused refused) {

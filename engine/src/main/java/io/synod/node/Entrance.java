@@ -178,7 +178,7 @@ final class Entrance {
    * told: it is not the one who opened the session, or another goes on with that.
    */
   boolean mayReplace(final Connection former, final Connection connection) {
-    if (former.principal != null && !former.principal.equals(connection.principal)) {
+    if (!connection.principal.equals(former.lastPrincipal)) {
       if (owns(connection)) {
         return true;
       }

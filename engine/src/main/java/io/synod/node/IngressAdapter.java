@@ -410,7 +410,7 @@ final class IngressAdapter implements ControlledFragmentHandler {
     if (connection == null) {
       return Action.CONTINUE;
     }
-    if (connection.isAccepted && !proposer.close(connection.sessionId)) {
+    if (connection.isAccepted && !proposer.close(connection.sessionId, connection.attempt)) {
       return pause(connection);
     }
     connections.onDisconnect(connection);
@@ -437,6 +437,7 @@ final class IngressAdapter implements ControlledFragmentHandler {
   /** The message waits, and with it what the client sent since: it is heard all the same. */
   private Action pause(final Connection connection) {
     isPaused = true;
+    connection.isPaused = true;
     connections.onHeard(connection);
     return Action.ABORT;
   }

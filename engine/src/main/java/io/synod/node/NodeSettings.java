@@ -276,7 +276,12 @@ final class NodeSettings {
               + " state machine fails stops");
 
   static final Setting<Long> SESSION_LIMIT =
-      number("session.limit", 1024L, 1, 1 << 16, "Most sessions of clients at once");
+      number(
+          "session.limit",
+          1024L,
+          1,
+          1 << 16,
+          "Most sessions of clients at once; as many clients again may only read");
 
   static final Setting<String> KEY_FILE =
       new Setting<>(

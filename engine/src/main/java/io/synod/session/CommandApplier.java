@@ -370,7 +370,10 @@ public final class CommandApplier {
           replies.onAttemptOutdated(session, attempt);
         }
       } else if (kind == EntryKind.SESSION_CLOSE) {
-        end(session, SessionEnd.CLOSED);
+        // Like a command, it may be chosen after another process has gone on with the session.
+        if (attempt == 0 || attempt >= session.attempt()) {
+          end(session, SessionEnd.CLOSED);
+        }
       } else if (session.isOverdue(clusterTimeNs)) {
         // Else something of the session was chosen after the leader had judged it.
         expired++;

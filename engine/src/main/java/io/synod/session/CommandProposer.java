@@ -171,10 +171,11 @@ public final class CommandProposer {
    * Takes a client's wish to end its session.
    *
    * @param sessionId of the session.
+   * @param attempt by which the client is connected: behind a later one, the wish counts no more.
    * @return false where there is no room for it now.
    */
-  public boolean close(final long sessionId) {
-    return mark(EntryKind.SESSION_CLOSE, sessionId, 0);
+  public boolean close(final long sessionId, final long attempt) {
+    return mark(EntryKind.SESSION_CLOSE, sessionId, attempt);
   }
 
   /**

@@ -78,12 +78,16 @@ public final class SessionKeeper {
   }
 
   /**
-   * This node did not listen to its clients until now: their silence means nothing.
+   * This node has stood still. Where that was long, all clients have the whole timeout again. A
+   * short stall makes no living session overdue, and must not keep dead ones for ever.
    *
    * @param nowNs monotonic time in nanoseconds.
+   * @param lengthNs of the stall, from 0.
    */
-  public void onDeaf(final long nowNs) {
-    listeningSinceNs = nowNs;
+  public void onStall(final long nowNs, final long lengthNs) {
+    if (lengthNs >= intervalNs) {
+      listeningSinceNs = nowNs;
+    }
   }
 
   /**

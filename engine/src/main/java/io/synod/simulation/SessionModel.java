@@ -176,7 +176,8 @@ final class SessionModel {
         session.lastActiveNs = timeNs;
         session.attempt = Math.max(session.attempt, mark.attempt());
       } else if (entry.kind() == EntryKind.SESSION_CLOSE
-          || timeNs - session.lastActiveNs >= session.timeoutNs) {
+          ? mark.attempt() == 0 || mark.attempt() >= session.attempt
+          : timeNs - session.lastActiveNs >= session.timeoutNs) {
         sessions.remove(mark.sessionId());
         due.add(
             Due.of(

@@ -97,6 +97,31 @@ class AuthenticationTest {
     }
   }
 
+  @Test
+  void shouldNotTakeItselfForUnwelcomeWhenAFollowerRefusesWhileTheLeaderIsSlow() {
+    final Authenticator nobody = (credentials, challenge) -> new Authenticator.Refused("not here");
+    try (TestCluster cluster =
+        new TestCluster(
+            directory,
+            BASE_PORT,
+            context ->
+                context.authenticator(context.nodeId() == 1 ? Authenticator.EVERYBODY : nobody),
+            "server",
+            "observer")) {
+      cluster.startAll(2);
+      final SynodClient client =
+          cluster.connect(cluster.clientContext(1, 2).leaderTimeoutMs(600_000));
+      cluster.await("a connection", client::isConnected);
+      final SynodNode slow = cluster.pause(1);
+      final long before = cluster.counter(2, "refusals to clients");
+      cluster.await("refusals", () -> cluster.counter(2, "refusals to clients") > before + 2);
+      cluster.resume(1, slow);
+
+      assertTrue(client.isConnected());
+      assertFalse(client.isUnwelcome());
+    }
+  }
+
   /** Whoever reads a snapshot or the network knows the names of all sessions. */
   @Test
   void shouldCutNobodyOffForSomebodyWhoOnlyKnowsTheSession() throws IOException {

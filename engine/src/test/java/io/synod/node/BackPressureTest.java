@@ -12,6 +12,7 @@ import io.synod.journal.FailingJournals;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -103,6 +104,39 @@ class BackPressureTest implements ConnectionListener {
       cluster.await("relief", () -> pressures.size() == 2);
       cluster.await("all replies", () -> !client.hasOpenCommands());
       assertEquals(taken, machine.commands());
+    }
+  }
+
+  @Test
+  void shouldStayConnectedWhileItsCommandsWaitForLongerThanALeaderMayBeSilent() {
+    final FailingJournals disk = new FailingJournals();
+    try (TestCluster cluster =
+        new TestCluster(
+            directory,
+            BASE_PORT,
+            context ->
+                context
+                    .durability(Durability.DURABLE)
+                    .windowInstances(WINDOW)
+                    .electionTimeoutMs(2_000),
+            "server")) {
+      cluster.resume(
+          1, SynodNode.invoked(cluster.context(1).founding(true), new EchoMachine(), disk::open));
+      final SynodClient client = connect(cluster, cluster.clientContext(1).leaderTimeoutMs(500));
+      disk.hold(true);
+      try {
+        for (int i = 0; i < 2 * WINDOW; i++) {
+          assertTrue(client.offer(command, 0, LONG) > 0);
+        }
+        cluster.await("a full window", () -> cluster.counter(1, "polls of clients paused") > 0);
+        final long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
+        cluster.await("two timeouts", () -> System.nanoTime() - endNs > 0);
+      } finally {
+        disk.hold(false);
+      }
+      cluster.await("all replies", () -> !client.hasOpenCommands());
+      assertTrue(client.isConnected());
+      assertEquals(1, client.connections());
     }
   }
 

@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.ClientContext;
+import io.synod.client.OutcomeUnknownException;
 import io.synod.client.SessionEndedException;
 import io.synod.client.SessionToken;
 import io.synod.client.SynodClient;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -148,6 +150,9 @@ class ResumedSessionTest {
         final String first = replies.get(2);
 
         try (SynodClient next = client(cluster, dead.sessionToken(), 3)) {
+          // Nobody drives the node: it is not sent now, but it was applied.
+          assertThrows(
+              OutcomeUnknownException.class, () -> next.call(command, 0, 8, Duration.ofMillis(1)));
           await(cluster, next, "the session", next::isConnected);
           replies.clear();
           send(cluster, next, 1);

@@ -1,5 +1,6 @@
 package io.synod.node;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.aeron.Publication;
@@ -15,6 +16,8 @@ import io.synod.paxos.Replica;
 import io.synod.paxos.Upcalls;
 import io.synod.paxos.ValueView;
 import io.synod.paxos.VoteRanges;
+import io.synod.service.Authenticator.Admitted;
+import io.synod.service.Authenticator.Undecided;
 import io.synod.session.BatchBuilder;
 import io.synod.session.CommandApplier;
 import io.synod.session.CommandProposer;
@@ -40,6 +43,9 @@ class ShortLeadershipsTest implements Upcalls {
   private static final long NO_SESSION = 0;
   private static final long FAR_SESSION = 1L << 40;
   private static final int LENGTH = 1024;
+  private static final long CLIENT = 7;
+  private static final int WINDOW = 16;
+  private static final String UNDECIDED = "?";
 
   private final Client client = new Client();
   private Replica replica;
@@ -56,6 +62,11 @@ class ShortLeadershipsTest implements Upcalls {
             .nodeId(1)
             .members("1=127.0.0.1:20000,2=127.0.0.1:20010,3=127.0.0.1:20020")
             .dataDirectory(Path.of("unused"))
+            .authenticator(
+                (credentials, challenge) -> {
+                  final String name = new String(credentials, UTF_8);
+                  return name.equals(UNDECIDED) ? new Undecided() : new Admitted(name);
+                })
             .conclude();
     final Peers takeAll =
         (Peers)
@@ -150,6 +161,63 @@ class ShortLeadershipsTest implements Upcalls {
     assertEquals(List.of("connected 1", "connected 2"), client.told);
   }
 
+  @Test
+  void shouldExpireADeadSessionAlthoughItStallsNowAndThen() {
+    ask(NO_SESSION, 1);
+    for (int i = 0; i < 200; i++) {
+      choose();
+      nowNs += TimeUnit.MILLISECONDS.toNanos(i % 20 == 0 ? 400 : 100);
+    }
+
+    assertEquals(1, applier.expired());
+  }
+
+  @Test
+  void shouldGiveAClientTimeToComeBackAfterALongStall() {
+    ask(NO_SESSION, 1);
+    choose();
+    connections.onDisconnect(connections.find(client.sessionId));
+    nowNs += TimeUnit.MINUTES.toNanos(1);
+    for (int i = 0; i < 50; i++) {
+      choose();
+      nowNs += TimeUnit.MILLISECONDS.toNanos(100);
+    }
+
+    assertEquals(1, applier.sessions().size());
+  }
+
+  @Test
+  void shouldLetASessionInHoweverManyOnlyRead() {
+    for (int reader = 100; reader < 1300; reader++) {
+      nowNs += TimeUnit.MILLISECONDS.toNanos(1);
+      ask(reader, NO_SESSION, 1, 0, "127.0.0.1:1", "");
+    }
+    client.told.clear();
+
+    ask(NO_SESSION, 2);
+    choose();
+
+    assertEquals(List.of("connected 2"), client.told);
+  }
+
+  @Test
+  void shouldLetTheOwnerInWhileAnotherPrincipalIsHalfWayThroughALaterAttempt() {
+    ask(NO_SESSION, 1);
+    choose();
+    connections.onDisconnect(connections.find(client.sessionId));
+    replica.giveWay();
+    ask(CLIENT, client.sessionId, 100, WINDOW, "127.0.0.1:2", "thief");
+    ask(CLIENT, client.sessionId, 101, WINDOW, "127.0.0.1:2", UNDECIDED);
+    lead();
+    choose();
+    client.told.clear();
+
+    ask(client.sessionId, 2);
+    choose();
+
+    assertEquals(List.of("connected 2"), client.told);
+  }
+
   @Override
   public void onChosen(final long instance, final long ballot, final ValueView value) {
     applier.apply(instance, value.buffer(), value.offset(), value.length());
@@ -186,12 +254,21 @@ class ShortLeadershipsTest implements Upcalls {
   }
 
   private void ask(final long sessionId, final long attempt) {
+    ask(CLIENT, sessionId, attempt, WINDOW, "127.0.0.1:1", "");
+  }
+
+  private void ask(
+      final long id,
+      final long sessionId,
+      final long attempt,
+      final int window,
+      final String at,
+      final String who) {
     final int version = MessageHeaderDecoder.SCHEMA_VERSION;
-    final String at = "127.0.0.1:1";
-    final byte[] nobody = {};
+    final byte[] name = who.getBytes(UTF_8);
     connections.onConnect(
         new ConnectRequest(
-            version, 1, 7, 8, sessionId, attempt, 16, false, at, 0, nobody, 0, false, 1, false));
+            version, 1, id, 8, sessionId, attempt, window, false, at, 0, name, 0, false, 1, false));
     run();
   }
 

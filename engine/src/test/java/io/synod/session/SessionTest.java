@@ -140,6 +140,19 @@ class SessionTest {
   }
 
   @Test
+  void shouldNotCloseASessionForAClientThatAnotherHasFollowed() {
+    final long session = open(1);
+    builder.appendMark(EntryKind.SESSION_KEEP_ALIVE, session, 7);
+    builder.appendMark(EntryKind.SESSION_CLOSE, session, 6);
+    apply();
+    assertEquals(1, applier.sessions().size());
+
+    builder.appendMark(EntryKind.SESSION_CLOSE, session, 7);
+    apply();
+    assertEquals(0, applier.sessions().size());
+  }
+
+  @Test
   void shouldApplyNothingOfASessionWhenItHasEnded() {
     final long session = open(1);
     mark(EntryKind.SESSION_CLOSE, session);
