@@ -231,7 +231,10 @@ public final class LoadGenerator implements Agent {
       sent.setRelease(sent.getPlain() + count);
     }
     // Behind the count: who finds it stopped believes that all replies are there.
-    stopped |= isLast;
+    // Never written back as it was read: another thread may stop it in between.
+    if (isLast) {
+      stopped = true;
+    }
     return count;
   }
 

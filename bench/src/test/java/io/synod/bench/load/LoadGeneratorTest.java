@@ -29,6 +29,30 @@ class LoadGeneratorTest {
     assertEquals(7, load.sent());
   }
 
+  /** A stop that was lost looked like a cluster that leaves a whole window unanswered. */
+  @Test
+  void shouldNeverLoseAStopThatComesWhileItWorks() throws InterruptedException {
+    for (int i = 0; i < 500; i++) {
+      final LoadGenerator load = generator(CommandSource.echo(LENGTH), Pacing.closed(1));
+      connection.isStalled = true;
+      final Thread worker =
+          new Thread(
+              () -> {
+                while (!Thread.currentThread().isInterrupted()) {
+                  load.doWork();
+                }
+              });
+      worker.start();
+      TimeUnit.MILLISECONDS.sleep(1);
+
+      load.stop();
+      worker.interrupt();
+      worker.join();
+
+      assertTrue(load.isDone(), "lost in try " + i);
+    }
+  }
+
   @Test
   void shouldCountOnceWhenAReplyComesTwice() {
     final LoadGenerator load = generator(CommandSource.echo(LENGTH), Pacing.closed(1));
