@@ -32,7 +32,6 @@ import io.synod.telemetry.LatencyFigures;
 import io.synod.telemetry.StateHash;
 import io.synod.transport.AeronRuntime;
 import io.synod.transport.PeerTransport;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -198,8 +197,8 @@ final class NodeAgent implements Agent, Upcalls {
   }
 
   /** The counters as they stand; may be called by any thread. */
-  Map<String, Long> counters() {
-    return countersFile.values();
+  CountersFile counters() {
+    return countersFile;
   }
 
   /** What was timed; may be called by any thread. */
@@ -313,7 +312,7 @@ final class NodeAgent implements Agent, Upcalls {
     work += transport.doWork(startNs);
     if (startNs - publishedNs >= PUBLISH_INTERVAL_NS) {
       publishedNs = startNs;
-      counters.doSlowWork(replica);
+      counters.doSlowWork(startNs, replica);
       condition.tell();
       feed.onPublished(applier.tables().published());
       answerStateHash();

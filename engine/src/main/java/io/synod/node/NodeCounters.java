@@ -9,6 +9,7 @@ import io.synod.transport.TransportCounts;
 import io.synod.wire.DropReason;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.status.AtomicCounter;
 
@@ -17,7 +18,7 @@ final class NodeCounters {
   /** Counter of the first instance that is damaged and not repaired; 0 for none. */
   static final String FIRST_DAMAGED = "first damaged instance";
 
-  private static final int STEADY_STRIDE = 10;
+  private static final long STEADY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private final CountersFile file;
   private final List<AtomicCounter> counters = new ArrayList<>();
@@ -25,7 +26,7 @@ final class NodeCounters {
   private long appliedThrough;
   private int leaderId;
   private boolean isLeader;
-  private long calls;
+  private long publishedNs;
 
   NodeCounters(final CountersFile file) {
     this.file = file;
@@ -99,9 +100,9 @@ final class NodeCounters {
 
   /**
    * Call each millisecond. To copy all takes as long as several commits, so while these follow each
-   * other under one leader it is done every tenth time.
+   * other under one leader it is done every 10 ms.
    */
-  void doSlowWork(final Replica replica) {
+  void doSlowWork(final long nowNs, final Replica replica) {
     final boolean isSteady =
         replica.appliedThrough() > appliedThrough + 1
             && replica.leaderId() == leaderId
@@ -109,7 +110,8 @@ final class NodeCounters {
     appliedThrough = replica.appliedThrough();
     leaderId = replica.leaderId();
     isLeader = replica.isLeader();
-    if (!isSteady || ++calls % STEADY_STRIDE == 0) {
+    if (!isSteady || nowNs - publishedNs >= STEADY_INTERVAL_NS) {
+      publishedNs = nowNs;
       publish();
     }
   }

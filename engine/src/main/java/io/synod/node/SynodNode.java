@@ -179,7 +179,18 @@ public final class SynodNode implements AutoCloseable, StatusSource {
    * @return true for the leader.
    */
   public boolean isLeader() {
-    return counters().getOrDefault("leads", 0L) == 1;
+    return counter("leads", 0) == 1;
+  }
+
+  /**
+   * One of {@link #counters()}, without their garbage: for who asks often. Up to 10 ms old.
+   *
+   * @param name of the counter.
+   * @param otherwise the answer where there is none of that name, or the node is closed.
+   * @return its value.
+   */
+  public long counter(final String name, final long otherwise) {
+    return agent.counters().value(name, otherwise);
   }
 
   @Override
@@ -189,7 +200,7 @@ public final class SynodNode implements AutoCloseable, StatusSource {
 
   @Override
   public Map<String, Long> counters() {
-    return agent.counters();
+    return agent.counters().values();
   }
 
   @Override

@@ -8,6 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.agrona.BufferUtil;
@@ -35,6 +36,7 @@ public final class CountersFile implements AutoCloseable {
 
   private final MappedByteBuffer mapped;
   private final CountersManager counters;
+  private final Map<String, AtomicCounter> byName = new HashMap<>();
   private boolean isClosed;
 
   private CountersFile(final MappedByteBuffer mapped) {
@@ -118,8 +120,22 @@ public final class CountersFile implements AutoCloseable {
    * @param name in words, each once.
    * @return the counter, at 0.
    */
-  public AtomicCounter add(final String name) {
-    return counters.newCounter(name);
+  public synchronized AtomicCounter add(final String name) {
+    final AtomicCounter counter = counters.newCounter(name);
+    byName.put(name, counter);
+    return counter;
+  }
+
+  /**
+   * One counter as it stands. May be called by any thread, and allocates nothing.
+   *
+   * @param name of the counter.
+   * @param otherwise the answer where there is none of that name, or the file is closed.
+   * @return its value.
+   */
+  public synchronized long value(final String name, final long otherwise) {
+    final AtomicCounter counter = isClosed ? null : byName.get(name);
+    return counter == null ? otherwise : counter.get();
   }
 
   /**

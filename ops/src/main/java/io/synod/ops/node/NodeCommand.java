@@ -19,8 +19,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -95,20 +95,22 @@ public final class NodeCommand implements Callable<Integer> {
   private static int watch(final SynodNode node, final NodeContext context, final PrintWriter out) {
     long leader = Long.MIN_VALUE;
     long ballot = 0;
+    final Future<?> ended = node.ended();
+    // Without garbage: to collect it would stop the node, too.
     while (true) {
-      final Map<String, Long> counters = node.counters();
-      final long newLeader = counters.getOrDefault("leader", -1L);
-      final long newBallot = counters.getOrDefault("ballot", 0L);
+      final long newLeader = node.counter("leader", -1);
+      final long newBallot = node.counter("ballot", 0);
       if (newLeader != leader || (newLeader >= 0 && newBallot != ballot)) {
         leader = newLeader;
         ballot = newBallot;
         say(out, context, standing(context.nodeId(), leader, ballot));
       }
       try {
-        node.ended().get(WATCH_MS, TimeUnit.MILLISECONDS);
-        return 0;
-      } catch (final TimeoutException ignored) {
-        // It runs on.
+        TimeUnit.MILLISECONDS.sleep(WATCH_MS);
+        if (ended.isDone()) {
+          ended.get();
+          return 0;
+        }
       } catch (final InterruptedException e) {
         return 0;
       } catch (final ExecutionException | CompletionException e) {
