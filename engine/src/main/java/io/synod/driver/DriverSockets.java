@@ -5,6 +5,7 @@ import static org.agrona.BitUtil.CACHE_LINE_LENGTH;
 import io.aeron.driver.Configuration;
 import io.aeron.driver.DataPacketDispatcher;
 import io.aeron.driver.MediaDriver;
+import io.aeron.driver.ThreadingMode;
 import io.aeron.driver.media.ReceiveChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
 import io.aeron.logbuffer.FrameDescriptor;
@@ -66,6 +67,10 @@ public final class DriverSockets {
    * @return the same context.
    */
   public MediaDriver.Context configure(final MediaDriver.Context context) {
+    if (context.threadingMode() == ThreadingMode.INVOKER) {
+      // Reports are heard in whole turns only: then in each, also where it has sent something.
+      context.sendToStatusMessagePollRatio(1);
+    }
     return context
         .nakUnicastRetryDelayRatio(RETRY_DELAY_RATIO)
         .asyncExecutorIdleStrategy(helperIdle())

@@ -25,7 +25,8 @@ public final class InvokedDriver {
   /** Half of Aeron's default window: receivers report before their senders have to wait. */
   static final int MOST_BYTES = 64 * 1024;
 
-  private static final int MOST_SENDS = 32;
+  /** So long sockets are left unread while much is sent, or many streams looked after. */
+  private static final long MOST_SEND_NS = TimeUnit.MICROSECONDS.toNanos(300);
 
   /** Turns follow each other while they find work. With many streams one is as long as this. */
   private static final long MOST_TURNS_NS = TimeUnit.MICROSECONDS.toNanos(50);
@@ -82,12 +83,12 @@ public final class InvokedDriver {
   public void send() {
     sockets.hearReports(false);
     try {
-      int sends = 0;
+      final long startNs = System.nanoTime();
       do {
         final int sent = sender.doWork();
         bytes += sent;
         hasRest = sent > 0;
-      } while (hasRest && ++sends < MOST_SENDS);
+      } while (hasRest && System.nanoTime() - startNs < MOST_SEND_NS);
     } catch (final Exception e) {
       errors.onError(e);
     } finally {

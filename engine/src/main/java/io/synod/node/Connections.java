@@ -29,9 +29,6 @@ import org.agrona.concurrent.EpochNanoClock;
  * cut off; it may connect again.
  */
 final class Connections implements ReplySink, QueryApplier.Sink {
-  /** Clients that are not accepted, and are being told so, beyond the limit. */
-  static final int EXTRA_SESSIONS = 64;
-
   /** Most streams to clients that are opened between two checks: the driver does one in a turn. */
   private static final int MOST_OPENED = 256;
 

@@ -17,6 +17,9 @@ import java.util.function.Consumer;
  * time, and the authenticator is asked only so often.
  */
 final class Doorkeeper {
+  /** Clients that are not accepted, and are being told so, beyond the limit. */
+  private static final int EXTRA_SESSIONS = 64;
+
   static final int MOST_STRANGERS = 64;
   static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(2);
 
@@ -68,10 +71,15 @@ final class Doorkeeper {
       strangers += connections.get(i).principal == null ? 1 : 0;
       alike += (connections.get(i).wantedWindow == 0) == (request.window() == 0) ? 1 : 0;
     }
-    final int most = sessionLimit + Connections.EXTRA_SESSIONS;
+    final int most = mostConnections(sessionLimit);
     return strangers < MOST_STRANGERS
-        && alike < (request.standsBy() ? sessionLimit / 2 : most)
-        && connections.size() < 2 * most;
+        && alike < (request.standsBy() ? sessionLimit / 2 : most / 2)
+        && connections.size() < most;
+  }
+
+  /** Half of them with a session, half only reading. */
+  static int mostConnections(final int sessionLimit) {
+    return 2 * (sessionLimit + EXTRA_SESSIONS);
   }
 
   /** Whether a client has not said who it is for too long. */

@@ -91,7 +91,7 @@ final class IngressAdapter implements ControlledFragmentHandler {
         new LongMessages(
             this,
             Math.max(maxCommandLength, MAX_ENDPOINT_LENGTH + Credentials.MAX_LENGTH) + MOST_HEADERS,
-            context.sessionLimit() + Connections.EXTRA_SESSIONS,
+            Doorkeeper.mostConnections(context.sessionLimit()),
             this::onDropped);
     subscription = subscriptions.apply(this::onStreamEnded);
     silent =

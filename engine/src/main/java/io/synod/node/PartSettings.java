@@ -142,7 +142,7 @@ final class PartSettings {
             .mtuBytes(context.mtu())
             .termBytes(context.termLength())
             // One that went is heard for a moment more, beside the one that took its place.
-            .maxSenders(2 * (context.sessionLimit() + Connections.EXTRA_SESSIONS))
+            .maxSenders(2 * Doorkeeper.mostConnections(context.sessionLimit()))
             .maxValueBytes(maxValueLength(context));
     for (final ClusterMember each : context.clusterMembers()) {
       final Endpoint endpoint = each.endpoint();

@@ -1,5 +1,6 @@
 package io.synod.session;
 
+import java.util.function.Consumer;
 import org.agrona.concurrent.EpochNanoClock;
 
 /**
@@ -31,6 +32,7 @@ public final class SessionKeeper {
   private final CommandProposer proposer;
   private final EpochNanoClock clock;
   private final Presence presence;
+  private final Consumer<ClientSession> looker = this::look;
   private final long intervalNs;
   private boolean isLeading;
   private long listeningSinceNs;
@@ -104,7 +106,7 @@ public final class SessionKeeper {
     dueNs = nowNs + intervalNs;
     clusterNowNs = Math.max(applier.clusterTimeNs(), clock.nanoTime());
     work = 0;
-    applier.sessions().forEach(this::look);
+    applier.sessions().forEach(looker);
     return work;
   }
 

@@ -70,11 +70,13 @@ class CommitCostTest {
     cluster.await(
         "replies",
         () -> {
-          while (sent - replied < OPEN && client.offer(command, 0, LENGTH) > 0) {
+          while (sent < target && sent - replied < OPEN && client.offer(command, 0, LENGTH) > 0) {
             sent++;
           }
           return replied >= target;
         });
+    // Counters are exact from then on.
+    cluster.awaitHashes(1, 2, 3);
   }
 
   private static Map<String, Long> totals(final TestCluster cluster, final int leader) {

@@ -1,6 +1,5 @@
 package io.synod.node;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.Aeron;
@@ -100,7 +99,7 @@ class HostileClientTest {
       final SynodClient client = cluster.connect(cluster.clientContext(1));
       cluster.await("room", () -> client.offer(bytes, 0, 8) > 0);
       cluster.await("the reply", () -> !client.hasOpenCommands());
-      assertEquals(2, cluster.counter(1, "sessions"));
+      cluster.await("its session", () -> cluster.counter(1, "sessions") == 2);
     }
   }
 

@@ -85,7 +85,7 @@ class SnapshotTest {
       cluster.start(away, false, new EchoMachine());
 
       cluster.await("all to be applied", () -> applied(cluster, 3_300, away));
-      assertTrue(cluster.counter(away, "snapshots fetched") >= 1);
+      cluster.await("its count", () -> cluster.counter(away, "snapshots fetched") >= 1);
       run(cluster, client, 100);
       assertSameState(cluster, 1, 2, 3);
       // And it counts again: with another one away, its vote is needed.

@@ -31,7 +31,7 @@ import org.agrona.IoUtil;
  * it. The backup has its name only once it is whole and on disk.
  */
 final class BackupRun {
-  private static final long PUBLISH_MS = 20;
+  private static final long PUBLISH_MS = 100;
   private static final long CATCH_UP_NS = TimeUnit.SECONDS.toNanos(60);
   private static final int PART_LENGTH = 64 * 1024;
 
@@ -72,7 +72,7 @@ final class BackupRun {
 
   /** What the leader has applied by now: every reply that was sent before is of it, or before. */
   private long committed() throws InterruptedException {
-    // Its counters may be a millisecond old.
+    // Its counters may be 10 ms and a duty cycle old.
     Thread.sleep(PUBLISH_MS);
     for (final NodeStatus node : statuses()) {
       if (node.counter("leads") == 1) {

@@ -45,6 +45,8 @@ final class StartStudy {
     final Map<String, Long> counters;
     try (Nodes nodes = start(directory, Service.ECHO)) {
       fill(nodes, CommandSource.echo(LENGTH).first(commands));
+      // Counters are exact from then on.
+      nodes.leader().stateHash().join();
       counters = nodes.leader().counters();
     }
     final Start start = restart(directory, Service.ECHO, counters.get(APPLIED));
