@@ -237,6 +237,15 @@ public final class QueryApplier {
   }
 
   /**
+   * Whether queries wait for a confirmation, or for their turn behind it.
+   *
+   * @return false where none does.
+   */
+  public boolean hasWaiting() {
+    return waiting != null && waiting.size() > 0;
+  }
+
+  /**
    * Answers those that have waited long enough.
    *
    * @return how many.

@@ -205,8 +205,8 @@ public final class BenchCommand implements Callable<Integer> {
             "queries by a confirmed index and by lease, beside the log",
             () ->
                 (quick
-                        ? new ReadComparison(out, port, 1, 2_000, 2_000)
-                        : new ReadComparison(out, port, 3, 4_000, 5_000))
+                        ? new ReadComparison(out, port, 1, 500, 2_000)
+                        : new ReadComparison(out, port, 5, 500, 2_000))
                     .run()));
     all.add(
         new Comparison(

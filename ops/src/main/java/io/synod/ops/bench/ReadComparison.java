@@ -12,6 +12,8 @@ import io.synod.ops.process.LocalCluster;
 import io.synod.ops.process.WorkDirectory;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,12 +27,15 @@ import java.util.Map;
 final class ReadComparison {
   private static final int LENGTH = 64;
   private static final int ONE = 1;
+  private static final int FEW = 64;
   private static final int MANY = 1024;
 
   /** As many as keep both cores of a small machine busy. */
   private static final int MOST = 4096;
 
+  private static final Measurement WARM_UP = new Measurement(Idle.YIELD, 20_000, 1);
   private static final double LEAST_RATIO = 2;
+  private static final String BOTH_CORES = "0-1";
   private static final String LOG = "log";
   private static final String CONFIRMED = "confirmed";
   private static final String LEASE = "lease";
@@ -59,23 +64,67 @@ final class ReadComparison {
             new LocalCluster(
                 directory.path(), port, Map.of("lease.ms", "200"), List.of("--service=echo"));
         SynodConnection connection = new SynodConnection(cluster.client().maxOpenCommands(MOST))) {
+      // Else what is measured first pays for the compilers, and the log looks slower than it is.
+      out.println("warm-up, not measured: the JVMs compile their code");
+      out.flush();
+      WARM_UP.run(LOG, connection, LENGTH, FEW);
+      WARM_UP.run(CONFIRMED, connection.queries(ReadKind.CONFIRMED), LENGTH, FEW);
+      final long self = ProcessHandle.current().pid();
+      final boolean isApart =
+          hasTwoCores()
+              && connection.leaderId() != SynodConnection.NO_LEADER
+              && pin(cluster.pid(connection.leaderId()), "0")
+              && pin(self, "1");
+      if (isApart) {
+        out.println(
+            "the leader keeps to one of the two cores and the client to the other, for all kinds");
+      }
       for (int round = 1; round <= rounds; round++) {
+        out.printf("%nround %d of %d%n", round, rounds);
         measure(LOG, connection);
         measure(CONFIRMED, connection.queries(ReadKind.CONFIRMED));
         measure(LEASE, connection.queries(ReadKind.LEASE));
+      }
+      if (isApart) {
+        pin(self, BOTH_CORES);
       }
     }
     return summary();
   }
 
+  /**
+   * Then Linux may leave leader and client on one for seconds, while two followers that have
+   * nothing to do yield the other to each other: they look as busy.
+   */
+  private static boolean hasTwoCores() throws IOException {
+    final Path status = Path.of("/proc/self/status");
+    return Files.exists(status)
+        && Files.readAllLines(status).contains("Cpus_allowed_list:\t" + BOTH_CORES);
+  }
+
+  private static boolean pin(final long pid, final String cores) throws InterruptedException {
+    try {
+      return new ProcessBuilder("taskset", "-a", "-p", "-c", cores, Long.toString(pid))
+              .redirectErrorStream(true)
+              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+              .start()
+              .waitFor()
+          == 0;
+    } catch (final IOException e) {
+      return false;
+    }
+  }
+
   private void measure(final String name, final Connection connection) throws InterruptedException {
+    final List<LatencyReport> rows = new ArrayList<>();
     for (final int window : new int[] {ONE, MANY, MOST}) {
       final String full = name(name, window);
       final LatencyReport report = measurement.run(full, connection, LENGTH, window);
       reports.computeIfAbsent(full, each -> new ArrayList<>()).add(report);
-      out.print(LatencyReport.table(List.of(report)));
-      out.flush();
+      rows.add(report);
     }
+    out.print(LatencyReport.table(rows));
+    out.flush();
   }
 
   private Map<String, Object> summary() {
