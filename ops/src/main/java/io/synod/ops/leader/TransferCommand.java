@@ -11,6 +11,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -28,10 +29,17 @@ final class TransferCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "HOST:PORT",
-      arity = "1..*",
+      arity = "0..*",
       split = ",",
       description = "Status pages of nodes; the leader's must be among them.")
-  private List<String> nodes;
+  private List<String> nodes = new ArrayList<>();
+
+  @Option(
+      names = "--nodes",
+      paramLabel = "HOST:PORT",
+      split = ",",
+      description = "The same, as other commands take them.")
+  private List<String> named = new ArrayList<>();
 
   @Option(
       names = "--to",
@@ -41,6 +49,10 @@ final class TransferCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    nodes.addAll(named);
+    if (nodes.isEmpty()) {
+      throw new ParameterException(spec.commandLine(), "name the nodes: HOST:PORT of each");
+    }
     final NodeStatus leader = leader();
     if (leader.settings().get("node.id").equals(Integer.toString(successor))) {
       spec.commandLine().getOut().println("node " + successor + " leads already");

@@ -215,6 +215,9 @@ public final class LoadCommand implements Callable<Integer> {
           plot, "Commit latency seen by the client", options.inWords(), List.of(report));
     }
     figures.write();
+    if (report.perSecond() == 0 && report.latencies().getTotalCount() > 0) {
+      out.println("no command was answered in the time that was measured: see synod status");
+    }
   }
 
   private ReadLoad readLoad() {
