@@ -111,10 +111,7 @@ final class BlockingCalls {
 
   /** What this process has not sent, the one before it may have. */
   private RuntimeException notSent(final NotSentException reason) {
-    return client.isReplaying()
-        ? new OutcomeUnknownException(
-            0, reason.getMessage() + "; offer it again before any other", null)
-        : reason;
+    return client.isReplaying() ? OutcomeUnknownException.ofReplay(reason) : reason;
   }
 
   private void checkAnswerDue(final long deadlineNs, final Duration timeout, final ReadKind kind) {

@@ -16,6 +16,7 @@ import org.agrona.concurrent.YieldingIdleStrategy;
 /** The client's Aeron, with a media driver of its own unless another process has one. */
 public final class ClientDriver implements AutoCloseable {
   private static final int LATE_TURNS = 1024;
+  private static final int MOST_ANSWERS = 256;
   private static final long RESOLVE_NS = TimeUnit.SECONDS.toNanos(5);
 
   /** Null where the driver is another process's. */
@@ -82,8 +83,7 @@ public final class ClientDriver implements AutoCloseable {
 
   /** As {@link #invoke()}, for who knows the time, and whether something waits to be sent. */
   int invoke(final long nowNs, final boolean hasOffered) {
-    final int work =
-        invoked == null ? conductorInvoker.invoke() : invoked.doWork(nowNs, hasOffered);
+    final int work = invoked == null ? takeAnswers() : invoked.doWork(nowNs, hasOffered);
     if (failed || aeron.isClosed()) {
       throw new IllegalStateException(
           "Aeron's client has ended: its media driver is gone, or poll was not called for "
@@ -100,6 +100,13 @@ public final class ClientDriver implements AutoCloseable {
       turns++;
     }
     return turns + invoke();
+  }
+
+  /** What a client's fellows know of its leader; null where it has none, or wants no leader. */
+  SharedSearch search(final ClientContext context) {
+    return driver == null || !context.sharedDriver() || context.readOnly()
+        ? null
+        : driver.search(context);
   }
 
   /** Opens the stream on which nodes answer. */
@@ -129,6 +136,15 @@ public final class ClientDriver implements AutoCloseable {
   @Override
   public void close() {
     CloseHelper.quietCloseAll(aeron, driver);
+  }
+
+  /** A driver answers each client to all of them, and a conductor takes one answer in a turn. */
+  private int takeAnswers() {
+    int answers = 0;
+    while (answers < MOST_ANSWERS && conductorInvoker.invoke() > 0) {
+      answers++;
+    }
+    return answers;
   }
 
   private void onError(final Throwable error) {

@@ -7,6 +7,9 @@ import io.synod.driver.InvokedDriver;
 import io.synod.driver.OwnedDirectory;
 import io.synod.driver.SharedCoreIdleStrategy;
 import io.synod.driver.SocketBuffers;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentInvoker;
@@ -24,6 +27,9 @@ final class EmbeddedDriver implements AutoCloseable {
   private static EmbeddedDriver shared;
   private static int sharers;
 
+  private record Cluster(long id, Set<String> endpoints) {}
+
+  private final Map<Cluster, SharedSearch> searches = new ConcurrentHashMap<>();
   private final DriverSockets sockets = new DriverSockets();
   private final OwnedDirectory directory;
   private final MediaDriver driver;
@@ -72,6 +78,13 @@ final class EmbeddedDriver implements AutoCloseable {
   /** Runs a driver that has no thread together with its client's conductor. */
   InvokedDriver invokedWith(final AgentInvoker client) {
     return new InvokedDriver(driver, sockets, client);
+  }
+
+  /** Of all its clients that were told of the same nodes. */
+  SharedSearch search(final ClientContext context) {
+    return searches.computeIfAbsent(
+        new Cluster(context.clusterId(), Set.copyOf(context.ingressEndpoints())),
+        cluster -> new SharedSearch());
   }
 
   String directory() {

@@ -9,7 +9,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -91,14 +90,13 @@ final class LeaderConnection {
   private final boolean standsBy;
 
   private final List<NodeLink> links = new ArrayList<>();
-  private final Set<String> leftAlone = new HashSet<>();
+  private final NodeChoice choice;
 
   private final Attempts attempts;
 
   /** One of the links, or null while no leader is connected. */
   private NodeLink leader;
 
-  private int endpointIndex = -1;
   private String problem =
       "no node has answered yet: are they up, and has this client their key if there is one?";
   private boolean isUnwelcome;
@@ -119,12 +117,12 @@ final class LeaderConnection {
 
   LeaderConnection(
       final ClientContext context,
-      final Aeron aeron,
+      final ClientDriver driver,
       final List<LocalNode> localNodes,
       final IngressPublisher publisher,
       final Listener listener) {
     this.context = context;
-    this.aeron = aeron;
+    aeron = driver.aeron();
     this.localNodes = localNodes;
     this.publisher = publisher;
     attempts =
@@ -140,6 +138,7 @@ final class LeaderConnection {
     suspicionNs = context.readOnly() ? timeoutNs : keepAliveNs + keepAliveNs / 2;
     stepNs = context.readOnly() ? timeoutNs : STEP_NS;
     standsBy = !context.readOnly() && !context.sharedDriver();
+    choice = new NodeChoice(endpoints, links, driver.search(context), suspicionNs);
   }
 
   /** Begins to look for the leader, which is to answer to an endpoint of this client. */
@@ -212,6 +211,7 @@ final class LeaderConnection {
       streamId = ofStreamId;
       isStreamEnded = false;
       link.onHeard(nowNs);
+      choice.onLeaderHeard(link.endpoint(), nowNs);
       link.nodeId(welcome.leaderId());
       keptAliveNs = nowNs;
       takenBytes = link.outlet().takenBytes();
@@ -274,7 +274,10 @@ final class LeaderConnection {
         link.renew(attempts.next());
       }
     }
-    if (redirection.isNamed() && isSearching() && links.size() < MAX_LINKS && !isLinked(to)) {
+    if (redirection.isNamed()
+        && isSearching()
+        && links.size() < MAX_LINKS
+        && !choice.isLinked(to)) {
       open(to);
       nextStepNs = nowNs + suspicionNs;
     }
@@ -324,6 +327,7 @@ final class LeaderConnection {
       return false;
     }
     leader.onHeard(nowNs);
+    choice.onLeaderHeard(leader.endpoint(), nowNs);
     return true;
   }
 
@@ -382,7 +386,7 @@ final class LeaderConnection {
   private void leaveAlone(final NodeLink link) {
     links.remove(link);
     link.close();
-    leftAlone.add(link.endpoint());
+    choice.leaveAlone(link.endpoint());
   }
 
   /** Keeps the connection, or gives it up. */
@@ -407,7 +411,7 @@ final class LeaderConnection {
     }
     if (isStreamEnded) {
       abandonLeader("the stream of the leader at " + endpoint + " has ended, or lost something");
-      if (!isLinked(endpoint)) {
+      if (!choice.isLinked(endpoint)) {
         open(endpoint);
       }
       return 1;
@@ -471,15 +475,11 @@ final class LeaderConnection {
   }
 
   private int askAnother() {
-    for (int i = 0; i < endpoints.size(); i++) {
-      endpointIndex = (endpointIndex + 1) % endpoints.size();
-      final String endpoint = endpoints.get(endpointIndex);
-      if (!isLinked(endpoint) && (isSearching() || !leftAlone.contains(endpoint))) {
-        open(endpoint);
-        return 1;
-      }
+    final String endpoint = choice.next(isSearching(), nowNs);
+    if (endpoint != null) {
+      open(endpoint);
     }
-    return 0;
+    return endpoint == null ? 0 : 1;
   }
 
   private void open(final String endpoint) {
@@ -544,7 +544,7 @@ final class LeaderConnection {
 
   private void lose(final String reason) {
     leader = null;
-    leftAlone.clear();
+    choice.onLeaderLost();
     isStreamEnded = false;
     problem = reason;
     listener.onDisconnected(reason);
@@ -573,9 +573,5 @@ final class LeaderConnection {
       }
     }
     return null;
-  }
-
-  private boolean isLinked(final String endpoint) {
-    return links.stream().anyMatch(link -> link.endpoint().equals(endpoint));
   }
 }

@@ -180,10 +180,14 @@ final class NodeLink {
   }
 
   void close() {
-    if (publication != null) {
-      publication.close();
-    } else if (registrationId != NONE) {
-      way.aeron().asyncRemovePublication(registrationId);
+    try {
+      if (publication != null) {
+        publication.close();
+      } else if (registrationId != NONE) {
+        way.aeron().asyncRemovePublication(registrationId);
+      }
+    } catch (final AeronException ignored) {
+      // The media driver is gone, or takes no more commands now: it goes when the client closes.
     }
   }
 

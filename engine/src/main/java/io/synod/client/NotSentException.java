@@ -11,6 +11,6 @@ public final class NotSentException extends RuntimeException {
   }
 
   static NotSentException within(final Duration timeout, final String reason) {
-    return new NotSentException("not sent within " + timeout + ": " + reason, null);
+    return new NotSentException("not sent within " + timeout.toMillis() + " ms: " + reason, null);
   }
 }

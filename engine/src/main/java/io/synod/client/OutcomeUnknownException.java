@@ -18,7 +18,15 @@ public final class OutcomeUnknownException extends RuntimeException {
   }
 
   static OutcomeUnknownException within(final Duration timeout, final long sequence) {
-    return new OutcomeUnknownException(sequence, "no reply within " + timeout, null);
+    return new OutcomeUnknownException(
+        sequence, "no reply within " + timeout.toMillis() + " ms", null);
+  }
+
+  static OutcomeUnknownException ofReplay(final NotSentException reason) {
+    return new OutcomeUnknownException(
+        0,
+        reason.getMessage() + "; but the process before this one may have sent it",
+        reason.getCause());
   }
 
   /**

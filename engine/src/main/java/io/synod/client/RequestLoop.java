@@ -259,7 +259,7 @@ final class RequestLoop implements Runnable {
     if (isReplaying) {
       // Those behind it would take its place, and get its reply.
       isEnding = true;
-      request.fail(new OutcomeUnknownException(0, reason.getMessage(), reason.getCause()));
+      request.fail(OutcomeUnknownException.ofReplay(reason));
     } else {
       request.fail(reason);
     }

@@ -84,8 +84,7 @@ public final class SynodClient implements AutoCloseable {
             pushes.isListening());
     driver = new ClientDriver(context);
     try {
-      connection =
-          new LeaderConnection(context, driver.aeron(), localNodes, publisher, new ToListener());
+      connection = new LeaderConnection(context, driver, localNodes, publisher, new ToListener());
       commands = new CommandStream(context, connection, publisher);
       queries = new OpenQueries(context, connection, publisher, answers);
       calls = new BlockingCalls(this, connection, commands, queries);

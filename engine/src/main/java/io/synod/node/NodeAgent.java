@@ -324,7 +324,10 @@ final class NodeAgent implements Agent, Upcalls {
       transfer.doSlowWork(startNs);
       journal.doSlowWork(startNs);
       latency.doSlowWork(startNs);
-      ingress.doSlowWork(startNs);
+      if (!runtime.aeron().hasActiveCommands()) {
+        // To cut a stream off waits for the driver: behind a thousand other commands, for seconds.
+        ingress.doSlowWork(startNs);
+      }
     }
     hasWorked = work > 0;
     return work;
@@ -338,6 +341,10 @@ final class NodeAgent implements Agent, Upcalls {
   }
 
   private int answerQueries() {
+    if (queries.hasWaiting() && takeOffers()) {
+      // The next confirmation is under way while those of the last are answered.
+      runtime.send();
+    }
     final int count = queries.doWork();
     if (count > 0) {
       connections.onBatchApplied();

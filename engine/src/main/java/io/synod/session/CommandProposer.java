@@ -208,6 +208,11 @@ public final class CommandProposer {
     return batch.count() == 0 && toldNs < dueNs && replica.isLeader();
   }
 
+  /** The highest instance that was proposed. */
+  long tail() {
+    return replica.tail();
+  }
+
   /** Takes an entry that only tells the time. */
   int tellTime() {
     batch.appendTime();

@@ -9,7 +9,8 @@ import org.agrona.concurrent.EpochNanoClock;
  * by the time of the log.
  *
  * <p>A session is silent only where its client was not heard for the whole timeout by this leader:
- * a cluster that was down for long does not end every session at once.
+ * a cluster that was down for long does not end every session at once. Nor does the timeout begin
+ * while clients still come back in crowds: a thousand may need longer for that.
  */
 public final class SessionKeeper {
   /** Tells when clients were heard. */
@@ -28,11 +29,15 @@ public final class SessionKeeper {
   /** A session is named, and judged, so many times in a timeout. */
   private static final int SHARE = 4;
 
+  /** Where so many have come back between two looks, others are taken to wait behind them. */
+  private static final int CROWD = 8;
+
   private final CommandApplier applier;
   private final CommandProposer proposer;
   private final EpochNanoClock clock;
   private final Presence presence;
   private final Consumer<ClientSession> looker = this::look;
+  private final Consumer<ClientSession> counter = this::count;
   private final long intervalNs;
   private boolean isLeading;
   private long listeningSinceNs;
@@ -40,6 +45,9 @@ public final class SessionKeeper {
   private long nowNs;
   private long clusterNowNs;
   private int work;
+  private long inheritedThrough;
+  private int present;
+  private int mostPresent;
 
   /**
    * Prepares for a leadership.
@@ -70,6 +78,8 @@ public final class SessionKeeper {
    */
   public void onLeading(final long nowNs) {
     isLeading = true;
+    mostPresent = 0;
+    inheritedThrough = proposer.tail();
     listeningSinceNs = nowNs;
     dueNs = nowNs + intervalNs;
   }
@@ -106,8 +116,25 @@ public final class SessionKeeper {
     dueNs = nowNs + intervalNs;
     clusterNowNs = Math.max(applier.clusterTimeNs(), clock.nanoTime());
     work = 0;
+    present = 0;
+    applier.sessions().forEach(counter);
+    if (present >= mostPresent + CROWD) {
+      listeningSinceNs = nowNs;
+    }
+    mostPresent = Math.max(mostPresent, present);
     applier.sessions().forEach(looker);
     return work;
+  }
+
+  /** Of those that were opened before this leadership. */
+  private void count(final ClientSession session) {
+    if (SessionTable.instanceOf(session.id()) <= inheritedThrough && isPresent(session)) {
+      present++;
+    }
+  }
+
+  private boolean isPresent(final ClientSession session) {
+    return presence.heardNs(session, Long.MIN_VALUE) != Long.MIN_VALUE;
   }
 
   private void look(final ClientSession session) {
@@ -119,8 +146,7 @@ public final class SessionKeeper {
         nowNs - Math.max(listeningSinceNs, presence.heardNs(session, listeningSinceNs));
     if (silentNs >= session.timeoutNs()) {
       work += session.isOverdue(clusterNowNs) && proposer.expire(session.id()) ? 1 : 0;
-    } else if (presence.heardNs(session, Long.MIN_VALUE) != Long.MIN_VALUE
-        && silentNs < session.timeoutNs() / 2) {
+    } else if (isPresent(session) && silentNs < session.timeoutNs() / 2) {
       work += proposer.keepAlive(session.id(), 0) ? 1 : 0;
     }
   }

@@ -43,6 +43,7 @@ class ShortLeadershipsTest implements Upcalls {
   private static final long NO_SESSION = 0;
   private static final long FAR_SESSION = 1L << 40;
   private static final int LENGTH = 1024;
+  private static final int VALUE_LENGTH = 64;
   private static final long CLIENT = 7;
   private static final int WINDOW = 16;
   private static final String UNDECIDED = "?";
@@ -78,7 +79,7 @@ class ShortLeadershipsTest implements Upcalls {
         new Replica(PartSettings.replica(context), takeAll, new RingStore(), this, new Random(1));
     final EgressPublisher publisher = new EgressPublisher(context, CommitPoints.UNTIMED);
     connections = new Connections(context, client, publisher, new SessionCounts(), warning -> {});
-    proposer = new CommandProposer(replica, () -> nowNs, LENGTH, LENGTH);
+    proposer = new CommandProposer(replica, () -> nowNs, VALUE_LENGTH, LENGTH);
     applier = new CommandApplier(new EchoMachine(), connections, LENGTH);
     connections.start(applier, proposer, () -> nowNs);
     replica.start(0);
@@ -184,6 +185,34 @@ class ShortLeadershipsTest implements Upcalls {
     }
 
     assertEquals(1, applier.sessions().size());
+  }
+
+  @Test
+  void shouldExpireNoSessionWhileACrowdIsStillComingBack() {
+    final long[] sessions = new long[200];
+    for (int i = 0; i < sessions.length; i++) {
+      ask(i, NO_SESSION, 1, WINDOW, "127.0.0.1:1", "");
+      choose();
+      sessions[i] = client.sessionId;
+    }
+    replica.giveWay();
+    lead();
+    choose();
+
+    // Ten a second, for two timeouts; the last one never.
+    for (int back = 0; back < 2 * sessions.length; back++) {
+      nowNs += TimeUnit.MILLISECONDS.toNanos(100);
+      if (back < sessions.length - 1) {
+        ask(back, sessions[back], 2, WINDOW, "127.0.0.1:1", "");
+        assertEquals(0, applier.expired());
+      }
+      choose();
+      for (int i = 0; i < Math.min(back, sessions.length - 1); i++) {
+        connections.onHeard(connections.find(sessions[i]));
+      }
+    }
+
+    assertEquals(1, applier.expired());
   }
 
   @Test

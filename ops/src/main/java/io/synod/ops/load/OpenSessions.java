@@ -15,6 +15,8 @@ public final class OpenSessions implements AutoCloseable {
   private static final int RESEND_BYTES = 1 << 26;
   private static final int LEAST_RESEND_BYTES = 1 << 18;
   private static final int LEAST_WINDOW = 16;
+  private static final int SESSIONS_A_STEP = 100;
+  private static final int MOST_STEPS = 10;
 
   private final List<SynodConnection> connections;
   private final Connection link;
@@ -37,8 +39,7 @@ public final class OpenSessions implements AutoCloseable {
             .mapToObj(
                 index ->
                     new SynodConnection(
-                        clients
-                            .get()
+                        patient(clients.get(), count)
                             .sharedDriver(count > 1)
                             .maxCommandLength(CommandSource.MAX_LENGTH)
                             .maxOpenCommands(share)
@@ -71,5 +72,13 @@ public final class OpenSessions implements AutoCloseable {
   @Override
   public void close() {
     link.close();
+  }
+
+  /** So that all together send no more signs of life than a hundred do, and wait in proportion. */
+  private static ClientContext patient(final ClientContext context, final int count) {
+    final int factor = Math.max(1, Math.min(MOST_STEPS, count / SESSIONS_A_STEP));
+    return context
+        .keepAliveIntervalMs(factor * context.keepAliveIntervalMs())
+        .leaderTimeoutMs(factor * context.leaderTimeoutMs());
   }
 }
