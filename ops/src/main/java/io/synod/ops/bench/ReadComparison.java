@@ -9,6 +9,7 @@ import io.synod.bench.report.Spread;
 import io.synod.client.ReadKind;
 import io.synod.ops.load.Measurement;
 import io.synod.ops.process.LocalCluster;
+import io.synod.ops.process.SystemTool;
 import io.synod.ops.process.WorkDirectory;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -103,16 +104,7 @@ final class ReadComparison {
   }
 
   private static boolean pin(final long pid, final String cores) throws InterruptedException {
-    try {
-      return new ProcessBuilder("taskset", "-a", "-p", "-c", cores, Long.toString(pid))
-              .redirectErrorStream(true)
-              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-              .start()
-              .waitFor()
-          == 0;
-    } catch (final IOException e) {
-      return false;
-    }
+    return SystemTool.run("taskset", "-a", "-p", "-c", cores, Long.toString(pid));
   }
 
   private void measure(final String name, final Connection connection) throws InterruptedException {

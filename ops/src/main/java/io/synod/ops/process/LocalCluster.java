@@ -164,16 +164,7 @@ public final class LocalCluster implements AutoCloseable {
    * @throws InterruptedException where this thread is interrupted meanwhile.
    */
   public boolean giveWay(final int id) throws InterruptedException {
-    try {
-      return new ProcessBuilder("chrt", "-a", "-i", "-p", "0", Long.toString(pid(id)))
-              .redirectErrorStream(true)
-              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-              .start()
-              .waitFor()
-          == 0;
-    } catch (final IOException e) {
-      return false;
-    }
+    return SystemTool.run("chrt", "-a", "-i", "-p", "0", Long.toString(pid(id)));
   }
 
   /**
