@@ -1,14 +1,15 @@
 package io.synod.driver;
 
 import java.io.IOException;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 import jnr.ffi.LibraryLoader;
 
 /**
- * The threads on which this JVM compiles. They never yield: a node that shares a core with them
+ * The threads on which a JVM compiles. They never yield: a node that shares a core with them
  * waits for a time slice of milliseconds whenever it gives the core away, most of all while much is
  * new to it, as when it begins to lead.
  */
@@ -24,24 +25,49 @@ public final class CompilerThreads {
   private CompilerThreads() {}
 
   /**
-   * Has the system prefer all other threads to these, for as long as the process lives. To be
+   * Has the system prefer all other threads to those of this JVM, for as long as the process lives. To be
    * called by the program, early in its {@code main}. Only Linux can: elsewhere it does nothing.
    */
   public static void giveWay() {
-    final Path tasks = Path.of("/proc/self/task");
-    if (!Files.isDirectory(tasks)) {
+    final List<Path> threads = of(ProcessHandle.current().pid());
+    if (threads.isEmpty()) {
       return;
     }
-    try (DirectoryStream<Path> threads = Files.newDirectoryStream(tasks)) {
+    try {
       final Calls calls = LibraryLoader.create(Calls.class).failImmediately().load("c");
       final int nice = calls.getpriority(PRIO_PROCESS, 0) + NICER;
       for (final Path thread : threads) {
-        if (isCompiler(thread)) {
-          calls.setpriority(PRIO_PROCESS, Integer.parseInt(thread.getFileName().toString()), nice);
-        }
+        calls.setpriority(PRIO_PROCESS, Integer.parseInt(thread.getFileName().toString()), nice);
       }
-    } catch (final IOException | DirectoryIteratorException | UnsatisfiedLinkError ignored) {
+    } catch (final UnsatisfiedLinkError ignored) {
       // All works without it, only less evenly.
+    }
+  }
+
+  /**
+   * For how long those of a JVM have run or waited for a core.
+   *
+   * @param pid of the JVM.
+   * @return nanoseconds, of the threads that still live; 0 where the system does not tell.
+   */
+  public static long busyNs(final long pid) {
+    long sum = 0;
+    for (final Path thread : of(pid)) {
+      try {
+        final String[] times = Files.readString(thread.resolve("schedstat")).split(" ", -1);
+        sum += Long.parseLong(times[0]) + Long.parseLong(times[1]);
+      } catch (final IOException ignored) {
+        // It has ended meanwhile.
+      }
+    }
+    return sum;
+  }
+
+  private static List<Path> of(final long pid) {
+    try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {
+      return threads.filter(CompilerThreads::isCompiler).toList();
+    } catch (final IOException | UncheckedIOException unknown) {
+      return List.of();
     }
   }
 

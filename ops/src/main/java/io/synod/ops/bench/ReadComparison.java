@@ -34,7 +34,7 @@ final class ReadComparison {
   /** As many as keep both cores of a small machine busy. */
   private static final int MOST = 4096;
 
-  private static final Measurement WARM_UP = new Measurement(Idle.YIELD, 20_000, 1);
+  private static final Measurement WARM_UP = new Measurement(Idle.YIELD, 45_000, 1);
   private static final double LEAST_RATIO = 2;
   private static final String BOTH_CORES = "0-1";
   private static final String LOG = "log";

@@ -87,7 +87,7 @@ public final class CompareCommand implements Callable<Integer> {
       converter = LevelChoice.class,
       description =
           "Whether the disk is forced; for Aeron Cluster its file sync levels (default:"
-              + " replicated,durable).")
+              + " replicated, and durable with the first of --payloads).")
   private List<Level> levels;
 
   @Option(
@@ -116,9 +116,9 @@ public final class CompareCommand implements Callable<Integer> {
       paramLabel = "TIME",
       converter = DurationConverter.class,
       description =
-          "Of each trial's JVMs, with 256 outstanding; on two cores their compilers are busy for longer than"
-              + " twenty seconds (default: 30s; with --quick: 20s).")
-  private Duration warmUp;
+          "Of each trial's JVMs, with 256 outstanding: until their compilers rest, and so long at"
+              + " most (default: 60s).")
+  private Duration warmUp = Duration.ofSeconds(60);
 
   @Option(
       names = "--duration",
@@ -292,7 +292,10 @@ public final class CompareCommand implements Callable<Integer> {
         throw new ParameterException(spec.commandLine(), "--jvms=" + count + " is neither 4 nor 1");
       }
       for (final Level level : either(levels, List.of(Level.REPLICATED), List.of(Level.values()))) {
-        lengths.forEach(each -> setups.add(new Setup(count == 1, level == Level.DURABLE, each)));
+        final boolean isDurable = level == Level.DURABLE;
+        for (final int length : isDurable && levels == null ? lengths.subList(0, 1) : lengths) {
+          setups.add(new Setup(count == 1, isDurable, length));
+        }
       }
     }
     if (rate == null && loads.get(0) == Trial.OPEN) {
@@ -327,7 +330,7 @@ public final class CompareCommand implements Callable<Integer> {
         setups.stream().distinct().toList(),
         loads,
         rate == null ? 0 : rate,
-        either(warmUp, Duration.ofSeconds(20), Duration.ofSeconds(30)).toMillis(),
+        warmUp.toMillis(),
         either(duration, Duration.ofSeconds(2), Duration.ofSeconds(5)).toMillis(),
         port,
         tuning,
@@ -351,7 +354,7 @@ public final class CompareCommand implements Callable<Integer> {
     facts.put("Aeron", Aeron.class.getPackage().getImplementationVersion());
     facts.put("data on", Machine.disk(plan.data()));
     facts.put("rounds", plan.rounds());
-    facts.put("warm-up of each trial", plan.warmUpMs() / 1e3 + " s with 256 outstanding");
+    facts.put("warm-up of each trial", "256 outstanding until the compilers rest, at most " + plan.warmUpMs() / 1e3 + " s");
     facts.put("measured of each load", plan.measuredMs() / 1e3 + " s");
     facts.put(IDLE, Choice.word(plan.tuning().idle()));
     facts.put("Aeron Cluster's driver and archive", plan.tuning().threads());

@@ -29,6 +29,7 @@ final class Comparison {
       List.of("-Xms1g", "-Xmx2g", "-XX:+UseParallelGC", "-XX:MetaspaceSize=64m");
 
   private static final long START_AND_STOP_S = 4;
+  private static final long USUAL_WARM_UP_MS = 30_000;
   private static final List<Integer> LONE = List.of(1);
   private static final long PATIENCE_S = 180;
 
@@ -47,7 +48,7 @@ final class Comparison {
    * @param setups to start them with.
    * @param loads of each; {@link Trial#OPEN} for an open loop.
    * @param ratePerSecond of the open loop; 0 for half of what the first contender reaches.
-   * @param warmUpMs before the first load of a trial.
+   * @param warmUpMs before the first load of a trial, at most.
    * @param measuredMs of each load.
    * @param port first that is used.
    * @param tuning of the systems, each node and the client in a JVM of its own.
@@ -85,10 +86,10 @@ final class Comparison {
           data);
     }
 
-    /** The order book's commands have a length of their own. */
+    /** The order book is held against echo once: its commands have a length of their own. */
     List<Contender> contenders(final Setup setup) {
       return contenders.stream()
-          .filter(each -> each != Contender.ORDER_BOOK || setup.length() == setups.get(0).length())
+          .filter(each -> each != Contender.ORDER_BOOK || setup.equals(setups.get(0)))
           .toList();
     }
 
@@ -118,7 +119,7 @@ final class Comparison {
               .mapToLong(
                   each ->
                       START_AND_STOP_S
-                          + TimeUnit.MILLISECONDS.toSeconds(warmUpMs + each.size() * measuredMs))
+                          + TimeUnit.MILLISECONDS.toSeconds(Math.min(warmUpMs, USUAL_WARM_UP_MS) + each.size() * measuredMs))
               .sum();
       return rounds * ofRound;
     }

@@ -18,8 +18,6 @@ import java.util.stream.Collectors;
 final class IdleTrials {
   private static final int WINDOW = 256;
   private static final int LENGTH = 64;
-  private static final long WARM_UP_MS = 20_000;
-  private static final long MEASURED_MS = 5_000;
 
   /** Its threads in three nodes, and a client's. */
   private static final int THREADS = 13;
@@ -52,8 +50,8 @@ final class IdleTrials {
               setup,
               List.of(1, WINDOW),
               0,
-              WARM_UP_MS,
-              MEASURED_MS,
+              plan.warmUpMs(),
+              plan.measuredMs(),
               plan.port(),
               plan.tuning(setup).withIdle(idle, idle));
       try {

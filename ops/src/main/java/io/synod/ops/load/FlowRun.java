@@ -14,9 +14,11 @@ import io.synod.client.SynodClient;
 import io.synod.ops.Terminal;
 import io.synod.ops.UserException;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /** Sends an order flow to a cluster and shows it while it runs. */
@@ -29,6 +31,8 @@ public final class FlowRun implements AutoCloseable {
 
   private static final long SAMPLE_MS = 250;
   private static final long DRAIN_MS = 30_000;
+  private static final Duration WARM_UP = Duration.ofSeconds(8);
+  private static final Duration LONGEST_WARM_UP = Duration.ofSeconds(40);
 
   /** A flow has bursts, and a run ends at some moment of them. */
   private static final double KEPT_SHARE = 0.97;
@@ -43,6 +47,7 @@ public final class FlowRun implements AutoCloseable {
   private final List<String> endpoints;
   private List<LiveLine.Second> progress = List.of();
   private boolean isWarm;
+  private long warmUpMs;
   private boolean isMissed;
   private long unsent;
 
@@ -176,7 +181,7 @@ public final class FlowRun implements AutoCloseable {
         warmUp(run, interlude);
         isWarm = true;
       }
-      send(run, options.duration().toMillis(), true, interlude);
+      send(run, options.duration().toMillis(), ms -> false, true, interlude);
       final LatencyReport report = run.finish(name, DRAIN_MS);
       unsent = run.generator().unsent();
       isMissed = unsent > 0 || run.keptShare() < KEPT_SHARE;
@@ -212,23 +217,32 @@ public final class FlowRun implements AutoCloseable {
     return progress;
   }
 
+  /** How long the warm-up took. */
+  long warmUpMs() {
+    return warmUpMs;
+  }
+
   private void warmUp(final LoadRun run, final Interlude interlude) throws InterruptedException {
-    final long warmUpMs = options.warmUp().toMillis();
-    if (warmUpMs > 0) {
+    final boolean watchesNodes =
+        options.warmUp().isEmpty() && ProcessHandle.current().children().findAny().isPresent();
+    final long mostMs = options.warmUp().orElse(watchesNodes ? LONGEST_WARM_UP : WARM_UP).toMillis();
+    if (mostMs > 0) {
       say("warm-up, not measured: the JVMs compile their code");
-      send(run, warmUpMs, false, interlude);
+      final LongPredicate isOver = watchesNodes ? WarmUp.ofOwnProcesses()::isOver : ms -> false;
+      warmUpMs = send(run, mostMs, isOver, false, interlude);
       say("measured from here on");
       run.restartMeasurement();
     }
   }
 
-  private void send(
-      final LoadRun run, final long totalMs, final boolean isMeasured, final Interlude interlude)
+  /** Answers for how many milliseconds it has sent. */
+  private long send(
+      final LoadRun run, final long totalMs, final LongPredicate isOver, final boolean isMeasured, final Interlude interlude)
       throws InterruptedException {
     try (LiveLine line = new LiveLine(out, totalMs, Terminal.columns())) {
       final long startNs = System.nanoTime();
       long elapsedMs = 0;
-      while (elapsedMs < totalMs) {
+      while (elapsedMs < totalMs && !isOver.test(elapsedMs)) {
         final long nextMs = SAMPLE_MS - elapsedMs % SAMPLE_MS;
         TimeUnit.MILLISECONDS.sleep(Math.min(nextMs, totalMs - elapsedMs));
         elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
@@ -237,6 +251,7 @@ public final class FlowRun implements AutoCloseable {
         line.show(elapsedMs, leader(run.generator(), sample), sample.latencies());
       }
       progress = line.seconds();
+      return Math.min(elapsedMs, totalMs);
     }
   }
 

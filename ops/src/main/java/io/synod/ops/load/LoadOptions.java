@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Model.CommandSpec;
@@ -81,11 +82,11 @@ public final class LoadOptions {
   @Option(
       names = "--warm-up",
       paramLabel = "TIME",
-      defaultValue = "8s",
       converter = DurationConverter.OrZero.class,
       description =
           "How long commands are sent before that, while the JVMs compile their code; 0s measures"
-              + " that, too (default: ${DEFAULT-VALUE}).")
+              + " that, too (default: 8s; the demo, which sees its nodes compile, until they are"
+              + " done and 40s at most).")
   private Duration warmUp;
 
   @Option(
@@ -219,10 +220,10 @@ public final class LoadOptions {
   /**
    * How long commands are sent before anything is measured.
    *
-   * @return the time; may be zero.
+   * @return the time, which may be zero; empty where none was given.
    */
-  public Duration warmUp() {
-    return warmUp;
+  Optional<Duration> warmUp() {
+    return Optional.ofNullable(warmUp);
   }
 
   /**
@@ -354,7 +355,6 @@ public final class LoadOptions {
       figures.put("orders", orders.toString());
     }
     figures.put("arrivals", Choice.word(arrivals));
-    figures.put("warmUpSeconds", warmUp.toMillis() / 1e3);
     figures.put("durationSeconds", duration.toMillis() / 1e3);
     return figures;
   }

@@ -14,12 +14,13 @@ import java.util.function.LongSupplier;
  * How long a load is measured.
  *
  * @param idle of the client's thread.
- * @param warmUpMs not measured.
+ * @param warmUpMs not measured; less where the JVMs have compiled their code sooner.
  * @param measuredMs measured.
  */
 public record Measurement(Idle idle, long warmUpMs, long measuredMs) {
   private static final long START_TIMEOUT_S = 60;
   private static final long DRAIN_MS = 30_000;
+  private static final long LOOK_MS = 100;
 
   /**
    * What was measured.
@@ -72,12 +73,22 @@ public record Measurement(Idle idle, long warmUpMs, long measuredMs) {
             run.checkFailure();
             return run.generator().replied() > 0;
           });
-      TimeUnit.MILLISECONDS.sleep(warmUpMs);
+      warmUp();
       run.restartMeasurement();
       final long start = meter.getAsLong();
       TimeUnit.MILLISECONDS.sleep(measuredMs);
       final long cost = meter.getAsLong() - start;
       return new Result(run.finish(name, DRAIN_MS), cost);
+    }
+  }
+
+  private void warmUp() throws InterruptedException {
+    final WarmUp warmUp = WarmUp.ofOwnProcesses();
+    final long startNs = System.nanoTime();
+    long elapsedMs = 0;
+    while (elapsedMs < warmUpMs && !warmUp.isOver(elapsedMs)) {
+      TimeUnit.MILLISECONDS.sleep(Math.min(LOOK_MS, warmUpMs - elapsedMs));
+      elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
     }
   }
 }

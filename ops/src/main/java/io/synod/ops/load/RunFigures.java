@@ -24,6 +24,7 @@ public final class RunFigures {
     this.options = options;
     figures.put("flow", options.inWords());
     figures.putAll(options.figures());
+    figures.put("warmUpSeconds", flow.warmUpMs() / 1e3);
     figures.put("latency", report.figures());
     figures.put("rateMissed", flow.isMissed());
     figures.put("unsent", flow.unsent());

@@ -54,8 +54,8 @@ public final class ScalingCommand implements Callable<Integer> {
       names = "--warm-up",
       paramLabel = "TIME",
       converter = DurationConverter.class,
-      defaultValue = "4s",
-      description = "Before each load is measured (default: ${DEFAULT-VALUE}).")
+      defaultValue = "20s",
+      description = "Before each load is measured; less where the JVM has compiled its code sooner (default: ${DEFAULT-VALUE}).")
   private Duration warmUp;
 
   @Option(
@@ -145,7 +145,7 @@ public final class ScalingCommand implements Callable<Integer> {
 
   private Map<String, Object> facts() {
     final Map<String, Object> facts = new LinkedHashMap<>(Machine.describe());
-    facts.put("warm-up of each load", warmUp.toMillis() / 1e3 + " s");
+    facts.put("warm-up of each load", "until the compilers rest, at most " + warmUp.toMillis() / 1e3 + " s");
     facts.put("measured of each load", duration.toMillis() / 1e3 + " s");
     return facts;
   }
