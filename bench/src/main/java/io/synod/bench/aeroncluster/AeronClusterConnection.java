@@ -83,6 +83,7 @@ public final class AeronClusterConnection implements Connection, EgressListener 
       claim.buffer().putBytes(start, buffer, offset, length);
       claim.buffer().putLong(start, sequence, ByteOrder.LITTLE_ENDIAN);
       claim.commit();
+      lastWork++;
       return sequence;
     }
     if (position == Publication.CLOSED || position == Publication.MAX_POSITION_EXCEEDED) {

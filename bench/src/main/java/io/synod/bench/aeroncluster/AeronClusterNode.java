@@ -125,12 +125,11 @@ public final class AeronClusterNode implements AutoCloseable {
         .dirDeleteOnShutdown(true)
         .mtuLength(transport.mtuLength())
         .ipcMtuLength(Math.min(transport.mtuLength(), LONGEST_OF_ARCHIVE))
-        .publicationTermBufferLength(transport.termLength())
-        .ipcTermBufferLength(transport.termLength())
+        .publicationTermBufferLength(FloorSettings.SHORT_TERM_LENGTH)
+        .ipcTermBufferLength(FloorSettings.SHORT_TERM_LENGTH).termBufferSparseFile(false)
         .initialWindowLength(transport.socketBufferLength())
         .socketSndbufLength(transport.socketBufferLength())
         .socketRcvbufLength(transport.socketBufferLength())
-        .multicastFlowControlSupplier(new MinMulticastFlowControlSupplier())
         .spiesSimulateConnection(true)
         .errorHandler(errorHandler);
   }

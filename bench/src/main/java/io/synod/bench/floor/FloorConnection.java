@@ -54,6 +54,7 @@ public final class FloorConnection implements Connection {
       claim.buffer().putBytes(claim.offset(), buffer, offset, length);
       claim.buffer().putLong(claim.offset(), sequence, ByteOrder.LITTLE_ENDIAN);
       claim.commit();
+      lastWork++;
       return sequence;
     }
     if (position == Publication.CLOSED || position == Publication.MAX_POSITION_EXCEEDED) {

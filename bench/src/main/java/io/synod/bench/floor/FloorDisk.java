@@ -28,6 +28,7 @@ final class FloorDisk implements AutoCloseable {
   private final FileChannel channel;
   private final Thread thread;
   private long count;
+  private long flushed;
   private volatile long appended;
   private volatile long forced;
   private volatile IOException failure;
@@ -69,7 +70,10 @@ final class FloorDisk implements AutoCloseable {
 
   /** Has written what was appended; call it once for all that a duty cycle brought. */
   void flush() {
-    LockSupport.unpark(thread);
+    if (flushed != count) {
+      flushed = count;
+      LockSupport.unpark(thread);
+    }
   }
 
   /**

@@ -3,15 +3,17 @@ package io.synod.bench.floor;
 import io.synod.bench.load.Idle;
 
 /**
- * What the floor's processes agree on. The transport's figures are the ones Synod's nodes use by
- * default, so that both are measured over the same sockets and terms.
+ * What the floor's processes agree on. Datagrams, socket buffers and the log's terms are those
+ * of Synod's nodes.
  *
  * @param basePort first of the six UDP ports used on loopback.
  * @param messageLength bytes of a command, at least 8.
  * @param mtuLength bytes of a datagram, at most.
- * @param termLength bytes of a term buffer.
+ * @param termLength bytes of a term buffer of the stream from the leader to its followers.
  * @param socketBufferLength bytes of each socket's send and receive buffer.
  * @param idle what an agent does when there is no work.
+ * @param hasSynodsLoop whether the media driver is run as Synod's nodes run theirs; else by whole
+ *     turns, as Aeron offers it.
  */
 public record FloorSettings(
     int basePort,
@@ -19,7 +21,11 @@ public record FloorSettings(
     int mtuLength,
     int termLength,
     int socketBufferLength,
-    Idle idle) {
+    Idle idle,
+    boolean hasSynodsLoop) {
+  /** Bytes of a term of all other streams: as short as those of Synod's client, and as warm. */
+  public static final int SHORT_TERM_LENGTH = 1024 * 1024;
+
   /** Stream of every publication: the ports tell them apart. */
   static final int STREAM_ID = 1;
 
@@ -37,7 +43,7 @@ public record FloorSettings(
    * @return 64-byte messages, 8 KiB datagrams, 16 MiB terms, 2 MiB socket buffers.
    */
   public static FloorSettings of(final int basePort, final Idle idle) {
-    return new FloorSettings(basePort, 64, 8 * 1024, 16 * 1024 * 1024, 2 * 1024 * 1024, idle);
+    return new FloorSettings(basePort, 64, 8 * 1024, 16 * 1024 * 1024, 2 * 1024 * 1024, idle, false);
   }
 
   /**
@@ -47,7 +53,7 @@ public record FloorSettings(
    * @return the settings.
    */
   public FloorSettings withMessageLength(final int length) {
-    return new FloorSettings(basePort, length, mtuLength, termLength, socketBufferLength, idle);
+    return new FloorSettings(basePort, length, mtuLength, termLength, socketBufferLength, idle, hasSynodsLoop);
   }
 
   /**
@@ -57,7 +63,17 @@ public record FloorSettings(
    * @return the settings.
    */
   public FloorSettings withMtuLength(final int length) {
-    return new FloorSettings(basePort, messageLength, length, termLength, socketBufferLength, idle);
+    return new FloorSettings(basePort, messageLength, length, termLength, socketBufferLength, idle, hasSynodsLoop);
+  }
+
+  /**
+   * The same with another way to run the media driver.
+   *
+   * @param has whether it is Synod's.
+   * @return the settings.
+   */
+  public FloorSettings withSynodsLoop(final boolean has) {
+    return new FloorSettings(basePort, messageLength, mtuLength, termLength, socketBufferLength, idle, has);
   }
 
   /**

@@ -5,6 +5,7 @@ import io.aeron.CommonContext;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.synod.driver.DriverSockets;
+import io.synod.driver.InvokedDriver;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
@@ -18,7 +19,11 @@ public final class FloorTransport implements AutoCloseable {
   private final AgentInvoker driverInvoker;
   private final AgentInvoker clientInvoker;
   private final IdleStrategy idleStrategy;
-  private int invokes = 1;
+
+  /** Null where the driver takes whole turns. */
+  private final InvokedDriver synodsLoop;
+
+  private boolean isBusy;
 
   /**
    * Starts a media driver and connects to it.
@@ -36,11 +41,12 @@ public final class FloorTransport implements AutoCloseable {
             .dirDeleteOnShutdown(true)
             .mtuLength(settings.mtuLength())
             .ipcMtuLength(settings.mtuLength())
-            .publicationTermBufferLength(settings.termLength())
+            .publicationTermBufferLength(FloorSettings.SHORT_TERM_LENGTH).termBufferSparseFile(false)
             .initialWindowLength(settings.socketBufferLength())
             .socketSndbufLength(settings.socketBufferLength())
             .socketRcvbufLength(settings.socketBufferLength());
-    driver = MediaDriver.launch(driverContext);
+    final DriverSockets sockets = new DriverSockets();
+    driver = MediaDriver.launch(settings.hasSynodsLoop() ? sockets.configure(driverContext) : driverContext);
     driverInvoker = driver.sharedAgentInvoker();
     idleStrategy = settings.idle().strategy();
     try {
@@ -56,6 +62,7 @@ public final class FloorTransport implements AutoCloseable {
       throw ex;
     }
     clientInvoker = aeron.conductorAgentInvoker();
+    synodsLoop = settings.hasSynodsLoop() ? new InvokedDriver(driver, sockets, clientInvoker) : null;
   }
 
   /**
@@ -73,6 +80,10 @@ public final class FloorTransport implements AutoCloseable {
    * @return a work count.
    */
   public int invoke() {
+    if (synodsLoop != null) {
+      return synodsLoop.doWork(System.nanoTime(), isBusy);
+    }
+    final int invokes = isBusy ? FloorSettings.MAX_INVOKES : 1;
     int workCount = clientInvoker.invoke();
     for (int i = 0; i < invokes; i++) {
       final int work = driverInvoker.invoke();
@@ -90,7 +101,7 @@ public final class FloorTransport implements AutoCloseable {
    * @param workCount of all of it.
    */
   public void busy(final int workCount) {
-    invokes = workCount > 0 ? FloorSettings.MAX_INVOKES : 1;
+    isBusy = workCount > 0;
   }
 
   /** Runs an agent on this thread, with the driver, until this thread is interrupted. */

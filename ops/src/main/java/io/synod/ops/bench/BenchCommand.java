@@ -237,7 +237,7 @@ public final class BenchCommand implements Callable<Integer> {
   private ProcessComparison ofProcesses(final PrintWriter out) {
     return quick
         ? new ProcessComparison(out, port, 1, 2_000, 2_000)
-        : new ProcessComparison(out, port, 3, 15_000, 10_000);
+        : new ProcessComparison(out, port, 3, 60_000, 10_000);
   }
 
   private void list(final List<Comparison> comparisons) {

@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Compares two runs of the JMH benchmarks, by their confidence intervals.",
-      "Exit code 1 where an operation surely costs more than before: where it allocates more, by"
+      "Exit code 1 where an operation costs more than before in every iteration: where it allocates more, by"
           + " over a byte and over a fiftieth, or takes over a fifth more messages between nodes or"
           + " bytes to them or to their journals. Times are told, and never fail: they are the"
           + " machine's as much as the program's."
@@ -112,7 +112,7 @@ public final class DiffCommand implements Callable<Integer> {
       final double slack =
           cost.getKey().startsWith(BYTES) ? SLACK_OF_HEARTBEATS : SLACK_OF_MESSAGES;
       final boolean isMore =
-          now == null || now.least() > (1 + SLACK_OF_BATCHES) * cost.getValue().mean() + slack;
+          now == null || now.lowest() > (1 + SLACK_OF_BATCHES) * cost.getValue().mean() + slack;
       grown += isMore ? 1 : 0;
       out.printf(
           Locale.ROOT,
@@ -135,11 +135,11 @@ public final class DiffCommand implements Callable<Integer> {
     }
   }
 
-  /** However uncertain the first run was, more is more: a buffer that grew does not count. */
+  /** In every iteration: the confidence interval of three would let hundreds of bytes pass. */
   private static boolean allocatesMore(final Score before, final Score after) {
     return before != null
         && after != null
-        && after.least() > (1 + SLACK_SHARE) * before.mean() + SLACK_BYTES;
+        && after.lowest() > (1 + SLACK_SHARE) * before.mean() + SLACK_BYTES;
   }
 
   /** Nothing where the intervals overlap: then it may be chance. */

@@ -7,6 +7,7 @@ import io.synod.ops.FileProblem;
 import io.synod.ops.UserException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -30,6 +31,7 @@ final class JmhFigures {
     private double mean;
 
     private double[] scoreConfidence;
+    private double[][] rawData;
     private String scoreUnit;
 
     double mean() {
@@ -42,6 +44,13 @@ final class JmhFigures {
 
     double most() {
       return bound(1);
+    }
+
+    /** Of all iterations. */
+    double lowest() {
+      return rawData == null
+          ? mean
+          : Arrays.stream(rawData).flatMapToDouble(Arrays::stream).min().orElse(mean);
     }
 
     String unit() {

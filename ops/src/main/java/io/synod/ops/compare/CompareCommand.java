@@ -62,8 +62,10 @@ public final class CompareCommand implements Callable<Integer> {
       names = "--systems",
       split = ",",
       converter = Contender.Converter.class,
-      defaultValue = "aeron-cluster,synod,floor,order-book",
-      description = "Which (default: ${DEFAULT-VALUE}).")
+      defaultValue = "aeron-cluster,synod,floor,transport,order-book",
+      description = "Which (default: ${DEFAULT-VALUE}). floor is bare Aeron; transport is the same with its"
+ + " media drivers run as Synod's are, and is measured where there is a target; order-book is"
+ + " measured with the first of --jvms and --levels.")
   private List<Contender> systems;
 
   @Option(

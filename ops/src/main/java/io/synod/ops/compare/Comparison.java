@@ -5,6 +5,7 @@ import io.synod.ops.Progress;
 import io.synod.ops.UserException;
 import io.synod.ops.process.ChildProcess;
 import io.synod.ops.process.LocalCluster;
+import io.synod.ops.process.SystemTool;
 import io.synod.ops.process.WorkDirectory;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -86,11 +87,18 @@ final class Comparison {
           data);
     }
 
-    /** The order book is held against echo once: its commands have a length of their own. */
     List<Contender> contenders(final Setup setup) {
-      return contenders.stream()
-          .filter(each -> each != Contender.ORDER_BOOK || setup.equals(setups.get(0)))
-          .toList();
+      return contenders.stream().filter(each -> takesPart(each, setup)).toList();
+    }
+
+    /** Orders have a length of their own, and the transport alone is there to explain targets. */
+    private boolean takesPart(final Contender contender, final Setup setup) {
+      final boolean isFirst = setup.equals(setups.get(0));
+      return switch (contender) {
+        case ORDER_BOOK -> isFirst;
+        case TRANSPORT -> isFirst || Goal.ALL.stream().anyMatch(goal -> goal.setup().equals(setup));
+        default -> true;
+      };
     }
 
     /**
@@ -198,7 +206,7 @@ final class Comparison {
   }
 
   private void tell(final Measured measured) {
-    if (measured.load() == Trial.OPEN) {
+    if (measured.load() == Trial.OPEN && measured.contender() == plan.contenders().get(0)) {
       rates.put(measured.setup(), measured.ratePerSecond());
     }
     out.printf(
@@ -214,6 +222,8 @@ final class Comparison {
 
   /** Runs one trial, of which nothing is kept. */
   Measured.Outcome run(final Trial trial) throws IOException, InterruptedException {
+    // The disk may still be busy with the gigabytes that the last trial has deleted.
+    SystemTool.run("sync", "-f", plan.data().toString());
     try (WorkDirectory directory = new WorkDirectory(plan.data())) {
       final Path file = directory.path().resolve("trial.json");
       final Path outcome = directory.path().resolve(TrialCommand.OUTCOME);

@@ -121,9 +121,9 @@ final class ComparisonPage {
     line("## Targets");
     line(
         "Ratios that Synod is to reach on two cores, each process in a JVM of its own. The last column"
-            + " has bare Aeron in its place, which only passes messages on, and at DURABLE forces them:"
-            + " over the same sockets and disk no log can be much better.");
-    head("figure", "load", "commands", "ratio", "target", "measured", "met", "bare Aeron");
+            + " has its transport alone in its place: the bare Aeron program with its media drivers run as"
+ + " Synod's are. That is what would be left if log, checksums and sessions cost nothing.");
+    head("figure", "load", "commands", "ratio", "target", "measured", "met", "transport alone");
     for (final Goal goal : Goal.ALL) {
       final List<Ratio> ratios = goal.in(results).toList();
       row(
@@ -134,7 +134,7 @@ final class ComparisonPage {
           goal.boundInWords(),
           ratios.isEmpty() ? "not in this run" : words(ratios.get(0)),
           ratios.isEmpty() ? "" : goal.isMet(ratios.get(0)) ? "yes" : "**no**",
-          goal.ofFloor(results).map(ComparisonPage::words).collect(Collectors.joining()));
+          goal.ofTransport(results).map(ComparisonPage::words).collect(Collectors.joining()));
     }
     line("");
   }
@@ -213,8 +213,13 @@ final class ComparisonPage {
             + " and an empty directory. CPU time is that of all processes, the"
             + " client's too. Bare Aeron has no log and no protocol: client, leader, two followers, the"
             + " first acknowledgement, client; at DURABLE each of its nodes forces what it receives to a"
-            + " file first. All three have the same datagrams, terms and socket"
-            + " buffers, and clients whose media driver runs on their own thread.");
+            + " file first. All have the same datagrams, socket buffers and terms of the log, short terms"
+ + " that are not sparse towards the client, flow control by the fastest follower, and clients"
+ + " whose media driver runs on their own thread. Bare Aeron and Aeron Cluster run their drivers"
+ + " as Aeron offers it; Synod has a loop of its own for that. A node of Aeron Cluster has four"
+ + " polling threads (three if JOINED), the others have one: where cores are scarce, that is"
+ + " much of the difference. For all of them yield also sleeps once in 64 times, compiler threads"
+ + " have a lower priority, and Agrona checks bounds.");
     line("## Every setting");
     results
         .settings()

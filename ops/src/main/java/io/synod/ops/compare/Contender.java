@@ -16,6 +16,8 @@ public enum Contender {
    * DURABLE, a file to which every message is forced.
    */
   FLOOR("bare Aeron"),
+  /** The same with its media drivers run as Synod runs them: what the messages alone cost Synod. */
+  TRANSPORT("transport alone"),
   /** Synod with the order book and the flow of a stock exchange. */
   ORDER_BOOK("Synod, order book");
 

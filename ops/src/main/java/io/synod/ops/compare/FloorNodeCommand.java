@@ -38,6 +38,9 @@ public final class FloorNodeCommand implements Callable<Integer> {
   @Option(names = "--force", description = "File that all messages are forced to.")
   private Path file;
 
+  @Option(names = "--synods-loop", description = "Run the media driver as Synod's nodes do.")
+  private boolean hasSynodsLoop;
+
   @Override
   public Integer call() throws Exception {
     CompilerThreads.giveWay();
@@ -45,7 +48,7 @@ public final class FloorNodeCommand implements Callable<Integer> {
         () -> {
           FloorNode.run(
               index,
-              FloorSettings.of(port, idle).withMessageLength(length).withMtuLength(mtu),
+              FloorSettings.of(port, idle).withMessageLength(length).withMtuLength(mtu).withSynodsLoop(hasSynodsLoop),
               file);
           return 0;
         });

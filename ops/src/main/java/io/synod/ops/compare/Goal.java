@@ -63,10 +63,10 @@ record Goal(
     return results.ratio(metric, contender, rival, setup, load);
   }
 
-  /** With bare Aeron in Synod's place; empty where that says nothing. */
-  Stream<Results.Ratio> ofFloor(final Results results) {
-    return rival == Contender.AERON_CLUSTER
-        ? results.ratio(metric, Contender.FLOOR, rival, setup, load)
+  /** With the transport alone in Synod's place; empty where that says nothing. */
+  Stream<Results.Ratio> ofTransport(final Results results) {
+    return contender == Contender.SYNOD
+        ? results.ratio(metric, Contender.TRANSPORT, rival, setup, load)
         : Stream.empty();
   }
 

@@ -77,7 +77,8 @@ public final class Target implements AutoCloseable {
             case AERON_CLUSTER -> aeronCluster();
             case SYNOD -> synod(Service.ECHO);
             case ORDER_BOOK -> synod(Service.ORDERBOOK);
-            case FLOOR -> floor();
+            case FLOOR -> floor(false);
+ case TRANSPORT -> floor(true);
           };
       parts.push(connection);
     } catch (final RuntimeException e) {
@@ -198,10 +199,10 @@ public final class Target implements AutoCloseable {
     }
   }
 
-  private Connection floor() {
+  private Connection floor(final boolean hasSynodsLoop) {
     final FloorSettings common =
         FloorSettings.of(port, tuning.idleOfOthers())
-            .withMessageLength(setup.length())
+            .withMessageLength(setup.length()).withSynodsLoop(hasSynodsLoop)
             .withMtuLength(tuning.mtu());
     Preflight.checkPorts(port, FloorSettings.portCount());
     settings =
@@ -215,7 +216,7 @@ public final class Target implements AutoCloseable {
             new ArrayList<>(
                 List.of(
                     "floor-node",
-                    "--index=" + i,
+                    "--index=" + i, "--synods-loop=" + hasSynodsLoop,
                     "--port=" + port,
                     "--length=" + setup.length(),
                     "--mtu=" + tuning.mtu(),

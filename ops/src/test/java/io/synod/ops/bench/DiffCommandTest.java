@@ -41,6 +41,21 @@ class DiffCommandTest {
   }
 
   @Test
+  void shouldJudgeAllocationByEveryIterationHoweverWideTheIntervalIs() throws IOException {
+    final Path before = figures("before", 100, 5, 0.1);
+    assertEquals(1, diff(before, withIterations("24, 24, 102")).exitCode());
+    assertEquals(0, diff(before, withIterations("0, 0, 150")).exitCode());
+  }
+
+  private Path withIterations(final String allocated) throws IOException {
+    final Path file = figures("after", 100, 5, 50);
+    return Files.writeString(
+        file,
+        Files.readString(file)
+            .replaceFirst("\"NaN\", \"NaN\"]", "-770, 870], \"rawData\": [[" + allocated + "]]"));
+  }
+
+  @Test
   void shouldSayWhatIsNoFileOfFigures() throws IOException {
     final Path file = Files.writeString(directory.resolve("x.json"), "{\"a\":1}");
     final CommandRun run = diff(file, file);

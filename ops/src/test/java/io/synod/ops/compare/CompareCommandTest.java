@@ -49,8 +49,8 @@ class CompareCommandTest {
   @Test
   void shouldForceWhatItCountsWhenProcessesAreDurable() throws IOException {
     assertEquals(
-        List.of("AERON_CLUSTER", "FLOOR"),
-        compare("--levels=durable", "--loads=64", "--systems=aeron-cluster,floor"));
+        List.of("AERON_CLUSTER", "TRANSPORT"),
+        compare("--levels=durable", "--loads=64", "--systems=aeron-cluster,transport"));
     final String page = Files.readString(directory.resolve("comparison.md"));
     assertTrue(page.contains("catalogFileSyncLevel=1"), page);
     assertTrue(page.contains("\n    fileSyncLevel=1"), page);
