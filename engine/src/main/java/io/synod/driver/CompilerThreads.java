@@ -9,9 +9,9 @@ import java.util.stream.Stream;
 import jnr.ffi.LibraryLoader;
 
 /**
- * The threads on which a JVM compiles. They never yield: a node that shares a core with them
- * waits for a time slice of milliseconds whenever it gives the core away, most of all while much is
- * new to it, as when it begins to lead.
+ * The threads on which a JVM compiles. They never yield: a node that shares a core with them waits
+ * for a time slice of milliseconds whenever it gives the core away, most of all while much is new
+ * to it, as when it begins to lead.
  */
 public final class CompilerThreads {
   /** A third of an ordinary thread's weight. With less, a new JVM stays slow for seconds longer. */
@@ -25,8 +25,9 @@ public final class CompilerThreads {
   private CompilerThreads() {}
 
   /**
-   * Has the system prefer all other threads to those of this JVM, for as long as the process lives. To be
-   * called by the program, early in its {@code main}. Only Linux can: elsewhere it does nothing.
+   * Has the system prefer all other threads to those of this JVM, for as long as the process lives.
+   * To be called by the program, early in its {@code main}. Only Linux can: elsewhere it does
+   * nothing.
    */
   public static void giveWay() {
     final List<Path> threads = of(ProcessHandle.current().pid());

@@ -17,6 +17,10 @@ import org.agrona.concurrent.CompositeAgent;
  * datagram of each. A message needs little of that: it leaves by the sender alone, and arrives by
  * one read. So most cycles do only this, and whole turns, which bring flow control, repair of
  * losses, timers and new streams, come in between: bounded by cycles, by time and by bytes.
+ *
+ * <p>What runs seldom runs from cold caches: on shared cores a whole turn takes as long as five
+ * idle cycles. So turns are rarer still while short messages go to and fro, which no window holds
+ * up.
  */
 public final class InvokedDriver {
   static final int MOST_CYCLES = 32;
@@ -24,6 +28,18 @@ public final class InvokedDriver {
 
   /** Half of Aeron's default window: receivers report before their senders have to wait. */
   static final int MOST_BYTES = 64 * 1024;
+
+  /** So many times rarer are turns in a dialogue. */
+  static final int PATIENCE = 8;
+
+  /** Half of the least window: with more between two turns it is no dialogue. */
+  static final int FEW_BYTES = 16 * 1024;
+
+  /**
+   * No dialogue so long behind a burst, whose sender may wait for a report, or behind work of the
+   * client's conductor, as a new stream takes several turns. Short: its keep-alives are work, too.
+   */
+  static final long UNSETTLED_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /** So long sockets are left unread while much is sent, or many streams looked after. */
   private static final long MOST_SEND_NS = TimeUnit.MICROSECONDS.toNanos(300);
@@ -39,7 +55,11 @@ public final class InvokedDriver {
   private boolean hasRest;
   private int cycles = MOST_CYCLES;
   private long turnNs;
+  private long unsettledNs = System.nanoTime();
+  private long heardNs;
+  private int silentCycles;
   private long bytes;
+  private boolean isQuiet;
 
   /**
    * Takes over.
@@ -71,11 +91,17 @@ public final class InvokedDriver {
       send();
     }
     // Before anything is read: a turn sets the clock by which a stream counts as heard.
+    final int patience = isDialogue(nowNs) ? PATIENCE : 1;
     final boolean isTurnDue =
-        ++cycles >= MOST_CYCLES || bytes >= MOST_BYTES || nowNs - turnNs >= MOST_NS;
-    final int work = isTurnDue ? turns() : 0;
+        ++cycles >= patience * MOST_CYCLES
+            || bytes >= MOST_BYTES
+            || nowNs - turnNs >= patience * MOST_NS;
+    final int work = isTurnDue ? turns(nowNs) : 0;
     final int received = sockets.read(isTurnDue);
+    isQuiet = received == 0 && !isTurnDue;
     bytes += received;
+    heardNs = received > 0 ? nowNs : heardNs;
+    silentCycles = received > 0 ? 0 : Math.min(silentCycles + 1, MOST_CYCLES);
     return work + (received > 0 || hasRest ? 1 : 0);
   }
 
@@ -96,17 +122,35 @@ public final class InvokedDriver {
     }
   }
 
-  private int turns() {
-    turnNs = System.nanoTime();
-    bytes = 0;
+  /**
+   * Whether the last {@link #doWork} has changed no UDP stream.
+   *
+   * @return true where it has neither read anything nor taken a whole turn.
+   */
+  public boolean isQuiet() {
+    return isQuiet;
+  }
+
+  private boolean isDialogue(final long nowNs) {
+    return silentCycles < MOST_CYCLES
+        && nowNs - heardNs < MOST_NS
+        && bytes < FEW_BYTES
+        && nowNs - unsettledNs >= UNSETTLED_NS;
+  }
+
+  private int turns(final long nowNs) {
+    final long startNs = System.nanoTime();
+    turnNs = nowNs;
     int work = 0;
     do {
       hasRest = driver.invoke() > 0;
       work += hasRest ? 1 : 0;
-    } while (hasRest && System.nanoTime() - turnNs < MOST_TURNS_NS);
+    } while (hasRest && System.nanoTime() - startNs < MOST_TURNS_NS);
     // It takes one answer of the driver at a time, and more may wait.
     final int answers = client.invoke();
     cycles = answers > 0 ? MOST_CYCLES : 0;
+    unsettledNs = answers > 0 || bytes >= 2 * FEW_BYTES ? nowNs : unsettledNs;
+    bytes = 0;
     return work + answers;
   }
 

@@ -20,9 +20,13 @@ import org.agrona.concurrent.YieldingIdleStrategy;
 public final class SharedCoreIdleStrategy implements IdleStrategy {
   private static final int YIELDS_PER_SLEEP = 63;
 
+  /** So many yields behind work count as one: an answer is near, and a sleep takes 60 µs. */
+  private static final int EARLY_YIELDS = 8;
+
   private static final int MOST_BUSY_CYCLES = 16;
 
-  private int yields;
+  private int yieldParts;
+  private int earlyYields;
   private int busyCycles;
 
   /** Makes one for a single thread. */
@@ -30,7 +34,10 @@ public final class SharedCoreIdleStrategy implements IdleStrategy {
 
   @Override
   public void idle(final int workCount) {
-    if (workCount <= 0 || ++busyCycles >= MOST_BUSY_CYCLES) {
+    if (workCount > 0) {
+      earlyYields = ++busyCycles < MOST_BUSY_CYCLES ? EARLY_YIELDS : 0;
+    }
+    if (workCount <= 0 || busyCycles >= MOST_BUSY_CYCLES) {
       idle();
     }
   }
@@ -38,11 +45,12 @@ public final class SharedCoreIdleStrategy implements IdleStrategy {
   @Override
   public void idle() {
     busyCycles = 0;
-    if (yields == YIELDS_PER_SLEEP) {
-      yields = 0;
+    if (yieldParts >= YIELDS_PER_SLEEP * EARLY_YIELDS) {
+      yieldParts = 0;
       LockSupport.parkNanos(1);
     } else {
-      yields++;
+      yieldParts += earlyYields > 0 ? 1 : EARLY_YIELDS;
+      earlyYields = Math.max(0, earlyYields - 1);
       YieldingIdleStrategy.INSTANCE.idle();
     }
   }

@@ -105,6 +105,11 @@ final class IngressAdapter implements ControlledFragmentHandler {
     localSubscription = subscriptions.apply(this::onStreamEnded);
   }
 
+  /** Whether something may arrive that no media driver has read. */
+  boolean hasLocalClients() {
+    return !localSubscription.hasNoImages();
+  }
+
   /**
    * Takes what has arrived.
    *

@@ -54,7 +54,7 @@ import org.agrona.concurrent.SystemNanoClock;
  */
 final class NodeAgent implements Agent, Upcalls {
   private static final int INGRESS_LIMIT = 128;
-  private static final int LAST_CYCLES = 16;
+  private static final int LAST_CYCLES = 64;
   private static final long LAST_VOTES_NS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long PUBLISH_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
   private static final String COUNTERS = "counters.dat";
@@ -294,7 +294,10 @@ final class NodeAgent implements Agent, Upcalls {
     latency.onCycle(nowNs, startNs);
     nowNs = startNs;
     connections.tick(startNs, replica.leaderId());
-    int work = runtime.doWork(startNs, takeOffers() || hasWorked);
+    int work = runtime.doWork(startNs, takeOffers());
+    if (hasNoNews()) {
+      return work;
+    }
     points.onPoll(startNs, proposer.isEmpty());
     work += transport.poll();
     work += ingress.poll(INGRESS_LIMIT);
@@ -310,6 +313,9 @@ final class NodeAgent implements Agent, Upcalls {
     work += snapshots.doWork(startNs);
     work += connections.doWork();
     work += transport.doWork(startNs);
+    if (takeOffers() || work > 0) {
+      runtime.send();
+    }
     if (startNs - publishedNs >= PUBLISH_INTERVAL_NS) {
       publishedNs = startNs;
       counters.doSlowWork(startNs, replica);
@@ -331,6 +337,15 @@ final class NodeAgent implements Agent, Upcalls {
     }
     hasWorked = work > 0;
     return work;
+  }
+
+  /**
+   * Whether a cycle may end before its steps: the sooner it does, the sooner a datagram is found.
+   * What only the clock or a helper brings waits for the driver's next whole turn, half a
+   * millisecond at most.
+   */
+  private boolean hasNoNews() {
+    return !hasWorked && runtime.isQuiet() && !isForcing && !ingress.hasLocalClients();
   }
 
   /** Whether messages to nodes were offered since the last call. */

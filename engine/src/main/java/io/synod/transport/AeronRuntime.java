@@ -109,6 +109,15 @@ public final class AeronRuntime implements AutoCloseable {
     return workCount;
   }
 
+  /**
+   * As {@link InvokedDriver#isQuiet}.
+   *
+   * @return false where the driver has a thread.
+   */
+  public boolean isQuiet() {
+    return invoked != null && invoked.isQuiet();
+  }
+
   /** Has what was offered leave now, where the driver has no thread. Calls nobody back. */
   public void send() {
     if (invoked != null) {

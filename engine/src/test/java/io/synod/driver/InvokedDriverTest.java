@@ -30,7 +30,7 @@ class InvokedDriverTest implements Agent {
   private static final int LENGTH = 1200;
 
   private final UnsafeBuffer message = new UnsafeBuffer(new byte[LENGTH]);
-  private final long stillNs = System.nanoTime();
+  private long stillNs = System.nanoTime();
   private MediaDriver driver;
   private Aeron aeron;
   private InvokedDriver invoked;
@@ -120,6 +120,70 @@ class InvokedDriverTest implements Agent {
     invoked.doWork(stillNs, false);
 
     assertEquals(1, wholeTurns);
+  }
+
+  @Test
+  void shouldTakeFewerWholeTurnsInADialogueButStillSome() {
+    settle();
+
+    talk(2 * InvokedDriver.MOST_CYCLES);
+    assertEquals(0, wholeTurns);
+
+    talk(InvokedDriver.PATIENCE * InvokedDriver.MOST_CYCLES);
+    assertEquals(1, wholeTurns);
+  }
+
+  @Test
+  void shouldLookForLossesSoonWhenADialogueFallsSilent() {
+    settle();
+    talk(2 * InvokedDriver.MOST_CYCLES);
+
+    for (int i = 0; i <= InvokedDriver.MOST_CYCLES; i++) {
+      invoked.doWork(stillNs, false);
+    }
+
+    assertEquals(1, wholeTurns);
+  }
+
+  @Test
+  void shouldTakeWholeTurnsAsEverBehindABurst() {
+    settle();
+    offer(InvokedDriver.MOST_BYTES / LENGTH + 1);
+    invoked.send();
+    await(() -> received > InvokedDriver.MOST_BYTES / LENGTH);
+    wholeTurns = 0;
+
+    talk(2 * InvokedDriver.MOST_CYCLES);
+
+    assertTrue(wholeTurns >= 2, "wholeTurns=" + wholeTurns);
+  }
+
+  @Test
+  void shouldBeQuietOnlyInCyclesWithoutDatagramAndTurn() {
+    invoked.doWork(stillNs, false);
+    assertTrue(invoked.isQuiet());
+    for (int i = 0; i < 4 * InvokedDriver.MOST_CYCLES; i++) {
+      final int turns = wholeTurns;
+      offer(i % 10 == 0 ? 1 : 0);
+      invoked.doWork(stillNs, true);
+      final int polled = subscription.poll((buffer, offset, length, header) -> {}, 1);
+      assertTrue(!invoked.isQuiet() || (polled == 0 && turns == wholeTurns));
+    }
+  }
+
+  /** Moves the clock until the streams are not new any more. */
+  private void settle() {
+    stillNs = System.nanoTime() + InvokedDriver.UNSETTLED_NS;
+    invoked.doWork(stillNs, false);
+    wholeTurns = 0;
+  }
+
+  /** A short message in every fourth cycle. */
+  private void talk(final int cycles) {
+    for (int i = 0; i < cycles; i++) {
+      assertTrue(i % 4 != 0 || publication.offer(message, 0, Long.BYTES) > 0);
+      invoked.doWork(stillNs, true);
+    }
   }
 
   @Override

@@ -43,6 +43,20 @@ class SharedCoreIdleStrategyTest {
     assertTrue(sleeps < IDLE_CYCLES / 100, "sleeps=" + sleeps);
   }
 
+  @Test
+  void shouldLeaveTheCoreSeldomWhenAnswersComeSoon() throws IOException {
+    assumeTrue(Files.exists(STATUS));
+    final long before = sleeps();
+    for (int i = 0; i < IDLE_CYCLES; i++) {
+      idle.idle(i % 8 == 0 ? 1 : 0);
+    }
+
+    final long sleeps = sleeps() - before;
+
+    assertTrue(sleeps >= IDLE_CYCLES / 2000, "sleeps=" + sleeps);
+    assertTrue(sleeps < IDLE_CYCLES / 100, "sleeps=" + sleeps);
+  }
+
   private static long sleeps() throws IOException {
     return Files.readAllLines(STATUS).stream()
         .filter(line -> line.startsWith(SLEEPS))
