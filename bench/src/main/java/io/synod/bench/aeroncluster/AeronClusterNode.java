@@ -5,7 +5,6 @@ import io.aeron.archive.ArchiveThreadingMode;
 import io.aeron.cluster.ConsensusModule;
 import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.MinMulticastFlowControlSupplier;
 import io.aeron.driver.ThreadingMode;
 import io.synod.bench.aeroncluster.AeronClusterSettings.Threads;
 import io.synod.bench.floor.FloorSettings;
@@ -126,7 +125,8 @@ public final class AeronClusterNode implements AutoCloseable {
         .mtuLength(transport.mtuLength())
         .ipcMtuLength(Math.min(transport.mtuLength(), LONGEST_OF_ARCHIVE))
         .publicationTermBufferLength(FloorSettings.SHORT_TERM_LENGTH)
-        .ipcTermBufferLength(FloorSettings.SHORT_TERM_LENGTH).termBufferSparseFile(false)
+        .ipcTermBufferLength(FloorSettings.SHORT_TERM_LENGTH)
+        .termBufferSparseFile(false)
         .initialWindowLength(transport.socketBufferLength())
         .socketSndbufLength(transport.socketBufferLength())
         .socketRcvbufLength(transport.socketBufferLength())

@@ -73,7 +73,9 @@ public final class BareStream {
         ExclusivePublication publication =
             transport
                 .aeron()
-                .addExclusivePublication(settings.ingress() + "|term-length=" + settings.termLength(), FloorSettings.STREAM_ID)) {
+                .addExclusivePublication(
+                    settings.ingress() + "|term-length=" + settings.termLength(),
+                    FloorSettings.STREAM_ID)) {
       final IdleStrategy idle = settings.idle().strategy();
       final UnsafeBuffer message = new UnsafeBuffer(new byte[MESSAGE_LENGTH]);
       while (!isEnded) {

@@ -53,7 +53,8 @@ final class FloorLeaderAgent implements Agent {
     ingress = aeron.addSubscription(settings.ingress(), FloorSettings.STREAM_ID);
     followers =
         aeron.addExclusivePublication(
-            "aeron:udp?control-mode=manual|fc=max|term-length=" + settings.termLength(), FloorSettings.STREAM_ID);
+            "aeron:udp?control-mode=manual|fc=max|term-length=" + settings.termLength(),
+            FloorSettings.STREAM_ID);
     for (int i = 0; i < FloorSettings.FOLLOWERS; i++) {
       followers.addDestination(settings.follower(i));
       acknowledgements[i] =

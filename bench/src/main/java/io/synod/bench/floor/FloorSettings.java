@@ -3,8 +3,8 @@ package io.synod.bench.floor;
 import io.synod.bench.load.Idle;
 
 /**
- * What the floor's processes agree on. Datagrams, socket buffers and the log's terms are those
- * of Synod's nodes.
+ * What the floor's processes agree on. Datagrams, socket buffers and the log's terms are those of
+ * Synod's nodes.
  *
  * @param basePort first of the six UDP ports used on loopback.
  * @param messageLength bytes of a command, at least 8.
@@ -43,7 +43,8 @@ public record FloorSettings(
    * @return 64-byte messages, 8 KiB datagrams, 16 MiB terms, 2 MiB socket buffers.
    */
   public static FloorSettings of(final int basePort, final Idle idle) {
-    return new FloorSettings(basePort, 64, 8 * 1024, 16 * 1024 * 1024, 2 * 1024 * 1024, idle, false);
+    return new FloorSettings(
+        basePort, 64, 8 * 1024, 16 * 1024 * 1024, 2 * 1024 * 1024, idle, false);
   }
 
   /**
@@ -53,7 +54,8 @@ public record FloorSettings(
    * @return the settings.
    */
   public FloorSettings withMessageLength(final int length) {
-    return new FloorSettings(basePort, length, mtuLength, termLength, socketBufferLength, idle, hasSynodsLoop);
+    return new FloorSettings(
+        basePort, length, mtuLength, termLength, socketBufferLength, idle, hasSynodsLoop);
   }
 
   /**
@@ -63,7 +65,8 @@ public record FloorSettings(
    * @return the settings.
    */
   public FloorSettings withMtuLength(final int length) {
-    return new FloorSettings(basePort, messageLength, length, termLength, socketBufferLength, idle, hasSynodsLoop);
+    return new FloorSettings(
+        basePort, messageLength, length, termLength, socketBufferLength, idle, hasSynodsLoop);
   }
 
   /**
@@ -73,7 +76,8 @@ public record FloorSettings(
    * @return the settings.
    */
   public FloorSettings withSynodsLoop(final boolean has) {
-    return new FloorSettings(basePort, messageLength, mtuLength, termLength, socketBufferLength, idle, has);
+    return new FloorSettings(
+        basePort, messageLength, mtuLength, termLength, socketBufferLength, idle, has);
   }
 
   /**

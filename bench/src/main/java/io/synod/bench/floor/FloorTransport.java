@@ -41,12 +41,15 @@ public final class FloorTransport implements AutoCloseable {
             .dirDeleteOnShutdown(true)
             .mtuLength(settings.mtuLength())
             .ipcMtuLength(settings.mtuLength())
-            .publicationTermBufferLength(FloorSettings.SHORT_TERM_LENGTH).termBufferSparseFile(false)
+            .publicationTermBufferLength(FloorSettings.SHORT_TERM_LENGTH)
+            .termBufferSparseFile(false)
             .initialWindowLength(settings.socketBufferLength())
             .socketSndbufLength(settings.socketBufferLength())
             .socketRcvbufLength(settings.socketBufferLength());
     final DriverSockets sockets = new DriverSockets();
-    driver = MediaDriver.launch(settings.hasSynodsLoop() ? sockets.configure(driverContext) : driverContext);
+    driver =
+        MediaDriver.launch(
+            settings.hasSynodsLoop() ? sockets.configure(driverContext) : driverContext);
     driverInvoker = driver.sharedAgentInvoker();
     idleStrategy = settings.idle().strategy();
     try {
@@ -62,7 +65,8 @@ public final class FloorTransport implements AutoCloseable {
       throw ex;
     }
     clientInvoker = aeron.conductorAgentInvoker();
-    synodsLoop = settings.hasSynodsLoop() ? new InvokedDriver(driver, sockets, clientInvoker) : null;
+    synodsLoop =
+        settings.hasSynodsLoop() ? new InvokedDriver(driver, sockets, clientInvoker) : null;
   }
 
   /**

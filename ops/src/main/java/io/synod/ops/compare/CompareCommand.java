@@ -63,9 +63,10 @@ public final class CompareCommand implements Callable<Integer> {
       split = ",",
       converter = Contender.Converter.class,
       defaultValue = "aeron-cluster,synod,floor,transport,order-book",
-      description = "Which (default: ${DEFAULT-VALUE}). floor is bare Aeron; transport is the same with its"
- + " media drivers run as Synod's are, and is measured where there is a target; order-book is"
- + " measured with the first of --jvms and --levels.")
+      description =
+          "Which (default: ${DEFAULT-VALUE}). floor is bare Aeron; transport is the same with its"
+              + " media drivers run as Synod's are, and is measured where there is a target; order-book is"
+              + " measured with the first of --jvms and --levels.")
   private List<Contender> systems;
 
   @Option(
@@ -356,7 +357,9 @@ public final class CompareCommand implements Callable<Integer> {
     facts.put("Aeron", Aeron.class.getPackage().getImplementationVersion());
     facts.put("data on", Machine.disk(plan.data()));
     facts.put("rounds", plan.rounds());
-    facts.put("warm-up of each trial", "256 outstanding until the compilers rest, at most " + plan.warmUpMs() / 1e3 + " s");
+    facts.put(
+        "warm-up of each trial",
+        "256 outstanding until the compilers rest, at most " + plan.warmUpMs() / 1e3 + " s");
     facts.put("measured of each load", plan.measuredMs() / 1e3 + " s");
     facts.put(IDLE, Choice.word(plan.tuning().idle()));
     facts.put("Aeron Cluster's driver and archive", plan.tuning().threads());

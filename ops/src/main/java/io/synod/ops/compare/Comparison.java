@@ -127,7 +127,8 @@ final class Comparison {
               .mapToLong(
                   each ->
                       START_AND_STOP_S
-                          + TimeUnit.MILLISECONDS.toSeconds(Math.min(warmUpMs, USUAL_WARM_UP_MS) + each.size() * measuredMs))
+                          + TimeUnit.MILLISECONDS.toSeconds(
+                              Math.min(warmUpMs, USUAL_WARM_UP_MS) + each.size() * measuredMs))
               .sum();
       return rounds * ofRound;
     }
@@ -206,7 +207,7 @@ final class Comparison {
   }
 
   private void tell(final Measured measured) {
-    if (measured.load() == Trial.OPEN && measured.contender() == plan.contenders().get(0)) {
+    if (measured.load() == Trial.OPEN) {
       rates.put(measured.setup(), measured.ratePerSecond());
     }
     out.printf(

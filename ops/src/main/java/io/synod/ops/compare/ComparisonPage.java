@@ -122,7 +122,7 @@ final class ComparisonPage {
     line(
         "Ratios that Synod is to reach on two cores, each process in a JVM of its own. The last column"
             + " has its transport alone in its place: the bare Aeron program with its media drivers run as"
- + " Synod's are. That is what would be left if log, checksums and sessions cost nothing.");
+            + " Synod's are. That is what would be left if log, checksums and sessions cost nothing.");
     head("figure", "load", "commands", "ratio", "target", "measured", "met", "transport alone");
     for (final Goal goal : Goal.ALL) {
       final List<Ratio> ratios = goal.in(results).toList();
@@ -214,12 +214,12 @@ final class ComparisonPage {
             + " client's too. Bare Aeron has no log and no protocol: client, leader, two followers, the"
             + " first acknowledgement, client; at DURABLE each of its nodes forces what it receives to a"
             + " file first. All have the same datagrams, socket buffers and terms of the log, short terms"
- + " that are not sparse towards the client, flow control by the fastest follower, and clients"
- + " whose media driver runs on their own thread. Bare Aeron and Aeron Cluster run their drivers"
- + " as Aeron offers it; Synod has a loop of its own for that. A node of Aeron Cluster has four"
- + " polling threads (three if JOINED), the others have one: where cores are scarce, that is"
- + " much of the difference. For all of them yield also sleeps once in 64 times, compiler threads"
- + " have a lower priority, and Agrona checks bounds.");
+            + " that are not sparse towards the client, flow control by the fastest follower, and clients"
+            + " whose media driver runs on their own thread. Bare Aeron and Aeron Cluster run their drivers"
+            + " as Aeron offers it; Synod has a loop of its own for that. A node of Aeron Cluster has four"
+            + " polling threads (three if JOINED), the others have one: where cores are scarce, that is"
+            + " much of the difference. For all of them yield also sleeps now and then, compiler threads"
+            + " have a lower priority, and Agrona checks bounds.");
     line("## Every setting");
     results
         .settings()

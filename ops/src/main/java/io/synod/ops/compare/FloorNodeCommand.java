@@ -48,7 +48,10 @@ public final class FloorNodeCommand implements Callable<Integer> {
         () -> {
           FloorNode.run(
               index,
-              FloorSettings.of(port, idle).withMessageLength(length).withMtuLength(mtu).withSynodsLoop(hasSynodsLoop),
+              FloorSettings.of(port, idle)
+                  .withMessageLength(length)
+                  .withMtuLength(mtu)
+                  .withSynodsLoop(hasSynodsLoop),
               file);
           return 0;
         });

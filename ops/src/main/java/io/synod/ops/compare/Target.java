@@ -78,7 +78,7 @@ public final class Target implements AutoCloseable {
             case SYNOD -> synod(Service.ECHO);
             case ORDER_BOOK -> synod(Service.ORDERBOOK);
             case FLOOR -> floor(false);
- case TRANSPORT -> floor(true);
+            case TRANSPORT -> floor(true);
           };
       parts.push(connection);
     } catch (final RuntimeException e) {
@@ -202,7 +202,8 @@ public final class Target implements AutoCloseable {
   private Connection floor(final boolean hasSynodsLoop) {
     final FloorSettings common =
         FloorSettings.of(port, tuning.idleOfOthers())
-            .withMessageLength(setup.length()).withSynodsLoop(hasSynodsLoop)
+            .withMessageLength(setup.length())
+            .withSynodsLoop(hasSynodsLoop)
             .withMtuLength(tuning.mtu());
     Preflight.checkPorts(port, FloorSettings.portCount());
     settings =
@@ -216,7 +217,8 @@ public final class Target implements AutoCloseable {
             new ArrayList<>(
                 List.of(
                     "floor-node",
-                    "--index=" + i, "--synods-loop=" + hasSynodsLoop,
+                    "--index=" + i,
+                    "--synods-loop=" + hasSynodsLoop,
                     "--port=" + port,
                     "--length=" + setup.length(),
                     "--mtu=" + tuning.mtu(),

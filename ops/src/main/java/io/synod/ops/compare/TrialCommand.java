@@ -64,7 +64,8 @@ public final class TrialCommand implements Callable<Integer> {
       final Idle idle = trial.tuning().idleOfOthers();
       new Measurement(idle, trial.warmUpMs(), 1)
           .run("warm-up", connection, source, Pacing.closed(WARM_UP_WINDOW), () -> 0);
-      final Measurement measurement = new Measurement(idle, Math.min(SETTLE_MS, trial.warmUpMs()), trial.measuredMs());
+      final Measurement measurement =
+          new Measurement(idle, Math.min(SETTLE_MS, trial.warmUpMs()), trial.measuredMs());
       double lastPerSecond = 0;
       for (final int load : trial.loads()) {
         final long rate = load == Trial.OPEN ? rate(trial, lastPerSecond) : 0;

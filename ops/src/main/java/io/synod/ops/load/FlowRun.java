@@ -225,7 +225,8 @@ public final class FlowRun implements AutoCloseable {
   private void warmUp(final LoadRun run, final Interlude interlude) throws InterruptedException {
     final boolean watchesNodes =
         options.warmUp().isEmpty() && ProcessHandle.current().children().findAny().isPresent();
-    final long mostMs = options.warmUp().orElse(watchesNodes ? LONGEST_WARM_UP : WARM_UP).toMillis();
+    final long mostMs =
+        options.warmUp().orElse(watchesNodes ? LONGEST_WARM_UP : WARM_UP).toMillis();
     if (mostMs > 0) {
       say("warm-up, not measured: the JVMs compile their code");
       final LongPredicate isOver = watchesNodes ? WarmUp.ofOwnProcesses()::isOver : ms -> false;
@@ -237,7 +238,11 @@ public final class FlowRun implements AutoCloseable {
 
   /** Answers for how many milliseconds it has sent. */
   private long send(
-      final LoadRun run, final long totalMs, final LongPredicate isOver, final boolean isMeasured, final Interlude interlude)
+      final LoadRun run,
+      final long totalMs,
+      final LongPredicate isOver,
+      final boolean isMeasured,
+      final Interlude interlude)
       throws InterruptedException {
     try (LiveLine line = new LiveLine(out, totalMs, Terminal.columns())) {
       final long startNs = System.nanoTime();

@@ -55,7 +55,8 @@ public final class ScalingCommand implements Callable<Integer> {
       paramLabel = "TIME",
       converter = DurationConverter.class,
       defaultValue = "20s",
-      description = "Before each load is measured; less where the JVM has compiled its code sooner (default: ${DEFAULT-VALUE}).")
+      description =
+          "Before each load is measured; less where the JVM has compiled its code sooner (default: ${DEFAULT-VALUE}).")
   private Duration warmUp;
 
   @Option(
@@ -145,7 +146,9 @@ public final class ScalingCommand implements Callable<Integer> {
 
   private Map<String, Object> facts() {
     final Map<String, Object> facts = new LinkedHashMap<>(Machine.describe());
-    facts.put("warm-up of each load", "until the compilers rest, at most " + warmUp.toMillis() / 1e3 + " s");
+    facts.put(
+        "warm-up of each load",
+        "until the compilers rest, at most " + warmUp.toMillis() / 1e3 + " s");
     facts.put("measured of each load", duration.toMillis() / 1e3 + " s");
     return facts;
   }
