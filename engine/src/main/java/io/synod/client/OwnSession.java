@@ -54,6 +54,14 @@ final class OwnSession {
     return "";
   }
 
+  /** Who took a resumed session for one without commands would send all of them twice. */
+  void checkKnown() {
+    if (isOpen() && !isStarted) {
+      throw new IllegalStateException(
+          "it is not known yet how far the resumed session is: poll() until isConnected()");
+    }
+  }
+
   /** Whether the next command may have been applied before: its caller offers all anew. */
   boolean isReplaying(final CommandStream commands) {
     return resumeFrom > 0 && commands.next() < behind;

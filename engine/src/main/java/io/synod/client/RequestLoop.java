@@ -97,7 +97,7 @@ final class RequestLoop implements Runnable {
     try {
       while (!isEnding) {
         idle.idle(takeAsked() + client.poll() + giveUp(System.nanoTime()));
-        nextSequence = client.nextSequence();
+        nextSequence = client.uncheckedNextSequence();
         isReplaying = client.isReplaying();
         if (state.isOld(client)) {
           state = ClientState.of(client);
@@ -230,7 +230,7 @@ final class RequestLoop implements Runnable {
 
   /** What the client had taken and held back never leaves any more. */
   private long firstNeverSent() {
-    long next = client.nextSequence();
+    long next = client.uncheckedNextSequence();
     while (client.withdraw(next - 1)) {
       next--;
     }

@@ -304,9 +304,16 @@ public final class SynodClient implements AutoCloseable {
   /**
    * The sequence that the next command will have.
    *
-   * @return from 1; of no meaning before a leader was connected.
+   * @return from 1.
+   * @throws IllegalStateException where the session is resumed and no leader has told of it yet.
    */
   public long nextSequence() {
+    session.checkKnown();
+    return commands.next();
+  }
+
+  /** As {@link #nextSequence}; of no meaning where that throws. */
+  long uncheckedNextSequence() {
     return commands.next();
   }
 

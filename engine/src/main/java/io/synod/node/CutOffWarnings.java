@@ -22,6 +22,9 @@ final class CutOffWarnings {
 
   void onCutOff(final Connection connection, final long nowNs) {
     last = connection.endpoint + " sessionId=" + connection.sessionId;
+    if (connection.principal != null && !connection.principal.isEmpty()) {
+      last += " principal=" + connection.principal;
+    }
     if (isQuiet) {
       untold++;
     } else {

@@ -79,7 +79,8 @@ final class Notices {
       case SESSION_LIMIT ->
           "session.limit=" + limit + " sessions are open; close some, or raise it";
       case SESSION_ENDED ->
-          "the session was closed, was silent for session.timeout.ms, or is not of this cluster";
+          "the session was closed, was silent for session.timeout.ms (a client that is not"
+              + " polled is silent), or is not of this cluster";
       case NO_STATE -> "the node is a witness: it votes, and has no state to read";
       case VERSION -> "the node is newer than the client, which cannot ask it: update the client";
       default -> "the node belongs to another cluster; check the client's clusterId";

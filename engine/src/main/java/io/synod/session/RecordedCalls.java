@@ -17,7 +17,9 @@ final class RecordedCalls extends ForwardingContext {
 
     @Override
     public String toString() {
-      return name + numbers + (bytes.length == 0 ? "" : " with bytes=" + bytes.length);
+      return name
+          + (numbers.isEmpty() ? "" : numbers.toString())
+          + (bytes.length == 0 ? "" : " with bytes=" + bytes.length);
     }
   }
 

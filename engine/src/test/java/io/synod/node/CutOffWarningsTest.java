@@ -16,12 +16,14 @@ class CutOffWarningsTest {
 
   @Test
   void shouldTellOfTheFirstAtOnceAndThenHowManyThereWere() {
+    connection.principal = "ann";
     for (int i = 0; i < 25; i++) {
       warnings.onCutOff(connection, START_NS + i);
       warnings.doWork(START_NS + i);
     }
     assertEquals(1, told.size());
     assertTrue(told.get(0).contains("127.0.0.1:9"), told::toString);
+    assertTrue(told.get(0).endsWith("principal=ann"), told::toString);
 
     warnings.doWork(START_NS + CutOffWarnings.INTERVAL_NS);
     assertEquals(2, told.size());

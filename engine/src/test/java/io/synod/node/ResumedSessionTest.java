@@ -36,6 +36,7 @@ class ResumedSessionTest {
         send(cluster, dead, 5);
 
         try (SynodClient next = client(cluster, dead.sessionToken(), 0)) {
+          assertThrows(IllegalStateException.class, next::nextSequence);
           await(cluster, next, "the session", next::isConnected);
           assertEquals(6, next.nextSequence());
           send(cluster, next, 2);
