@@ -67,7 +67,8 @@ final class ScalingPage {
     text.append(
         "One thing grows in each table; all else stays: three servers, one session, 256 echo commands"
             + " of 64 bytes open, REPLICATED, all in one JVM on loopback, a thread for each server. What"
-            + " a node is busy with for a command is the time of its duty cycles that found work.\n");
+            + " a node is busy with for a command is the time of its duty cycles that found work."
+            + " That is time by the clock: a wait for a core or for the disk within a cycle is in it.\n");
     rows.forEach(
         (axis, measured) ->
             text.append("\n## ")

@@ -25,6 +25,30 @@ class ComparisonPlanTest {
     assertEquals(2, plan(Idle.YIELD, 1, 256).trials());
   }
 
+  @Test
+  void shouldMeasureOrdersOnceAndTheTransportAloneWhereThereIsATarget() {
+    final List<Setup> setups =
+        List.of(SETUP, new Setup(false, true, 64), new Setup(true, false, 64));
+    final List<Contender> all = List.of(Contender.SYNOD, Contender.TRANSPORT, Contender.ORDER_BOOK);
+    final Comparison.Plan plan =
+        new Comparison.Plan(
+            1,
+            all,
+            setups,
+            List.of(1),
+            0,
+            1,
+            1,
+            9000,
+            Tuning.DEFAULT,
+            Tuning.DEFAULT,
+            Path.of("."));
+
+    assertEquals(
+        List.of(all, all.subList(0, 2), all.subList(0, 1)),
+        setups.stream().map(setup -> plan.contenders(setup)).toList());
+  }
+
   private static Comparison.Plan plan(final Idle lone, final Integer... loads) {
     final Tuning tuning = Tuning.DEFAULT.withIdle(Idle.YIELD, lone);
     return new Comparison.Plan(
