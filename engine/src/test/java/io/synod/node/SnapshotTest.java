@@ -102,11 +102,15 @@ class SnapshotTest {
       }
       final SynodClient client = connect(cluster);
       run(cluster, client, 3_000);
+      // A witness fetches only while its log grows, and cuts it behind the older of two snapshots.
+      while (offered < 9_000 && !allTruncated(cluster, 100, 3)) {
+        run(cluster, client, 500);
+      }
       cluster.await("a log that is cut", () -> allTruncated(cluster, 100, 1, 2, 3));
 
       cluster.start(4, true, new EchoMachine());
 
-      cluster.await("all to be applied", () -> applied(cluster, 3_000, 4));
+      cluster.await("all to be applied", () -> applied(cluster, offered, 4));
       assertSameState(cluster, 1, 2, 4);
       cluster.stop(3);
       cluster.start(3, false, new EchoMachine());
