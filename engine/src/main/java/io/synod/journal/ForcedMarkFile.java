@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.agrona.CloseHelper;
 
-/** The file that the mark of what is forced is written to, over and over, by one thread. */
+/** The file that the mark of what is forced is written to, over and over, by one at a time. */
 final class ForcedMarkFile implements AutoCloseable {
   private final Disk disk;
   private final Path file;

@@ -1,9 +1,11 @@
 package io.synod.journal;
 
+import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.CloseHelper;
@@ -15,6 +17,9 @@ import org.agrona.CloseHelper;
  * <p>In order: of two segments the older is forced whole before anything of the newer counts, and
  * the newer's directory entry before its bytes. A segment is forced when the next one begins,
  * whether it was asked for or not.
+ *
+ * <p>A promise is written to the mark by the thread that makes it: an election must not wait behind
+ * the force of a segment.
  */
 final class SegmentForcer implements Forcer {
   /** The record of a promise is forced, too, but not while others wait for the disk to elect. */
@@ -25,11 +30,11 @@ final class SegmentForcer implements Forcer {
   private final Queue<Begun> begun = new ConcurrentLinkedQueue<>();
   private final Helper helper;
   private final AtomicLong wanted = new AtomicLong();
+  private final AtomicBoolean isMarking = new AtomicBoolean();
   private volatile long forced;
   private volatile Throwable failure;
   private volatile Thread waiting;
   private volatile long markWanted;
-  private volatile long promised = -1;
   private long promisePosition;
   private int marksUntilForced;
   private volatile boolean isClosed;
@@ -81,12 +86,23 @@ final class SegmentForcer implements Forcer {
     promisePosition = position;
     marksUntilForced = MARKS_UNTIL_FORCED;
     waiting = Thread.currentThread();
-    promised = ballot;
-    helper.wake();
-    while (mark.promised() < ballot && failure == null) {
-      helper.await();
+    // A channel refuses a thread that is interrupted.
+    final boolean isInterrupted = Thread.interrupted();
+    try {
+      while (failure == null && !tryMark(forced, ballot)) {
+        helper.await();
+      }
+      if (markWanted > mark.position()) {
+        helper.wake();
+      }
+    } catch (final IOException ex) {
+      fail(ex);
+    } finally {
+      waiting = null;
+      if (isInterrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
-    waiting = null;
     return failure == null;
   }
 
@@ -130,14 +146,11 @@ final class SegmentForcer implements Forcer {
   private void run() {
     Begun newest = null;
     try {
-      while (!isClosed) {
+      while (!isClosed && failure == null) {
         // Before the look for a new segment: none with a record up to it can come after that.
         final long through = wanted.get();
         final Begun next = begun.peek();
-        if (promised > mark.promised()) {
-          mark.write(Math.max(forced, mark.position()), promised);
-          LockSupport.unpark(waiting);
-        } else if (next != null) {
+        if (next != null) {
           if (newest != null) {
             disk.force(newest.file, newest.channel);
             newest.channel.close();
@@ -145,8 +158,8 @@ final class SegmentForcer implements Forcer {
           }
           disk.force(next.file.getParent());
           newest = begun.remove();
-        } else if (markWanted > mark.position()) {
-          mark.write(Math.max(markWanted, forced), mark.promised());
+        } else if (markWanted > mark.position() && tryMark(Math.max(markWanted, forced), 0)) {
+          LockSupport.unpark(waiting);
         } else if (through > forced) {
           disk.force(newest.file, newest.channel);
           publish(through);
@@ -155,12 +168,28 @@ final class SegmentForcer implements Forcer {
         }
       }
     } catch (final Throwable ex) {
-      failure = ex;
-      LockSupport.unpark(waiting);
+      fail(ex);
     } finally {
       CloseHelper.quietCloseAll(newest == null ? null : newest.channel, mark);
       begun.forEach(each -> CloseHelper.quietClose(each.channel));
     }
+  }
+
+  /** False where the other thread writes the mark now, or has failed to. Nothing goes back. */
+  private boolean tryMark(final long position, final long promised) throws IOException {
+    if (!isMarking.compareAndSet(false, true)) {
+      return false;
+    }
+    mark.write(Math.max(position, mark.position()), Math.max(promised, mark.promised()));
+    isMarking.set(false);
+    return true;
+  }
+
+  private void fail(final Throwable cause) {
+    if (failure == null) {
+      failure = cause;
+    }
+    LockSupport.unpark(waiting);
   }
 
   private void publish(final long position) {

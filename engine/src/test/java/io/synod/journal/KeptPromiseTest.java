@@ -73,6 +73,35 @@ class KeptPromiseTest {
         "verify says so, too");
   }
 
+  /** Under load a segment's force takes as long as a whole election may. */
+  @Test
+  void shouldKeepAPromiseWhileASegmentIsStillBeingForced() throws Exception {
+    final Path left;
+    try (Journal journal = found();
+        disk) {
+      journal.promise(BALLOT);
+      disk.hold();
+      for (int instance = 1; journal.begunSegments() == 1; instance++) {
+        vote(journal, instance, BALLOT, "v".repeat(1024));
+      }
+      disk.awaitForce();
+      journal.promise(HIGHER);
+      left = crash();
+    }
+    assertEquals(HIGHER, ForcedMark.read(left).promised());
+  }
+
+  @Test
+  void shouldKeepAPromiseWhenItsThreadWasInterrupted() throws IOException {
+    try (Journal journal = found();
+        disk) {
+      Thread.currentThread().interrupt();
+      journal.promise(HIGHER);
+      assertTrue(Thread.interrupted());
+      assertEquals(HIGHER, ForcedMark.read(crash()).promised());
+    }
+  }
+
   private Path crashBehindAPromise() throws IOException {
     try (Journal journal = found();
         disk) {
