@@ -27,6 +27,10 @@ final class KeptReplies {
   private boolean[] refusals = new boolean[MIN_REPLIES];
   private long[] hashes = new long[MIN_REPLIES];
   private long hash;
+
+  /** The first reply that is not in the hash yet. */
+  private long unhashed;
+
   private long first;
   private long next;
   private long tail;
@@ -39,6 +43,7 @@ final class KeptReplies {
   KeptReplies(final long through) {
     first = through + 1;
     next = first;
+    unhashed = first;
   }
 
   /** Every reply up to this command was let go. */
@@ -71,22 +76,33 @@ final class KeptReplies {
     starts[slot] = start;
     lengths[slot] = length;
     refusals[slot] = isRefusal;
-    hashes[slot] = hashOf(isRefusal ? ~next : next, instance, bytes.byteArray(), index, length);
-    hash += hashes[slot];
     tail = start + length;
     next++;
   }
 
   /** Lets go of replies; of none that is not there yet. */
   void confirm(final long through) {
-    while (first <= through && first < next) {
+    final long end = Math.max(first, Math.min(through, next - 1) + 1);
+    for (; first < Math.min(end, unhashed); first++) {
       hash -= hashes[slot(first)];
-      first++;
     }
+    first = end;
+    unhashed = Math.max(unhashed, end);
   }
 
-  /** A hash of all that is kept, which costs nothing: it is carried along. */
+  /** A hash of all that is kept. Each reply is hashed once at most: most are let go before. */
   long hash() {
+    for (; unhashed < next; unhashed++) {
+      final long term =
+          hashOf(
+              isRefusal(unhashed) ? ~unhashed : unhashed,
+              instance(unhashed),
+              bytes.byteArray(),
+              offset(unhashed),
+              length(unhashed));
+      hashes[slot(unhashed)] = term;
+      hash += term;
+    }
     return hash;
   }
 

@@ -18,6 +18,10 @@ class KeptRepliesTest {
     for (int i = 1; i <= 300; i++) {
       add(old, i, i + 7, i);
       old.confirm(i - 20);
+      if (i % 37 == 0) {
+        // Some are let go that were hashed, and some that never were; the last are of both kinds.
+        assertNotEquals(0, old.hash());
+      }
     }
     old.confirm(290);
 
