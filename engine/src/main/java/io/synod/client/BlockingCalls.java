@@ -17,6 +17,10 @@ final class BlockingCalls {
   private final UnsafeBuffer replyView = new UnsafeBuffer(new byte[0]);
   private final IdleStrategy idle = new SharedCoreIdleStrategy();
   private long awaited;
+  private String refusal;
+
+  /** Of another command or query, while a caller waited: it would take it for its own. */
+  private RefusedException deferred;
 
   BlockingCalls(
       final SynodClient client,
@@ -47,6 +51,7 @@ final class BlockingCalls {
       sequence = client.offer(buffer, offset, length);
     }
     awaited = sequence;
+    refusal = null;
     try {
       while (commands.isOpen(sequence)) {
         if (isPast(deadlineNs)) {
@@ -58,6 +63,9 @@ final class BlockingCalls {
       }
     } finally {
       awaited = 0;
+    }
+    if (refusal != null) {
+      throw new RefusedException("command refused: " + refusal);
     }
     return replyView;
   }
@@ -102,11 +110,24 @@ final class BlockingCalls {
     replyView.wrap(reply, 0, length);
   }
 
+  void onRefused(final String reason) {
+    refusal = reason;
+  }
+
+  /** Throws the first refusal that no listener took while a caller waited, once. */
+  void throwDeferred() {
+    final RefusedException first = deferred;
+    if (first != null) {
+      deferred = null;
+      throw first;
+    }
+  }
+
   /** Why a command or query was not taken, in words. */
-  String why(final long refusal) {
-    return refusal == SynodClient.NOT_CONNECTED
+  String why(final long answer) {
+    return answer == SynodClient.NOT_CONNECTED
         ? "no node is connected: " + connection.problem()
-        : SynodClient.inWords(refusal);
+        : SynodClient.inWords(answer);
   }
 
   /** What this process has not sent, the one before it may have. */
@@ -125,7 +146,11 @@ final class BlockingCalls {
   }
 
   private void pollOrYield() {
-    idle.idle(client.poll());
+    try {
+      idle.idle(client.pollWhileWaiting());
+    } catch (final RefusedException e) {
+      deferred = deferred == null ? e : deferred;
+    }
   }
 
   private static boolean isPast(final long deadlineNs) {

@@ -20,8 +20,7 @@ public interface ReplyListener {
   void onReply(long sequence, long instance, DirectBuffer buffer, int offset, int length);
 
   /**
-   * A command was refused and never will be applied. Where the client may not send it, those behind
-   * it are applied all the same; where it was too long, the session has ended.
+   * The client may not send a command: it never will be applied. Those behind it are, all the same.
    *
    * @param sequence of the command.
    * @param reason by name and in words, such as {@code NOT_AUTHORISED: …}.

@@ -67,7 +67,7 @@ final class RequestLoop implements Runnable {
   /** Takes a request from any thread; where that cannot be, it fails at once. */
   void take(final Request<?> request, final Thread ofLoop) {
     if (!asked.offer(request)) {
-      refuse(request, "more than maxOpenCommands=" + limit + " requests wait to be sent", null);
+      refuseSurplus(request);
     } else if (end != null) {
       refuseAsked();
     } else {
@@ -115,7 +115,8 @@ final class RequestLoop implements Runnable {
   }
 
   private int takeAsked() {
-    while (waiting.size() < limit) {
+    // Also where many wait already: only here is a deadline seen.
+    for (int i = 0; i < asked.capacity(); i++) {
       final Request<?> request = asked.poll();
       if (request == null) {
         break;
@@ -126,6 +127,9 @@ final class RequestLoop implements Runnable {
     while (!waiting.isEmpty() && offer(waiting.peek())) {
       waiting.remove();
       taken++;
+    }
+    while (waiting.size() > limit + asked.capacity()) {
+      refuseSurplus(waiting.removeLast());
     }
     return taken;
   }
@@ -246,6 +250,10 @@ final class RequestLoop implements Runnable {
     }
   }
 
+  private void refuseSurplus(final Request<?> request) {
+    refuse(request, "more than maxOpenCommands=" + limit + " requests wait to be sent", null);
+  }
+
   private void refuse(final Request<?> request, final String reason, final RuntimeException cause) {
     final String text = reason + (cause == null ? "" : ": " + cause.getMessage());
     if (request.isCommand()) {
@@ -284,10 +292,14 @@ final class RequestLoop implements Runnable {
     @Override
     public void onRefused(final long sequence, final String reason) {
       final Request<?> request = commands.remove(sequence);
-      if (request == null) {
-        lateReplies.onRefused(sequence, reason);
-      } else {
+      if (request != null) {
         request.fail(new RefusedException("command refused: " + reason));
+        return;
+      }
+      try {
+        lateReplies.onRefused(sequence, reason);
+      } catch (final RefusedException ignored) {
+        // Nobody listens for it, and its caller was answered: no reason to end the client for all.
       }
     }
   }

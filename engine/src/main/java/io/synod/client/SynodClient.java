@@ -192,9 +192,16 @@ public final class SynodClient implements AutoCloseable {
    *
    * @return how much was done; 0 means that the caller may idle.
    * @throws SessionEndedException where the session has ended, then and from then on.
+   * @throws RefusedException of a listener that takes no refusals; also where the refusal came
+   *     while {@link #call} or {@link #query} waited for something else.
    * @throws IllegalStateException where the client is closed, or one of its listeners calls.
    */
   public int poll() {
+    calls.throwDeferred();
+    return pollWhileWaiting();
+  }
+
+  int pollWhileWaiting() {
     checkMayPoll();
     session.check();
     isPolling = true;
@@ -583,15 +590,20 @@ public final class SynodClient implements AutoCloseable {
 
     @Override
     public void onCommandRefused(final long sequence, final Refusal reason, final String text) {
-      if (!closed && commands.complete(sequence)) {
-        final String words = reason + ": " + text;
-        if (reason != Refusal.NOT_AUTHORISED) {
-          // The log has nothing in its place: those behind it would stand behind a gap for ever.
-          end("a command was refused: sequence=" + sequence + " " + words);
-        }
-        if (calls.isAwaited(sequence)) {
-          throw new RefusedException("command refused: " + words);
-        }
+      if (closed || !commands.isOpen(sequence)) {
+        return;
+      }
+      final String words = reason + ": " + text;
+      if (reason != Refusal.NOT_AUTHORISED) {
+        // The log has nothing in its place: those behind it would stand behind a gap for ever. And
+        // it stays open: a leader with another bound may have applied it before.
+        end("a command was refused: sequence=" + sequence + " " + words);
+        return;
+      }
+      commands.complete(sequence);
+      if (calls.isAwaited(sequence)) {
+        calls.onRefused(words);
+      } else {
         replies.onRefused(sequence, words);
       }
     }

@@ -237,6 +237,22 @@ class AsyncClientTest {
   }
 
   @Test
+  void shouldKeepADeadlineWhenOthersWaitForLonger() {
+    try (TestCluster cluster = TestCluster.ofServers(directory, BASE_PORT, 1);
+        AsyncClient client = AsyncClient.launch(cluster.clientContext(1).maxOpenCommands(2))) {
+      // Nobody drives the node: there is no leader.
+      final CompletableFuture<DirectBuffer> patient = client.send(command, 0, 8, PATIENCE);
+      assertInstanceOf(NotSentException.class, failure(client.send(command, 0, 8, SHORT)));
+      final CompletableFuture<DirectBuffer> second = client.send(command, 0, 8, PATIENCE);
+
+      assertInstanceOf(NotSentException.class, failure(client.send(command, 0, 8, SHORT)));
+
+      cluster.await("the replies", () -> patient.isDone() && second.isDone());
+      assertEquals(2, cluster.machine(1).commands());
+    }
+  }
+
+  @Test
   void shouldAnswerEveryRequestWhenTheClientOrItsSessionEnds() {
     try (TestCluster cluster =
         new TestCluster(directory, BASE_PORT, context -> context.sessionTimeoutMs(300), "server")) {

@@ -1,0 +1,115 @@
+package io.synod.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.synod.client.AsyncClient;
+import io.synod.client.OutcomeUnknownException;
+import io.synod.client.RefusedException;
+import io.synod.client.SessionEndedException;
+import io.synod.client.SynodClient;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A refusal that nobody waits for says nothing of another command, nor of an earlier attempt. */
+@Timeout(120)
+class LateRefusalTest {
+  private static final int BASE_PORT = 24_540;
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final int LENGTH = 512;
+  private static final DirectBuffer ALLOWED = command(1);
+  private static final DirectBuffer FORBIDDEN = command(0);
+
+  @TempDir private Path directory;
+
+  private int maxCommandLength = LENGTH;
+
+  @Test
+  void shouldGiveACallerItsOwnReplyWhenAnotherCommandIsRefusedMeanwhile() {
+    try (TestCluster cluster = cluster();
+        SynodClient client = SynodClient.connect(cluster.clientContext(1))) {
+      cluster.await("a leader", () -> client.poll() >= 0 && client.isConnected());
+      assertEquals(1, client.offer(FORBIDDEN, 0, LENGTH));
+
+      final DirectBuffer reply = beside(cluster, () -> client.call(ALLOWED, 0, LENGTH, PATIENCE));
+
+      assertEquals(1, reply.getLong(0));
+      final String refusal = assertThrows(RefusedException.class, client::poll).getMessage();
+      assertTrue(refusal.contains("sequence=1"), refusal);
+      assertTrue(client.poll() >= 0);
+    }
+  }
+
+  @Test
+  void shouldServeOthersWhenACommandIsRefusedBehindItsDeadline() {
+    try (TestCluster cluster = cluster();
+        AsyncClient client = AsyncClient.launch(cluster.clientContext(1))) {
+      beside(cluster, () -> client.call(ALLOWED, 0, LENGTH, PATIENCE));
+      // Nobody drives the node meanwhile.
+      assertThrows(
+          OutcomeUnknownException.class,
+          () -> client.call(FORBIDDEN, 0, LENGTH, Duration.ofMillis(100)));
+
+      beside(cluster, () -> client.call(ALLOWED, 0, LENGTH, PATIENCE));
+      beside(cluster, () -> client.call(ALLOWED, 0, LENGTH, PATIENCE));
+
+      assertEquals(3, cluster.machine(1).commands());
+    }
+  }
+
+  @Test
+  void shouldNotCallACommandUnappliedWhenItHasBecomeTooLongSinceItWasSent() {
+    try (TestCluster cluster = cluster()) {
+      final SynodClient client = cluster.connect(cluster.clientContext(1));
+      cluster.await("room", () -> client.offer(ALLOWED, 0, LENGTH) > 0);
+      client.poll();
+      cluster.stop(1);
+      maxCommandLength = LENGTH / 2;
+      cluster.start(1, false, new EchoMachine());
+
+      final SessionEndedException end =
+          assertThrows(SessionEndedException.class, () -> cluster.await("the end", () -> false));
+
+      assertTrue(end.getMessage().contains("TOO_LONG"), end::getMessage);
+      assertEquals(1, end.firstUnknown());
+      assertEquals(2, end.next());
+    }
+  }
+
+  private TestCluster cluster() {
+    final TestCluster cluster =
+        new TestCluster(
+            directory,
+            BASE_PORT,
+            context ->
+                context
+                    .maxCommandLength(maxCommandLength)
+                    .authoriser(
+                        (operation, principal, buffer, offset, length) ->
+                            buffer.getLong(offset) == 0 ? "a zero" : null),
+            "server");
+    cluster.startAll(1);
+    return cluster;
+  }
+
+  /** Waits on another thread, while this one drives the node. */
+  private static DirectBuffer beside(final TestCluster cluster, final Supplier<DirectBuffer> call) {
+    final CompletableFuture<DirectBuffer> reply = CompletableFuture.supplyAsync(call);
+    cluster.await("the reply", reply::isDone);
+    return reply.join();
+  }
+
+  private static DirectBuffer command(final long first) {
+    final UnsafeBuffer bytes = new UnsafeBuffer(new byte[LENGTH]);
+    bytes.putLong(0, first);
+    return bytes;
+  }
+}
