@@ -13,6 +13,7 @@ import io.synod.service.QueryContext;
 import io.synod.service.SnapshotInput;
 import io.synod.service.SnapshotOutput;
 import io.synod.service.StateMachine;
+import io.synod.transport.DriverMode;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +38,7 @@ class CommitAllocationTest {
   private static final String MEMBERS = "1=127.0.0.1:22700,2=127.0.0.1:22710,3=127.0.0.1:22720";
   private static final int WARM_UP = 60_000;
   private static final int WINDOW = 5_000;
-  private static final int WINDOWS = 20;
+  private static final int WINDOWS = 400;
 
   /**
    * What comes now and then, as with a new segment of the journal, must not hide a steady trickle.
@@ -56,10 +57,25 @@ class CommitAllocationTest {
   private long replied;
   private long pushed;
   private long feedBytes;
+  private long bytesOfAddresses;
+  private DriverMode driverMode = DriverMode.SHARED;
 
   @Test
   @Timeout(240)
   void shouldAllocateNothingPerCommitWhenSteady(@TempDir final Path directory) {
+    checkAllocation(directory, () -> client.offer(command, 0, command.capacity()));
+  }
+
+  /**
+   * As by default. It takes the JIT compiler to remove an iterator of Aeron's; and the JDK makes an
+   * address when one follower's report comes behind the other's, once in thousands of commits.
+   */
+  @Test
+  @Timeout(240)
+  void shouldAllocateFarLessThanAByteACommitWhenTheThreadRunsTheDriversToo(
+      @TempDir final Path directory) {
+    driverMode = DriverMode.INVOKER;
+    bytesOfAddresses = WINDOW / 4;
     checkAllocation(directory, () -> client.offer(command, 0, command.capacity()));
   }
 
@@ -100,7 +116,7 @@ class CommitAllocationTest {
         final long before = threads.getCurrentThreadAllocatedBytes();
         run(send, WINDOW);
         allocated = threads.getCurrentThreadAllocatedBytes() - before;
-        without = allocated == 0 ? without + 1 : 0;
+        without = allocated <= bytesOfAddresses ? without + 1 : 0;
       }
       assertEquals(
           IN_A_ROW, without, "windows without garbage in a row; last one's bytes: " + allocated);
@@ -121,7 +137,7 @@ class CommitAllocationTest {
               .founding(true)
               .httpPort(feedBytes > 0 ? "base" : "off")
               .feedMaxBytes(feedBytes)
-              .set("driver.mode", "SHARED");
+              .set("driver.mode", driverMode.name());
       nodes.add(SynodNode.invoked(context, new EchoMachine()));
     }
     runUntil(() -> nodes.stream().anyMatch(SynodNode::isLeader));
@@ -130,7 +146,7 @@ class CommitAllocationTest {
             new ClientContext()
                 .clusterId(70)
                 .ingressEndpoints("127.0.0.1:22700", "127.0.0.1:22710", "127.0.0.1:22720")
-                .sharedDriver(true)
+                .sharedDriver(driverMode == DriverMode.SHARED)
                 .pushListener((instance, buffer, offset, length) -> pushed++)
                 .queryListener((number, instance, buffer, offset, length) -> replied++)
                 .replyListener((sequence, instance, buffer, offset, length) -> replied++));

@@ -365,7 +365,8 @@ public final class CompareCommand implements Callable<Integer> {
     facts.put("Aeron Cluster's driver and archive", plan.tuning().threads());
     facts.put("idle strategy of all others", Choice.word(plan.tuning().idleOfOthers()));
     facts.put("longest datagram of all", plan.tuning().mtu() + " bytes");
-    facts.put("flags of every JVM", String.join(" ", JvmFlags.current()));
+    facts.put(
+        "flags of every JVM", String.join(" ", JvmFlags.current()) + " " + JvmFlags.UNCHECKED);
     facts.put("and of one that has a JVM to itself", String.join(" ", LocalCluster.JVM_FLAGS));
     facts.put("and of the one that all share", String.join(" ", Comparison.ONE_JVM_FLAGS));
     return facts;

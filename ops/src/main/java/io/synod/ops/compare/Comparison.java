@@ -4,6 +4,7 @@ import io.synod.bench.report.Json;
 import io.synod.ops.Progress;
 import io.synod.ops.UserException;
 import io.synod.ops.process.ChildProcess;
+import io.synod.ops.process.JvmFlags;
 import io.synod.ops.process.LocalCluster;
 import io.synod.ops.process.SystemTool;
 import io.synod.ops.process.WorkDirectory;
@@ -229,11 +230,14 @@ final class Comparison {
       final Path file = directory.path().resolve("trial.json");
       final Path outcome = directory.path().resolve(TrialCommand.OUTCOME);
       Json.write(file, trial);
+      final List<String> flags =
+          new ArrayList<>(trial.setup().isOneJvm() ? ONE_JVM_FLAGS : LocalCluster.JVM_FLAGS);
+      flags.add(JvmFlags.UNCHECKED);
       try (ChildProcess client =
           ChildProcess.start(
               "the client",
               directory.path().resolve("client.log"),
-              trial.setup().isOneJvm() ? ONE_JVM_FLAGS : LocalCluster.JVM_FLAGS,
+              flags,
               List.of("bench-trial", file.toString()))) {
         final long measuredMs = trial.warmUpMs() + trial.loads().size() * trial.measuredMs();
         client.awaitEnd(PATIENCE_S + TimeUnit.MILLISECONDS.toSeconds(measuredMs));

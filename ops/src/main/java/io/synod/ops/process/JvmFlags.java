@@ -6,13 +6,22 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
+import org.agrona.DirectBuffer;
 
 /**
- * The flags that Aeron, Agrona and Chronicle need of a JVM, and those that keep its code compiled.
+ * The flags that Aeron, Agrona and Chronicle need of a JVM, and those that spare its compilers
+ * work.
  */
 public final class JvmFlags {
   /** Before the pattern of a method that is compiled by itself. */
   static final String STEP = "-XX:CompileCommand=dontinline,io.synod.";
+
+  /**
+   * For measurements of all systems alike, as Aeron's own are made: Agrona's buffers do not check
+   * each access. A JVM that has it hands it on to those that it starts.
+   */
+  public static final String UNCHECKED =
+      "-D" + DirectBuffer.DISABLE_BOUNDS_CHECKS_PROP_NAME + "=true";
 
   private static final int FIRST_WITH_NEWER = 24;
 
@@ -36,6 +45,9 @@ public final class JvmFlags {
     }
     flags.addAll(split(properties.getProperty("compiler")));
     split(properties.getProperty("steps")).forEach(step -> flags.add(STEP + step));
+    if (!DirectBuffer.SHOULD_BOUNDS_CHECK) {
+      flags.add(UNCHECKED);
+    }
     return flags;
   }
 
