@@ -101,7 +101,8 @@ final class NodeSettings {
           16 * KIB,
           0,
           MIB,
-          "Longest reply in bytes; each client takes about 50 times as much shared memory");
+          "Longest reply in bytes; each client takes about 50 times as much shared memory, and"
+              + " can have 8 times as much under way: below the default, busy clients are slower");
 
   static final Setting<Long> HEARTBEAT_INTERVAL_MS =
       number("heartbeat.interval.ms", 25L, 1, HOUR_MS, "Longest silence of a leader");

@@ -12,7 +12,6 @@ import io.synod.ops.load.OpenSessions;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /** Commits of echo commands, with one of servers, sessions, open commands and length changed. */
@@ -21,7 +20,6 @@ final class LoadStudy {
   private static final int WINDOW = 256;
   private static final int LENGTH = 64;
   private static final long CONNECT_S = 120;
-  private static final double BUSY = 0.75;
   private static final int CORES = Runtime.getRuntime().availableProcessors();
 
   private final int port;
@@ -71,7 +69,9 @@ final class LoadStudy {
     final int window = axis == Axis.WINDOW ? value : Math.max(WINDOW, sessions);
     final int length = axis == Axis.PAYLOAD ? value : LENGTH;
     final int count = axis == Axis.NODES ? value : NODES;
-    try (Nodes nodes = new Nodes(directory, port, count, Service.ECHO, 2 * sessions, length)) {
+    // It sets what may be under way to a client, and what each takes of shared memory.
+    final int reply = Math.max(length, CommandSource.MAX_LENGTH / sessions);
+    try (Nodes nodes = new Nodes(directory, port, count, Service.ECHO, 2 * sessions, reply)) {
       final SynodNode leader = nodes.leader();
       final SynodNode follower = nodes.follower();
       try (OpenSessions open = new OpenSessions(sessions, window, nodes::client)) {
@@ -94,7 +94,8 @@ final class LoadStudy {
                               System.nanoTime()));
                       return 0;
                     });
-        return row(value, count, result.report(), new Counted(readings.get(0), readings.get(1)));
+        final Counted counted = new Counted(readings.get(0), readings.get(1));
+        return row(value, count, window, result.report(), counted);
       }
     }
   }
@@ -110,9 +111,23 @@ final class LoadStudy {
   }
 
   private static Row row(
-      final int value, final int nodes, final LatencyReport report, final Counted counted) {
+      final int value,
+      final int nodes,
+      final int window,
+      final LatencyReport report,
+      final Counted counted) {
     final double commands = Math.max(1, counted.ofLeader("commands applied"));
     final double usPerShare = counted.seconds() * 1e6 / commands;
+    final double perInstance = commands / Math.max(1, counted.ofLeader("chosen through"));
+    final Usage usage =
+        new Usage(
+            CORES,
+            nodes,
+            counted.leaderShare(),
+            nodes == 1 ? 0 : counted.followerShare(),
+            counted.clientShare(),
+            window / perInstance,
+            Math.min(1, counted.ofLeader("replies delayed by slow clients") / commands));
     return new Row(
         value,
         List.of(
@@ -120,44 +135,12 @@ final class LoadStudy {
             Figure.us("p50", report.percentileUs(50)),
             Figure.us("p99", report.percentileUs(99)),
             Figure.us("leader's time a command", counted.leaderShare() * usPerShare),
-            Figure.us("a follower's", nodes == 1 ? 0 : counted.followerShare() * usPerShare),
+            Figure.us("a follower's", usage.follower() * usPerShare),
             Figure.us("the client's", counted.clientShare() * usPerShare),
-            Figure.count(
-                "commands an instance", commands / Math.max(1, counted.ofLeader("chosen through"))),
+            Figure.count("commands an instance", perInstance),
             Figure.count(
                 "bytes a command to a follower",
                 counted.ofLeader("bytes sent to nodes") / commands)),
-        bound(nodes, counted));
-  }
-
-  /** What a faster answer would take. The cores first: who waits for one seems busy, too. */
-  private static String bound(final int nodes, final Counted counted) {
-    final double all =
-        counted.leaderShare() + counted.clientShare() + (nodes - 1) * counted.followerShare();
-    if (all >= BUSY * CORES) {
-      return words(
-          "the cores: all threads together have work for %.0f%% of " + CORES + " cores",
-          Math.min(1, all / CORES));
-    }
-    if (counted.leaderShare() >= BUSY) {
-      return words(
-          "the leader's thread: it has work for %.0f%% of the time", counted.leaderShare());
-    }
-    if (counted.followerShare() >= BUSY) {
-      return words(
-          "the followers' threads: each has work for %.0f%% of the time", counted.followerShare());
-    }
-    if (counted.clientShare() >= BUSY) {
-      return words(
-          "the client's thread: it has work for %.0f%% of the time", counted.clientShare());
-    }
-    return words(
-        "the network's and the system's round trips: nobody has work for more than %.0f%% of the"
-            + " time",
-        Math.max(counted.leaderShare(), Math.max(counted.clientShare(), counted.followerShare())));
-  }
-
-  private static String words(final String format, final double share) {
-    return String.format(Locale.ROOT, format, 100 * share);
+        usage.bound());
   }
 }
