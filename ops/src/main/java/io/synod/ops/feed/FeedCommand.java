@@ -91,10 +91,13 @@ public final class FeedCommand implements Callable<Integer> {
           }
         } else if (!isTold
             && printer.printed == 0
-            && !feed.problem().isEmpty()
+            && (from != null || !feed.problem().isEmpty())
             && System.nanoTime() - startNs > PATIENCE_NS) {
           isTold = true;
-          err.println("waiting: " + feed.problem());
+          err.println(
+              feed.problem().isEmpty()
+                  ? "waiting: event " + feed.next() + " has not come; it may not be published yet"
+                  : "waiting: " + feed.problem());
           err.flush();
         } else {
           TimeUnit.MICROSECONDS.sleep(100);
