@@ -156,9 +156,6 @@ final class IngressAdapter implements ControlledFragmentHandler {
   private void onStreamEnded(final Image image) {
     assembler.free(image.sessionId());
     silent.onStreamEnded(image.sessionId());
-    if (signatures != null) {
-      signatures.onStreamEnded(SignedOutlet.stream(ClientStreams.INGRESS, image.sessionId()));
-    }
     connections.onStreamEnded(image.sessionId());
   }
 
@@ -195,9 +192,7 @@ final class IngressAdapter implements ControlledFragmentHandler {
     final int signature = MessageSigner.LENGTH;
     final Action action =
         onSigned(buffer, offset + signature, length - signature, ingressSessionId);
-    if (action == Action.ABORT) {
-      signatures.onNotTaken();
-    } else {
+    if (action != Action.ABORT) {
       signatures.onTaken();
     }
     return action;

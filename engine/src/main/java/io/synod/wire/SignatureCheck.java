@@ -16,9 +16,6 @@ public final class SignatureCheck {
   private final Hmac[] accepted;
   private final Long2LongHashMap newest = new Long2LongHashMap(NONE);
 
-  /** By stream: what was believed, and comes again because there was no room for it. */
-  private final Long2LongHashMap waiting = new Long2LongHashMap(NONE);
-
   private long stream;
   private long number;
 
@@ -32,7 +29,9 @@ public final class SignatureCheck {
   }
 
   /**
-   * Looks at a message. It counts as heard once {@link #onTaken} is called.
+   * Looks at a message. It counts as heard once {@link #onTaken} is called. One that comes again,
+   * as there was no room for it, is checked again: a datagram of anybody's may have been written
+   * over it.
    *
    * @param ofStream names the stream that brought it.
    * @param buffer holds the signature, and the message behind it.
@@ -48,8 +47,7 @@ public final class SignatureCheck {
     }
     stream = ofStream;
     number = buffer.getLong(offset + MessageSigner.MAC_LENGTH, ByteOrder.LITTLE_ENDIAN);
-    final boolean isKnown = number != NONE && number == waiting.get(ofStream);
-    if (!isKnown && !isSigned(buffer, offset, length)) {
+    if (!isSigned(buffer, offset, length)) {
       return DropReason.FORGED;
     }
     return number > newest.get(ofStream) ? null : DropReason.REPLAYED;
@@ -61,21 +59,6 @@ public final class SignatureCheck {
       forgetOldest();
     }
     newest.put(stream, number);
-    waiting.remove(stream);
-  }
-
-  /** There was no room for the message that was looked at last: its stream brings it once more. */
-  public void onNotTaken() {
-    waiting.put(stream, number);
-  }
-
-  /**
-   * A stream has ended: nothing that it has brought comes once more.
-   *
-   * @param ended names the stream.
-   */
-  public void onStreamEnded(final long ended) {
-    waiting.remove(ended);
   }
 
   private boolean isSigned(final DirectBuffer buffer, final int offset, final int length) {

@@ -95,24 +95,17 @@ class MessageSignerTest {
     assertEquals(DropReason.REPLAYED, look(check, STREAM, third));
   }
 
-  /** Its stream brings the same bytes again. */
+  /** It waits in Aeron's buffer, into which the media driver writes what anybody sends. */
   @Test
-  void shouldNotComputeAgainForAMessageThatWaitsForRoomUntilItsStreamEnds() {
+  void shouldNotBelieveAMessageThatWasChangedWhileItWaitedForRoom() {
     final UnsafeBuffer message = signed(signer);
     assertNull(look(check, STREAM, message));
-    check.onNotTaken();
-    message.putByte(0, (byte) ~message.getByte(0));
     assertNull(look(check, STREAM, message));
-    assertEquals(DropReason.FORGED, look(check, STREAM + 1, message));
 
-    check.onStreamEnded(STREAM);
+    final int last = message.capacity() - 1;
+    message.putByte(last, (byte) ~message.getByte(last));
+
     assertEquals(DropReason.FORGED, look(check, STREAM, message));
-    message.putByte(0, (byte) ~message.getByte(0));
-    assertNull(look(check, STREAM, message));
-    check.onNotTaken();
-    assertNull(look(check, STREAM, message));
-    check.onTaken();
-    assertEquals(DropReason.REPLAYED, look(check, STREAM, message));
   }
 
   /** A key is added on every node, then signs, then the old one goes. */
