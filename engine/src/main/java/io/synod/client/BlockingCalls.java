@@ -61,6 +61,11 @@ final class BlockingCalls {
         }
         pollOrYield();
       }
+    } catch (final SessionEndedException e) {
+      // Its outcome may have come with the same poll; then the next call tells of the end.
+      if (commands.isOpen(sequence)) {
+        throw e;
+      }
     } finally {
       awaited = 0;
     }

@@ -124,7 +124,7 @@ final class RequestLoop implements Runnable {
       waiting.add(request);
     }
     int taken = 0;
-    while (!waiting.isEmpty() && offer(waiting.peek())) {
+    while (!isEnding && !waiting.isEmpty() && offer(waiting.peek())) {
       waiting.remove();
       taken++;
     }
@@ -149,7 +149,12 @@ final class RequestLoop implements Runnable {
       request.number = number;
       (request.isCommand() ? commands : queries).put(number, request);
     } catch (final IllegalArgumentException | IllegalStateException e) {
-      request.fail(e);
+      isReplaying = client.isReplaying();
+      if (request.isCommand() && isReplaying) {
+        failUnsent(request, new NotSentException("not sent: " + e.getMessage(), e));
+      } else {
+        request.fail(e);
+      }
     }
     return true;
   }
@@ -273,6 +278,14 @@ final class RequestLoop implements Runnable {
     }
   }
 
+  private static void tellLate(final Runnable refusal) {
+    try {
+      refusal.run();
+    } catch (final RefusedException ignored) {
+      // Nobody listens for it, and its caller was answered: no reason to end the client for all.
+    }
+  }
+
   private final class Replies implements ReplyListener {
     @Override
     public void onReply(
@@ -292,14 +305,10 @@ final class RequestLoop implements Runnable {
     @Override
     public void onRefused(final long sequence, final String reason) {
       final Request<?> request = commands.remove(sequence);
-      if (request != null) {
+      if (request == null) {
+        tellLate(() -> lateReplies.onRefused(sequence, reason));
+      } else {
         request.fail(new RefusedException("command refused: " + reason));
-        return;
-      }
-      try {
-        lateReplies.onRefused(sequence, reason);
-      } catch (final RefusedException ignored) {
-        // Nobody listens for it, and its caller was answered: no reason to end the client for all.
       }
     }
   }
@@ -324,7 +333,7 @@ final class RequestLoop implements Runnable {
     public void onRefused(final long number, final String reason) {
       final Request<?> request = queries.remove(number);
       if (request == null) {
-        lateAnswers.onRefused(number, reason);
+        tellLate(() -> lateAnswers.onRefused(number, reason));
       } else {
         request.fail(new RefusedException("query refused: " + reason));
       }

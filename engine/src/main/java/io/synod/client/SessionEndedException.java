@@ -6,7 +6,9 @@ package io.synod.client;
  *
  * <p>Every command before {@link #firstUnknown} has its reply. Those from there to before {@link
  * #next} were sent and are open: each was applied once or never, and this client cannot tell. They
- * will never be applied from now on, unless they were already.
+ * will never be applied from now on, unless they were already; but where a leader has refused one
+ * as too long, they may be for as long as the cluster keeps the session: {@code
+ * session.timeout.ms}.
  */
 public final class SessionEndedException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -192,8 +192,8 @@ public final class SynodClient implements AutoCloseable {
    *
    * @return how much was done; 0 means that the caller may idle.
    * @throws SessionEndedException where the session has ended, then and from then on.
-   * @throws RefusedException of a listener that takes no refusals; also where the refusal came
-   *     while {@link #call} or {@link #query} waited for something else.
+   * @throws RefusedException of a listener that takes no refusals: the first of those that came
+   *     together, or while {@link #call} or {@link #query} waited for something else.
    * @throws IllegalStateException where the client is closed, or one of its listeners calls.
    */
   public int poll() {

@@ -1,17 +1,23 @@
 package io.synod.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.AsyncClient;
+import io.synod.client.ClientContext;
+import io.synod.client.NoAnswerException;
 import io.synod.client.OutcomeUnknownException;
+import io.synod.client.ReadKind;
 import io.synod.client.RefusedException;
 import io.synod.client.SessionEndedException;
 import io.synod.client.SynodClient;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -62,6 +68,48 @@ class LateRefusalTest {
       beside(cluster, () -> client.call(ALLOWED, 0, LENGTH, PATIENCE));
 
       assertEquals(3, cluster.machine(1).commands());
+    }
+  }
+
+  @Test
+  void shouldServeOthersWhenAQueryIsRefusedBehindItsDeadline() {
+    try (TestCluster cluster = cluster();
+        AsyncClient client = AsyncClient.launch(cluster.clientContext(1))) {
+      beside(cluster, () -> client.call(ALLOWED, 0, LENGTH, PATIENCE));
+      assertThrows(
+          NoAnswerException.class,
+          () -> client.query(FORBIDDEN, 0, LENGTH, ReadKind.LOCAL, Duration.ofMillis(100)));
+
+      beside(cluster, () -> client.call(ALLOWED, 0, LENGTH, PATIENCE));
+
+      assertEquals(
+          3, beside(cluster, () -> client.call(command(3), 0, LENGTH, PATIENCE)).getLong(0));
+    }
+  }
+
+  /** Else the second would take the place of the first, get its reply, and never be applied. */
+  @Test
+  void shouldEndWhenACommandThatIsOfferedAgainHasBecomeTooLong() {
+    try (TestCluster cluster = cluster();
+        AsyncClient client = AsyncClient.launch(cluster.clientContext(1))) {
+      beside(cluster, () -> client.call(ALLOWED, 0, LENGTH, PATIENCE));
+      final ClientContext context =
+          cluster
+              .clientContext(1)
+              .resume(client.sessionToken())
+              .resumeFrom(1)
+              .maxCommandLength(LENGTH / 2);
+      try (AsyncClient again = AsyncClient.launch(context)) {
+        final CompletableFuture<DirectBuffer> first = again.send(ALLOWED, 0, LENGTH, PATIENCE);
+        final CompletableFuture<DirectBuffer> second = again.send(ALLOWED, 0, 8, PATIENCE);
+        cluster.await("both answers", () -> first.isDone() && second.isDone());
+
+        for (final CompletableFuture<DirectBuffer> each : List.of(first, second)) {
+          assertInstanceOf(
+              OutcomeUnknownException.class,
+              assertThrows(CompletionException.class, each::join).getCause());
+        }
+      }
     }
   }
 
