@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Compares two runs of the JMH benchmarks, by their confidence intervals.",
       "Exit code 1 where an operation costs more than before in every iteration: where it allocates more, by"
-          + " over a byte and over a fiftieth, or takes over a fifth more messages between nodes or"
+          + " over a byte and over a fiftieth beyond what a slower run explains, or takes over a fifth more messages between nodes or"
           + " bytes to them or to their journals. Times are told, and never fail: they are the"
           + " machine's as much as the program's."
     })
@@ -69,7 +69,7 @@ public final class DiffCommand implements Callable<Integer> {
         continue;
       }
       compared++;
-      final boolean isGrown = allocatesMore(last.allocated(), entry.getValue().allocated());
+      final boolean isGrown = allocatesMore(last, entry.getValue());
       grown += isGrown ? 1 : 0;
       unmeasured += last.allocated() != null && entry.getValue().allocated() == null ? 1 : 0;
       out.printf(
@@ -131,15 +131,25 @@ public final class DiffCommand implements Callable<Integer> {
     final List<String> alone =
         its.keySet().stream().filter(each -> !others.containsKey(each)).toList();
     if (!alone.isEmpty()) {
-      spec.commandLine().getOut().println("only in " + file + ": " + String.join(", ", alone));
+      final List<String> suites =
+          alone.stream().map(each -> each.split("\\.", 2)[0]).distinct().toList();
+      spec.commandLine()
+          .getOut()
+          .println("only in " + file + ": " + alone.size() + " of " + String.join(", ", suites));
     }
   }
 
-  /** In every iteration: the confidence interval of three would let hundreds of bytes pass. */
-  private static boolean allocatesMore(final Score before, final Score after) {
-    return before != null
-        && after != null
-        && after.lowest() > (1 + SLACK_SHARE) * before.mean() + SLACK_BYTES;
+  /**
+   * In every iteration: the confidence interval of three would let hundreds of bytes pass. What
+   * other threads allocate by the clock falls to fewer operations where these are slower.
+   */
+  private static boolean allocatesMore(final Figures before, final Figures after) {
+    if (before.allocated() == null || after.allocated() == null) {
+      return false;
+    }
+    final double slower = Math.max(1, after.time().mean() / before.time().mean());
+    return after.allocated().lowest()
+        > (1 + SLACK_SHARE) * slower * before.allocated().mean() + SLACK_BYTES;
   }
 
   /** Nothing where the intervals overlap: then it may be chance. */

@@ -83,7 +83,10 @@ final class JmhFigures {
               costs.put(name.substring(CostProfiler.PREFIX.length()), score);
             }
           });
-      return new Figures(run.primaryMetric, run.secondaryMetrics.get(ALLOCATED), costs);
+      // To sample times JMH allocates itself, the more the wider they are spread.
+      final Score allocated =
+          "sample".equals(run.mode) ? null : run.secondaryMetrics.get(ALLOCATED);
+      return new Figures(run.primaryMetric, allocated, costs);
     }
   }
 

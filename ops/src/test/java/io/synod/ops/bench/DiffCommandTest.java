@@ -7,6 +7,7 @@ import io.synod.ops.CommandRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,6 +46,19 @@ class DiffCommandTest {
     final Path before = figures("before", 100, 5, 0.1);
     assertEquals(1, diff(before, withIterations("24, 24, 102")).exitCode());
     assertEquals(0, diff(before, withIterations("0, 0, 150")).exitCode());
+  }
+
+  @Test
+  void shouldNotFailForWhatTheClockOrTheSamplingAllocates() throws IOException {
+    final Path before = figures("before", 100, 5, 4);
+    assertEquals(0, diff(before, figures("slower", 300, 5, 12)).exitCode());
+    final Path more = figures("more", 100, 5, 12);
+    assertEquals(1, diff(before, more).exitCode());
+
+    for (final Path each : List.of(before, more)) {
+      Files.writeString(each, Files.readString(each).replace("avgt", "sample"));
+    }
+    assertEquals(0, diff(before, more).exitCode());
   }
 
   private Path withIterations(final String allocated) throws IOException {
