@@ -116,14 +116,12 @@ final class NodeLatency implements AutoCloseable {
 
   private void lookAtLeader(final long nowNs) {
     final int now = replica.leaderId();
-    if (now == leader) {
-      return;
-    }
-    if (leader != Replica.NO_LEADER) {
-      leaderlessNs = nowNs;
-    }
     if (now != Replica.NO_LEADER) {
-      incidents.add(Incident.Kind.ELECTION, leaderlessNs, nowNs - leaderlessNs, now);
+      if (now != leader) {
+        incidents.add(Incident.Kind.ELECTION, leaderlessNs, nowNs - leaderlessNs, now);
+      }
+      // Clients wait from a leader's last word on, not from when it is given up.
+      leaderlessNs = now == nodeId ? nowNs : replica.takeOverTimes().heardNs();
     }
     leader = now;
   }

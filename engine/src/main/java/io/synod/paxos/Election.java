@@ -67,6 +67,7 @@ final class Election {
   void onLeaderHeard(final long nowNs) {
     heard = true;
     heardNs = nowNs;
+    times.hear(nowNs);
     canvassing = false;
     deadlineNs = nowNs + timeoutNs;
   }

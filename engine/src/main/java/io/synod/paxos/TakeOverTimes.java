@@ -5,12 +5,17 @@ package io.synod.paxos;
  * tell where the time of a failover goes.
  */
 public final class TakeOverTimes {
+  private long heardNs;
   private long canvassNs;
   private long prepareNs;
   private long adoptNs;
   private long leadNs;
 
   TakeOverTimes() {}
+
+  void hear(final long nowNs) {
+    heardNs = nowNs;
+  }
 
   void canvass(final long nowNs) {
     canvassNs = nowNs;
@@ -26,6 +31,15 @@ public final class TakeOverTimes {
 
   void lead(final long nowNs) {
     leadNs = nowNs;
+  }
+
+  /**
+   * It heard a leader.
+   *
+   * @return time of the last Accept or heartbeat that it heeded.
+   */
+  public long heardNs() {
+    return heardNs;
   }
 
   /**

@@ -20,7 +20,7 @@ public record Incident(long number, Kind kind, long startUs, long durationUs, lo
     GC("garbage collection", ""),
     /** From one turn of the duty cycle to the next: whatever held the node's thread up. */
     GAP("duty cycle gap", ""),
-    /** No leader was known, until the detail took the lead. */
+    /** No leader was heard, until the detail took the lead. */
     ELECTION("election", "node %d leads"),
     /** The journal began another file, the detail being how many it has begun. */
     ROLL("segment roll", "file %d of the journal"),

@@ -11,6 +11,7 @@ import io.synod.telemetry.Stage;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -77,6 +78,26 @@ class LatencyTest {
               .findFirst()
               .orElseThrow();
       assertEquals(leader, election.detail());
+    }
+  }
+
+  @Test
+  void shouldCountAnElectionFromTheLastWordOfTheFormerLeader() {
+    try (TestCluster cluster = cluster("election.timeout.ms", "500")) {
+      final int former = cluster.awaitLeader();
+      final int other = former % 3 + 1;
+      cluster.await("a leader for all", () -> knows(cluster, other, Incident.Kind.ELECTION));
+      cluster.pause(former);
+      final Supplier<Stream<Incident>> next =
+          () ->
+              figures(cluster, other).incidents().stream()
+                  .filter(each -> each.kind() == Incident.Kind.ELECTION && each.detail() != former);
+
+      cluster.await("the next leader", () -> next.get().findAny().isPresent());
+
+      // Nobody may stand sooner; the other may have heard the last word a little later.
+      final long silenceUs = next.get().findFirst().orElseThrow().durationUs();
+      assertTrue(silenceUs > 400_000, "silenceUs=" + silenceUs);
     }
   }
 

@@ -38,7 +38,7 @@ final class PlotLook {
     new Color(0x9065B0),
     new Color(0xC14C8A),
     new Color(0xCB912F),
-    new Color(0x337EA9),
+    new Color(0x1FB5AD),
     new Color(0x787774),
     new Color(0xB5342F)
   };

@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +24,7 @@ final class LatencyRun {
   private final long startMs;
   private final Map<Integer, Map<Stage, Histogram>> byNode = new TreeMap<>();
   private final Map<Integer, Long> missed = new TreeMap<>();
+  private final Map<Role, Long> roleMs = new HashMap<>();
   private final Map<Stage, Histogram> cluster = new EnumMap<>(Stage.class);
   private final List<Moment> moments = new ArrayList<>();
   private final List<Happening> happenings = new ArrayList<>();
@@ -60,6 +62,8 @@ final class LatencyRun {
    */
   record Happening(int node, Incident incident) {}
 
+  private record Role(int node, Stage.Side side) {}
+
   /**
    * Begins.
    *
@@ -72,7 +76,7 @@ final class LatencyRun {
 
   /** Takes what the nodes timed in one interval. */
   void add(final Collection<NodeInterval> intervals, final long nowMs) {
-    final long intervalStartMs = endMs;
+    long intervalStartMs = endMs;
     endMs = nowMs;
     final Map<Stage, Histogram> merged = new EnumMap<>(Stage.class);
     for (final NodeInterval interval : intervals) {
@@ -80,6 +84,16 @@ final class LatencyRun {
       add(
           interval.stages(),
           byNode.computeIfAbsent(interval.node(), id -> new EnumMap<>(Stage.class)));
+      for (final Stage.Side side : List.of(Stage.Side.LEADER, Stage.Side.FOLLOWER)) {
+        if (interval.stages().containsKey(Stage.whole(side))) {
+          roleMs.merge(
+              new Role(interval.node(), side), interval.endMs() - interval.startMs(), Long::sum);
+        }
+      }
+      if (interval.stages().containsKey(Stage.COMMIT)) {
+        // Others may have been slow to answer, behind the leader.
+        intervalStartMs = Math.min(intervalStartMs, Math.max(startMs, interval.startMs()));
+      }
       missed.merge(interval.node(), interval.missed(), Long::sum);
       interval.incidents().forEach(i -> happenings.add(new Happening(interval.node(), i)));
     }
@@ -130,6 +144,11 @@ final class LatencyRun {
 
   double seconds() {
     return (endMs - startMs) / 1e3;
+  }
+
+  /** Of the intervals in which a node has committed as leader, or voted as follower. */
+  double seconds(final int node, final Stage.Side side) {
+    return roleMs.getOrDefault(new Role(node, side), 0L) / 1e3;
   }
 
   /** When a moment began, in milliseconds since 1970-01-01T00:00:00Z. */

@@ -33,6 +33,25 @@ class LatencyRunTest {
   }
 
   @Test
+  void shouldGoByTheLeadersOwnIntervalWhenOthersWereSlowToAnswer() {
+    final Histogram commits = new Histogram(3);
+    commits.recordValue(180_000_000);
+    final List<Incident> collection =
+        List.of(new Incident(1, Incident.Kind.GC, 1_020_000, 170_000, 0));
+    final LatencyRun run = new LatencyRun(0);
+    run.add(List.of(), 1500);
+    run.add(
+        List.of(new NodeInterval(1, 1000, 2000, 0, Map.of(Stage.COMMIT, commits), collection)),
+        2000);
+    run.add(List.of(), 9000);
+
+    final String text = StageTable.of(run);
+
+    assertTrue(text.contains("garbage collection of node 1"), text);
+    assertTrue(text.contains("node 1 leads: 1 instances in 1.0 s"), text);
+  }
+
+  @Test
   void shouldNameWhatWentOnWhileCommitsTookLong() {
     final Histogram commits = new Histogram(3);
     commits.recordValue(30_000_000);
