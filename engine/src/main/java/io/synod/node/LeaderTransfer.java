@@ -144,7 +144,8 @@ final class LeaderTransfer {
     } else if (leader == context.nodeId()) {
       refuse(
           request,
-          "leads on: the other did not hold the log and apply it within an election timeout");
+          "leads on: the other is down, or did not hold the log and apply it within an election"
+              + " timeout");
     } else {
       asked.compareAndSet(request, null);
       request.answer.complete(leader);

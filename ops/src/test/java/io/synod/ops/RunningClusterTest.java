@@ -104,6 +104,9 @@ class RunningClusterTest {
         assertEquals(0, transfer.exitCode(), transfer.err());
         assertTrue(transfer.out().contains(words), transfer.out());
       }
+      final String config = directory.resolve("node-2.properties").toString();
+      final CommandRun byFile = CommandRun.of("leader", "transfer", config, "--to=1");
+      assertTrue(byFile.out().contains("node 1 leads"), byFile.err());
 
       cluster.kill(VICTIM);
       final CommandRun some =

@@ -219,7 +219,8 @@ final class ComparisonPage {
             + " as Aeron offers it; Synod has a loop of its own for that. A node of Aeron Cluster has four"
             + " polling threads (three if JOINED), the others have one: where cores are scarce, that is"
             + " much of the difference. For all of them yield also sleeps now and then, compiler threads"
-            + " have a lower priority, and Agrona checks bounds.");
+            + " have a lower priority, and Agrona does not check bounds. Unless it is given, the rate of an"
+            + " open loop is half of what the first system has reached in the first round, the same for all.");
     line("## Every setting");
     results
         .settings()

@@ -2,9 +2,12 @@ package io.synod.ops.leader;
 
 import io.synod.client.Endpoint;
 import io.synod.ops.UserException;
+import io.synod.ops.load.ClusterOptions;
 import io.synod.ops.status.NodeStatus;
 import io.synod.telemetry.StatusSource;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -31,7 +34,8 @@ final class TransferCommand implements Callable<Integer> {
       paramLabel = "HOST:PORT",
       arity = "0..*",
       split = ",",
-      description = "Status pages of nodes; the leader's must be among them.")
+      description =
+          "Status pages of nodes; the leader's must be among them. Or the settings file of one node.")
   private List<String> nodes = new ArrayList<>();
 
   @Option(
@@ -49,6 +53,11 @@ final class TransferCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    if (nodes.size() == 1 && Files.isRegularFile(Path.of(nodes.get(0)))) {
+      ClusterOptions.of(Path.of(nodes.remove(0)))
+          .statusPages()
+          .forEach(each -> nodes.add(each.toString()));
+    }
     nodes.addAll(named);
     if (nodes.isEmpty()) {
       throw new ParameterException(spec.commandLine(), "name the nodes: HOST:PORT of each");

@@ -42,6 +42,19 @@ public final class ClusterOptions {
   }
 
   /**
+   * As if a settings file had been named.
+   *
+   * @param config of one of the nodes.
+   * @return the cluster that it belongs to.
+   */
+  public static ClusterOptions of(final Path config) {
+    final ClusterOptions options = new ClusterOptions();
+    options.where = new Where();
+    options.where.config = config;
+    return options;
+  }
+
+  /**
    * The nodes' addresses.
    *
    * @return at least one.
