@@ -10,6 +10,7 @@ import io.synod.bench.report.Machine;
 import io.synod.ops.Await;
 import io.synod.ops.Progress;
 import io.synod.ops.UserException;
+import io.synod.ops.load.Measurement;
 import io.synod.ops.process.LocalCluster;
 import io.synod.ops.process.WorkDirectory;
 import io.synod.ops.status.NodeStatus;
@@ -27,8 +28,8 @@ import org.HdrHistogram.Histogram;
 
 /**
  * What a slow follower costs the others' commits: a steady load, by turns while all nodes run,
- * while one follower runs only now and then, and while it stands still. That one always gives way
- * to the others, as if it had a host of its own.
+ * while one follower runs only now and then, and while it stands still. That one has a core to
+ * itself or gives way to the others, as if it had a host of its own.
  */
 final class FollowerComparison {
   private static final double MOST_RATIO = 1.1;
@@ -36,7 +37,6 @@ final class FollowerComparison {
   private static final long TIMEOUT_S = 120;
   private static final long DRAIN_MS = 10_000;
   private static final long CALM_MS = 300;
-  private static final long LATE_NS = TimeUnit.MILLISECONDS.toNanos(10);
   private static final long STANDS_MS = 45;
   private static final long RUNS_MS = 5;
   private static final String MEMORY = "RssAnon:";
@@ -89,21 +89,35 @@ final class FollowerComparison {
     try (WorkDirectory directory = new WorkDirectory();
         LocalCluster cluster =
             new LocalCluster(directory.path(), port, Map.of(), List.of("--service=echo"));
-        SynodConnection connection = new SynodConnection(cluster.client());
-        LoadRun load =
+        SynodConnection connection = new SynodConnection(cluster.client())) {
+      // At the rate that is measured the compilers would be at it for minutes, and make the tail.
+      out.println("warm-up, not measured: the JVMs compile their code");
+      out.flush();
+      new Measurement(Idle.YIELD, 2L * rounds * partMs, 1).run("warm-up", connection, LENGTH, 1);
+      compare(cluster, connection);
+    }
+    return summary();
+  }
+
+  private void compare(final LocalCluster cluster, final SynodConnection connection)
+      throws IOException, InterruptedException {
+    try (LoadRun load =
             LoadRun.start(connection, CommandSource.echo(LENGTH), Pacing.open(rate), Idle.YIELD);
         Progress progress = Progress.ofSteps("parts", (long) rounds * Kind.values().length)) {
-      Await.until("a reply", TIMEOUT_S, () -> load.generator().replied() > 0);
-      // What was due before there was a leader comes first, and the JVMs compile.
-      do {
-        load.sample();
-        TimeUnit.MILLISECONDS.sleep(partMs);
-      } while (load.sample().latencies().getValueAtPercentile(50) > LATE_NS);
       final int follower = Math.max(1, connection.leaderId()) % LocalCluster.NODES + 1;
       // When it goes on, it has much to do, for which it would take the others' cores.
-      if (!cluster.giveWay(follower)) {
+      final boolean isApart = TwoCores.areAll() && keepApart(cluster, follower);
+      if (isApart) {
+        out.println(
+            "the slow follower has one of the two cores and all others share the other, in all parts");
+      } else if (!cluster.giveWay(follower)) {
         out.println("no chrt here: the slow follower takes its share of the others' cores");
       }
+      // And the code that lets a follower catch up.
+      for (int i = 0; i < 3; i++) {
+        measure(cluster, load, Kind.SLOW, Math.max(1, connection.leaderId()), follower);
+      }
+      latencies.get(Kind.SLOW).reset();
       int done = 0;
       for (int round = 0; round < rounds; round++) {
         for (int part = 0; part < Kind.values().length; part++) {
@@ -118,8 +132,21 @@ final class FollowerComparison {
         }
       }
       load.finish("all", DRAIN_MS);
+      if (isApart) {
+        TwoCores.pin(ProcessHandle.current().pid(), TwoCores.BOTH);
+      }
     }
-    return summary();
+  }
+
+  /** To give way is not enough there: whoever yields to it waits for a whole time slice. */
+  private static boolean keepApart(final LocalCluster cluster, final int follower)
+      throws InterruptedException {
+    for (int id = 1; id <= LocalCluster.NODES; id++) {
+      if (!TwoCores.pin(cluster.pid(id), id == follower ? TwoCores.SECOND : TwoCores.FIRST)) {
+        return false;
+      }
+    }
+    return TwoCores.pin(ProcessHandle.current().pid(), TwoCores.FIRST);
   }
 
   private void measure(
@@ -133,13 +160,15 @@ final class FollowerComparison {
     load.sample();
     final long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(partMs);
     while (System.nanoTime() - endNs < 0) {
-      if (kind != Kind.RUNS) {
+      // As many signals where it runs: they take time of the same cores.
+      if (kind == Kind.RUNS) {
+        cluster.resume(follower);
+      } else {
         cluster.suspend(follower);
       }
       try {
         TimeUnit.MILLISECONDS.sleep(kind == Kind.STOPPED ? partMs : STANDS_MS);
       } finally {
-        // Also where it runs: the signals take time of the same cores.
         cluster.resume(follower);
       }
       if (kind != Kind.STOPPED) {

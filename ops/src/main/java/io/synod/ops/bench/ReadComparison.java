@@ -9,12 +9,9 @@ import io.synod.bench.report.Spread;
 import io.synod.client.ReadKind;
 import io.synod.ops.load.Measurement;
 import io.synod.ops.process.LocalCluster;
-import io.synod.ops.process.SystemTool;
 import io.synod.ops.process.WorkDirectory;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,7 +33,6 @@ final class ReadComparison {
 
   private static final Measurement WARM_UP = new Measurement(Idle.YIELD, 45_000, 1);
   private static final double LEAST_RATIO = 2;
-  private static final String BOTH_CORES = "0-1";
   private static final String LOG = "log";
   private static final String CONFIRMED = "confirmed";
   private static final String LEASE = "lease";
@@ -71,11 +67,13 @@ final class ReadComparison {
       WARM_UP.run(LOG, connection, LENGTH, FEW);
       WARM_UP.run(CONFIRMED, connection.queries(ReadKind.CONFIRMED), LENGTH, FEW);
       final long self = ProcessHandle.current().pid();
+      // Linux may leave both on one for seconds, while two followers that have nothing to do yield
+      // the other to each other: they look as busy.
       final boolean isApart =
-          hasTwoCores()
+          TwoCores.areAll()
               && connection.leaderId() != SynodConnection.NO_LEADER
-              && pin(cluster.pid(connection.leaderId()), "0")
-              && pin(self, "1");
+              && TwoCores.pin(cluster.pid(connection.leaderId()), TwoCores.FIRST)
+              && TwoCores.pin(self, TwoCores.SECOND);
       if (isApart) {
         out.println(
             "the leader keeps to one of the two cores and the client to the other, for all kinds");
@@ -87,24 +85,10 @@ final class ReadComparison {
         measure(LEASE, connection.queries(ReadKind.LEASE));
       }
       if (isApart) {
-        pin(self, BOTH_CORES);
+        TwoCores.pin(self, TwoCores.BOTH);
       }
     }
     return summary();
-  }
-
-  /**
-   * Then Linux may leave leader and client on one for seconds, while two followers that have
-   * nothing to do yield the other to each other: they look as busy.
-   */
-  private static boolean hasTwoCores() throws IOException {
-    final Path status = Path.of("/proc/self/status");
-    return Files.exists(status)
-        && Files.readAllLines(status).contains("Cpus_allowed_list:\t" + BOTH_CORES);
-  }
-
-  private static boolean pin(final long pid, final String cores) throws InterruptedException {
-    return SystemTool.run("taskset", "-a", "-p", "-c", cores, Long.toString(pid));
   }
 
   private void measure(final String name, final Connection connection) throws InterruptedException {

@@ -1,0 +1,27 @@
+package io.synod.ops.bench;
+
+import io.synod.ops.process.SystemTool;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Keeps processes apart on a machine so small that they would measure each other. */
+final class TwoCores {
+  static final String FIRST = "0";
+  static final String SECOND = "1";
+  static final String BOTH = "0-1";
+
+  private TwoCores() {}
+
+  /** Whether this process has these and no others. */
+  static boolean areAll() throws IOException {
+    final Path status = Path.of("/proc/self/status");
+    return Files.exists(status)
+        && Files.readAllLines(status).contains("Cpus_allowed_list:\t" + BOTH);
+  }
+
+  /** All threads of a process; false where the system has no tool for that. */
+  static boolean pin(final long pid, final String cores) throws InterruptedException {
+    return SystemTool.run("taskset", "-a", "-p", "-c", cores, Long.toString(pid));
+  }
+}
