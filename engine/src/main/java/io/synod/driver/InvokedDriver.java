@@ -1,14 +1,10 @@
 package io.synod.driver;
 
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.Sender;
-import java.lang.reflect.Field;
-import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
-import org.agrona.concurrent.CompositeAgent;
 
 /**
  * Runs a media driver that has no thread, and its client's conductor, within a duty cycle.
@@ -73,7 +69,8 @@ public final class InvokedDriver {
     this.driver = driver.sharedAgentInvoker();
     this.sockets = sockets;
     this.client = client;
-    sender = senderOf(this.driver.agent());
+    sender = DriverInsides.senderOf(this.driver.agent());
+    DriverInsides.reuseIterators(this.driver.agent());
     errors = driver.context().countedErrorHandler();
   }
 
@@ -152,19 +149,5 @@ public final class InvokedDriver {
     unsettledNs = answers > 0 || bytes >= 2 * FEW_BYTES ? nowNs : unsettledNs;
     bytes = 0;
     return work + answers;
-  }
-
-  /** Aeron does not hand its sender out. Where it is not found, whole turns send, only slower. */
-  static Agent senderOf(final Agent whole) {
-    try {
-      final Field agents = CompositeAgent.class.getDeclaredField("agents");
-      agents.setAccessible(true);
-      return Arrays.stream((Agent[]) agents.get(whole))
-          .filter(Sender.class::isInstance)
-          .findAny()
-          .orElse(whole);
-    } catch (final ReflectiveOperationException | RuntimeException e) {
-      return whole;
-    }
   }
 }

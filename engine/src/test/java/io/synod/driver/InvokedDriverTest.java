@@ -73,7 +73,12 @@ class InvokedDriverTest implements Agent {
 
   @Test
   void shouldFindTheSenderOfThisVersionOfAeron() {
-    assertInstanceOf(Sender.class, InvokedDriver.senderOf(driver.sharedAgentInvoker().agent()));
+    assertInstanceOf(Sender.class, DriverInsides.senderOf(driver.sharedAgentInvoker().agent()));
+  }
+
+  @Test
+  void shouldFindTheListsOfSocketsOfThisVersionOfAeron() {
+    assertTrue(DriverInsides.reuseIterators(driver.sharedAgentInvoker().agent()));
   }
 
   @Test

@@ -67,15 +67,15 @@ class CommitAllocationTest {
   }
 
   /**
-   * As by default. It takes the JIT compiler to remove an iterator of Aeron's; and the JDK makes an
-   * address when one follower's report comes behind the other's, once in thousands of commits.
+   * As by default. The JDK makes an address of 120 bytes when one follower's report comes behind
+   * the other's, once in some hundred commits. Aeron's iterators would be thirty bytes a commit.
    */
   @Test
   @Timeout(240)
-  void shouldAllocateFarLessThanAByteACommitWhenTheThreadRunsTheDriversToo(
+  void shouldAllocateLessThanAByteACommitWhenTheThreadRunsTheDriversToo(
       @TempDir final Path directory) {
     driverMode = DriverMode.INVOKER;
-    bytesOfAddresses = WINDOW / 4;
+    bytesOfAddresses = WINDOW;
     checkAllocation(directory, () -> client.offer(command, 0, command.capacity()));
   }
 
