@@ -217,11 +217,7 @@ public final class BenchCommand implements Callable<Integer> {
         new Comparison(
             "follower",
             "commits while one follower is slow, or stands still",
-            () ->
-                (quick
-                        ? new FollowerComparison(out, port, rate, 1, 1_000)
-                        : new FollowerComparison(out, port, rate, 12, 2_500))
-                    .run()));
+            () -> new FollowerComparison(out, port, rate, quick ? 9 : 121).run()));
     all.add(
         new Comparison(
             "timing",

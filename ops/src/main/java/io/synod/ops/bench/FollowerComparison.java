@@ -7,43 +7,53 @@ import io.synod.bench.load.Pacing;
 import io.synod.bench.load.SynodConnection;
 import io.synod.bench.report.LatencyReport;
 import io.synod.bench.report.Machine;
+import io.synod.bench.report.Spread;
 import io.synod.ops.Await;
 import io.synod.ops.Progress;
 import io.synod.ops.UserException;
 import io.synod.ops.load.Measurement;
 import io.synod.ops.process.LocalCluster;
 import io.synod.ops.process.WorkDirectory;
-import io.synod.ops.status.NodeStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 
 /**
  * What a slow follower costs the others' commits: a steady load, by turns while all nodes run,
- * while one follower runs only now and then, and while it stands still. That one has a core to
- * itself or gives way to the others, as if it had a host of its own.
+ * while one follower runs only now and then, and while it stands still. That one is kept from the
+ * others' core or gives way to them, as if it had a host of its own.
+ *
+ * <p>A shared machine stands still for about a hundredth of the time, in spells, which is just
+ * where p99 lies. So parts are short and many, and each is held against that of its own round in
+ * which all nodes ran. A second such part shows what the method makes of no difference at all.
  */
 final class FollowerComparison {
   private static final double MOST_RATIO = 1.1;
   private static final int LENGTH = 64;
   private static final long TIMEOUT_S = 120;
   private static final long DRAIN_MS = 10_000;
-  private static final long CALM_MS = 300;
+  private static final long PART_MS = 250;
+  private static final long CALM_MS = 30;
   private static final long STANDS_MS = 45;
   private static final long RUNS_MS = 5;
   private static final String MEMORY = "RssAnon:";
+  private static final String APPLIED = "applied through";
+  private static final List<Kind> KINDS = List.of(Kind.values());
 
   /** How one follower is. */
   private enum Kind {
     RUNS("all nodes run"),
+    CONTROL("all nodes run, once more"),
     SLOW("one follower runs a tenth of the time"),
     STOPPED("one follower stands still");
 
@@ -54,12 +64,38 @@ final class FollowerComparison {
     }
   }
 
+  /** The parts of one kind. */
+  private static final class Parts {
+    private final Histogram latencies = new Histogram(3);
+    private final List<Double> p99Ns = new ArrayList<>();
+    private double seconds;
+
+    void add(final LoadRun.Sample part) {
+      latencies.add(part.latencies());
+      p99Ns.add((double) Math.max(1, part.latencies().getValueAtPercentile(99)));
+      seconds += part.latencies().getTotalCount() / Math.max(1, part.commandsPerSecond());
+    }
+
+    double p99RatioTo(final Parts others) {
+      return Spread.of(
+              IntStream.range(0, p99Ns.size()).mapToDouble(i -> p99Ns.get(i) / others.p99Ns.get(i)))
+          .median();
+    }
+
+    LatencyReport report(final String name, final Pacing pacing) {
+      return new LatencyReport(
+          name, pacing.toString(), seconds, latencies.getTotalCount() / seconds, latencies);
+    }
+  }
+
   private final PrintWriter out;
   private final int port;
-  private final int rate;
+  private final Pacing pacing;
   private final int rounds;
-  private final long partMs;
-  private final Map<Kind, Histogram> latencies = new EnumMap<>(Kind.class);
+  private final Map<Kind, Parts> measured = new EnumMap<>(Kind.class);
+  private final Parts longStop = new Parts();
+  private int leader;
+  private int follower;
   private long leaderGrewKib;
 
   /**
@@ -68,19 +104,13 @@ final class FollowerComparison {
    * @param out takes what is told.
    * @param port first of the cluster's ports.
    * @param rate of commands, per second.
-   * @param rounds of three parts each.
-   * @param partMs length of a part, in milliseconds.
+   * @param rounds of a good second each.
    */
-  FollowerComparison(
-      final PrintWriter out, final int port, final int rate, final int rounds, final long partMs) {
+  FollowerComparison(final PrintWriter out, final int port, final int rate, final int rounds) {
     this.out = out;
     this.port = port;
-    this.rate = rate;
     this.rounds = rounds;
-    this.partMs = partMs;
-    for (final Kind kind : Kind.values()) {
-      latencies.put(kind, new Histogram(3));
-    }
+    pacing = Pacing.open(rate);
   }
 
   /** Runs, and answers the figures for JSON. */
@@ -90,141 +120,155 @@ final class FollowerComparison {
         LocalCluster cluster =
             new LocalCluster(directory.path(), port, Map.of(), List.of("--service=echo"));
         SynodConnection connection = new SynodConnection(cluster.client())) {
-      // At the rate that is measured the compilers would be at it for minutes, and make the tail.
       out.println("warm-up, not measured: the JVMs compile their code");
       out.flush();
-      new Measurement(Idle.YIELD, 2L * rounds * partMs, 1).run("warm-up", connection, LENGTH, 1);
-      compare(cluster, connection);
+      // At the rate that is measured the compilers would be at it for minutes, and make the tail.
+      new Measurement(Idle.YIELD, warmUpMs(), 1).run("warm-up", connection, LENGTH, 1);
+      leader = Math.max(1, connection.leaderId());
+      follower = leader % LocalCluster.NODES + 1;
+      try (LoadRun load =
+          LoadRun.start(connection, CommandSource.echo(LENGTH), pacing, Idle.YIELD)) {
+        final boolean isApart = keepApart(cluster);
+        try {
+          compare(cluster, connection, load);
+        } finally {
+          if (isApart) {
+            TwoCores.pin(ProcessHandle.current().pid(), TwoCores.BOTH);
+          }
+        }
+        load.finish("all", DRAIN_MS);
+      }
     }
     return summary();
   }
 
-  private void compare(final LocalCluster cluster, final SynodConnection connection)
-      throws IOException, InterruptedException {
-    try (LoadRun load =
-            LoadRun.start(connection, CommandSource.echo(LENGTH), Pacing.open(rate), Idle.YIELD);
-        Progress progress = Progress.ofSteps("parts", (long) rounds * Kind.values().length)) {
-      final int follower = Math.max(1, connection.leaderId()) % LocalCluster.NODES + 1;
-      // When it goes on, it has much to do, for which it would take the others' cores.
-      final boolean isApart = TwoCores.areAll() && keepApart(cluster, follower);
-      if (isApart) {
-        out.println(
-            "the slow follower has one of the two cores and all others share the other, in all parts");
-      } else if (!cluster.giveWay(follower)) {
-        out.println("no chrt here: the slow follower takes its share of the others' cores");
-      }
-      // And the code that lets a follower catch up.
-      for (int i = 0; i < 3; i++) {
-        measure(cluster, load, Kind.SLOW, Math.max(1, connection.leaderId()), follower);
-      }
-      latencies.get(Kind.SLOW).reset();
-      int done = 0;
-      for (int round = 0; round < rounds; round++) {
-        for (int part = 0; part < Kind.values().length; part++) {
-          // By turns also in their order.
-          final Kind kind = Kind.values()[(part + round) % Kind.values().length];
-          final int leader = Math.max(1, connection.leaderId());
-          if (leader == follower) {
-            throw new UserException("the slow follower was elected: run it again");
-          }
-          measure(cluster, load, kind, leader, follower);
-          progress.to(++done);
+  private long warmUpMs() {
+    return rounds * PART_MS;
+  }
+
+  private long longStopMs() {
+    return rounds * PART_MS / 4;
+  }
+
+  /**
+   * When it goes on, the follower has much to do, for which it would take the others' cores. On two
+   * it is not enough that it gives way: whoever yields to it waits for a whole time slice.
+   *
+   * @return whether this process is pinned now.
+   */
+  private boolean keepApart(final LocalCluster cluster) throws IOException, InterruptedException {
+    final long self = ProcessHandle.current().pid();
+    final boolean isApart = TwoCores.areAll() && TwoCores.pin(self, TwoCores.SECOND);
+    if (isApart) {
+      pinPoller(self, "synod-load");
+      for (int id = 1; id <= LocalCluster.NODES; id++) {
+        TwoCores.pin(cluster.pid(id), TwoCores.SECOND);
+        if (id != follower) {
+          pinPoller(cluster.pid(id), "synod-" + id);
         }
       }
-      load.finish("all", DRAIN_MS);
-      if (isApart) {
-        TwoCores.pin(ProcessHandle.current().pid(), TwoCores.BOTH);
-      }
+      out.println(
+          "in all parts client, leader and the other follower poll on one core; the slow follower,"
+              + " the signals and all helpers have the other");
+    } else if (!cluster.giveWay(follower)) {
+      out.println("no chrt here: the slow follower takes its share of the others' cores");
     }
+    out.flush();
+    return isApart;
   }
 
-  /** To give way is not enough there: whoever yields to it waits for a whole time slice. */
-  private static boolean keepApart(final LocalCluster cluster, final int follower)
-      throws InterruptedException {
-    for (int id = 1; id <= LocalCluster.NODES; id++) {
-      if (!TwoCores.pin(cluster.pid(id), id == follower ? TwoCores.SECOND : TwoCores.FIRST)) {
-        return false;
-      }
-    }
-    return TwoCores.pin(ProcessHandle.current().pid(), TwoCores.FIRST);
-  }
-
-  private void measure(
-      final LocalCluster cluster,
-      final LoadRun load,
-      final Kind kind,
-      final int leader,
-      final int follower)
+  private static void pinPoller(final long pid, final String thread)
       throws IOException, InterruptedException {
+    if (!TwoCores.pinThread(pid, thread, TwoCores.FIRST)) {
+      throw new IllegalStateException("a thread cannot be pinned: pid=" + pid + " name=" + thread);
+    }
+  }
+
+  private void compare(
+      final LocalCluster cluster, final SynodConnection connection, final LoadRun load)
+      throws IOException, InterruptedException {
+    // A follower that lags takes ways through the code that are new to the compilers.
+    for (int round = 0; round < rounds / 10; round++) {
+      measureRound(cluster, load, round);
+    }
+    measured.clear();
+    try (Progress progress = Progress.ofSteps("rounds", rounds)) {
+      for (int round = 0; round < rounds; round++) {
+        measureRound(cluster, load, round);
+        progress.to(round + 1L);
+      }
+    }
     final long memoryKib = memoryKib(cluster.pid(leader));
+    longStop.add(measure(cluster, load, Kind.STOPPED, longStopMs()));
+    leaderGrewKib = Math.max(0, memoryKib(cluster.pid(leader)) - memoryKib);
+    if (connection.leaderId() != leader) {
+      throw new UserException("another node was elected meanwhile: run it again");
+    }
+  }
+
+  /** One part of each kind, by turns also in their order. */
+  private void measureRound(final LocalCluster cluster, final LoadRun load, final int round)
+      throws IOException, InterruptedException {
+    for (int part = 0; part < KINDS.size(); part++) {
+      final Kind kind = KINDS.get((part + round) % KINDS.size());
+      measured.computeIfAbsent(kind, k -> new Parts()).add(measure(cluster, load, kind, PART_MS));
+      final long chosen = cluster.counter(leader, APPLIED);
+      Await.until("the follower", TIMEOUT_S, () -> cluster.counter(follower, APPLIED) >= chosen);
+      TimeUnit.MILLISECONDS.sleep(CALM_MS);
+    }
+  }
+
+  private LoadRun.Sample measure(
+      final LocalCluster cluster, final LoadRun load, final Kind kind, final long lengthMs)
+      throws IOException, InterruptedException {
+    final long standsMs = kind == Kind.STOPPED ? lengthMs - RUNS_MS : STANDS_MS;
     load.sample();
-    final long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(partMs);
-    while (System.nanoTime() - endNs < 0) {
-      // As many signals where it runs: they take time of the same cores.
-      if (kind == Kind.RUNS) {
-        cluster.resume(follower);
+    for (long ms = 0; ms < lengthMs; ms += standsMs + RUNS_MS) {
+      // As many signals where it runs.
+      if (kind == Kind.SLOW || kind == Kind.STOPPED) {
+        cluster.suspendSoon(follower);
       } else {
-        cluster.suspend(follower);
+        cluster.resume(follower);
       }
       try {
-        TimeUnit.MILLISECONDS.sleep(kind == Kind.STOPPED ? partMs : STANDS_MS);
+        TimeUnit.MILLISECONDS.sleep(standsMs);
       } finally {
         cluster.resume(follower);
       }
-      if (kind != Kind.STOPPED) {
-        TimeUnit.MILLISECONDS.sleep(RUNS_MS);
-      }
+      TimeUnit.MILLISECONDS.sleep(RUNS_MS);
     }
-    latencies.get(kind).add(load.sample().latencies());
-    if (kind == Kind.STOPPED) {
-      leaderGrewKib = Math.max(leaderGrewKib, memoryKib(cluster.pid(leader)) - memoryKib);
-    }
-    final long chosen = applied(cluster, leader);
-    Await.until("the follower", TIMEOUT_S, () -> applied(cluster, follower) >= chosen);
-    TimeUnit.MILLISECONDS.sleep(CALM_MS);
+    return load.sample();
   }
 
   private Map<String, Object> summary() {
-    final double seconds = rounds * partMs / 1e3;
-    final List<LatencyReport> reports =
-        latencies.entrySet().stream()
-            .map(
-                entry ->
-                    new LatencyReport(
-                        entry.getKey().words,
-                        Pacing.open(rate).toString(),
-                        seconds,
-                        entry.getValue().getTotalCount() / seconds,
-                        entry.getValue()))
-            .toList();
+    final List<LatencyReport> reports = new ArrayList<>();
+    measured.forEach((kind, parts) -> reports.add(parts.report(kind.words, pacing)));
+    reports.add(longStop.report("and then for " + longStopMs() + " ms on end", pacing));
     out.print(LatencyReport.table(reports));
-    final double slow = reports.get(1).percentileUs(99) / reports.get(0).percentileUs(99);
-    final double stopped = reports.get(2).percentileUs(99) / reports.get(0).percentileUs(99);
-    out.println(
-        String.format(
-            Locale.ROOT,
-            "ratio of p99 %.2f with a slow follower, %.2f with a stopped one (at most %.1f); the"
-                + " leader's memory grew by %,d KiB at most while one stood still",
-            slow,
-            stopped,
-            MOST_RATIO,
-            leaderGrewKib));
+    final Parts runs = measured.get(Kind.RUNS);
+    final double control = measured.get(Kind.CONTROL).p99RatioTo(runs);
+    final double slow = measured.get(Kind.SLOW).p99RatioTo(runs);
+    final double stopped = measured.get(Kind.STOPPED).p99RatioTo(runs);
+    out.printf(
+        Locale.ROOT,
+        "p99 to that with all nodes running (%.0f µs), medians of %d rounds; the aim is %.1f:%n"
+            + "  %.2f with a slow follower, %.2f with a stopped one, %.2f with no difference%n"
+            + "the leader's memory grew by %,d KiB while one stood still on end%n",
+        Spread.median(runs.p99Ns) / 1e3,
+        rounds,
+        MOST_RATIO,
+        slow,
+        stopped,
+        control,
+        leaderGrewKib);
     final Map<String, Object> figures = new LinkedHashMap<>();
     figures.put("machine", Machine.describe());
     figures.put("reports", reports.stream().map(LatencyReport::figures).toList());
+    figures.put("controlP99Ratio", control);
     figures.put("slowP99Ratio", slow);
     figures.put("stoppedP99Ratio", stopped);
     figures.put("leaderGrewKib", leaderGrewKib);
     return figures;
-  }
-
-  private static long applied(final LocalCluster cluster, final int node) {
-    try {
-      return NodeStatus.of(cluster.endpoints().get(node - 1)).counter("applied through");
-    } catch (final InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return -1;
-    }
   }
 
   /** What a process holds beside its files; 0 where the system does not tell. */

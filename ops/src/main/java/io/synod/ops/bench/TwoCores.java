@@ -2,6 +2,7 @@ package io.synod.ops.bench;
 
 import io.synod.ops.process.SystemTool;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -23,5 +24,28 @@ final class TwoCores {
   /** All threads of a process; false where the system has no tool for that. */
   static boolean pin(final long pid, final String cores) throws InterruptedException {
     return SystemTool.run("taskset", "-a", "-p", "-c", cores, Long.toString(pid));
+  }
+
+  /** The threads of a process that have a name; false where there is none, or no tool. */
+  static boolean pinThread(final long pid, final String name, final String cores)
+      throws IOException, InterruptedException {
+    boolean isPinned = false;
+    try (DirectoryStream<Path> threads =
+        Files.newDirectoryStream(Path.of("/proc", Long.toString(pid), "task"))) {
+      for (final Path thread : threads) {
+        isPinned |=
+            isNamed(thread, name)
+                && SystemTool.run("taskset", "-p", "-c", cores, thread.getFileName().toString());
+      }
+    }
+    return isPinned;
+  }
+
+  private static boolean isNamed(final Path thread, final String name) {
+    try {
+      return Files.readString(thread.resolve("comm")).strip().equals(name);
+    } catch (final IOException ended) {
+      return false;
+    }
   }
 }

@@ -4,6 +4,7 @@ import io.synod.client.ClientContext;
 import io.synod.client.Endpoint;
 import io.synod.driver.OwnedDirectory;
 import io.synod.ops.UserException;
+import io.synod.telemetry.CountersFile;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -120,12 +121,22 @@ public final class LocalCluster implements AutoCloseable {
    * @throws IOException where the system has no such signals.
    */
   public void suspend(final int id) throws IOException {
-    signal(id, "STOP");
+    suspendSoon(id);
     // On busy cores each of its threads goes on until the system looks at it next.
     final long deadlineNs = System.nanoTime() + STOP_PATIENCE_NS;
     while (!standsStill(pid(id)) && System.nanoTime() - deadlineNs < 0) {
       LockSupport.parkNanos(STOP_INTERVAL_NS);
     }
+  }
+
+  /**
+   * As {@link #suspend}, but does not wait: that takes a core for a millisecond or so.
+   *
+   * @param id of the node.
+   * @throws IOException where the system has no such signals.
+   */
+  public void suspendSoon(final int id) throws IOException {
+    signal(id, "STOP");
   }
 
   /** Whether all threads do; true as well where the system does not tell. */
@@ -175,6 +186,17 @@ public final class LocalCluster implements AutoCloseable {
    */
   public long pid(final int id) {
     return nodes[id - 1].pid();
+  }
+
+  /**
+   * One of a node's counters, from its file: that costs the node nothing.
+   *
+   * @param id of the node, which has started.
+   * @param name of the counter.
+   * @return its value of a millisecond ago; 0 where there is none.
+   */
+  public long counter(final int id, final String name) {
+    return CountersFile.read(places.data(id).resolve("counters.dat")).getOrDefault(name, 0L);
   }
 
   /**
