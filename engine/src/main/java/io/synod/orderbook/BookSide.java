@@ -5,25 +5,31 @@ import java.util.Arrays;
 /**
  * One side of a book: price levels, each a queue of orders by age.
  *
- * <p>The levels lie in arrays sorted so that the best is last. In real flow most levels come and go
- * near the best price, so that little moves; a search starts at the best and takes steps that
- * double. Finding a level costs O(log of its distance from the best), opening or closing one a copy
- * of the levels that are better.
+ * <p>The prices lie in an array sorted so that the best is last. In real flow most levels come and
+ * go near the best price, so that little moves, and a search that starts there is over after a few
+ * steps; further away it is binary. A level keeps its number while it has orders, and each of them
+ * knows it: nothing is searched for an order that leaves, unless it is the last.
  */
 final class BookSide {
   private static final int INITIAL_LEVELS = 64;
+  private static final int NEAR_LEVELS = 16;
 
   private final OrderPool pool;
   private final int maxLevels;
   private final boolean isBuy;
 
   /** The price, negated for asks: on both sides a better price is a greater key. */
-  private long[] keys;
+  private long[] keys = {};
 
-  private long[] sizes;
-  private int[] counts;
-  private int[] heads;
-  private int[] tails;
+  /** The number of each key's level; behind them, those that are free. */
+  private int[] levels = {};
+
+  // By a level's number.
+  private long[] sizes = {};
+  private int[] counts = {};
+  private int[] heads = {};
+  private int[] tails = {};
+
   private int levelCount;
   private int orderCount;
   private long hash;
@@ -32,12 +38,7 @@ final class BookSide {
     this.pool = pool;
     this.isBuy = isBuy;
     this.maxLevels = maxLevels;
-    final int capacity = Math.min(INITIAL_LEVELS, maxLevels);
-    keys = new long[capacity];
-    sizes = new long[capacity];
-    counts = new int[capacity];
-    heads = new int[capacity];
-    tails = new int[capacity];
+    growTo(Math.min(INITIAL_LEVELS, maxLevels));
   }
 
   int levelCount() {
@@ -60,17 +61,17 @@ final class BookSide {
 
   /** Units at a level, counted from the best, which is 0. */
   long size(final int level) {
-    return sizes[levelCount - 1 - level];
+    return sizes[levels[levelCount - 1 - level]];
   }
 
   /** Orders at a level, counted from the best, which is 0. */
   int orders(final int level) {
-    return counts[levelCount - 1 - level];
+    return counts[levels[levelCount - 1 - level]];
   }
 
   /** Slot of the oldest order at a level, counted from the best, which is 0. */
   int firstOrder(final int level) {
-    return heads[levelCount - 1 - level];
+    return heads[levels[levelCount - 1 - level]];
   }
 
   /** Whether an order of the other side with that limit would trade with the best level. */
@@ -88,7 +89,7 @@ final class BookSide {
     final long key = key(limit);
     long left = size;
     for (int i = levelCount - 1; i >= 0 && left > 0 && keys[i] >= key; i--) {
-      left -= sizes[i];
+      left -= sizes[levels[i]];
     }
     return left <= 0;
   }
@@ -98,57 +99,59 @@ final class BookSide {
     return levelCount < maxLevels || search(key(price)) >= 0;
   }
 
-  /** Orders at that price. */
-  int ordersAt(final long price) {
-    final int index = search(key(price));
-    return index < 0 ? 0 : counts[index];
+  /** Whether no other order has the price of this one. */
+  boolean isAlone(final int slot) {
+    return counts[pool.level(slot)] == 1;
   }
 
   /** Puts an order at the end of the queue of its price. */
   void add(final int slot) {
     final long key = key(pool.price(slot));
-    int index = search(key);
+    final int index = search(key);
+    final int level;
     if (index < 0) {
-      index = ~index;
-      open(index, key);
-      heads[index] = slot;
+      level = open(~index, key);
+      heads[level] = slot;
+      pool.previous(slot, OrderPool.NONE);
     } else {
-      pool.next(tails[index], slot);
-      hash += StateHash.neighbours(pool.orderId(tails[index]), pool.orderId(slot));
+      level = levels[index];
+      pool.next(tails[level], slot);
+      pool.previous(slot, tails[level]);
+      hash += neighbours(tails[level], slot);
     }
     hash += term(slot);
 
-    pool.previous(slot, counts[index] == 0 ? OrderPool.NONE : tails[index]);
+    pool.level(slot, level);
     pool.next(slot, OrderPool.NONE);
-    tails[index] = slot;
-    sizes[index] += pool.size(slot);
-    counts[index]++;
+    tails[level] = slot;
+    sizes[level] += pool.size(slot);
+    counts[level]++;
     orderCount++;
   }
 
   /** Takes an order out of the queue of its price. */
   void remove(final int slot) {
-    final int index = search(key(pool.price(slot)));
+    final int level = pool.level(slot);
     orderCount--;
     hash -= term(slot);
-    if (--counts[index] == 0) {
-      close(index);
+    sizes[level] -= pool.size(slot);
+    if (--counts[level] == 0) {
+      close(search(key(pool.price(slot))));
       return;
     }
 
     final int previous = pool.previous(slot);
     final int next = pool.next(slot);
     if (previous == OrderPool.NONE) {
-      heads[index] = next;
+      heads[level] = next;
     } else {
       pool.next(previous, next);
     }
     if (next == OrderPool.NONE) {
-      tails[index] = previous;
+      tails[level] = previous;
     } else {
       pool.previous(next, previous);
     }
-    sizes[index] -= pool.size(slot);
     hash += neighbours(previous, next) - neighbours(previous, slot) - neighbours(slot, next);
   }
 
@@ -157,7 +160,7 @@ final class BookSide {
     hash -= term(slot);
     pool.size(slot, pool.size(slot) - by);
     hash += term(slot);
-    sizes[search(key(pool.price(slot)))] -= by;
+    sizes[pool.level(slot)] -= by;
   }
 
   private long term(final int slot) {
@@ -174,63 +177,52 @@ final class BookSide {
     return isBuy ? price : -price;
   }
 
-  /** Index of the level, or the complement of the index that it would have. */
+  /** Index of the key, or the complement of the index that it would have. */
   private int search(final long key) {
-    int high = levelCount - 1;
-    int low = high;
-    int step = 1;
-    while (low >= 0 && keys[low] > key) {
-      high = low - 1;
-      low -= step;
-      step <<= 1;
-    }
-    low = Math.max(low, 0);
-
-    while (low <= high) {
-      final int middle = (low + high) >>> 1;
-      if (keys[middle] < key) {
-        low = middle + 1;
-      } else if (keys[middle] > key) {
-        high = middle - 1;
-      } else {
-        return middle;
+    final int far = Math.max(0, levelCount - NEAR_LEVELS);
+    for (int i = levelCount - 1; i >= far; i--) {
+      if (keys[i] <= key) {
+        return keys[i] == key ? i : ~(i + 1);
       }
     }
-    return ~low;
+    return Arrays.binarySearch(keys, 0, far, key);
   }
 
-  private void open(final int index, final long key) {
+  /** Answers the number of the new level, which is empty. */
+  private int open(final int index, final long key) {
     if (levelCount == keys.length) {
-      grow();
+      growTo((int) Math.min(maxLevels, keys.length * 2L));
     }
+    final int level = levels[levelCount];
     shift(index, index + 1, levelCount - index);
     levelCount++;
     keys[index] = key;
-    sizes[index] = 0;
-    counts[index] = 0;
+    levels[index] = level;
+    return level;
   }
 
   private void close(final int index) {
+    final int level = levels[index];
     levelCount--;
     shift(index + 1, index, levelCount - index);
+    levels[levelCount] = level;
   }
 
   private void shift(final int from, final int to, final int length) {
-    if (length > 0) {
-      System.arraycopy(keys, from, keys, to, length);
-      System.arraycopy(sizes, from, sizes, to, length);
-      System.arraycopy(counts, from, counts, to, length);
-      System.arraycopy(heads, from, heads, to, length);
-      System.arraycopy(tails, from, tails, to, length);
-    }
+    System.arraycopy(keys, from, keys, to, length);
+    System.arraycopy(levels, from, levels, to, length);
   }
 
-  private void grow() {
-    final int capacity = (int) Math.min(maxLevels, keys.length * 2L);
+  /** No number is free. */
+  private void growTo(final int capacity) {
     keys = Arrays.copyOf(keys, capacity);
+    levels = Arrays.copyOf(levels, capacity);
     sizes = Arrays.copyOf(sizes, capacity);
     counts = Arrays.copyOf(counts, capacity);
     heads = Arrays.copyOf(heads, capacity);
     tails = Arrays.copyOf(tails, capacity);
+    for (int level = levelCount; level < capacity; level++) {
+      levels[level] = level;
+    }
   }
 }

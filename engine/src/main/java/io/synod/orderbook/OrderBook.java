@@ -344,7 +344,7 @@ public final class OrderBook {
       return RejectReason.SIZE_OUT_OF_RANGE;
     }
     // A lone order takes its level with it, which makes room for another.
-    if (!own.hasRoomAt(price) && own.ordersAt(pool.price(slot)) > 1) {
+    if (!own.hasRoomAt(price) && !own.isAlone(slot)) {
       return RejectReason.LEVELS_FULL;
     }
     return RejectReason.NONE;

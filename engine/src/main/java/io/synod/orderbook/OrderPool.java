@@ -1,53 +1,62 @@
 package io.synod.orderbook;
 
 import java.util.Arrays;
-import org.agrona.collections.Long2LongHashMap;
+import org.agrona.BitUtil;
 
 /**
- * The resting orders of all books, in slots that are used again. What belongs together in use lies
- * together in memory: an order's four longs share a cache line.
+ * The resting orders of all books, in slots that are used again, and found by their ids.
+ *
+ * <p>A command waits for memory, not for arithmetic. So all of an order lies together, and the
+ * table of ids is chained through the orders themselves: it has four bytes a bucket, and who finds
+ * an order has fetched nothing else.
  */
 final class OrderPool {
   /** No slot. */
   static final int NONE = -1;
 
-  private static final int LONGS_PER_ORDER = 4;
+  private static final int LONGS_PER_ORDER = 6;
   private static final int ID = 0;
   private static final int PRICE = 1;
   private static final int SIZE = 2;
-  private static final int OWNER = 3;
+
+  // Two ints each. The high one: the symbol with the side; the next order of the same price, or
+  // the next free slot; the next order of the same bucket.
+  private static final int OWNER_AND_LEVEL = 3;
+  private static final int NEXT_AND_PREVIOUS = 4;
+  private static final int CHAIN = 5;
+
+  private static final long LOW = 0xFFFF_FFFFL;
+  private static final long GOLDEN_RATIO = 0x9E37_79B9_7F4A_7C15L;
+  private static final int BUCKETS_PER_ORDER = 4;
   private static final int INITIAL_ORDERS = 1 << 12;
-  private static final float LOAD_FACTOR = 0.55f;
 
   private final int maxOrders;
-  private final Long2LongHashMap slotById;
-  private long[] orders;
-
-  /** Next and previous slot of the same price level; of a free slot, the next free one. */
-  private int[] links;
-
+  private long[] orders = {};
+  private int[] buckets = {};
+  private int bucketShift;
+  private int count;
   private int firstFree = NONE;
-  private int slotsEverUsed;
 
   OrderPool(final int maxOrders) {
     this.maxOrders = maxOrders;
-    final int initialOrders = Math.min(maxOrders, INITIAL_ORDERS);
-    orders = new long[initialOrders * LONGS_PER_ORDER];
-    links = new int[initialOrders * 2];
-    slotById = new Long2LongHashMap(initialOrders * 2, LOAD_FACTOR, NONE, true);
+    growTo(Math.min(maxOrders, INITIAL_ORDERS));
   }
 
   int count() {
-    return slotById.size();
+    return count;
   }
 
   boolean isFull() {
-    return slotById.size() == maxOrders;
+    return count == maxOrders;
   }
 
   /** The order's slot, or {@link #NONE} where no such order rests. */
   int find(final long orderId) {
-    return (int) slotById.get(orderId);
+    int slot = buckets[bucket(orderId)];
+    while (slot != NONE && orderId(slot) != orderId) {
+      slot = high(slot, CHAIN);
+    }
+    return slot;
   }
 
   /** Takes a slot for an order that is not in the pool, which must not be full. */
@@ -62,26 +71,36 @@ final class OrderPool {
       slot = firstFree;
       firstFree = next(slot);
     } else {
-      slot = slotsEverUsed++;
-      if (slot * 2 == links.length) {
-        grow();
+      // None is free, so all before this one are taken.
+      slot = count;
+      if (slot * LONGS_PER_ORDER == orders.length) {
+        growTo(Math.min(maxOrders, 2 * slot));
       }
     }
-
-    final int index = slot * LONGS_PER_ORDER;
-    orders[index + ID] = orderId;
-    orders[index + PRICE] = price;
-    orders[index + SIZE] = size;
-    orders[index + OWNER] = ((long) symbolId << 1) | (isBuy ? 1 : 0);
-    slotById.put(orderId, slot);
+    count++;
+    orders[slot * LONGS_PER_ORDER + ID] = orderId;
+    price(slot, price);
+    size(slot, size);
+    high(slot, OWNER_AND_LEVEL, (symbolId << 1) | (isBuy ? 1 : 0));
+    chain(slot);
     return slot;
   }
 
-  /** Gives a slot back. */
+  /** Frees the slot of an order that is in no level any more; its id, price and size stay. */
   void release(final int slot) {
-    slotById.remove(orderId(slot));
+    final int bucket = bucket(orderId(slot));
+    int before = buckets[bucket];
+    if (before == slot) {
+      buckets[bucket] = high(slot, CHAIN);
+    } else {
+      while (high(before, CHAIN) != slot) {
+        before = high(before, CHAIN);
+      }
+      high(before, CHAIN, high(slot, CHAIN));
+    }
     next(slot, firstFree);
     firstFree = slot;
+    count--;
   }
 
   long orderId(final int slot) {
@@ -105,32 +124,75 @@ final class OrderPool {
   }
 
   int symbolId(final int slot) {
-    return (int) (orders[slot * LONGS_PER_ORDER + OWNER] >> 1);
+    return high(slot, OWNER_AND_LEVEL) >> 1;
   }
 
   boolean isBuy(final int slot) {
-    return (orders[slot * LONGS_PER_ORDER + OWNER] & 1) != 0;
+    return (high(slot, OWNER_AND_LEVEL) & 1) != 0;
+  }
+
+  /** The number by which its {@link BookSide} knows the level of an order. */
+  int level(final int slot) {
+    return low(slot, OWNER_AND_LEVEL);
+  }
+
+  void level(final int slot, final int level) {
+    low(slot, OWNER_AND_LEVEL, level);
   }
 
   int next(final int slot) {
-    return links[slot * 2];
+    return high(slot, NEXT_AND_PREVIOUS);
   }
 
   void next(final int slot, final int nextSlot) {
-    links[slot * 2] = nextSlot;
+    high(slot, NEXT_AND_PREVIOUS, nextSlot);
   }
 
   int previous(final int slot) {
-    return links[slot * 2 + 1];
+    return low(slot, NEXT_AND_PREVIOUS);
   }
 
   void previous(final int slot, final int previousSlot) {
-    links[slot * 2 + 1] = previousSlot;
+    low(slot, NEXT_AND_PREVIOUS, previousSlot);
   }
 
-  private void grow() {
-    final int capacity = Math.min(maxOrders, links.length);
+  private int high(final int slot, final int field) {
+    return (int) (orders[slot * LONGS_PER_ORDER + field] >> Integer.SIZE);
+  }
+
+  private void high(final int slot, final int field, final int value) {
+    final int index = slot * LONGS_PER_ORDER + field;
+    orders[index] = ((long) value << Integer.SIZE) | (orders[index] & LOW);
+  }
+
+  private int low(final int slot, final int field) {
+    return (int) orders[slot * LONGS_PER_ORDER + field];
+  }
+
+  private void low(final int slot, final int field, final int value) {
+    final int index = slot * LONGS_PER_ORDER + field;
+    orders[index] = (orders[index] & ~LOW) | (value & LOW);
+  }
+
+  /** Fibonacci hashing (Knuth): ids that are counted up lie evenly apart. */
+  private int bucket(final long orderId) {
+    return (int) ((orderId * GOLDEN_RATIO) >>> bucketShift);
+  }
+
+  private void chain(final int slot) {
+    final int bucket = bucket(orderId(slot));
+    high(slot, CHAIN, buckets[bucket]);
+    buckets[bucket] = slot;
+  }
+
+  /** No slot is free. */
+  private void growTo(final int capacity) {
     orders = Arrays.copyOf(orders, capacity * LONGS_PER_ORDER);
-    links = Arrays.copyOf(links, capacity * 2);
+    buckets = new int[BitUtil.findNextPositivePowerOfTwo(capacity) * BUCKETS_PER_ORDER];
+    bucketShift = Long.SIZE - Integer.numberOfTrailingZeros(buckets.length);
+    Arrays.fill(buckets, NONE);
+    for (int slot = 0; slot < count; slot++) {
+      chain(slot);
+    }
   }
 }

@@ -86,7 +86,7 @@ public final class Timers {
   }
 
   void cancel(final long id) {
-    final int slot = (int) slotById.get(id);
+    final int slot = size == 0 ? NONE : (int) slotById.get(id);
     if (slot != NONE) {
       remove(slot);
     }
