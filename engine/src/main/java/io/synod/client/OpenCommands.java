@@ -16,11 +16,13 @@ final class OpenCommands {
   private final int capacity;
   private final int mask;
   private final long[] starts;
+  private final int[] offsets;
   private final int[] lengths;
   private final boolean[] done;
   private long first = 1;
   private long next = 1;
   private long tail;
+  private int tailOffset;
   private int window;
 
   /**
@@ -35,6 +37,7 @@ final class OpenCommands {
     mask = maxCommands - 1;
     window = maxCommands;
     starts = new long[maxCommands];
+    offsets = new int[maxCommands];
     lengths = new int[maxCommands];
     done = new boolean[maxCommands];
   }
@@ -80,11 +83,14 @@ final class OpenCommands {
     final int entryLength = CommandEntry.lengthOf(length);
     final long start = start(entryLength);
     final int slot = (int) next & mask;
-    CommandEntry.begin(bytes, (int) (start % capacity), length);
+    final int offset = wraps(entryLength) ? 0 : tailOffset;
+    CommandEntry.begin(bytes, offset, length);
     starts[slot] = start;
+    offsets[slot] = offset;
     lengths[slot] = entryLength;
     done[slot] = false;
     tail = start + entryLength;
+    tailOffset = offset + entryLength;
     return next++;
   }
 
@@ -98,6 +104,7 @@ final class OpenCommands {
   void removeLast() {
     next--;
     tail = starts[(int) next & mask];
+    tailOffset = offset(next);
   }
 
   /** Whether half of what may be open is free, in number and in bytes. */
@@ -142,7 +149,7 @@ final class OpenCommands {
 
   /** Where a command's entry is in {@link #buffer()}. */
   int offset(final long sequence) {
-    return (int) (starts[(int) sequence & mask] % capacity);
+    return offsets[(int) sequence & mask];
   }
 
   /** Length of a command's entry in bytes. */
@@ -173,7 +180,10 @@ final class OpenCommands {
 
   /** Where an entry of a length would go: it is never split at the ring's end. */
   private long start(final int length) {
-    final long index = tail % capacity;
-    return index + length > capacity ? tail - index + capacity : tail;
+    return wraps(length) ? tail - tailOffset + capacity : tail;
+  }
+
+  private boolean wraps(final int length) {
+    return length > capacity - tailOffset;
   }
 }
