@@ -20,8 +20,11 @@ import org.agrona.concurrent.YieldingIdleStrategy;
 public final class SharedCoreIdleStrategy implements IdleStrategy {
   private static final int YIELDS_PER_SLEEP = 63;
 
-  /** So many yields behind work count as one: an answer is near, and a sleep takes 60 µs. */
-  private static final int EARLY_YIELDS = 8;
+  /**
+   * So many yields behind work count as one: an answer is near, and a sleep takes 60 µs. With 8,
+   * more than one lone commit in a hundred met a sleep.
+   */
+  private static final int EARLY_YIELDS = 32;
 
   private static final int MOST_BUSY_CYCLES = 16;
 
