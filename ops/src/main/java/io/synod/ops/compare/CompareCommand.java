@@ -282,7 +282,7 @@ public final class CompareCommand implements Callable<Integer> {
     final IdleTrials trials = new IdleTrials(plan, isOneJvm, spec.commandLine().getOut());
     facts.remove(IDLE);
     facts.put(IDLE + (isOneJvm ? ", in one JVM" : ", in four JVMs"), trials.toString());
-    return plan.tuning().withIdle(trials.best(), trials.bestWhenLone());
+    return plan.tuning().withIdle(trials.best(), trials.bestWhenLone(), trials.bestWhenOpen());
   }
 
   private Comparison.Plan plan() {
@@ -324,6 +324,7 @@ public final class CompareCommand implements Callable<Integer> {
         new Tuning(
             idle == null ? Tuning.DEFAULT.idle() : idle,
             idle == null ? Tuning.DEFAULT.idleWhenLone() : idle,
+            idle == null ? Tuning.DEFAULT.idleWhenOpen() : idle,
             threads == null ? Tuning.DEFAULT.threads() : threads,
             idleOfOthers == null ? Tuning.DEFAULT.idleOfOthers() : idleOfOthers,
             mtu);

@@ -32,7 +32,6 @@ final class Comparison {
 
   private static final long START_AND_STOP_S = 4;
   private static final long USUAL_WARM_UP_MS = 30_000;
-  private static final List<Integer> LONE = List.of(1);
   private static final long PATIENCE_S = 180;
 
   private final Plan plan;
@@ -41,6 +40,9 @@ final class Comparison {
 
   /** Of the open loops, so that all systems get the same. */
   private final Map<Setup, Long> rates = new HashMap<>();
+
+  /** By the last load that was measured. */
+  private double reachedPerSecond;
 
   /**
    * What to measure.
@@ -103,19 +105,21 @@ final class Comparison {
     }
 
     /**
-     * The loads of each life of a system. Aeron Cluster gets a life of its own for a lone command
-     * where its threads should idle in another way then.
+     * The loads of each life of a system. Aeron Cluster begins another where its threads should
+     * idle in another way.
      */
     List<List<Integer>> runs(final Contender contender, final Setup setup) {
       final Tuning its = tuning(setup);
-      final boolean isAsOne =
-          contender != Contender.AERON_CLUSTER
-              || its.idle() == its.idleWhenLone()
-              || loads.size() == 1
-              || loads.get(0) != 1
-              // Its rate is half of what the load before it reached.
-              || loads.get(1) == Trial.OPEN;
-      return isAsOne ? List.of(loads) : List.of(LONE, loads.subList(1, loads.size()));
+      final List<List<Integer>> runs = new ArrayList<>();
+      int first = 0;
+      for (int i = 1; i < loads.size() && contender == Contender.AERON_CLUSTER; i++) {
+        if (its.idleUnder(loads.get(i)) != its.idleUnder(loads.get(first))) {
+          runs.add(loads.subList(first, i));
+          first = i;
+        }
+      }
+      runs.add(loads.subList(first, loads.size()));
+      return runs;
     }
 
     int trials() {
@@ -165,8 +169,10 @@ final class Comparison {
           final List<Contender> order = new ArrayList<>(plan.contenders(setup));
           Collections.rotate(order, 1 - round);
           for (final Contender contender : order) {
+            // Not behind a life that has failed: an open loop takes its rate from the one before.
+            boolean isWell = true;
             for (final List<Integer> loads : plan.runs(contender, setup)) {
-              measure(trial(round, contender, setup, loads));
+              isWell = isWell && measure(trial(round, contender, setup, loads));
               progress.to(++done);
             }
           }
@@ -187,27 +193,34 @@ final class Comparison {
         contender,
         setup,
         loads,
-        rates.getOrDefault(setup, plan.ratePerSecond()),
+        rate(setup, loads),
         plan.warmUpMs(),
         plan.measuredMs(),
         plan.port(),
-        loads.equals(LONE)
-            ? tuning.withIdle(tuning.idleWhenLone(), tuning.idleWhenLone())
-            : tuning);
+        tuning.withIdle(tuning.idleUnder(loads.get(0))));
   }
 
-  private void measure(final Trial trial) throws IOException, InterruptedException {
+  /** 0 where the trial is to find it by a load of its own. */
+  private long rate(final Setup setup, final List<Integer> loads) {
+    final long rate = rates.getOrDefault(setup, plan.ratePerSecond());
+    return rate == 0 && loads.get(0) == Trial.OPEN ? Math.round(reachedPerSecond / 2) : rate;
+  }
+
+  private boolean measure(final Trial trial) throws IOException, InterruptedException {
     try {
       final Measured.Outcome outcome = run(trial);
       results.add(trial, outcome);
       outcome.loads().forEach(this::tell);
+      return true;
     } catch (final UserException e) {
       results.fail(trial, e.getMessage());
       out.println("  " + trial.contender() + " failed: " + e.getMessage());
+      return false;
     }
   }
 
   private void tell(final Measured measured) {
+    reachedPerSecond = measured.perSecond();
     if (measured.load() == Trial.OPEN) {
       rates.put(measured.setup(), measured.ratePerSecond());
     }

@@ -27,6 +27,9 @@ final class IdleTrials {
   /** Medians in microseconds of one command at a time. */
   private final Map<Idle, Double> lone = new LinkedHashMap<>();
 
+  /** p99 in microseconds of an open loop, at half of what the first strategy reached. */
+  private final Map<Idle, Double> open = new LinkedHashMap<>();
+
   /**
    * Tries each strategy once.
    *
@@ -41,6 +44,7 @@ final class IdleTrials {
     final boolean hasCores = Runtime.getRuntime().availableProcessors() >= THREADS;
     out.println(
         "how Aeron Cluster's threads idle best here, in " + (isOneJvm ? "one JVM:" : "four JVMs:"));
+    long rate = plan.ratePerSecond();
     for (final Idle idle :
         hasCores ? List.of(Idle.values()) : List.of(Idle.YIELD, Idle.ONLY_YIELD, Idle.BACKOFF)) {
       final Trial trial =
@@ -48,16 +52,18 @@ final class IdleTrials {
               1,
               Contender.AERON_CLUSTER,
               setup,
-              List.of(1, WINDOW),
-              0,
+              List.of(1, WINDOW, Trial.OPEN),
+              rate,
               plan.warmUpMs(),
               plan.measuredMs(),
               plan.port(),
-              plan.tuning(setup).withIdle(idle, idle));
+              plan.tuning(setup).withIdle(idle));
       try {
         final List<Measured> loads = comparison.run(trial).loads();
         lone.put(idle, loads.get(0).percentileUs(50));
         perSecond.put(idle, loads.get(1).perSecond());
+        open.put(idle, loads.get(2).percentileUs(99));
+        rate = loads.get(2).ratePerSecond();
         out.println("  " + inWords(idle));
       } catch (final UserException e) {
         out.println("  " + Choice.word(idle) + " failed: " + e.getMessage());
@@ -76,7 +82,16 @@ final class IdleTrials {
 
   /** The one with the shortest median of a lone command. */
   Idle bestWhenLone() {
-    return lone.entrySet().stream()
+    return shortest(lone);
+  }
+
+  /** The one with the shortest p99 in an open loop. */
+  Idle bestWhenOpen() {
+    return shortest(open);
+  }
+
+  private static Idle shortest(final Map<Idle, Double> latencies) {
+    return latencies.entrySet().stream()
         .min(Map.Entry.comparingByValue())
         .map(Map.Entry::getKey)
         .orElse(Idle.YIELD);
@@ -85,18 +100,21 @@ final class IdleTrials {
   private String inWords(final Idle idle) {
     return String.format(
         Locale.ROOT,
-        "%s %,.0f/s and %s alone",
+        "%s %,.0f/s, %s alone and p99 %s in an open loop",
         Choice.word(idle),
         perSecond.get(idle),
-        LatencyReport.duration(lone.get(idle)));
+        LatencyReport.duration(lone.get(idle)),
+        LatencyReport.duration(open.get(idle)));
   }
 
   @Override
   public String toString() {
     return Choice.word(best())
-        + ", and "
+        + ", "
         + Choice.word(bestWhenLone())
-        + " for one command at a time: the best of "
-        + perSecond.keySet().stream().map(this::inWords).collect(Collectors.joining(", "));
+        + " for one command at a time, and "
+        + Choice.word(bestWhenOpen())
+        + " in an open loop: the best of "
+        + perSecond.keySet().stream().map(this::inWords).collect(Collectors.joining("; "));
   }
 }

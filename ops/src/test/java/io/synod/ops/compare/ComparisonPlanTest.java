@@ -12,7 +12,7 @@ class ComparisonPlanTest {
 
   @Test
   void shouldGiveALoneCommandItsOwnLifeWhereAeronClusterIdlesBestInAnotherWay() {
-    final Comparison.Plan plan = plan(Idle.BACKOFF, 1, 256, Trial.OPEN);
+    final Comparison.Plan plan = plan(Idle.BACKOFF, Idle.YIELD, 1, 256, Trial.OPEN);
     assertEquals(
         List.of(List.of(1), List.of(256, Trial.OPEN)), plan.runs(Contender.AERON_CLUSTER, SETUP));
     assertEquals(List.of(plan.loads()), plan.runs(Contender.SYNOD, SETUP));
@@ -20,9 +20,11 @@ class ComparisonPlanTest {
   }
 
   @Test
-  void shouldKeepTheOpenLoopBesideTheLoadThatSetsItsRate() {
-    assertEquals(2, plan(Idle.BACKOFF, 1, Trial.OPEN).trials());
-    assertEquals(2, plan(Idle.YIELD, 1, 256).trials());
+  void shouldGiveTheOpenLoopItsOwnLifeOnlyWhereAeronClusterIdlesBestInAnotherWay() {
+    assertEquals(
+        List.of(List.of(1, 256), List.of(Trial.OPEN)),
+        plan(Idle.YIELD, Idle.BACKOFF, 1, 256, Trial.OPEN).runs(Contender.AERON_CLUSTER, SETUP));
+    assertEquals(2, plan(Idle.YIELD, Idle.YIELD, 1, 256, Trial.OPEN).trials());
   }
 
   @Test
@@ -49,8 +51,8 @@ class ComparisonPlanTest {
         setups.stream().map(setup -> plan.contenders(setup)).toList());
   }
 
-  private static Comparison.Plan plan(final Idle lone, final Integer... loads) {
-    final Tuning tuning = Tuning.DEFAULT.withIdle(Idle.YIELD, lone);
+  private static Comparison.Plan plan(final Idle lone, final Idle open, final Integer... loads) {
+    final Tuning tuning = Tuning.DEFAULT.withIdle(Idle.YIELD, lone, open);
     return new Comparison.Plan(
         1,
         List.of(Contender.AERON_CLUSTER, Contender.SYNOD),
