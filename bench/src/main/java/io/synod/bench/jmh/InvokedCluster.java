@@ -1,7 +1,6 @@
 package io.synod.bench.jmh;
 
 import io.synod.bench.load.EchoMachine;
-import io.synod.client.ClientContext;
 import io.synod.client.ReadKind;
 import io.synod.client.SynodClient;
 import io.synod.node.NodeContext;
@@ -20,10 +19,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * and an echo service.
  */
 public final class InvokedCluster implements AutoCloseable {
-  private static final int NODES = 3;
-  private static final int PORT_STRIDE = 10;
+  private static final int NODES = Loopback.NODES;
   private static final int COMMAND_LENGTH = 64;
-  private static final String MTU = "8192";
 
   private final UnsafeBuffer command = new UnsafeBuffer(new byte[COMMAND_LENGTH]);
   private final SynodNode[] nodes = new SynodNode[NODES];
@@ -41,32 +38,15 @@ public final class InvokedCluster implements AutoCloseable {
    */
   public InvokedCluster(final int port, final Map<String, String> settings) throws IOException {
     directory = Files.createTempDirectory("synod-cluster-");
-    final StringBuilder members = new StringBuilder();
-    final String[] endpoints = new String[NODES];
-    for (int i = 0; i < NODES; i++) {
-      endpoints[i] = "127.0.0.1:" + (port + i * PORT_STRIDE);
-      members.append(i == 0 ? "" : ",").append(i + 1).append('=').append(endpoints[i]);
-    }
     try {
       for (int i = 0; i < NODES; i++) {
-        final NodeContext context =
-            new NodeContext()
-                .clusterId(1)
-                .nodeId(i + 1)
-                .members(members.toString())
-                .dataDirectory(directory.resolve("node-" + (i + 1)))
-                .founding(true)
-                .httpPort("off")
-                .set("mtu", MTU);
+        final NodeContext context = Loopback.node(port, i + 1, directory);
         settings.forEach(context::set);
         nodes[i] = SynodNode.invoked(context, new EchoMachine());
       }
       client =
           SynodClient.connect(
-              new ClientContext()
-                  .clusterId(1)
-                  .ingressEndpoints(endpoints)
-                  .mtuLength(Integer.parseInt(MTU))
+              Loopback.client(port)
                   .replyListener((sequence, instance, buffer, offset, length) -> replied = sequence)
                   .queryListener((number, instance, buffer, offset, length) -> answered = number));
       while (!client.isConnected()) {
