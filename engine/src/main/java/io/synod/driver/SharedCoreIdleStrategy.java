@@ -22,9 +22,9 @@ public final class SharedCoreIdleStrategy implements IdleStrategy {
 
   /**
    * So many yields behind work count as one: an answer is near, and a sleep takes 60 µs. With 8,
-   * more than one lone commit in a hundred met a sleep.
+   * more than one lone commit in a hundred met a sleep. More gains nothing.
    */
-  private static final int EARLY_YIELDS = 32;
+  private static final int EARLY_YIELDS = 16;
 
   private static final int MOST_BUSY_CYCLES = 16;
 

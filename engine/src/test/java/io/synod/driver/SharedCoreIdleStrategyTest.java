@@ -53,7 +53,7 @@ class SharedCoreIdleStrategyTest {
 
     final long sleeps = sleeps() - before;
 
-    assertTrue(sleeps >= IDLE_CYCLES / 8000, "sleeps=" + sleeps);
+    assertTrue(sleeps >= IDLE_CYCLES / 4000, "sleeps=" + sleeps);
     assertTrue(sleeps < IDLE_CYCLES / 100, "sleeps=" + sleeps);
   }
 
