@@ -57,6 +57,7 @@ final class IngressAdapter implements ControlledFragmentHandler {
   private final CommandProposer proposer;
   private final Authorisation authorisation;
   private final SignatureCheck signatures;
+  private final WaitingMessages waiting = new WaitingMessages();
   private final Consumer<String> warnings;
 
   /** Hosts of which people were told that they do not have the key. */
@@ -68,6 +69,7 @@ final class IngressAdapter implements ControlledFragmentHandler {
   private final int maxCommandLength;
   private boolean isLocal;
   private boolean isPaused;
+  private long pausedSessionId;
   private Throwable failure;
 
   IngressAdapter(
@@ -118,11 +120,11 @@ final class IngressAdapter implements ControlledFragmentHandler {
    */
   int poll(final int limit) {
     isPaused = false;
-    queries.beginTurn();
+    beginTurn();
     int fragments = subscription.controlledPoll(assembler, limit);
     isLocal = true;
     // Those of the network must leave them some.
-    queries.beginTurn();
+    beginTurn();
     fragments += localSubscription.controlledPoll(assembler, limit);
     isLocal = false;
     connections.onBatchApplied();
@@ -155,6 +157,7 @@ final class IngressAdapter implements ControlledFragmentHandler {
   /** Aeron joins a silent client's stream anew when it is heard again, behind what was lost. */
   private void onStreamEnded(final Image image) {
     assembler.free(image.sessionId());
+    waiting.forget(image.sessionId());
     silent.onStreamEnded(image.sessionId());
     connections.onStreamEnded(image.sessionId());
   }
@@ -164,10 +167,15 @@ final class IngressAdapter implements ControlledFragmentHandler {
     connections.onStreamEnded(ingressSessionId);
   }
 
+  private void beginTurn() {
+    queries.beginTurn();
+    waiting.beginTurn();
+  }
+
   /** Takes a message that no {@link #poll} brings. */
   Action onLoneMessage(
       final DirectBuffer buffer, final int offset, final int length, final int ingressSessionId) {
-    queries.beginTurn();
+    beginTurn();
     return onMessage(buffer, offset, length, ingressSessionId);
   }
 
@@ -177,6 +185,13 @@ final class IngressAdapter implements ControlledFragmentHandler {
     if (signatures == null) {
       return onSigned(buffer, offset, length, ingressSessionId);
     }
+    final long passedOver = waiting.passedOver(ingressSessionId);
+    final Connection waits =
+        passedOver == WaitingMessages.NONE ? null : connectionOf(passedOver, ingressSessionId);
+    if (waits != null) {
+      return pause(waits);
+    }
+    waiting.forget(ingressSessionId);
     final DropReason reason =
         signatures.check(
             SignedOutlet.stream(ClientStreams.INGRESS, ingressSessionId), buffer, offset, length);
@@ -192,7 +207,9 @@ final class IngressAdapter implements ControlledFragmentHandler {
     final int signature = MessageSigner.LENGTH;
     final Action action =
         onSigned(buffer, offset + signature, length - signature, ingressSessionId);
-    if (action != Action.ABORT) {
+    if (action == Action.ABORT) {
+      waiting.onNoRoom(ingressSessionId, pausedSessionId, length);
+    } else {
       signatures.onTaken();
     }
     return action;
@@ -437,6 +454,7 @@ final class IngressAdapter implements ControlledFragmentHandler {
   /** The message waits, and with it what the client sent since: it is heard all the same. */
   private Action pause(final Connection connection) {
     isPaused = true;
+    pausedSessionId = connection.sessionId;
     connection.isPaused = true;
     connections.onHeard(connection);
     return Action.ABORT;

@@ -9,7 +9,10 @@ import io.synod.client.ConnectionListener;
 import io.synod.client.SynodClient;
 import io.synod.journal.Durability;
 import io.synod.journal.FailingJournals;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BackPressureTest implements ConnectionListener {
   private static final int BASE_PORT = 27_300;
   private static final int WINDOW = 4;
+  private static final String PAUSED = "polls of clients paused";
   private static final int LONG = 16 * 1024;
 
   @TempDir private Path directory;
@@ -128,7 +132,7 @@ class BackPressureTest implements ConnectionListener {
         for (int i = 0; i < 2 * WINDOW; i++) {
           assertTrue(client.offer(command, 0, LONG) > 0);
         }
-        cluster.await("a full window", () -> cluster.counter(1, "polls of clients paused") > 0);
+        cluster.await("a full window", () -> cluster.counter(1, PAUSED) > 0);
         final long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
         cluster.await("two timeouts", () -> System.nanoTime() - endNs > 0);
       } finally {
@@ -168,6 +172,55 @@ class BackPressureTest implements ConnectionListener {
       assertEquals(1, client.connections());
       assertEquals(0, cluster.counter(1, "clients cut off"));
       assertEquals(count, cluster.machine(1).commands());
+    }
+  }
+
+  /** More of them wait than a duty cycle checks: the others are passed over, and not forgotten. */
+  @Test
+  void shouldTakeEverySignedCommandThatHasWaited() throws IOException {
+    final Path key = Files.writeString(directory.resolve("key"), "0123456789abcdef".repeat(4));
+    Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
+    final UnsafeBuffer large = new UnsafeBuffer(new byte[60_000]);
+    final int count = WaitingMessages.MOST_BYTES_IN_VAIN / large.capacity() + 2;
+    final FailingJournals disk = new FailingJournals();
+    final EchoMachine machine = new EchoMachine();
+    try (TestCluster cluster =
+        new TestCluster(
+            directory,
+            BASE_PORT,
+            context ->
+                context
+                    .durability(Durability.DURABLE)
+                    .windowInstances(WINDOW)
+                    .keyFile(key.toString())
+                    .maxReplyLength(large.capacity())
+                    .electionTimeoutMs(10_000),
+            "server")) {
+      cluster.resume(1, SynodNode.invoked(cluster.context(1).founding(true), machine, disk::open));
+      final List<SynodClient> clients = new ArrayList<>();
+      for (int i = 0; i < count; i++) {
+        clients.add(
+            connect(cluster, cluster.clientContext(1).keyFile(key).leaderTimeoutMs(10_000)));
+      }
+      disk.hold(true);
+      try {
+        // Each a value of its own, which fills the window.
+        for (int i = 0; i < WINDOW + 2; i++) {
+          cluster.await("room", () -> clients.get(0).offer(command, 0, LONG) > 0);
+        }
+        cluster.await("a full window", () -> cluster.counter(1, PAUSED) > 0);
+        for (final SynodClient client : clients.subList(1, count)) {
+          assertTrue(client.offer(large, 0, large.capacity()) > 0);
+        }
+        final long paused = cluster.counter(1, PAUSED);
+        cluster.await("a while", () -> cluster.counter(1, PAUSED) > paused + 200);
+      } finally {
+        disk.hold(false);
+      }
+      cluster.await("all replies", () -> clients.stream().noneMatch(SynodClient::hasOpenCommands));
+      assertEquals(WINDOW + 2 + count - 1, machine.commands());
+      assertEquals(0, cluster.counter(1, "client messages forged or replayed"));
+      clients.forEach(client -> assertEquals(0, client.resent()));
     }
   }
 

@@ -1,0 +1,40 @@
+package io.synod.node;
+
+import org.agrona.collections.Long2LongHashMap;
+
+/**
+ * The streams whose next message is signed and has found no room. It must be checked again before
+ * it is taken, and that costs by its length: a thousand of them in each duty cycle would hold up
+ * the heartbeats. So a cycle checks only some in vain, and lets the others wait unread. Aeron
+ * begins each poll with another stream, which gives all their turn.
+ */
+final class WaitingMessages {
+  /** No session has this id. */
+  static final long NONE = 0;
+
+  /** About a fifth of a millisecond. */
+  static final int MOST_BYTES_IN_VAIN = 256 * 1024;
+
+  private final Long2LongHashMap sessionByStream = new Long2LongHashMap(NONE);
+  private long bytesInVain;
+
+  void beginTurn() {
+    bytesInVain = 0;
+  }
+
+  /** The session whose message is to wait on without a look; {@link #NONE} where it gets one. */
+  long passedOver(final int stream) {
+    return bytesInVain < MOST_BYTES_IN_VAIN ? NONE : sessionByStream.get(stream);
+  }
+
+  /** A message was checked, and there was no room for it. */
+  void onNoRoom(final int stream, final long sessionId, final int length) {
+    bytesInVain += length;
+    sessionByStream.put(stream, sessionId);
+  }
+
+  /** The stream has gone on, or ended. */
+  void forget(final int stream) {
+    sessionByStream.remove(stream);
+  }
+}
