@@ -391,7 +391,8 @@ public final class ClientContext {
    * replies to commands that the client before had taken are gone: the sequence must be behind
    * them. One that is not taken must be offered again before the next, which would get its reply:
    * an {@link AsyncClient} that cannot send one in time ends, and fails it with {@link
-   * OutcomeUnknownException}, which {@link SynodClient#call} throws then, too.
+   * OutcomeUnknownException}, which {@link SynodClient#call} throws then, too. Behind one that has
+   * become too long, all fail with {@link IllegalStateException}.
    *
    * @param sequence of the first command that will be offered; 0, the default, goes on behind the
    *     last that was applied.

@@ -96,7 +96,7 @@ final class CommandStream extends Retransmitter {
     final int max = Math.min(maxCommandLength, leaderMaxCommandLength);
     if (length < 0 || length > max) {
       throw new IllegalArgumentException(
-          "command too long: length="
+          (length < 0 ? "negative length: length=" : "command or query too long: length=")
               + length
               + " maxCommandLength="
               + maxCommandLength

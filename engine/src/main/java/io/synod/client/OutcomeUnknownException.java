@@ -5,7 +5,8 @@ import java.time.Duration;
 /**
  * A command was sent, and the caller's deadline passed, or the client ended, before the reply came.
  * The command may have been applied, or may yet be: it stays open, and the client goes on sending
- * it until it is closed.
+ * it until it is closed. Not so where its {@link #sequence} is 0: that one must be offered again
+ * before any other, which would get its reply.
  */
 public final class OutcomeUnknownException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -25,7 +26,8 @@ public final class OutcomeUnknownException extends RuntimeException {
   static OutcomeUnknownException ofReplay(final NotSentException reason) {
     return new OutcomeUnknownException(
         0,
-        reason.getMessage() + "; but the process before this one may have sent it",
+        reason.getMessage()
+            + "; but the process before this one may have sent it: offer it again before any other",
         reason.getCause());
   }
 

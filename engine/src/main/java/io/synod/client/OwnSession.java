@@ -11,6 +11,9 @@ final class OwnSession {
 
   private SessionEndedException end;
 
+  /** Why no command may follow; null where one may. */
+  private String deadEnd;
+
   OwnSession(final ClientContext context) {
     token = context.session();
     resumeFrom = context.resumeFrom();
@@ -65,6 +68,27 @@ final class OwnSession {
   /** Whether the next command may have been applied before: its caller offers all anew. */
   boolean isReplaying(final CommandStream commands) {
     return resumeFrom > 0 && commands.next() < behind;
+  }
+
+  /**
+   * Before a command is taken. One that cannot be offered again ends the replay: the next would get
+   * its reply, and never be applied.
+   */
+  void checkMayOffer(final CommandStream commands, final int length) {
+    check();
+    if (deadEnd == null && isReplaying(commands)) {
+      try {
+        commands.checkLength(length);
+      } catch (final IllegalArgumentException e) {
+        deadEnd =
+            e.getMessage()
+                + "; the process before may have had it applied, so no other may take its place:"
+                + " resume the session with a bound that lets it pass";
+      }
+    }
+    if (deadEnd != null) {
+      throw new IllegalStateException(deadEnd);
+    }
   }
 
   SessionEndedException end(final String reason, final CommandStream commands) {

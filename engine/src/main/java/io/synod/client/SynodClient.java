@@ -152,7 +152,7 @@ public final class SynodClient implements AutoCloseable {
    * @throws SessionEndedException where the session has ended: it was not taken.
    */
   public long offer(final DirectBuffer buffer, final int offset, final int length) {
-    session.check();
+    session.checkMayOffer(commands, length);
     return commands.offer(buffer, offset, length);
   }
 
@@ -170,7 +170,7 @@ public final class SynodClient implements AutoCloseable {
    * @throws SessionEndedException where the session has ended: it was not taken.
    */
   public long tryClaim(final int length, final UnsafeBuffer command) {
-    session.check();
+    session.checkMayOffer(commands, length);
     return commands.tryClaim(length, command);
   }
 

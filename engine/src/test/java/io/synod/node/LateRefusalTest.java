@@ -114,6 +114,25 @@ class LateRefusalTest {
   }
 
   @Test
+  void shouldPollForNoOtherCommandWhenOneThatIsOfferedAgainHasBecomeTooLong() {
+    try (TestCluster cluster = cluster();
+        AsyncClient client = AsyncClient.launch(cluster.clientContext(1))) {
+      beside(cluster, () -> client.call(ALLOWED, 0, LENGTH, PATIENCE));
+      final ClientContext context =
+          cluster
+              .clientContext(1)
+              .resume(client.sessionToken())
+              .resumeFrom(1)
+              .replyListener((sequence, instance, buffer, offset, length) -> {})
+              .maxCommandLength(LENGTH / 2);
+      try (SynodClient again = SynodClient.connect(context)) {
+        assertThrows(IllegalStateException.class, () -> again.offer(ALLOWED, 0, LENGTH));
+        assertThrows(IllegalStateException.class, () -> again.offer(ALLOWED, 0, 8));
+      }
+    }
+  }
+
+  @Test
   void shouldNotCallACommandUnappliedWhenItHasBecomeTooLongSinceItWasSent() {
     try (TestCluster cluster = cluster()) {
       final SynodClient client = cluster.connect(cluster.clientContext(1));
