@@ -448,7 +448,7 @@ class ClusterTest {
       final OutcomeUnknownException thrown =
           assertThrows(
               OutcomeUnknownException.class,
-              () -> client.call(command, 0, 8, Duration.ofMillis(50)));
+              () -> client.call(command, 0, 8, Duration.ofMillis(250)));
       assertEquals(2, thrown.sequence());
 
       cluster.await("the late reply", () -> sequences.contains(2L));

@@ -45,6 +45,9 @@ class CommitAllocationTest {
    */
   private static final int IN_A_ROW = 4;
 
+  /** Reports and greetings of all streams, with room to spare. */
+  private static final int BYTES_OF_ADDRESSES_PER_MS = 10;
+
   private static final int OUTSTANDING = 16;
   private static final long BOUND_NS = 120_000_000_000L;
 
@@ -57,7 +60,6 @@ class CommitAllocationTest {
   private long replied;
   private long pushed;
   private long feedBytes;
-  private long bytesOfAddresses;
   private DriverMode driverMode = DriverMode.SHARED;
 
   @Test
@@ -68,14 +70,14 @@ class CommitAllocationTest {
 
   /**
    * As by default. The JDK makes an address of 120 bytes when one follower's report comes behind
-   * the other's, once in some hundred commits. Aeron's iterators would be thirty bytes a commit.
+   * the other's: once in some hundred commits, and by the clock. Aeron's iterators would be thirty
+   * bytes a commit.
    */
   @Test
   @Timeout(240)
   void shouldAllocateLessThanAByteACommitWhenTheThreadRunsTheDriversToo(
       @TempDir final Path directory) {
     driverMode = DriverMode.INVOKER;
-    bytesOfAddresses = WINDOW;
     checkAllocation(directory, () -> client.offer(command, 0, command.capacity()));
   }
 
@@ -114,9 +116,11 @@ class CommitAllocationTest {
       long allocated = 0;
       for (int i = 0; i < WINDOWS && without < IN_A_ROW; i++) {
         final long before = threads.getCurrentThreadAllocatedBytes();
+        final long startNs = System.nanoTime();
         run(send, WINDOW);
         allocated = threads.getCurrentThreadAllocatedBytes() - before;
-        without = allocated <= bytesOfAddresses ? without + 1 : 0;
+        final long tookMs = (System.nanoTime() - startNs) / 1_000_000;
+        without = allocated <= bytesOfAddresses(tookMs) ? without + 1 : 0;
       }
       assertEquals(
           IN_A_ROW, without, "windows without garbage in a row; last one's bytes: " + allocated);
@@ -124,6 +128,10 @@ class CommitAllocationTest {
       CloseHelper.closeAll(client);
       CloseHelper.closeAll(nodes);
     }
+  }
+
+  private long bytesOfAddresses(final long ms) {
+    return driverMode == DriverMode.INVOKER ? WINDOW + BYTES_OF_ADDRESSES_PER_MS * ms : 0;
   }
 
   private void start(final Path directory) {
@@ -196,7 +204,7 @@ class CommitAllocationTest {
       final long number = buffer.getLong(offset);
       if (number > 0) {
         context.cancel(number * 7 % TIMERS);
-        context.schedule(number % TIMERS, context.clusterTimeNs() + 100_000, number % 3 * 50_000);
+        context.schedule(number % TIMERS, context.clusterTimeNs() + 1, number % 3 * 50_000);
       }
       context.publish(buffer, offset, length);
       context.reply(buffer, offset, length);

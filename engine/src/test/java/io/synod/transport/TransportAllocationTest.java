@@ -10,11 +10,13 @@ import io.synod.wire.MessageKeys;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Messages cost no garbage: neither sent nor received, short nor long, the driver's turn included.
+ * Messages cost no garbage: neither sent nor received, short nor long. The driver's turns are left
+ * to CommitAllocationTest.
  */
 class TransportAllocationTest {
   private static final long BALLOT = TestCluster.BALLOT;
@@ -26,6 +28,7 @@ class TransportAllocationTest {
   private final VoteRanges ranges = new VoteRanges();
 
   @ParameterizedTest
+  @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   @ValueSource(booleans = {false, true})
   void shouldAllocateNothingWhenMessagesOfEveryKindGoBackAndForth(final boolean isSigned) {
     final MessageKeys keys =

@@ -97,7 +97,8 @@ class StoppedLeaderTest implements ConnectionListener {
     final Map<String, String> settings = Map.of("election.timeout.ms", "1000");
     try (LocalCluster cluster =
             new LocalCluster(directory, CommandRun.freePort(), settings, List.of());
-        SynodClient writer = SynodClient.connect(context(cluster).connectionListener(this))) {
+        SynodClient writer =
+            SynodClient.connect(context(cluster).leaderTimeoutMs(1000).connectionListener(this))) {
       write(writer, null);
       final int first = leader;
       final int follower = first % LocalCluster.NODES + 1;
