@@ -28,6 +28,10 @@ final class IntervalLogs implements AutoCloseable {
   IntervalLogs(final Path directory, final long startMs) {
     this.directory = directory;
     this.startMs = startMs;
+    if (Files.exists(directory.resolve(CLUSTER))) {
+      throw new UserException(
+          "--hlog=" + directory + " holds an earlier run: name another directory, or remove it");
+    }
     try {
       Files.createDirectories(directory);
     } catch (final IOException e) {

@@ -13,7 +13,6 @@ import io.synod.ops.process.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -58,7 +57,9 @@ class LatencyCommandTest {
               "--hlog=" + a,
               "--plot=" + directory.resolve("plot"));
       checkLogs(JsonParser.parseString(json.out()).getAsJsonObject(), Path.of(a));
-      final CommandRun table = awaitCommits(nodes, "--hlog=" + b);
+      final CommandRun table = awaitCommits(nodes);
+      succeed("latency", nodes, "--duration=1s", "--hlog=" + b);
+      assertTrue(CommandRun.of("latency", nodes, "--hlog=" + a).err().contains("earlier run"));
       assertEquals(1, count(table.out(), "node \\d leads: .* instances.*"), table.out());
       assertEquals(2, count(table.out(), "node \\d follows: .* instances.*"), table.out());
       assertEquals(1, count(table.out(), " +first-accepted .*█.*"), table.out());
@@ -131,12 +132,10 @@ class LatencyCommandTest {
   }
 
   /** Looks until every node has had a part in commits. */
-  private static CommandRun awaitCommits(final String nodes, final String... options) {
-    final List<String> arguments = new ArrayList<>(List.of("latency", nodes, "--duration=1s"));
-    arguments.addAll(List.of(options));
+  private static CommandRun awaitCommits(final String nodes) {
     CommandRun run;
     do {
-      run = succeed(arguments.toArray(String[]::new));
+      run = succeed("latency", nodes, "--duration=1s");
     } while (count(run.out(), "node .* instances in .*") < LocalCluster.NODES);
     return run;
   }
