@@ -174,7 +174,10 @@ final class OrderPool {
     orders[index] = (orders[index] & ~LOW) | (value & LOW);
   }
 
-  /** Fibonacci hashing (Knuth): ids that are counted up lie evenly apart. */
+  /**
+   * Fibonacci hashing (Knuth): ids that are counted up lie evenly apart. Who picks ids to that end
+   * can put them all into one bucket: a gateway should give them out.
+   */
   private int bucket(final long orderId) {
     return (int) ((orderId * GOLDEN_RATIO) >>> bucketShift);
   }

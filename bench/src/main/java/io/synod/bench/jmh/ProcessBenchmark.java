@@ -1,6 +1,7 @@
 package io.synod.bench.jmh;
 
 import io.synod.client.SynodClient;
+import io.synod.driver.CompilerThreads;
 import io.synod.driver.SharedCoreIdleStrategy;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,7 +25,10 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.infra.BenchmarkParams;
 import org.openjdk.jmh.infra.IterationParams;
 
-/** One command of 64 bytes from a client through three nodes and back, each in a JVM of its own. */
+/**
+ * One command of 64 bytes from a client through three nodes and back, each in a JVM of its own.
+ * JMH's profilers see the client's alone.
+ */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.SampleTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -53,6 +57,7 @@ public class ProcessBenchmark {
    */
   @Setup
   public void open(final BenchmarkParams run) throws IOException {
+    CompilerThreads.giveWay();
     directory = Files.createTempDirectory("synod-processes-");
     try {
       for (int id = 1; id <= Loopback.NODES; id++) {

@@ -92,7 +92,7 @@ public final class BenchCommand implements Callable<Integer> {
       names = "--port",
       paramLabel = "N",
       defaultValue = "9000",
-      description = "First port of floor and processes (default: ${DEFAULT-VALUE}).")
+      description = "First port of those without JMH (default: ${DEFAULT-VALUE}).")
   private int port;
 
   @Option(

@@ -90,7 +90,9 @@ public final class DiffCommand implements Callable<Integer> {
         Locale.ROOT,
         "%d benchmarks are in both runs; %s%n",
         compared,
-        (grown == 0 ? "none allocates more" : grown + " allocate more")
+        (compared == 0
+                ? "so nothing is shown, which fails"
+                : grown == 0 ? "none allocates more" : grown + " allocate more")
             + (dearer == 0
                 ? ""
                 : "; " + dearer + " figures of messages and bytes grew, or are not told any more")

@@ -8,7 +8,6 @@ import io.synod.bench.load.SynodConnection;
 import io.synod.bench.report.LatencyReport;
 import io.synod.bench.report.Machine;
 import io.synod.bench.report.Spread;
-import io.synod.ops.Await;
 import io.synod.ops.Progress;
 import io.synod.ops.UserException;
 import io.synod.ops.load.Measurement;
@@ -40,10 +39,14 @@ import org.HdrHistogram.Histogram;
 final class FollowerComparison {
   private static final double MOST_RATIO = 1.1;
   private static final int LENGTH = 64;
-  private static final long TIMEOUT_S = 120;
+  private static final long TIMEOUT_MS = 120_000;
+  private static final long LOOK_MS = 30;
+
+  /** A few milliseconds: so old may a counter be. */
+  private static final long NEAR_INSTANCES = 100;
+
   private static final long DRAIN_MS = 10_000;
   private static final long PART_MS = 250;
-  private static final long CALM_MS = 30;
   private static final long STANDS_MS = 45;
   private static final long RUNS_MS = 5;
   private static final String MEMORY = "RssAnon:";
@@ -212,9 +215,6 @@ final class FollowerComparison {
     for (int part = 0; part < KINDS.size(); part++) {
       final Kind kind = KINDS.get((part + round) % KINDS.size());
       measured.computeIfAbsent(kind, k -> new Parts()).add(measure(cluster, load, kind, PART_MS));
-      final long chosen = cluster.counter(leader, APPLIED);
-      Await.until("the follower", TIMEOUT_S, () -> cluster.counter(follower, APPLIED) >= chosen);
-      TimeUnit.MILLISECONDS.sleep(CALM_MS);
     }
   }
 
@@ -237,13 +237,29 @@ final class FollowerComparison {
       }
       TimeUnit.MILLISECONDS.sleep(RUNS_MS);
     }
+    awaitFollower(cluster);
     return load.sample();
+  }
+
+  /** Its catching up belongs to the part. Looks seldom, and not at once: the client feels it. */
+  private void awaitFollower(final LocalCluster cluster) throws InterruptedException {
+    long waitedMs = 0;
+    long chosen;
+    do {
+      if (waitedMs > TIMEOUT_MS) {
+        throw new UserException("the follower does not catch up: try a lower --rate");
+      }
+      TimeUnit.MILLISECONDS.sleep(LOOK_MS);
+      waitedMs += LOOK_MS;
+      chosen = cluster.counter(leader, APPLIED);
+    } while (cluster.counter(follower, APPLIED) < chosen - NEAR_INSTANCES);
   }
 
   private Map<String, Object> summary() {
     final List<LatencyReport> reports = new ArrayList<>();
     measured.forEach((kind, parts) -> reports.add(parts.report(kind.words, pacing)));
-    reports.add(longStop.report("and then for " + longStopMs() + " ms on end", pacing));
+    reports.add(longStop.report("for " + longStopMs() + " ms on end, and catches up", pacing));
+    out.println("all rounds together, with every pause of the machine that fell into them:");
     out.print(LatencyReport.table(reports));
     final Parts runs = measured.get(Kind.RUNS);
     final double control = measured.get(Kind.CONTROL).p99RatioTo(runs);
@@ -251,15 +267,17 @@ final class FollowerComparison {
     final double stopped = measured.get(Kind.STOPPED).p99RatioTo(runs);
     out.printf(
         Locale.ROOT,
-        "p99 to that with all nodes running (%.0f µs), medians of %d rounds; the aim is %.1f:%n"
+        "round by round, p99 to that with all nodes running (%.0f µs); medians of %d:%n"
             + "  %.2f with a slow follower, %.2f with a stopped one, %.2f with no difference%n"
+            + "the aim of at most %.1f is %s%n"
             + "the leader's memory grew by %,d KiB while one stood still on end%n",
         Spread.median(runs.p99Ns) / 1e3,
         rounds,
-        MOST_RATIO,
         slow,
         stopped,
         control,
+        MOST_RATIO,
+        Math.max(slow, stopped) <= MOST_RATIO ? "met" : "MISSED",
         leaderGrewKib);
     final Map<String, Object> figures = new LinkedHashMap<>();
     figures.put("machine", Machine.describe());

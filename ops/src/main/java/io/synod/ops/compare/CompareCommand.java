@@ -365,6 +365,7 @@ public final class CompareCommand implements Callable<Integer> {
     facts.put(IDLE, Choice.word(plan.tuning().idle()));
     facts.put("Aeron Cluster's driver and archive", plan.tuning().threads());
     facts.put("idle strategy of all others", Choice.word(plan.tuning().idleOfOthers()));
+    facts.put("orders", Contender.ORDERS);
     facts.put("longest datagram of all", plan.tuning().mtu() + " bytes");
     facts.put(
         "flags of every JVM", String.join(" ", JvmFlags.current()) + " " + JvmFlags.UNCHECKED);

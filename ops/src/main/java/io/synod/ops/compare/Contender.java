@@ -24,6 +24,14 @@ public enum Contender {
   private static final int SYMBOLS = 8;
   private static final int ORDERS_PER_SYMBOL = 512;
 
+  /** The orders of {@link #ORDER_BOOK}, in words. */
+  static final String ORDERS =
+      "itch, "
+          + SYMBOLS
+          + " symbols of up to "
+          + ORDERS_PER_SYMBOL
+          + " orders, ids counted up: they fit into a cache";
+
   private final String title;
 
   Contender(final String title) {

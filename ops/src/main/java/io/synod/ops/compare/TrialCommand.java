@@ -33,6 +33,9 @@ public final class TrialCommand implements Callable<Integer> {
   private static final int WARM_UP_WINDOW = 256;
   private static final long SETTLE_MS = 3_000;
 
+  /** Until the compilers rest: its small batches may be new to a life that had no lone command. */
+  private static final long SETTLE_OPEN_MS = 12_000;
+
   @Parameters(paramLabel = "FILE", description = "The trial, as JSON.")
   private Path file;
 
@@ -64,10 +67,11 @@ public final class TrialCommand implements Callable<Integer> {
       final Idle idle = trial.tuning().idleOfOthers();
       new Measurement(idle, trial.warmUpMs(), 1)
           .run("warm-up", connection, source, Pacing.closed(WARM_UP_WINDOW), () -> 0);
-      final Measurement measurement =
-          new Measurement(idle, Math.min(SETTLE_MS, trial.warmUpMs()), trial.measuredMs());
       double lastPerSecond = 0;
       for (final int load : trial.loads()) {
+        final long settleMs = load == Trial.OPEN ? SETTLE_OPEN_MS : SETTLE_MS;
+        final Measurement measurement =
+            new Measurement(idle, Math.min(settleMs, trial.warmUpMs()), trial.measuredMs());
         final long rate = load == Trial.OPEN ? rate(trial, lastPerSecond) : 0;
         final Measurement.Result result =
             measurement.run(
