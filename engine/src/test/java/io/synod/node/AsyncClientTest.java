@@ -306,6 +306,12 @@ class AsyncClientTest {
           sent.add(client.send(bytes, 0, LONG_COMMAND, PATIENCE));
         }
         awaitQuietly(heldBack);
+        // The first time it may get rid of all yet. Each deadline is a turn or more of its thread.
+        for (int i = 0; i < 10; i++) {
+          assertThrows(
+              NoAnswerException.class,
+              () -> client.query(command, 0, 8, ReadKind.LOCAL, Duration.ofMillis(10)));
+        }
       }
       final long unknown =
           sent.stream().filter(each -> failure(each) instanceof OutcomeUnknownException).count();
