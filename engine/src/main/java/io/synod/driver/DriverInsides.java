@@ -29,16 +29,13 @@ final class DriverInsides {
   /**
    * Sender and receiver make an iterator over their sockets in every cycle. Whether the JIT
    * compiler removes it depends on what else the JVM has run, so they get lists that have but one.
-   *
-   * @return false where they stay as they are.
    */
-  static boolean reuseIterators(final Agent whole) {
+  static void reuseIterators(final Agent whole) {
     try {
       reuseIterator(part(whole, Sender.class), "controlTransportPoller", "transports");
       reuseIterator(part(whole, Receiver.class), "dataTransportPoller", "channelAndTransports");
-      return true;
-    } catch (final ReflectiveOperationException | RuntimeException e) {
-      return false;
+    } catch (final ReflectiveOperationException | RuntimeException ignored) {
+      // Then it is up to the compiler.
     }
   }
 
@@ -50,7 +47,7 @@ final class DriverInsides {
     sockets.set(poller, new OneIteratorList((Collection<?>) sockets.get(poller)));
   }
 
-  private static Agent part(final Agent whole, final Class<? extends Agent> kind)
+  static Agent part(final Agent whole, final Class<? extends Agent> kind)
       throws ReflectiveOperationException {
     return Arrays.stream((Agent[]) field(CompositeAgent.class, "agents").get(whole))
         .filter(kind::isInstance)
@@ -58,7 +55,7 @@ final class DriverInsides {
         .orElseThrow();
   }
 
-  private static Field field(final Class<?> of, final String name) throws NoSuchFieldException {
+  static Field field(final Class<?> of, final String name) throws NoSuchFieldException {
     final Field field = of.getDeclaredField(name);
     field.setAccessible(true);
     return field;

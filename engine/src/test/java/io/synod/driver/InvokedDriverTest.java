@@ -2,16 +2,19 @@ package io.synod.driver;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.Aeron;
 import io.aeron.Publication;
 import io.aeron.Subscription;
 import io.aeron.driver.MediaDriver;
+import io.aeron.driver.Receiver;
 import io.aeron.driver.Sender;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
@@ -76,9 +79,21 @@ class InvokedDriverTest implements Agent {
     assertInstanceOf(Sender.class, DriverInsides.senderOf(driver.sharedAgentInvoker().agent()));
   }
 
+  /** A test of garbage would notice only where the JIT compiler leaves the iterators in. */
   @Test
-  void shouldFindTheListsOfSocketsOfThisVersionOfAeron() {
-    assertTrue(DriverInsides.reuseIterators(driver.sharedAgentInvoker().agent()));
+  void shouldHaveTheDriverWalkItsSocketsWithoutNewIterators() throws Exception {
+    assertOneIterator(Sender.class, "controlTransportPoller", "transports");
+    assertOneIterator(Receiver.class, "dataTransportPoller", "channelAndTransports");
+  }
+
+  private void assertOneIterator(
+      final Class<? extends Agent> kind, final String pollerName, final String listName)
+      throws ReflectiveOperationException {
+    final Agent agent = DriverInsides.part(driver.sharedAgentInvoker().agent(), kind);
+    final Object poller = DriverInsides.field(kind, pollerName).get(agent);
+    final List<?> sockets = (List<?>) DriverInsides.field(poller.getClass(), listName).get(poller);
+    assertEquals(1, sockets.size());
+    assertSame(sockets.iterator(), sockets.iterator());
   }
 
   @Test

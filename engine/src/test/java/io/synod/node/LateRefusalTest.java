@@ -93,12 +93,7 @@ class LateRefusalTest {
     try (TestCluster cluster = cluster();
         AsyncClient client = AsyncClient.launch(cluster.clientContext(1))) {
       beside(cluster, () -> client.call(ALLOWED, 0, LENGTH, PATIENCE));
-      final ClientContext context =
-          cluster
-              .clientContext(1)
-              .resume(client.sessionToken())
-              .resumeFrom(1)
-              .maxCommandLength(LENGTH / 2);
+      final ClientContext context = replayWithALowerBound(cluster, client);
       try (AsyncClient again = AsyncClient.launch(context)) {
         final CompletableFuture<DirectBuffer> first = again.send(ALLOWED, 0, LENGTH, PATIENCE);
         final CompletableFuture<DirectBuffer> second = again.send(ALLOWED, 0, 8, PATIENCE);
@@ -118,13 +113,7 @@ class LateRefusalTest {
     try (TestCluster cluster = cluster();
         AsyncClient client = AsyncClient.launch(cluster.clientContext(1))) {
       beside(cluster, () -> client.call(ALLOWED, 0, LENGTH, PATIENCE));
-      final ClientContext context =
-          cluster
-              .clientContext(1)
-              .resume(client.sessionToken())
-              .resumeFrom(1)
-              .replyListener((sequence, instance, buffer, offset, length) -> {})
-              .maxCommandLength(LENGTH / 2);
+      final ClientContext context = replayWithALowerBound(cluster, client);
       try (SynodClient again = SynodClient.connect(context)) {
         assertThrows(IllegalStateException.class, () -> again.offer(ALLOWED, 0, LENGTH));
         assertThrows(IllegalStateException.class, () -> again.offer(ALLOWED, 0, 8));
@@ -178,5 +167,15 @@ class LateRefusalTest {
     final UnsafeBuffer bytes = new UnsafeBuffer(new byte[LENGTH]);
     bytes.putLong(0, first);
     return bytes;
+  }
+
+  private static ClientContext replayWithALowerBound(
+      final TestCluster cluster, final AsyncClient before) {
+    return cluster
+        .clientContext(1)
+        .resume(before.sessionToken())
+        .resumeFrom(1)
+        .replyListener((sequence, instance, buffer, offset, length) -> {})
+        .maxCommandLength(LENGTH / 2);
   }
 }
