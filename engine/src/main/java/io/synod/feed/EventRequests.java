@@ -1,5 +1,6 @@
 package io.synod.feed;
 
+import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -7,6 +8,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodySubscriber;
 import java.net.http.HttpResponse.BodySubscribers;
 import java.net.http.HttpResponse.ResponseInfo;
+import java.net.http.HttpTimeoutException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -14,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** Asks nodes for events that they keep, one node at a time; nobody waits for the answer. */
 final class EventRequests {
@@ -173,6 +176,15 @@ final class EventRequests {
   private Answer failed(final Throwable thrown) {
     final Throwable cause = thrown.getCause() == null ? thrown : thrown.getCause();
     return new Answer(
-        0, NOTHING, "", "node " + endpoints.get(node) + " does not answer: " + cause, false);
+        0, NOTHING, "", "node " + endpoints.get(node) + " does not answer: " + why(cause), false);
+  }
+
+  private static String why(final Throwable cause) {
+    if (cause instanceof ConnectException) {
+      return "it takes no connection; does it run, and is this its address?";
+    }
+    final boolean isLate =
+        cause instanceof HttpTimeoutException || cause instanceof TimeoutException;
+    return isLate ? "not in time" : cause.toString();
   }
 }

@@ -124,18 +124,31 @@ class EventOrderTest {
       final EventRequests requests =
           new EventRequests(CLUSTER_ID, List.of("127.0.0.1:" + server.getAddress().getPort()));
       for (int from = 1; from <= 2; from++) {
-        requests.ask(from);
-        EventRequests.Answer answer = requests.poll();
-        while (answer == null) {
-          Thread.onSpinWait();
-          answer = requests.poll();
-        }
+        final EventRequests.Answer answer = answer(requests, from);
         assertEquals(0, answer.events().length);
         assertTrue(answer.problem().contains("answers with more than"), answer::problem);
       }
     } finally {
       server.stop(0);
     }
+  }
+
+  @Test
+  void shouldSayInWordsThatNoNodeRuns() {
+    final String problem =
+        answer(new EventRequests(CLUSTER_ID, List.of("127.0.0.1:1")), 1).problem();
+
+    assertTrue(problem.contains("127.0.0.1:1") && problem.contains("does it run"), problem);
+  }
+
+  private static EventRequests.Answer answer(final EventRequests requests, final long from) {
+    requests.ask(from);
+    EventRequests.Answer answer = requests.poll();
+    while (answer == null) {
+      Thread.onSpinWait();
+      answer = requests.poll();
+    }
+    return answer;
   }
 
   private static void answerWithTheFirstEvent(final HttpExchange exchange) throws IOException {
