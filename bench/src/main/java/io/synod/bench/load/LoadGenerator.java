@@ -96,7 +96,7 @@ public final class LoadGenerator implements Agent {
 
   @Override
   public String roleName() {
-    return "load";
+    return "synod-load";
   }
 
   /**

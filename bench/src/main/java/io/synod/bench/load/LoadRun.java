@@ -62,8 +62,7 @@ public final class LoadRun implements AutoCloseable {
       final Pacing pacing,
       final Idle idle) {
     final LoadRun run = new LoadRun(connection, source, pacing, idle);
-    final Thread thread = AgentRunner.startOnThread(run.runner);
-    thread.setName("synod-load");
+    AgentRunner.startOnThread(run.runner);
     return run;
   }
 

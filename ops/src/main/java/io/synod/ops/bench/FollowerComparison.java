@@ -131,6 +131,8 @@ final class FollowerComparison {
       follower = leader % LocalCluster.NODES + 1;
       try (LoadRun load =
           LoadRun.start(connection, CommandSource.echo(LENGTH), pacing, Idle.YIELD)) {
+        // The system knows a thread by its name only once it runs.
+        load.sample();
         final boolean isApart = keepApart(cluster);
         try {
           compare(cluster, connection, load);

@@ -1,0 +1,30 @@
+package io.synod.ops.bench;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.synod.ops.CommandRun;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
+class FollowerComparisonTest {
+  @Test
+  void shouldGetRepliesWhileAFollowerStandsStillAndGiveBackTheCores() throws Exception {
+    final boolean hadBothCores = TwoCores.areAll();
+    final StringWriter text = new StringWriter();
+
+    final Map<String, Object> figures =
+        new FollowerComparison(new PrintWriter(text, true), CommandRun.freePort(), 500, 2).run();
+
+    for (final Object report : (List<?>) figures.get("reports")) {
+      assertTrue((long) ((Map<?, ?>) report).get("commands") > 0, text::toString);
+    }
+    assertEquals(hadBothCores, TwoCores.areAll());
+  }
+}
