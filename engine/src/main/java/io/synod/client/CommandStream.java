@@ -98,10 +98,10 @@ final class CommandStream extends Retransmitter {
       throw new IllegalArgumentException(
           (length < 0 ? "negative length: length=" : "command or query too long: length=")
               + length
-              + " maxCommandLength="
-              + maxCommandLength
-              + " max.command.length of the cluster="
-              + leaderMaxCommandLength);
+              + (max == maxCommandLength
+                  ? " maxCommandLength="
+                  : " max.command.length of the cluster=")
+              + max);
     }
   }
 
@@ -121,9 +121,10 @@ final class CommandStream extends Retransmitter {
     }
   }
 
-  /** Notes the end of a command; answers false where it was not open (any more). */
+  /** Notes the end of a command; answers false where it is not the oldest open one. */
   boolean complete(final long sequence) {
-    return open.complete(sequence);
+    // One behind a reply that was damaged comes again, with that one, by the next connection.
+    return sequence == open.first() && open.complete(sequence);
   }
 
   boolean isOpen(final long sequence) {

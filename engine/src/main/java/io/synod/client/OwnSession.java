@@ -53,6 +53,7 @@ final class OwnSession {
     }
     isStarted = true;
     behind = unapplied;
+    deadEnd = resumeFrom < unapplied ? deadEnd : null;
     commands.start(resumeFrom > 0 ? resumeFrom : unapplied, unapplied);
     return "";
   }
@@ -68,6 +69,11 @@ final class OwnSession {
   /** Whether the next command may have been applied before: its caller offers all anew. */
   boolean isReplaying(final CommandStream commands) {
     return resumeFrom > 0 && commands.next() < behind;
+  }
+
+  /** Whether the session may keep replies of the process before that nobody has got yet. */
+  boolean owesFormerReplies(final CommandStream commands) {
+    return resumeFrom > 0 && commands.first() < behind;
   }
 
   /**
@@ -92,7 +98,10 @@ final class OwnSession {
   }
 
   SessionEndedException end(final String reason, final CommandStream commands) {
-    end = new SessionEndedException(reason, commands.first(), commands.neverSent());
+    end =
+        isOpen() && !isStarted
+            ? new SessionEndedException(reason, Math.max(1, resumeFrom), Long.MAX_VALUE)
+            : new SessionEndedException(reason, commands.first(), commands.neverSent());
     return end;
   }
 

@@ -17,14 +17,18 @@ public final class SessionEndedException extends RuntimeException {
   private final long next;
 
   SessionEndedException(final String reason, final long firstUnknown, final long next) {
-    super(
-        "the client cannot go on with its session: "
-            + reason
-            + (firstUnknown < next
-                ? "; the outcome is unknown of the commands " + firstUnknown + " to " + (next - 1)
-                : "; this client had no command open"));
+    super("the client cannot go on with its session: " + reason + "; " + open(firstUnknown, next));
     this.firstUnknown = firstUnknown;
     this.next = next;
+  }
+
+  private static String open(final long first, final long next) {
+    if (next == Long.MAX_VALUE) {
+      return "the outcome is unknown of all that the process before had sent, and got no reply to";
+    }
+    return first < next
+        ? "the outcome is unknown of the commands " + first + " to " + (next - 1)
+        : "this client had no command open";
   }
 
   /**
@@ -39,7 +43,9 @@ public final class SessionEndedException extends RuntimeException {
   /**
    * The first command that was never sent, and so never applied.
    *
-   * @return its sequence; that of {@link #firstUnknown} where no command was open.
+   * @return its sequence; that of {@link #firstUnknown} where no command was open; {@link
+   *     Long#MAX_VALUE} where a session could not be resumed, so that nothing tells how far the
+   *     process before had come.
    */
   public long next() {
     return next;

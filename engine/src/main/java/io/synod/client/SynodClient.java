@@ -390,7 +390,7 @@ public final class SynodClient implements AutoCloseable {
   }
 
   /**
-   * Replies that came again, to commands that were sent again: they were the same.
+   * Replies that came again, to commands that were sent again, or too early, behind a damaged one.
    *
    * @return from 0.
    */
@@ -408,7 +408,8 @@ public final class SynodClient implements AutoCloseable {
   }
 
   /**
-   * Says goodbye and frees everything. What is open may or may not have been applied. A listener
+   * Says goodbye and frees everything. What is open may or may not have been applied. The session
+   * ends, unless it was resumed from a command and has not given all former replies yet. A listener
    * that calls this is told nothing more; the rest is done when the poll that called it ends.
    */
   @Override
@@ -478,7 +479,9 @@ public final class SynodClient implements AutoCloseable {
 
   private void free() {
     try {
-      if (connection.isConnected() && publisher.disconnect(connection.publication()) > 0) {
+      if (connection.isConnected()
+          && !session.owesFormerReplies(commands)
+          && publisher.disconnect(connection.publication()) > 0) {
         driver.invoke();
       }
     } catch (final RuntimeException ignored) {
@@ -600,8 +603,9 @@ public final class SynodClient implements AutoCloseable {
         end("a command was refused: sequence=" + sequence + " " + words);
         return;
       }
-      commands.complete(sequence);
-      if (calls.isAwaited(sequence)) {
+      if (!commands.complete(sequence)) {
+        repeatedReplies++;
+      } else if (calls.isAwaited(sequence)) {
         calls.onRefused(words);
       } else {
         replies.onRefused(sequence, words);

@@ -182,9 +182,6 @@ final class IngressAdapter implements ControlledFragmentHandler {
   /** Takes a message, or answers ABORT where there is no room now: it is to come again. */
   Action onMessage(
       final DirectBuffer buffer, final int offset, final int length, final int ingressSessionId) {
-    if (signatures == null) {
-      return onSigned(buffer, offset, length, ingressSessionId);
-    }
     final long passedOver = waiting.passedOver(ingressSessionId);
     final Connection waits =
         passedOver == WaitingMessages.NONE ? null : connectionOf(passedOver, ingressSessionId);
@@ -192,6 +189,18 @@ final class IngressAdapter implements ControlledFragmentHandler {
       return pause(waits);
     }
     waiting.forget(ingressSessionId);
+    final Action action =
+        signatures == null
+            ? onSigned(buffer, offset, length, ingressSessionId)
+            : onUnchecked(buffer, offset, length, ingressSessionId);
+    if (action == Action.ABORT) {
+      waiting.onNoRoom(ingressSessionId, pausedSessionId, length);
+    }
+    return action;
+  }
+
+  private Action onUnchecked(
+      final DirectBuffer buffer, final int offset, final int length, final int ingressSessionId) {
     final DropReason reason =
         signatures.check(
             SignedOutlet.stream(ClientStreams.INGRESS, ingressSessionId), buffer, offset, length);
@@ -207,9 +216,7 @@ final class IngressAdapter implements ControlledFragmentHandler {
     final int signature = MessageSigner.LENGTH;
     final Action action =
         onSigned(buffer, offset + signature, length - signature, ingressSessionId);
-    if (action == Action.ABORT) {
-      waiting.onNoRoom(ingressSessionId, pausedSessionId, length);
-    } else {
+    if (action != Action.ABORT) {
       signatures.onTaken();
     }
     return action;

@@ -3,16 +3,16 @@ package io.synod.node;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
- * The streams whose next message is signed and has found no room. It must be checked again before
- * it is taken, and that costs by its length: a thousand of them in each duty cycle would hold up
- * the heartbeats. So a cycle checks only some in vain, and lets the others wait unread. Aeron
- * begins each poll with another stream, which gives all their turn.
+ * The streams whose next message has found no room. It must be checked again before it is taken,
+ * and that costs by its length: a thousand of them in each duty cycle would hold up the heartbeats.
+ * So a cycle checks only some in vain, and lets the others wait unread. Aeron begins each poll with
+ * another stream, which gives all their turn.
  */
 final class WaitingMessages {
   /** No session has this id. */
   static final long NONE = 0;
 
-  /** About a fifth of a millisecond. */
+  /** About a fifth of a millisecond where they are signed. */
   static final int MOST_BYTES_IN_VAIN = 256 * 1024;
 
   private final Long2LongHashMap sessionByStream = new Long2LongHashMap(NONE);

@@ -21,6 +21,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client learns at once that a command is not taken, and why. */
 @Timeout(120)
@@ -176,8 +178,9 @@ class BackPressureTest implements ConnectionListener {
   }
 
   /** More of them wait than a duty cycle checks: the others are passed over, and not forgotten. */
-  @Test
-  void shouldTakeEverySignedCommandThatHasWaited() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldTakeEveryCommandThatHasWaited(final boolean isSigned) throws IOException {
     final Path key = Files.writeString(directory.resolve("key"), "0123456789abcdef".repeat(4));
     Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
     final UnsafeBuffer large = new UnsafeBuffer(new byte[60_000]);
@@ -192,15 +195,15 @@ class BackPressureTest implements ConnectionListener {
                 context
                     .durability(Durability.DURABLE)
                     .windowInstances(WINDOW)
-                    .keyFile(key.toString())
+                    .keyFile(isSigned ? key.toString() : "")
                     .maxReplyLength(large.capacity())
                     .electionTimeoutMs(10_000),
             "server")) {
       cluster.resume(1, SynodNode.invoked(cluster.context(1).founding(true), machine, disk::open));
       final List<SynodClient> clients = new ArrayList<>();
       for (int i = 0; i < count; i++) {
-        clients.add(
-            connect(cluster, cluster.clientContext(1).keyFile(key).leaderTimeoutMs(10_000)));
+        final ClientContext context = cluster.clientContext(1).leaderTimeoutMs(10_000);
+        clients.add(connect(cluster, isSigned ? context.keyFile(key) : context));
       }
       disk.hold(true);
       try {
