@@ -14,7 +14,9 @@ public final class OutcomeUnknownException extends RuntimeException {
   private final long sequence;
 
   OutcomeUnknownException(final long sequence, final String message, final Throwable cause) {
-    super(message + ", the outcome is unknown: sequence=" + sequence, cause);
+    super(
+        message + ", the outcome is unknown" + (sequence == 0 ? "" : ": sequence=" + sequence),
+        cause);
     this.sequence = sequence;
   }
 
@@ -24,11 +26,11 @@ public final class OutcomeUnknownException extends RuntimeException {
   }
 
   static OutcomeUnknownException ofReplay(final NotSentException reason) {
-    return new OutcomeUnknownException(
-        0,
-        reason.getMessage()
-            + "; but the process before this one may have sent it: offer it again before any other",
-        reason.getCause());
+    final String advice =
+        reason.getCause() instanceof SessionEndedException
+            ? ""
+            : "; but the process before this one may have sent it: offer it again before any other";
+    return new OutcomeUnknownException(0, reason.getMessage() + advice, reason.getCause());
   }
 
   /**

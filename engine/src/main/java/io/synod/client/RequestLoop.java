@@ -96,12 +96,14 @@ final class RequestLoop implements Runnable {
     own = Thread.currentThread();
     try {
       while (!isEnding) {
-        idle.idle(takeAsked() + client.poll() + giveUp(System.nanoTime()));
+        final int work = takeAsked() + client.poll();
         nextSequence = client.uncheckedNextSequence();
         isReplaying = client.isReplaying();
         if (state.isOld(client)) {
           state = ClientState.of(client);
         }
+        // Behind that: who is refused may ask why at once.
+        idle.idle(work + giveUp(System.nanoTime()));
       }
       reason = new IllegalStateException("the client is closed");
     } catch (final RuntimeException e) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.client.AsyncClient;
 import io.synod.client.ClientContext;
 import io.synod.client.ConnectionListener;
 import io.synod.client.Credentials;
@@ -31,9 +32,13 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.agrona.DirectBuffer;
 import org.agrona.IoUtil;
+import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -94,6 +99,40 @@ class AuthenticationTest {
       cluster.await("a refusal", thief::isUnwelcome);
       assertTrue(thief.connectionProblem().contains("another principal"), thief::connectionProblem);
       assertEquals("ann", call(cluster, ann));
+    }
+  }
+
+  @Test
+  void shouldKnowWhyAsSoonAsARequestIsRefused() throws IOException {
+    final Path clients = secrets("ann=" + ANN);
+    try (TestCluster cluster = cluster(context -> context.clientsFile(clients.toString()));
+        AsyncClient client =
+            AsyncClient.launch(
+                client(cluster, new SharedSecret("ann", BOB))
+                    // So that it gives up in the very cycle in which it is refused.
+                    .idleStrategy(
+                        new IdleStrategy() {
+                          @Override
+                          public void idle(final int workCount) {
+                            idle();
+                          }
+
+                          @Override
+                          public void idle() {
+                            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(6));
+                          }
+
+                          @Override
+                          public void reset() {}
+                        }))) {
+      final CompletableFuture<Boolean> knows =
+          client
+              .send(command, 0, 8, Duration.ofDays(1))
+              // Asked by another thread, while the client's own stands still.
+              .handle((none, e) -> CompletableFuture.supplyAsync(client::isUnwelcome).join());
+      cluster.await("a refusal", knows::isDone);
+
+      assertTrue(knows.join());
     }
   }
 

@@ -279,7 +279,7 @@ final class FollowerComparison {
         stopped,
         control,
         MOST_RATIO,
-        Math.max(slow, stopped) <= MOST_RATIO ? "met" : "MISSED",
+        verdict(Math.max(slow, stopped), control),
         leaderGrewKib);
     final Map<String, Object> figures = new LinkedHashMap<>();
     figures.put("machine", Machine.describe());
@@ -289,6 +289,13 @@ final class FollowerComparison {
     figures.put("stoppedP99Ratio", stopped);
     figures.put("leaderGrewKib", leaderGrewKib);
     return figures;
+  }
+
+  static String verdict(final double ratio, final double control) {
+    if (Math.max(control, 1 / control) > MOST_RATIO) {
+      return "not judged: with no difference it is off by as much; run it longer, or at a quiet time";
+    }
+    return ratio <= MOST_RATIO ? "met" : "MISSED";
   }
 
   /** What a process holds beside its files; 0 where the system does not tell. */

@@ -15,6 +15,14 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class FollowerComparisonTest {
   @Test
+  void shouldNotJudgeWhenTheControlIsOff() {
+    assertEquals("met", FollowerComparison.verdict(1.05, 0.98));
+    assertEquals("MISSED", FollowerComparison.verdict(1.34, 1.02));
+    assertTrue(FollowerComparison.verdict(1.34, 0.57).startsWith("not judged"));
+    assertTrue(FollowerComparison.verdict(1.0, 1.3).startsWith("not judged"));
+  }
+
+  @Test
   void shouldGetRepliesWhileAFollowerStandsStillAndGiveBackTheCores() throws Exception {
     final boolean hadBothCores = TwoCores.areAll();
     final StringWriter text = new StringWriter();
