@@ -40,10 +40,8 @@ public final class DriverSockets {
   private static final long HELPER_LEAST_NS = TimeUnit.MILLISECONDS.toNanos(1);
   private static final long HELPER_MOST_NS = TimeUnit.MILLISECONDS.toNanos(8);
 
-  // A socket is read on behind a datagram that is long, or where it is never found empty, as with
-  // many clients. A lone message would only be delayed by a read that finds nothing.
+  // A socket is always read on behind a datagram that is so long.
   private static final int LONG_DATAGRAM = 1024;
-  private static final int READS_IN_A_ROW = 8;
   private static final int MOST_READS = 1024;
 
   // What was lost is asked for again after a thousand times the first delay, which is a
@@ -107,11 +105,11 @@ public final class DriverSockets {
     int length = 0;
     for (int i = 0; i < receivers.size(); i++) {
       final QuietReceiveEndpoint receiver = receivers.get(i);
-      boolean mayHaveMore = isBehindTurn ? receiver.reads > 0 : receiver.policy.isDue();
+      boolean mayHaveMore = isBehindTurn ? receiver.policy.hasFound() : receiver.policy.isDue();
       for (int reads = 0; mayHaveMore && reads < MOST_READS && read(receiver); reads++) {
         length += bytes.position();
         mayHaveMore =
-            isBehindTurn || bytes.position() >= LONG_DATAGRAM || receiver.reads >= READS_IN_A_ROW;
+            isBehindTurn || bytes.position() >= LONG_DATAGRAM || receiver.policy.isCrowded();
       }
     }
     return length;
@@ -162,7 +160,6 @@ public final class DriverSockets {
   private final class QuietReceiveEndpoint extends ReceiveChannelEndpoint {
     private final LookPolicy policy = new LookPolicy(DATA_PATIENCE, DATA_STRIDE);
     private final ErrorHandler errors;
-    private int reads;
 
     QuietReceiveEndpoint(
         final UdpChannel channel,
@@ -189,7 +186,6 @@ public final class DriverSockets {
     public InetSocketAddress receive(final ByteBuffer buffer) {
       final InetSocketAddress source = super.receive(buffer);
       policy.looked(source == null);
-      reads = source == null ? 0 : Math.min(reads + 1, READS_IN_A_ROW);
       return source;
     }
   }

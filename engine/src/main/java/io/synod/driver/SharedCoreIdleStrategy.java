@@ -26,7 +26,7 @@ public final class SharedCoreIdleStrategy implements IdleStrategy {
    */
   private static final int EARLY_YIELDS = 16;
 
-  private static final int MOST_BUSY_CYCLES = 16;
+  private static final int MOST_BUSY_CYCLES = 8;
 
   private int yieldParts;
   private int earlyYields;

@@ -1,6 +1,7 @@
 package io.synod.driver;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
@@ -10,6 +11,24 @@ class LookPolicyTest {
   private static final int STRIDE = 4;
 
   private final LookPolicy policy = new LookPolicy(PATIENCE, STRIDE);
+
+  @Test
+  void shouldReadOnOnlyWhileDatagramsComeFasterThanLooks() {
+    final LookPolicy socket = new LookPolicy(1, 1);
+    socket.looked(false);
+    socket.looked(true);
+    socket.looked(false);
+    assertFalse(socket.isCrowded());
+
+    socket.looked(false);
+    for (int i = 0; i < LookPolicy.LONE_DATAGRAMS; i++) {
+      assertTrue(socket.isCrowded());
+      socket.looked(true);
+      socket.looked(false);
+    }
+
+    assertFalse(socket.isCrowded());
+  }
 
   @Test
   void shouldLookInEveryTurnUntilEnoughLooksWereEmpty() {
