@@ -15,7 +15,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Forces what a node of the floor has received, on a thread of its own: all that came since the
  * last write, in one. No less would do for a vote that is to survive a crash of its host.
  */
-final class FloorDisk implements AutoCloseable {
+final class FloorDisk implements FloorLog {
   private static final int FILE_LENGTH = 16 * 1024 * 1024;
   private static final int BLOCK_LENGTH = 4096;
   private static final int ROOM = 1024 * 1024;
@@ -57,19 +57,20 @@ final class FloorDisk implements AutoCloseable {
     thread.start();
   }
 
-  /** Whether so many messages can be taken. */
-  boolean hasRoom(final int count) {
+  @Override
+  public boolean hasRoom(final int count) {
     return appended - forced <= slots - count;
   }
 
-  void append(final DirectBuffer buffer, final int offset) {
+  @Override
+  public void append(final DirectBuffer buffer, final int offset) {
     received.putBytes((int) (count % slots) * length, buffer, offset, length);
     count++;
     appended = count;
   }
 
-  /** Has written what was appended; call it once for all that a duty cycle brought. */
-  void flush() {
+  @Override
+  public void flush() {
     if (flushed != count) {
       flushed = count;
       LockSupport.unpark(thread);
@@ -81,7 +82,8 @@ final class FloorDisk implements AutoCloseable {
    *
    * @throws UncheckedIOException where the disk has failed.
    */
-  long forced() {
+  @Override
+  public long kept() {
     if (failure != null) {
       throw new UncheckedIOException(failure);
     }

@@ -8,7 +8,7 @@ import io.aeron.logbuffer.FragmentHandler;
 import java.nio.ByteOrder;
 import org.agrona.concurrent.Agent;
 
-/** Counts what the leader sends, or has of it on disk, and tells it the count once per poll. */
+/** Counts what the leader sends, or has of it in its log, and tells it the count once per poll. */
 final class FloorFollowerAgent implements Agent {
   private static final int FRAGMENT_LIMIT = 64;
 
@@ -16,7 +16,7 @@ final class FloorFollowerAgent implements Agent {
   private final Subscription commands;
   private final ExclusivePublication acknowledgements;
   private final FragmentHandler handler;
-  private final FloorDisk disk;
+  private final FloorLog log;
   private long received;
   private long acknowledged;
 
@@ -26,31 +26,31 @@ final class FloorFollowerAgent implements Agent {
    * @param settings of the floor.
    * @param aeron client.
    * @param index of the follower, from 0.
-   * @param disk that forces what is received; null where nothing does.
+   * @param log that keeps what is received; null where nothing does.
    */
   FloorFollowerAgent(
-      final FloorSettings settings, final Aeron aeron, final int index, final FloorDisk disk) {
-    this.disk = disk;
+      final FloorSettings settings, final Aeron aeron, final int index, final FloorLog log) {
+    this.log = log;
     commands = aeron.addSubscription(settings.follower(index), FloorSettings.STREAM_ID);
     acknowledgements =
         aeron.addExclusivePublication(settings.acknowledgements(index), FloorSettings.STREAM_ID);
     handler =
-        disk == null
+        log == null
             ? (buffer, offset, length, header) -> received++
-            : (buffer, offset, length, header) -> disk.append(buffer, offset);
+            : (buffer, offset, length, header) -> log.append(buffer, offset);
   }
 
   @Override
   public int doWork() {
     int workCount = 0;
-    if (disk == null) {
+    if (log == null) {
       workCount += commands.poll(handler, FRAGMENT_LIMIT);
     } else {
-      if (disk.hasRoom(FRAGMENT_LIMIT)) {
+      if (log.hasRoom(FRAGMENT_LIMIT)) {
         workCount += commands.poll(handler, FRAGMENT_LIMIT);
-        disk.flush();
       }
-      received = disk.forced();
+      log.flush();
+      received = log.kept();
     }
     if (acknowledged < received && acknowledgements.tryClaim(Long.BYTES, claim) > 0) {
       claim.buffer().putLong(claim.offset(), received, ByteOrder.LITTLE_ENDIAN);

@@ -16,7 +16,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Copies what the client sends to both followers, and back to the client what two of the three
- * have: itself, which has it at once or when it is on disk, and those that have acknowledged it.
+ * have: itself, which has it at once or when it is in its log, and those that have acknowledged it.
  */
 final class FloorLeaderAgent implements Agent {
   private static final int WINDOW = 1 << 14;
@@ -32,7 +32,7 @@ final class FloorLeaderAgent implements Agent {
   private final ExclusivePublication egress;
   private final ControlledFragmentHandler ingressHandler = this::onCommand;
   private final FragmentHandler acknowledgementHandler = this::onAcknowledgement;
-  private final FloorDisk disk;
+  private final FloorLog log;
   private final long[] acknowledged = new long[FloorSettings.FOLLOWERS];
   private int follower;
   private long received;
@@ -43,10 +43,10 @@ final class FloorLeaderAgent implements Agent {
    *
    * @param settings of the floor.
    * @param aeron client.
-   * @param disk that forces what is received; null where nothing does.
+   * @param log that keeps what is received; null where nothing does.
    */
-  FloorLeaderAgent(final FloorSettings settings, final Aeron aeron, final FloorDisk disk) {
-    this.disk = disk;
+  FloorLeaderAgent(final FloorSettings settings, final Aeron aeron, final FloorLog log) {
+    this.log = log;
     length = settings.messageLength();
     slotLength = BitUtil.align(length, Long.BYTES);
     window = new UnsafeBuffer(new byte[WINDOW * slotLength]);
@@ -70,8 +70,8 @@ final class FloorLeaderAgent implements Agent {
       workCount += acknowledgements[follower].poll(acknowledgementHandler, FRAGMENT_LIMIT);
     }
     workCount += ingress.controlledPoll(ingressHandler, FRAGMENT_LIMIT);
-    if (disk != null) {
-      disk.flush();
+    if (log != null) {
+      log.flush();
     }
     return workCount + reply();
   }
@@ -84,12 +84,12 @@ final class FloorLeaderAgent implements Agent {
   private ControlledFragmentHandler.Action onCommand(
       final DirectBuffer buffer, final int offset, final int fragmentLength, final Header header) {
     if (received - replied >= WINDOW
-        || (disk != null && !disk.hasRoom(1))
+        || (log != null && !log.hasRoom(1))
         || !send(followers, buffer, offset)) {
       return ControlledFragmentHandler.Action.ABORT;
     }
-    if (disk != null) {
-      disk.append(buffer, offset);
+    if (log != null) {
+      log.append(buffer, offset);
     }
     window.putBytes(slot(received), buffer, offset, length);
     received++;
@@ -102,7 +102,7 @@ final class FloorLeaderAgent implements Agent {
   }
 
   private int reply() {
-    final long own = disk == null ? received : disk.forced();
+    final long own = log == null ? received : log.kept();
     final long low = Math.min(acknowledged[0], acknowledged[1]);
     final long high = Math.max(acknowledged[0], acknowledged[1]);
     final long ofTwo = Math.max(low, Math.min(high, own));

@@ -8,6 +8,7 @@ import io.synod.bench.load.Idle;
 import io.synod.bench.load.LoadGenerator;
 import io.synod.bench.load.Pacing;
 import io.synod.bench.load.SomeCommands;
+import io.synod.journal.Journal;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +17,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.agrona.concurrent.IdleStrategy;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class FloorTest {
   private static final int PORT = 23_900;
@@ -28,12 +29,12 @@ class FloorTest {
   @TempDir private Path directory;
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void shouldReplyToEveryCommandWhenAllProcessesRun(final boolean isForced)
+  @EnumSource
+  void shouldReplyToEveryCommandWhenAllProcessesRun(final FloorNode.Keeping keeping)
       throws InterruptedException {
     final List<Thread> nodes = new ArrayList<>();
     for (int i = 0; i <= FloorSettings.FOLLOWERS; i++) {
-      nodes.add(start(i, isForced ? directory.resolve("floor-" + i) : null));
+      nodes.add(start(i, keeping));
     }
     try (FloorConnection connection = new FloorConnection(FloorSettings.of(PORT, Idle.YIELD))) {
       final LoadGenerator load =
@@ -53,14 +54,19 @@ class FloorTest {
         node.join();
       }
     }
+    assertEquals(keeping == FloorNode.Keeping.JOURNAL, Journal.isIn(directory.resolve("floor-0")));
   }
 
-  private Thread start(final int index, final Path file) {
+  private Thread start(final int index, final FloorNode.Keeping keeping) {
     final Thread thread =
         new Thread(
             () -> {
               try {
-                FloorNode.run(index, FloorSettings.of(PORT, Idle.YIELD), file);
+                FloorNode.run(
+                    index,
+                    FloorSettings.of(PORT, Idle.YIELD),
+                    keeping,
+                    directory.resolve("floor-" + index));
               } catch (final Exception e) {
                 failure.set(e);
               }

@@ -62,11 +62,11 @@ public final class CompareCommand implements Callable<Integer> {
       names = "--systems",
       split = ",",
       converter = Contender.Converter.class,
-      defaultValue = "aeron-cluster,synod,floor,transport,order-book",
+      defaultValue = "aeron-cluster,synod,floor,transport,journal,order-book",
       description =
           "Which (default: ${DEFAULT-VALUE}). floor is bare Aeron; transport is the same with its"
-              + " media drivers run as Synod's are, and is measured where there is a target; order-book is"
-              + " measured with the first of --jvms and --levels.")
+              + " media drivers run as Synod's are, and is measured where there is a target; journal is"
+              + " transport with Synod's journal in each node; that and order-book are measured with the first of --jvms, --levels and --payloads.")
   private List<Contender> systems;
 
   @Option(

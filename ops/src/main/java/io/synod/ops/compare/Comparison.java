@@ -99,6 +99,7 @@ final class Comparison {
       final boolean isFirst = setup.equals(setups.get(0));
       return switch (contender) {
         case ORDER_BOOK -> isFirst;
+        case JOURNAL -> isFirst && !setup.isDurable();
         case TRANSPORT -> isFirst || Goal.ALL.stream().anyMatch(goal -> goal.setup().equals(setup));
         default -> true;
       };

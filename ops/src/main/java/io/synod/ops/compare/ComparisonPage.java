@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What a comparison found, as Markdown. All that it says of who is faster is computed from the
@@ -49,7 +50,7 @@ final class ComparisonPage {
     line(
         "All figures are medians; brackets hold the least and the most of all rounds. A ratio divides"
             + " medians; its brackets hold the ratios of single rounds, in which the systems ran by"
-            + " turns.");
+            + " turns. *Stolen* is the part of each round's time in which the host of a virtual machine gave its cores to others: from about 1% on, the p99 of an open loop is the host's.");
     losses();
     goals();
     line("## Figures");
@@ -120,10 +121,19 @@ final class ComparisonPage {
   private void goals() {
     line("## Targets");
     line(
-        "Ratios that Synod is to reach on two cores, each process in a JVM of its own. The last column"
-            + " has its transport alone in its place: the bare Aeron program with its media drivers run as"
-            + " Synod's are. That is what would be left if log, checksums and sessions cost nothing.");
-    head("figure", "load", "commands", "ratio", "target", "measured", "met", "transport alone");
+        "Ratios that Synod is to reach on two cores, each process in a JVM of its own. The last two"
+            + " columns have a part of it in its place. The transport alone is the bare Aeron program with its media drivers run as"
+            + " Synod's are; with the journal, each node also appends what it receives to Synod's. That is what would be left if Paxos, sessions and the service cost nothing.");
+    head(
+        "figure",
+        "load",
+        "commands",
+        "ratio",
+        "target",
+        "measured",
+        "met",
+        "transport alone",
+        "with the journal");
     for (final Goal goal : Goal.ALL) {
       final List<Ratio> ratios = goal.in(results).toList();
       row(
@@ -134,7 +144,12 @@ final class ComparisonPage {
           goal.boundInWords(),
           ratios.isEmpty() ? "not in this run" : words(ratios.get(0)),
           ratios.isEmpty() ? "" : goal.isMet(ratios.get(0)) ? "yes" : "**no**",
-          goal.ofTransport(results).map(ComparisonPage::words).collect(Collectors.joining()));
+          goal.of(Contender.TRANSPORT, results)
+              .map(ComparisonPage::words)
+              .collect(Collectors.joining()),
+          goal.of(Contender.JOURNAL, results)
+              .map(ComparisonPage::words)
+              .collect(Collectors.joining()));
     }
     line("");
   }
@@ -154,12 +169,17 @@ final class ComparisonPage {
             .toList();
     final List<Metric> metrics = Metric.of(load);
     line("**%s**%s", Trial.loadInWords(load), load == Trial.OPEN ? rates(setup) : "");
-    head("", metrics.stream().map(Metric::toString).toArray(String[]::new));
+    head(
+        "",
+        Stream.concat(metrics.stream().map(Metric::toString), Stream.of("stolen"))
+            .toArray(String[]::new));
     for (final Contender contender : contenders) {
       row(
           contender.toString(),
-          metrics.stream()
-              .map(metric -> words(metric, results.spread(metric, contender, setup, load)))
+          Stream.concat(
+                  metrics.stream()
+                      .map(metric -> words(metric, results.spread(metric, contender, setup, load))),
+                  Stream.of(stolen(results.of(contender, setup, load))))
               .toArray(String[]::new));
     }
     for (final Contender rival : RIVALS) {
@@ -178,6 +198,12 @@ final class ComparisonPage {
     }
     line("");
     line("![latency by percentile](%s)", plotName(setup, load));
+  }
+
+  private static String stolen(final List<Measured> rounds) {
+    return rounds.stream()
+        .map(each -> String.format(Locale.ROOT, "%.1f", 100 * each.stolenShare()))
+        .collect(Collectors.joining(", ", "", "%"));
   }
 
   private String rates(final Setup setup) {

@@ -35,8 +35,11 @@ public final class FloorNodeCommand implements Callable<Integer> {
   @Option(names = "--idle", defaultValue = "yield", description = "yield, spin or backoff.")
   private Idle idle;
 
-  @Option(names = "--force", description = "File that all messages are forced to.")
-  private Path file;
+  @Option(names = "--keeping", defaultValue = "none", description = "none, journal or forced.")
+  private FloorNode.Keeping keeping;
+
+  @Option(names = "--data", description = "Where messages are kept.")
+  private Path data;
 
   @Option(names = "--synods-loop", description = "Run the media driver as Synod's nodes do.")
   private boolean hasSynodsLoop;
@@ -52,7 +55,8 @@ public final class FloorNodeCommand implements Callable<Integer> {
                   .withMessageLength(length)
                   .withMtuLength(mtu)
                   .withSynodsLoop(hasSynodsLoop),
-              file);
+              keeping,
+              data);
           return 0;
         });
   }

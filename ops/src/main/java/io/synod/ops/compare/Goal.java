@@ -63,10 +63,10 @@ record Goal(
     return results.ratio(metric, contender, rival, setup, load);
   }
 
-  /** With the transport alone in Synod's place; empty where that says nothing. */
-  Stream<Results.Ratio> ofTransport(final Results results) {
+  /** With a part of Synod in its place; empty where that says nothing. */
+  Stream<Results.Ratio> of(final Contender part, final Results results) {
     return contender == Contender.SYNOD
-        ? results.ratio(metric, Contender.TRANSPORT, rival, setup, load)
+        ? results.ratio(metric, part, rival, setup, load)
         : Stream.empty();
   }
 

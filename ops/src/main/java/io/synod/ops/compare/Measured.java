@@ -16,6 +16,7 @@ import org.HdrHistogram.Histogram;
  * @param ratePerSecond at which commands were due; 0 in a closed loop.
  * @param perSecond commands replied to.
  * @param cpuUs microseconds of CPU time that all processes together used for each of them.
+ * @param stolenShare of the time, from 0 to 1, in which the machine's host ran others.
  * @param latencies in nanoseconds, as a compressed HdrHistogram in Base64.
  */
 record Measured(
@@ -26,6 +27,7 @@ record Measured(
     long ratePerSecond,
     double perSecond,
     double cpuUs,
+    double stolenShare,
     String latencies) {
 
   /** What a trial leaves behind: its loads, and every setting of the system. */

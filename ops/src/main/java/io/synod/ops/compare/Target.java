@@ -5,6 +5,7 @@ import io.synod.bench.aeroncluster.AeronClusterNode;
 import io.synod.bench.aeroncluster.AeronClusterSettings;
 import io.synod.bench.floor.FloorConnection;
 import io.synod.bench.floor.FloorNode;
+import io.synod.bench.floor.FloorNode.Keeping;
 import io.synod.bench.floor.FloorSettings;
 import io.synod.bench.load.Connection;
 import io.synod.bench.load.SynodConnection;
@@ -77,8 +78,9 @@ public final class Target implements AutoCloseable {
             case AERON_CLUSTER -> aeronCluster();
             case SYNOD -> synod(Service.ECHO);
             case ORDER_BOOK -> synod(Service.ORDERBOOK);
-            case FLOOR -> floor(false);
-            case TRANSPORT -> floor(true);
+            case FLOOR -> floor(false, Keeping.NONE);
+            case TRANSPORT -> floor(true, Keeping.NONE);
+            case JOURNAL -> floor(true, Keeping.JOURNAL);
           };
       parts.push(connection);
     } catch (final RuntimeException e) {
@@ -199,7 +201,8 @@ public final class Target implements AutoCloseable {
     }
   }
 
-  private Connection floor(final boolean hasSynodsLoop) {
+  private Connection floor(final boolean hasSynodsLoop, final Keeping whenReplicated) {
+    final Keeping keeping = setup.isDurable() ? Keeping.FORCED : whenReplicated;
     final FloorSettings common =
         FloorSettings.of(port, tuning.idleOfOthers())
             .withMessageLength(setup.length())
@@ -207,26 +210,28 @@ public final class Target implements AutoCloseable {
             .withMtuLength(tuning.mtu());
     Preflight.checkPorts(port, FloorSettings.portCount());
     settings =
-        common + (setup.isDurable() ? "\nforces what it receives to a file before it answers" : "");
+        common
+            + switch (keeping) {
+              case NONE -> "";
+              case JOURNAL -> "\nappends what it receives to Synod's journal before it answers";
+              case FORCED -> "\nforces what it receives to a file before it answers";
+            };
     for (int i = 0; i < FLOOR_NODES; i++) {
-      final Path file = directory.resolve("floor-" + i + ".dat");
+      final Path data = directory.resolve("floor-" + i);
       if (setup.isOneJvm()) {
-        parts.push(new FloorThread(i, common, setup.isDurable() ? file : null));
+        parts.push(new FloorThread(i, common, keeping, data));
       } else {
-        final List<String> arguments =
-            new ArrayList<>(
-                List.of(
-                    "floor-node",
-                    "--index=" + i,
-                    "--synods-loop=" + hasSynodsLoop,
-                    "--port=" + port,
-                    "--length=" + setup.length(),
-                    "--mtu=" + tuning.mtu(),
-                    "--idle=" + word(common.idle())));
-        if (setup.isDurable()) {
-          arguments.add("--force=" + file);
-        }
-        start("floor-" + i, arguments.toArray(new String[0]));
+        start(
+            "floor-" + i,
+            "floor-node",
+            "--index=" + i,
+            "--synods-loop=" + hasSynodsLoop,
+            "--port=" + port,
+            "--length=" + setup.length(),
+            "--mtu=" + tuning.mtu(),
+            "--idle=" + word(common.idle()),
+            "--keeping=" + word(keeping),
+            "--data=" + data);
       }
     }
     return new FloorConnection(common);
@@ -253,12 +258,13 @@ public final class Target implements AutoCloseable {
   private static final class FloorThread implements AutoCloseable {
     private final Thread thread;
 
-    FloorThread(final int index, final FloorSettings settings, final Path file) {
+    FloorThread(
+        final int index, final FloorSettings settings, final Keeping keeping, final Path data) {
       thread =
           new Thread(
               () -> {
                 try {
-                  FloorNode.run(index, settings, file);
+                  FloorNode.run(index, settings, keeping, data);
                 } catch (final Exception e) {
                   System.err.println("floor node " + index + " has failed: " + e);
                 }

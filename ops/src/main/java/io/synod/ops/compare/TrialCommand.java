@@ -104,6 +104,7 @@ public final class TrialCommand implements Callable<Integer> {
         rate,
         result.report().perSecond(),
         result.cost() / 1e3 / Math.max(1, commands),
+        result.stolenShare(),
         Measured.encode(result.report().latencies()));
   }
 }

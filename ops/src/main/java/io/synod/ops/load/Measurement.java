@@ -6,6 +6,7 @@ import io.synod.bench.load.Idle;
 import io.synod.bench.load.LoadRun;
 import io.synod.bench.load.Pacing;
 import io.synod.bench.report.LatencyReport;
+import io.synod.bench.report.StolenTime;
 import io.synod.ops.Await;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -27,8 +28,9 @@ public record Measurement(Idle idle, long warmUpMs, long measuredMs) {
    *
    * @param report of the latencies.
    * @param cost by which the meter rose while they were measured.
+   * @param stolenShare of that time, from 0 to 1, in which the machine's host ran others.
    */
-  public record Result(LatencyReport report, long cost) {}
+  public record Result(LatencyReport report, long cost, double stolenShare) {}
 
   /**
    * Measures a closed loop of echo commands.
@@ -74,11 +76,12 @@ public record Measurement(Idle idle, long warmUpMs, long measuredMs) {
             return run.generator().replied() > 0;
           });
       warmUp();
+      final StolenTime before = StolenTime.now();
       run.restartMeasurement();
       final long start = meter.getAsLong();
       TimeUnit.MILLISECONDS.sleep(measuredMs);
       final long cost = meter.getAsLong() - start;
-      return new Result(run.finish(name, DRAIN_MS), cost);
+      return new Result(run.finish(name, DRAIN_MS), cost, StolenTime.now().shareSince(before));
     }
   }
 

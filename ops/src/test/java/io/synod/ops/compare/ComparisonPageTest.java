@@ -46,6 +46,7 @@ class ComparisonPageTest {
     assertTrue(page.contains("worse than Aeron Cluster in 0 of 5 figures."), page);
     assertTrue(page.contains("| at least 4.0 | 5.00 | yes |"), page);
     assertTrue(page.contains("It misses 0 of the 2 targets"), page);
+    assertTrue(page.contains(" | 1.2% |"), page);
   }
 
   @Test
@@ -80,6 +81,7 @@ class ComparisonPageTest {
                     0,
                     perSecond,
                     1e6 / perSecond,
+                    0.012,
                     Measured.encode(latencies))),
             "idle=YIELD"));
   }

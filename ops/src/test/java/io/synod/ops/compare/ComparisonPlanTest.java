@@ -31,7 +31,8 @@ class ComparisonPlanTest {
   void shouldMeasureOrdersOnceAndTheTransportAloneWhereThereIsATarget() {
     final List<Setup> setups =
         List.of(SETUP, new Setup(false, true, 64), new Setup(true, false, 64));
-    final List<Contender> all = List.of(Contender.SYNOD, Contender.TRANSPORT, Contender.ORDER_BOOK);
+    final List<Contender> all =
+        List.of(Contender.SYNOD, Contender.TRANSPORT, Contender.JOURNAL, Contender.ORDER_BOOK);
     final Comparison.Plan plan =
         new Comparison.Plan(
             1,
