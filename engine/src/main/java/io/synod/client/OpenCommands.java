@@ -7,7 +7,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * The commands that have no reply yet, in a ring made beforehand, in the bytes in which they are
  * sent and logged: those that lie one behind the other go out as they lie. Bounded in number and in
- * bytes. Replies may come in any order; room is freed from the oldest on.
+ * bytes. Answers to queries may come in any order; room is freed from the oldest on.
  */
 final class OpenCommands {
   private static final int ALIGNMENT = 8;

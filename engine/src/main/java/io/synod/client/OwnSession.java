@@ -43,6 +43,8 @@ final class OwnSession {
     }
     final long unapplied = welcome.appliedThrough() + 1;
     if (resumeFrom > unapplied || (resumeFrom > 0 && resumeFrom <= welcome.confirmedThrough())) {
+      commands.start(welcome.confirmedThrough() + 1, unapplied);
+      isStarted = true;
       return "resumeFrom="
           + resumeFrom
           + " must be from "

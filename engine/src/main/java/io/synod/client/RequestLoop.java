@@ -205,8 +205,10 @@ final class RequestLoop implements Runnable {
       failUnsent(request, NotSentException.within(request.timeout, why(request)));
     } else {
       commands.remove(request.number);
+      final boolean isWithdrawn = client.withdraw(request.number);
+      nextSequence = client.uncheckedNextSequence();
       request.fail(
-          client.withdraw(request.number)
+          isWithdrawn
               ? NotSentException.within(
                   request.timeout, SynodClient.inWords(SynodClient.BACK_PRESSURED))
               : OutcomeUnknownException.within(request.timeout, request.number));

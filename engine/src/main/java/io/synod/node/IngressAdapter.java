@@ -182,10 +182,11 @@ final class IngressAdapter implements ControlledFragmentHandler {
   /** Takes a message, or answers ABORT where there is no room now: it is to come again. */
   Action onMessage(
       final DirectBuffer buffer, final int offset, final int length, final int ingressSessionId) {
-    final long passedOver = waiting.passedOver(ingressSessionId);
+    final long sessionId = waiting.sessionOf(ingressSessionId);
     final Connection waits =
-        passedOver == WaitingMessages.NONE ? null : connectionOf(passedOver, ingressSessionId);
-    if (waits != null) {
+        sessionId == WaitingMessages.NONE ? null : connectionOf(sessionId, ingressSessionId);
+    // Who leaves its replies unread is not to use up the looks of the others.
+    if (waits != null && (waiting.isSpent() || (waits.isAccepted && !waits.keepsUp()))) {
       return pause(waits);
     }
     waiting.forget(ingressSessionId);

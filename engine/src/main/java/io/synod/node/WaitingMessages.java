@@ -22,9 +22,14 @@ final class WaitingMessages {
     bytesInVain = 0;
   }
 
-  /** The session whose message is to wait on without a look; {@link #NONE} where it gets one. */
-  long passedOver(final int stream) {
-    return bytesInVain < MOST_BYTES_IN_VAIN ? NONE : sessionByStream.get(stream);
+  /** The session whose message waits in a stream; {@link #NONE} where none does. */
+  long sessionOf(final int stream) {
+    return sessionByStream.get(stream);
+  }
+
+  /** Whether those that wait get no more looks in this turn. */
+  boolean isSpent() {
+    return bytesInVain >= MOST_BYTES_IN_VAIN;
   }
 
   /** A message was checked, and there was no room for it. */

@@ -69,6 +69,19 @@ class FormerRepliesTest {
   }
 
   @Test
+  void shouldTellHowFarTheSessionIsWhenItIsResumedFromBeyond() {
+    commit(former, SHORT, SHORT, SHORT);
+
+    try (SynodClient next = SynodClient.connect(resumedFrom(9))) {
+      final SessionEndedException end =
+          assertThrows(SessionEndedException.class, () -> awaitConnected(next));
+
+      assertEquals(1, end.firstUnknown());
+      assertEquals(4, end.next());
+    }
+  }
+
+  @Test
   void shouldKeepTheSessionForAnotherTryWhenAReplayStops() {
     commit(former, SHORT, LONG, SHORT);
     try (AsyncClient bounded = AsyncClient.launch(resumedFrom(1).maxCommandLength(LONG / 2))) {

@@ -24,7 +24,7 @@ class WaitingMessagesTest {
     waiting.beginTurn();
     int checked = 0;
     for (int stream = 1; stream <= STREAMS; stream++) {
-      if (waiting.passedOver(stream) == WaitingMessages.NONE) {
+      if (!waiting.isSpent() || waiting.sessionOf(stream) == WaitingMessages.NONE) {
         waiting.onNoRoom(stream, stream + 7L, LENGTH);
         checked++;
       }
