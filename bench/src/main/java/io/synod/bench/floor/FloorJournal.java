@@ -63,6 +63,8 @@ final class FloorJournal implements FloorLog {
       instance++;
       kept += gathered;
       gathered = 0;
+    } else if (!journal.shortage().isEmpty()) {
+      throw new IllegalStateException(journal.shortage());
     }
     journal.doWork();
   }

@@ -43,9 +43,9 @@ public record StolenTime(long stolen, long all) {
    * The part of the time between two counts that was stolen.
    *
    * @param before the earlier counts.
-   * @return from 0 to 1.
+   * @return from 0 to 1; -1 where the system does not tell.
    */
   public double shareSince(final StolenTime before) {
-    return (double) (stolen - before.stolen) / Math.max(1, all - before.all);
+    return all == 0 ? -1 : (double) (stolen - before.stolen) / Math.max(1, all - before.all);
   }
 }

@@ -99,7 +99,8 @@ final class Comparison {
       final boolean isFirst = setup.equals(setups.get(0));
       return switch (contender) {
         case ORDER_BOOK -> isFirst;
-        case JOURNAL -> isFirst && !setup.isDurable();
+        case JOURNAL ->
+            setups.stream().filter(each -> !each.isDurable()).limit(1).anyMatch(setup::equals);
         case TRANSPORT -> isFirst || Goal.ALL.stream().anyMatch(goal -> goal.setup().equals(setup));
         default -> true;
       };
@@ -157,6 +158,10 @@ final class Comparison {
 
   /** Measures and tells of each trial. */
   void run(final Listener listener) throws IOException, InterruptedException {
+    if (plan.trials() == 0) {
+      throw new UserException(
+          "journal is measured at --levels=replicated only: at durable, transport forces a file");
+    }
     out.printf(
         Locale.ROOT,
         "%d trials, about %d min%n",

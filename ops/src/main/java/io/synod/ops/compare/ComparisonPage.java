@@ -123,7 +123,7 @@ final class ComparisonPage {
     line(
         "Ratios that Synod is to reach on two cores, each process in a JVM of its own. The last two"
             + " columns have a part of it in its place. The transport alone is the bare Aeron program with its media drivers run as"
-            + " Synod's are; with the journal, each node also appends what it receives to Synod's. That is what would be left if Paxos, sessions and the service cost nothing.");
+            + " Synod's are; with the journal, each node also appends what it receives to Synod's, and never cuts it. That is what would be left if Paxos, sessions, snapshots and the service cost nothing.");
     head(
         "figure",
         "load",
@@ -202,7 +202,11 @@ final class ComparisonPage {
 
   private static String stolen(final List<Measured> rounds) {
     return rounds.stream()
-        .map(each -> String.format(Locale.ROOT, "%.1f", 100 * each.stolenShare()))
+        .map(
+            each ->
+                each.stolenShare() < 0
+                    ? "?"
+                    : String.format(Locale.ROOT, "%.1f", 100 * each.stolenShare()))
         .collect(Collectors.joining(", ", "", "%"));
   }
 

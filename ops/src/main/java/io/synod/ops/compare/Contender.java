@@ -19,7 +19,7 @@ public enum Contender {
   /** The same with its media drivers run as Synod runs them: what the messages alone cost Synod. */
   TRANSPORT("transport alone"),
   /** And with Synod's journal in each node: what is left without Paxos, sessions and a service. */
-  JOURNAL("transport, journal"),
+  JOURNAL("with the journal"),
   /** Synod with the order book and the flow of a stock exchange. */
   ORDER_BOOK("Synod, order book");
 

@@ -16,7 +16,8 @@ import org.HdrHistogram.Histogram;
  * @param ratePerSecond at which commands were due; 0 in a closed loop.
  * @param perSecond commands replied to.
  * @param cpuUs microseconds of CPU time that all processes together used for each of them.
- * @param stolenShare of the time, from 0 to 1, in which the machine's host ran others.
+ * @param stolenShare of the time, from 0 to 1, in which the machine's host ran others; -1 where
+ *     that is not known.
  * @param latencies in nanoseconds, as a compressed HdrHistogram in Base64.
  */
 record Measured(

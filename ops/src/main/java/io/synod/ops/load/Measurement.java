@@ -28,7 +28,8 @@ public record Measurement(Idle idle, long warmUpMs, long measuredMs) {
    *
    * @param report of the latencies.
    * @param cost by which the meter rose while they were measured.
-   * @param stolenShare of that time, from 0 to 1, in which the machine's host ran others.
+   * @param stolenShare of that time, from 0 to 1, in which the machine's host ran others; -1 where
+   *     that is not known.
    */
   public record Result(LatencyReport report, long cost, double stolenShare) {}
 
