@@ -1,7 +1,6 @@
 package io.synod.bench.floor;
 
 import io.synod.journal.Journal;
-import io.synod.journal.JournalSettings;
 import io.synod.paxos.Ballot;
 import io.synod.paxos.VoteStore;
 import java.nio.ByteBuffer;
@@ -32,16 +31,7 @@ final class FloorJournal implements FloorLog {
    */
   FloorJournal(final Path directory, final int length) {
     this.length = length;
-    journal = new Journal(JournalSettings.of(directory, 1, 1, 1).withFounding(true));
-    journal.recover(
-        new VoteStore.Recovery() {
-          @Override
-          public void onRecord(final long instance, final long ballot, final byte state) {}
-
-          @Override
-          public void onChosenThrough(final long instance) {}
-        });
-    journal.promise(BALLOT);
+    journal = BlankJournal.open(directory, BALLOT);
   }
 
   @Override

@@ -1,7 +1,7 @@
 package io.synod.bench.jmh;
 
+import io.synod.bench.floor.BlankJournal;
 import io.synod.journal.Journal;
-import io.synod.journal.JournalSettings;
 import io.synod.paxos.Ballot;
 import io.synod.paxos.ValueView;
 import io.synod.paxos.VoteStore;
@@ -187,17 +187,6 @@ public class JournalBenchmark {
   }
 
   private static Journal open(final Path directory) {
-    final Journal journal =
-        new Journal(JournalSettings.of(directory.resolve("data"), 1, 1, 1).withFounding(true));
-    journal.recover(
-        new VoteStore.Recovery() {
-          @Override
-          public void onRecord(final long instance, final long ballot, final byte state) {}
-
-          @Override
-          public void onChosenThrough(final long instance) {}
-        });
-    journal.promise(BALLOT);
-    return journal;
+    return BlankJournal.open(directory.resolve("data"), BALLOT);
   }
 }
