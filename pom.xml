@@ -53,6 +53,9 @@
     <jvm.flags.base>--add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-exports=java.base/sun.nio.ch=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED --add-exports=java.base/jdk.internal.misc=ALL-UNNAMED</jvm.flags.base>
     <jvm.flags.jdk24>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags.jdk24>
     <jvm.flags.newer></jvm.flags.newer>
+
+    <!-- A JUnit tag expression. Tests tagged "slow" run with -Pslow, or with the others with -Pall. -->
+    <test.tier>!slow</test.tier>
   </properties>
 
   <dependencyManagement>
@@ -235,6 +238,7 @@
           <configuration>
             <argLine>${jvm.flags.base} ${jvm.flags.newer} -Xmx2g -XX:+UseParallelGC -XX:MetaspaceSize=128m -Daeron.dir.delete.on.start=true</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <groups>${test.tier}</groups>
           </configuration>
         </plugin>
         <plugin>
@@ -269,6 +273,18 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>slow</id>
+      <properties>
+        <test.tier>slow</test.tier>
+      </properties>
+    </profile>
+    <profile>
+      <id>all</id>
+      <properties>
+        <test.tier>slow | !slow</test.tier>
+      </properties>
+    </profile>
     <profile>
       <id>jdk-24-and-later</id>
       <activation>

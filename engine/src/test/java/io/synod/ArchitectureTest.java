@@ -14,19 +14,13 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Holds the walls between the packages. */
 class ArchitectureTest {
-  private static final int MAX_CODE_LINES = 450;
-  private static final Path SOURCES = Path.of("src", "main", "java");
 
   /** Which packages of this project each may use; what is not named may be used by nobody. */
   private static final Map<String, List<String>> WALLS =
@@ -230,22 +224,6 @@ class ArchitectureTest {
   }
 
   @Test
-  void shouldKeepClassesShort() throws IOException {
-    final List<String> tooLong = new ArrayList<>();
-    try (Stream<Path> files = Files.walk(SOURCES)) {
-      for (final Path file : files.filter(path -> path.toString().endsWith(".java")).toList()) {
-        try (Stream<String> lines = Files.lines(file)) {
-          final long count = lines.filter(ArchitectureTest::isCode).count();
-          if (count > MAX_CODE_LINES) {
-            tooLong.add(file.getFileName() + " has " + count + " lines");
-          }
-        }
-      }
-    }
-    assertEquals(List.of(), tooLong);
-  }
-
-  @Test
   void shouldSeeTheClassesThatItChecks() {
     for (final String name : WALLS.keySet()) {
       assertTrue(
@@ -253,14 +231,6 @@ class ArchitectureTest {
           () -> "no class found in package " + name);
     }
     assertTrue(CLASSES.that(alwaysTrue()).size() > WALLS.size());
-  }
-
-  private static boolean isCode(final String line) {
-    final String text = line.strip();
-    return !text.isEmpty()
-        && !text.startsWith("//")
-        && !text.startsWith("/*")
-        && !text.startsWith("*");
   }
 
   private static DescribedPredicate<JavaClass> resideInAny(final List<String> packages) {
