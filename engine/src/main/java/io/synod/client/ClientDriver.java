@@ -5,6 +5,7 @@ import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
 import io.aeron.Subscription;
 import io.aeron.UnavailableImageHandler;
+import io.synod.driver.ExternalDriverClock;
 import io.synod.driver.InvokedDriver;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -44,12 +45,14 @@ public final class ClientDriver implements AutoCloseable {
               : EmbeddedDriver.own(!hasAddressesOnly(context));
     }
     final AgentInvoker driverInvoker = driver == null ? null : driver.invoker();
+    final Aeron.Context client =
+        driver == null
+            ? new ExternalDriverClock(context.aeronDirectory()).configure(new Aeron.Context())
+            : driver.configure(new Aeron.Context());
     try {
       aeron =
           Aeron.connect(
-              new Aeron.Context()
-                  .aeronDirectoryName(
-                      driver == null ? context.aeronDirectory().toString() : driver.directory())
+              client
                   .useConductorAgentInvoker(true)
                   .driverAgentInvoker(driverInvoker)
                   .errorHandler(this::onError)
@@ -86,9 +89,8 @@ public final class ClientDriver implements AutoCloseable {
     final int work = invoked == null ? takeAnswers() : invoked.doWork(nowNs, hasOffered);
     if (failed || aeron.isClosed()) {
       throw new IllegalStateException(
-          "Aeron's client has ended: its media driver is gone, or poll was not called for "
-              + TimeUnit.NANOSECONDS.toSeconds(EmbeddedDriver.LIVENESS_NS)
-              + " s; open a new client");
+          "Aeron's client has ended: its media driver is gone, or an external driver timed it out"
+              + " (see aeron.client.liveness.timeout); open a new client");
     }
     return work;
   }

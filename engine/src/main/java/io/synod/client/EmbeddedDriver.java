@@ -1,8 +1,10 @@
 package io.synod.client;
 
+import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.synod.driver.DriverSockets;
+import io.synod.driver.EmbeddedDriverClock;
 import io.synod.driver.InvokedDriver;
 import io.synod.driver.OwnedDirectory;
 import io.synod.driver.SharedCoreIdleStrategy;
@@ -19,9 +21,6 @@ import org.agrona.concurrent.AgentInvoker;
  * clients that share it.
  */
 final class EmbeddedDriver implements AutoCloseable {
-  /** A client's caller may be stopped in a debugger, or busy, for so long. */
-  static final long LIVENESS_NS = TimeUnit.SECONDS.toNanos(60);
-
   private static final int MOST_BUFFER_BYTES = 4 * 1024 * 1024;
 
   private static EmbeddedDriver shared;
@@ -31,6 +30,7 @@ final class EmbeddedDriver implements AutoCloseable {
 
   private final Map<Cluster, SharedSearch> searches = new ConcurrentHashMap<>();
   private final DriverSockets sockets = new DriverSockets();
+  private final EmbeddedDriverClock clock = new EmbeddedDriverClock();
   private final OwnedDirectory directory;
   private final MediaDriver driver;
 
@@ -91,6 +91,11 @@ final class EmbeddedDriver implements AutoCloseable {
     return driver.aeronDirectoryName();
   }
 
+  /** Configures an Aeron client to use this driver and its clock. */
+  Aeron.Context configure(final Aeron.Context client) {
+    return clock.configure(client).aeronDirectoryName(directory());
+  }
+
   @Override
   public void close() {
     synchronized (EmbeddedDriver.class) {
@@ -114,10 +119,10 @@ final class EmbeddedDriver implements AutoCloseable {
             .dirDeleteOnStart(true)
             .dirDeleteOnShutdown(true)
             .termBufferSparseFile(true)
-            .clientLivenessTimeoutNs(LIVENESS_NS)
-            .publicationUnblockTimeoutNs(2 * LIVENESS_NS)
             .timerIntervalNs(TimeUnit.MILLISECONDS.toNanos(10))
             .errorHandler(ignored -> {});
+    // A caller may stop polling for any length of time, even while other clients keep running.
+    clock.configure(context, EmbeddedDriverClock.NO_TIMEOUT_NS);
     if (mode == ThreadingMode.INVOKER) {
       return sockets.configure(context);
     }

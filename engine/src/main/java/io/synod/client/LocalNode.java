@@ -6,6 +6,7 @@ import io.aeron.FragmentAssembler;
 import io.aeron.Subscription;
 import io.aeron.UnavailableImageHandler;
 import io.aeron.exceptions.AeronException;
+import io.synod.driver.ExternalDriverClock;
 import java.nio.file.Path;
 import org.agrona.CloseHelper;
 
@@ -19,6 +20,7 @@ final class LocalNode implements AutoCloseable {
 
   private final Endpoint endpoint;
   private final Path directory;
+  private final ExternalDriverClock clock;
   private final String channel;
   private final UnavailableImageHandler ended;
   private Aeron aeron;
@@ -40,6 +42,7 @@ final class LocalNode implements AutoCloseable {
       final UnavailableImageHandler ended) {
     this.endpoint = Endpoint.parse(endpoint);
     this.directory = directory;
+    clock = new ExternalDriverClock(directory);
     channel = CommonContext.IPC_CHANNEL + "?" + channelSettings;
     this.ended = ended;
   }
@@ -56,13 +59,13 @@ final class LocalNode implements AutoCloseable {
   Way open() {
     close();
     try {
-      if (!CommonContext.isDriverActive(directory.toFile(), DRIVER_TIMEOUT_MS, ignored -> {})) {
+      if (!clock.isDriverActive(DRIVER_TIMEOUT_MS)) {
         return null;
       }
       aeron =
           Aeron.connect(
-              new Aeron.Context()
-                  .aeronDirectoryName(directory.toString())
+              clock
+                  .configure(new Aeron.Context())
                   .driverTimeoutMs(DRIVER_TIMEOUT_MS)
                   .useConductorAgentInvoker(true)
                   .errorHandler(ignored -> {})

@@ -8,6 +8,7 @@ import io.aeron.exceptions.AeronException;
 import io.synod.client.ClientContext;
 import io.synod.client.ClientDriver;
 import io.synod.client.ClientStreams;
+import io.synod.driver.ExternalDriverClock;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
@@ -31,6 +32,10 @@ final class LiveStream implements AutoCloseable {
   private final String channel;
   private final BooleanSupplier isPublisher;
   private final BiConsumer<String, Throwable> log;
+
+  /** Null if the feed has an embedded driver. */
+  private final ExternalDriverClock externalDriver;
+
   private ClientDriver driver;
   private ExclusivePublication publication;
   private boolean isSlow;
@@ -53,6 +58,10 @@ final class LiveStream implements AutoCloseable {
       final BiConsumer<String, Throwable> log) {
     this.settings = settings;
     this.log = log;
+    externalDriver =
+        settings.aeronDirectory() == null
+            ? null
+            : new ExternalDriverClock(settings.aeronDirectory());
     final ChannelUri uri = ChannelUri.parse(settings.channel());
     isPublisher = uri.containsKey(CommonContext.ENDPOINT_PARAM_NAME) ? isLeader : () -> true;
     if (!uri.containsKey(CommonContext.TERM_LENGTH_PARAM_NAME)) {
@@ -133,9 +142,7 @@ final class LiveStream implements AutoCloseable {
 
   private void reopen() {
     // To connect to a driver that is not there would hold up the feed's thread for seconds.
-    if (settings.aeronDirectory() == null
-        || CommonContext.isDriverActive(
-            settings.aeronDirectory().toFile(), DRIVER_TIMEOUT_MS, ignored -> {})) {
+    if (externalDriver == null || externalDriver.isDriverActive(DRIVER_TIMEOUT_MS)) {
       try {
         open();
         problem = "";

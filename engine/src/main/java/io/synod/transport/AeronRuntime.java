@@ -6,6 +6,8 @@ import io.aeron.driver.ThreadingMode;
 import io.aeron.exceptions.AeronException;
 import io.aeron.exceptions.DriverTimeoutException;
 import io.synod.driver.DriverSockets;
+import io.synod.driver.EmbeddedDriverClock;
+import io.synod.driver.ExternalDriverClock;
 import io.synod.driver.InvokedDriver;
 import io.synod.driver.OwnedDirectory;
 import io.synod.driver.SocketBuffers;
@@ -72,17 +74,21 @@ public final class AeronRuntime implements AutoCloseable {
     final ClientErrors errors = new ClientErrors(listener);
     if (settings.driverMode() == DriverMode.EXTERNAL) {
       final Path path = settings.aeronDirectory();
-      final Aeron aeron = connect(settings, path, null, EXTERNAL_CONNECT_MS, errors);
+      final Aeron.Context client = new ExternalDriverClock(path).configure(new Aeron.Context());
+      final Aeron aeron = connect(settings, client, path, null, EXTERNAL_CONNECT_MS, errors);
       return new AeronRuntime(settings, socketBufferBytes, null, null, null, aeron, errors);
     }
     final OwnedDirectory directory = AeronDirectory.of(settings, listener);
     final DriverSockets sockets = new DriverSockets();
+    final EmbeddedDriverClock clock = new EmbeddedDriverClock();
     MediaDriver driver = null;
     try {
-      driver = launchDriver(settings, sockets, socketBufferBytes, directory.path(), listener);
+      driver =
+          launchDriver(settings, sockets, clock, socketBufferBytes, directory.path(), listener);
       directory.restrict();
+      final Aeron.Context client = clock.configure(new Aeron.Context());
       final Aeron aeron =
-          connect(settings, directory.path(), driver, settings.clientLivenessMs(), errors);
+          connect(settings, client, directory.path(), driver, settings.clientLivenessMs(), errors);
       return new AeronRuntime(
           settings, socketBufferBytes, directory, sockets, driver, aeron, errors);
     } catch (final RuntimeException ex) {
@@ -179,6 +185,7 @@ public final class AeronRuntime implements AutoCloseable {
   private static MediaDriver launchDriver(
       final TransportSettings settings,
       final DriverSockets sockets,
+      final EmbeddedDriverClock clock,
       final int socketBufferBytes,
       final Path directory,
       final TransportListener listener) {
@@ -201,14 +208,12 @@ public final class AeronRuntime implements AutoCloseable {
             .timerIntervalNs(TimeUnit.MILLISECONDS.toNanos(DRIVER_TIMER_MS))
             .imageLivenessTimeoutNs(TimeUnit.MILLISECONDS.toNanos(settings.imageLivenessMs()))
             .publicationLingerTimeoutNs(TimeUnit.MILLISECONDS.toNanos(LINGER_MS))
-            .clientLivenessTimeoutNs(TimeUnit.MILLISECONDS.toNanos(settings.clientLivenessMs()))
-            .publicationUnblockTimeoutNs(
-                TimeUnit.MILLISECONDS.toNanos(settings.clientLivenessMs() * 2))
             .conductorIdleStrategy(settings.driverIdle().get())
             .senderIdleStrategy(settings.driverIdle().get())
             .receiverIdleStrategy(settings.driverIdle().get())
             .sharedIdleStrategy(settings.driverIdle().get())
             .errorHandler(new ErrorWords("Aeron's media driver", listener));
+    clock.configure(context, TimeUnit.MILLISECONDS.toNanos(settings.clientLivenessMs()));
     try {
       return MediaDriver.launch(sockets.configure(context));
     } catch (final RuntimeException ex) {
@@ -232,18 +237,18 @@ public final class AeronRuntime implements AutoCloseable {
 
   private static Aeron connect(
       final TransportSettings settings,
+      final Aeron.Context context,
       final Path directory,
       final MediaDriver driver,
       final long driverTimeoutMs,
       final ClientErrors errors) {
-    final Aeron.Context context =
-        new Aeron.Context()
-            .aeronDirectoryName(directory.toString())
-            .clientName("synod-" + settings.nodeId())
-            .useConductorAgentInvoker(true)
-            .clientLock(NoOpLock.INSTANCE)
-            .driverTimeoutMs(driverTimeoutMs)
-            .errorHandler(errors);
+    context
+        .aeronDirectoryName(directory.toString())
+        .clientName("synod-" + settings.nodeId())
+        .useConductorAgentInvoker(true)
+        .clientLock(NoOpLock.INSTANCE)
+        .driverTimeoutMs(driverTimeoutMs)
+        .errorHandler(errors);
     if (driver != null && driver.sharedAgentInvoker() != null) {
       context.driverAgentInvoker(driver.sharedAgentInvoker());
     }

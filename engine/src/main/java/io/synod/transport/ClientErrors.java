@@ -41,8 +41,12 @@ final class ClientErrors implements ErrorHandler {
           + directory
           + "; start it again, then this node";
     }
-    return "the node stood still for too long, and its connections are lost: start it again ("
-        + ErrorWords.reason(end)
-        + ")";
+    final String reason = " (" + ErrorWords.reason(end) + ")";
+    if (mode == DriverMode.EXTERNAL) {
+      return "the external media driver timed this node out after a pause or a wall-clock step:"
+          + " restart the node, and raise the driver's aeron.client.liveness.timeout"
+          + reason;
+    }
+    return "the embedded media driver does not respond: restart the node" + reason;
   }
 }

@@ -470,8 +470,9 @@ public final class TransportSettings {
   }
 
   /**
-   * How long the node's thread may stall, for a collection of garbage say, before the media driver
-   * and Aeron's client give each other up, which ends the node.
+   * How long a local client in another process may be silent before the media driver frees its
+   * resources, and how long a driver thread may hang before the node stops. Time during which the
+   * node's own thread is paused does not count.
    *
    * @return milliseconds.
    */

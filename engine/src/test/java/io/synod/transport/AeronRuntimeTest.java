@@ -16,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -197,17 +196,19 @@ class AeronRuntimeTest {
     }
   }
 
-  @Test
-  void shouldSayNothingButTheReasonWhenTheNodeStalledForTooLong() {
-    try (TestCluster cluster = new TestCluster(2, s -> s.clientLivenessMs(1_000)).startAll()) {
-      final long stalledUntilNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(1_100);
-      while (System.nanoTime() - stalledUntilNs < 0) {
-        Thread.onSpinWait();
-      }
-      final TransportException failure =
-          assertThrows(TransportException.class, () -> cluster.await("the end", () -> false));
-      assertContains(failure, "the node stood still for too long");
-      assertContains(failure, "service interval exceeded");
+  @ParameterizedTest
+  @EnumSource(value = DriverMode.class, names = "EXTERNAL", mode = EnumSource.Mode.EXCLUDE)
+  void shouldResumeAfterAPauseLongerThanTheLivenessTimeout(final DriverMode mode)
+      throws InterruptedException {
+    try (TestCluster cluster =
+        new TestCluster(2, s -> s.driverMode(mode).clientLivenessMs(1_000)).startAll()) {
+      Thread.sleep(1_300);
+      cluster.await(
+          "a message after the pause",
+          () -> {
+            cluster.node(1).peers().canvass(2, BALLOT, 4);
+            return cluster.node(2).events().contains("canvass 1 " + BALLOT + " 4");
+          });
       assertEquals(List.of(), cluster.node(1).listener().errors());
     }
   }
