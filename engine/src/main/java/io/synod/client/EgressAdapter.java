@@ -62,7 +62,7 @@ public final class EgressAdapter {
       final EgressHandler handler,
       final SessionToken session,
       final MessageKeys keys) {
-    signatures = keys == null ? null : new SignatureCheck(keys);
+    signatures = keys == null ? null : new SignatureCheck(keys, session.clusterId());
     this.handler = handler;
     clusterId = session.clusterId();
     clientId = session.clientId();
@@ -134,9 +134,10 @@ public final class EgressAdapter {
         signatures.check(
             SignedOutlet.stream(ClientStreams.EGRESS, streamId), buffer, offset, length);
     if (reason == null) {
-      signatures.onTaken();
       final int signature = MessageSigner.LENGTH;
-      onSigned(buffer, offset + signature, length - signature, streamId);
+      if (onSigned(buffer, offset + signature, length - signature, streamId)) {
+        signatures.onTaken();
+      }
       return;
     }
     damaged++;
@@ -145,7 +146,8 @@ public final class EgressAdapter {
     handler.onStreamEnded(streamId);
   }
 
-  private void onSigned(
+  /** Returns true if the message was valid. */
+  private boolean onSigned(
       final DirectBuffer buffer, final int offset, final int length, final int streamId) {
     final DropReason damage = frame.wrap(buffer, offset, length);
     if (damage == DropReason.CORRUPTED) {
@@ -155,9 +157,11 @@ public final class EgressAdapter {
     if (damage != null || frame.clusterId() != clusterId) {
       damaged++;
       dropped++;
-    } else if (!dispatch(buffer, offset, length, streamId)) {
-      dropped++;
+      return false;
     }
+    final boolean isValid = dispatch(buffer, offset, length, streamId);
+    dropped += isValid ? 0 : 1;
+    return isValid;
   }
 
   private boolean dispatch(

@@ -98,7 +98,7 @@ final class LeaderConnection {
   private NodeLink leader;
 
   private String problem =
-      "no node has answered yet: are they up, and has this client their key if there is one?";
+      "no node has answered yet: are they up, and has this client their clusterId, and their key if there is one?";
   private boolean isUnwelcome;
   private boolean isClosed;
   private String responseEndpoint;
@@ -128,7 +128,10 @@ final class LeaderConnection {
     attempts =
         new Attempts(
             publisher.generation(), ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()));
-    signer = context.keys() == null ? null : MessageSigner.now(context.keys());
+    signer =
+        context.keys() == null
+            ? null
+            : MessageSigner.withRandomEpoch(context.keys(), context.clusterId());
     this.listener = listener;
     endpoints = context.ingressEndpoints();
     keepAliveNs = TimeUnit.MILLISECONDS.toNanos(context.keepAliveIntervalMs());

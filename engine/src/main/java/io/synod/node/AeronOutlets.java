@@ -18,7 +18,10 @@ final class AeronOutlets implements Outlets {
   AeronOutlets(final NodeContext context, final Aeron aeron) {
     this.aeron = aeron;
     channelSettings = EgressPublisher.channelSettings(context);
-    signer = context.keys() == null ? null : MessageSigner.now(context.keys());
+    signer =
+        context.keys() == null
+            ? null
+            : MessageSigner.withRandomEpoch(context.keys(), context.clusterId());
   }
 
   @Override

@@ -86,7 +86,8 @@ final class IngressAdapter implements ControlledFragmentHandler {
     this.counts = counts;
     this.warnings = warnings;
     authorisation = new Authorisation(context.authoriser(), proposer, counts, warnings);
-    signatures = context.keys() == null ? null : new SignatureCheck(context.keys());
+    signatures =
+        context.keys() == null ? null : new SignatureCheck(context.keys(), context.clusterId());
     clusterId = context.clusterId();
     maxCommandLength = context.maxCommandLength();
     assembler =
@@ -215,9 +216,10 @@ final class IngressAdapter implements ControlledFragmentHandler {
       return Action.CONTINUE;
     }
     final int signature = MessageSigner.LENGTH;
+    final long invalid = counts.damaged();
     final Action action =
         onSigned(buffer, offset + signature, length - signature, ingressSessionId);
-    if (action != Action.ABORT) {
+    if (action != Action.ABORT && counts.damaged() == invalid) {
       signatures.onTaken();
     }
     return action;
@@ -236,8 +238,8 @@ final class IngressAdapter implements ControlledFragmentHandler {
       warnings.accept(
           "drops what a client on "
               + host
-              + " sends, for no key of key.file has signed it: give the client the same file; this is"
-              + " told once");
+              + " sends, for no key of key.file has signed it: give the client the same file and"
+              + " the same clusterId; this is told once");
     }
   }
 

@@ -60,8 +60,8 @@ final class MessageCodec {
       final AuditHandler audits) {
     this.nodeId = nodeId;
     this.configuration = configuration;
-    signer = keys == null ? null : new MessageSigner(keys, incarnation << Integer.SIZE);
-    signatures = keys == null ? null : new SignatureCheck(keys);
+    signer = keys == null ? null : new MessageSigner(keys, CLUSTER_ID, incarnation << Integer.SIZE);
+    signatures = keys == null ? null : new SignatureCheck(keys, CLUSTER_ID);
     signatureLength = keys == null ? 0 : MessageSigner.LENGTH;
     encoder = new PeerEncoder(CLUSTER_ID, incarnation, configuration.number(), nodeId, LEVEL);
     decoder =
@@ -102,21 +102,17 @@ final class MessageCodec {
       final Consumer<SimulatedNetwork.Envelope> arrivals) {
     arrived.wrap(envelope.bytes());
     final boolean isOld = isOld(envelope);
-    final String flaw = envelope.flaw() == null && isOld ? "a replay" : envelope.flaw();
+    final String flaw = isOld ? "a replay" : envelope.flaw();
     if (flaw == null) {
       arrivals.accept(envelope);
     }
     final int length = envelope.bytes().length;
-    dropReason = signatures == null ? null : signatures.check(envelope.from(), arrived, 0, length);
-    if (dropReason == null) {
-      if (signatures != null) {
-        signatures.onTaken();
-      }
-      decoder.onMessage(
-          configuration.indexOf(envelope.from()),
-          arrived,
-          signatureLength,
-          length - signatureLength);
+    final int sender = configuration.indexOf(envelope.from());
+    dropReason = null;
+    if (signatures == null) {
+      decoder.onMessage(sender, arrived, 0, length);
+    } else {
+      decoder.onSignedMessage(sender, signatures, envelope.from(), arrived, 0, length);
     }
     if ((dropReason == null) == (flaw != null)) {
       throw new SimulationFailure(
@@ -132,9 +128,11 @@ final class MessageCodec {
     }
   }
 
-  /** Whether it is signed, and not newer than all that came from its sender before. */
+  /**
+   * Whether it is signed, and not newer than every valid message that came from its sender before.
+   */
   private boolean isOld(final SimulatedNetwork.Envelope envelope) {
-    if (signatures == null || Spoiler.DAMAGED.equals(envelope.flaw())) {
+    if (signatures == null || envelope.flaw() != null) {
       return false;
     }
     final long number = arrived.getLong(NUMBER_AT, ByteOrder.LITTLE_ENDIAN);

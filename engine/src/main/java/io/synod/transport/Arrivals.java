@@ -53,8 +53,8 @@ final class Arrivals implements DecoderListener {
               "a message was dropped whose bytes changed on the way: see to the network's hardware,"
                   + " or to the version and the key.file of that node";
           case FORGED ->
-              "a message was dropped that no key of this cluster has signed: set one key.file on every"
-                  + " node, or look who sends";
+              "a message was dropped that no key of this cluster has signed: set one key.file and one"
+                  + " cluster.id on every node, or look who sends";
           case REPLAYED -> "a message was dropped that had come before: look who sends";
           case MALFORMED -> "a message that no node sends was dropped";
           case UNSUPPORTED_VERSION ->

@@ -420,14 +420,15 @@ final class PeerPublisher implements Peers, SnapshotPeers, AuditPeers {
   }
 
   /**
-   * Who votes never loses count of its starts, whatever its clock shows. An observer may come back
-   * with an empty directory: then only the clock is ahead of what it has signed before.
+   * An acceptor numbers its messages by its incarnation. An observer may restart with an empty
+   * directory and lose that count, so it uses a random epoch.
    */
   private static MessageSigner signer(final TransportSettings settings) {
     final Configuration configuration = settings.configuration();
     return configuration.members().get(configuration.indexOf(settings.nodeId())).isAcceptor()
-        ? new MessageSigner(settings.keys(), settings.incarnation() << NUMBER_BITS)
-        : MessageSigner.now(settings.keys());
+        ? new MessageSigner(
+            settings.keys(), settings.clusterId(), settings.incarnation() << NUMBER_BITS)
+        : MessageSigner.withRandomEpoch(settings.keys(), settings.clusterId());
   }
 
   private PeerPublication control(final int to) {

@@ -37,7 +37,7 @@ final class PeerReceiver implements AutoCloseable {
     final int longest =
         settings.maxValueBytes() + MessageKind.MAX_VALUE_HEAD + settings.signatureLength();
     final SignatureCheck signatures =
-        settings.keys() == null ? null : new SignatureCheck(settings.keys());
+        settings.keys() == null ? null : new SignatureCheck(settings.keys(), settings.clusterId());
     final int self = settings.nodeId();
     final long toAll = PeerChannels.name(senderId, senderId, PeerChannels.BROADCAST_STREAM);
     final long small = PeerChannels.name(senderId, self, PeerChannels.CONTROL_STREAM);

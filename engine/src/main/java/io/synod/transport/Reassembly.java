@@ -5,7 +5,6 @@ import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.logbuffer.Header;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.synod.wire.DropReason;
-import io.synod.wire.MessageSigner;
 import io.synod.wire.PeerDecoder;
 import io.synod.wire.SignatureCheck;
 import org.agrona.BitUtil;
@@ -123,15 +122,8 @@ final class Reassembly implements FragmentHandler {
   private void pass(final DirectBuffer source, final int offset, final int whole) {
     if (signatures == null) {
       decoder.onMessage(senderIndex, source, offset, whole);
-      return;
+    } else {
+      decoder.onSignedMessage(senderIndex, signatures, stream, source, offset, whole);
     }
-    final DropReason reason = signatures.check(stream, source, offset, whole);
-    if (reason != null) {
-      decoder.drop(senderIndex, reason);
-      return;
-    }
-    signatures.onTaken();
-    decoder.onMessage(
-        senderIndex, source, offset + MessageSigner.LENGTH, whole - MessageSigner.LENGTH);
   }
 }

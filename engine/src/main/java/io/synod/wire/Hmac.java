@@ -42,12 +42,13 @@ final class Hmac {
   }
 
   /** Begins with what a message has before its bytes. */
-  void begin(final long stream, final long number) {
-    partView.putLong(0, stream, ByteOrder.LITTLE_ENDIAN);
-    partView.putLong(Long.BYTES, number, ByteOrder.LITTLE_ENDIAN);
+  void begin(final long clusterId, final long stream, final long number) {
+    partView.putLong(0, clusterId, ByteOrder.LITTLE_ENDIAN);
+    partView.putLong(Long.BYTES, stream, ByteOrder.LITTLE_ENDIAN);
+    partView.putLong(2 * Long.BYTES, number, ByteOrder.LITTLE_ENDIAN);
     digest.reset();
     digest.update(innerKey);
-    digest.update(part, 0, 2 * Long.BYTES);
+    digest.update(part, 0, 3 * Long.BYTES);
   }
 
   void update(final DirectBuffer buffer, final int offset, final int length) {

@@ -1,13 +1,14 @@
 package io.synod.wire;
 
 import java.nio.ByteOrder;
+import java.security.SecureRandom;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
  * Signs the messages of one sender: puts before each an HMAC-SHA256, cut to 16 bytes, and an
- * ascending number. The HMAC covers the stream, the number and the message. Used by one thread;
- * allocates nothing.
+ * ascending number. The HMAC covers the cluster id, the stream, the number and the message. Used by
+ * one thread; allocates nothing.
  */
 public final class MessageSigner {
   /** Bytes before a signed message. */
@@ -15,32 +16,38 @@ public final class MessageSigner {
 
   static final int MAC_LENGTH = 16;
 
-  /** More messages than can be signed in a millisecond. */
-  private static final int NUMBERS_PER_MS_BITS = 20;
+  /** The bits of a negative message number that hold the sender's random epoch. */
+  static final long EPOCH_MASK = -1L << 40;
 
   private final Hmac hmac;
+  private final long clusterId;
   private long number;
 
   /**
-   * Begins to sign.
+   * Creates a signer for a sender that keeps a durable count of its restarts.
    *
    * @param keys of the cluster.
-   * @param firstNumber above all that this sender has used before, in former processes, too.
+   * @param clusterId of the cluster.
+   * @param firstNumber higher than any number that this sender has used, also before a restart.
    */
-  public MessageSigner(final MessageKeys keys, final long firstNumber) {
+  public MessageSigner(final MessageKeys keys, final long clusterId, final long firstNumber) {
     hmac = keys.signing();
+    this.clusterId = clusterId;
     number = firstNumber;
   }
 
   /**
-   * Begins to sign by the clock, where nothing else tells what was used before.
+   * Creates a signer for a sender without durable state. It numbers its messages within a random
+   * epoch, and receivers detect replays in each epoch separately. No clock is involved, so a wrong
+   * clock cannot make new messages look like replays.
    *
    * @param keys of the cluster.
-   * @return a signer whose numbers are above those of former processes, unless the clock was set
-   *     back.
+   * @param clusterId of the cluster.
+   * @return the signer.
    */
-  public static MessageSigner now(final MessageKeys keys) {
-    return new MessageSigner(keys, System.currentTimeMillis() << NUMBERS_PER_MS_BITS);
+  public static MessageSigner withRandomEpoch(final MessageKeys keys, final long clusterId) {
+    final long epoch = new SecureRandom().nextLong() & EPOCH_MASK;
+    return new MessageSigner(keys, clusterId, Long.MIN_VALUE | epoch);
   }
 
   /**
@@ -62,7 +69,7 @@ public final class MessageSigner {
       final DirectBuffer rest,
       final int restOffset,
       final int restLength) {
-    hmac.begin(stream, ++number);
+    hmac.begin(clusterId, stream, ++number);
     hmac.update(buffer, offset + LENGTH, length);
     if (rest != null) {
       hmac.update(rest, restOffset, restLength);

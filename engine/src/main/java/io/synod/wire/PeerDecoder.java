@@ -123,17 +123,18 @@ public final class PeerDecoder {
    * @param buffer holds the message.
    * @param offset of the message.
    * @param length of the message in bytes; the buffer holds so many.
+   * @return true if the message was valid and was passed to its handler.
    * @throws RuntimeException that the handler threw.
    */
-  public void onMessage(
+  public boolean onMessage(
       final int senderIndex, final DirectBuffer buffer, final int offset, final int length) {
     if (length < MIN_LENGTH) {
       drop(senderIndex, DropReason.MALFORMED);
-      return;
+      return false;
     }
     if (!checksum.matches(buffer, offset, length)) {
       drop(senderIndex, DropReason.CORRUPTED);
-      return;
+      return false;
     }
     header.wrap(buffer, offset);
     final MessageKind kind = MessageKind.ofTemplate(header.templateId());
@@ -147,10 +148,43 @@ public final class PeerDecoder {
       drop(senderIndex, DropReason.MALFORMED);
     } else if (isFromPeer(kind, senderIndex, buffer, offset + HEADER_LENGTH)) {
       if (dispatch(kind, nodeIds[senderIndex], buffer, offset + HEADER_LENGTH)) {
+        strangeHeartbeats = kind == MessageKind.HEARTBEAT ? 0 : strangeHeartbeats;
         listener.onReceived(kind, length);
-      } else {
-        drop(senderIndex, DropReason.MALFORMED);
+        return true;
       }
+      drop(senderIndex, DropReason.MALFORMED);
+    }
+    return false;
+  }
+
+  /**
+   * Takes a whole message that begins with a signature. An invalid message does not advance the
+   * replay counter, even if its signature is correct.
+   *
+   * @param senderIndex of the member whose endpoint it came in at.
+   * @param signatures checks the messages of that member.
+   * @param stream as the sender names it in its signatures.
+   * @param buffer holds the signature and the message.
+   * @param offset of the signature.
+   * @param length of the signature and the message in bytes.
+   * @throws RuntimeException that the handler threw.
+   */
+  public void onSignedMessage(
+      final int senderIndex,
+      final SignatureCheck signatures,
+      final long stream,
+      final DirectBuffer buffer,
+      final int offset,
+      final int length) {
+    final DropReason reason = signatures.check(stream, buffer, offset, length);
+    if (reason != null) {
+      drop(senderIndex, reason);
+      return;
+    }
+    final int signature = MessageSigner.LENGTH;
+    final boolean isValid = onMessage(senderIndex, buffer, offset + signature, length - signature);
+    if (isValid) {
+      signatures.onTaken();
     }
   }
 
@@ -236,7 +270,6 @@ public final class PeerDecoder {
     } else if (sender.durability() != durability) {
       onOtherLevel(kind, senderIndex);
     } else {
-      strangeHeartbeats = kind == MessageKind.HEARTBEAT ? 0 : strangeHeartbeats;
       return true;
     }
     return false;

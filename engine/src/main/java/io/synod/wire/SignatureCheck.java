@@ -5,8 +5,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
- * Believes a message only where a key of the cluster has signed it, for this stream, and nothing
- * newer came by it before. Used by one thread; allocates nothing but for a new stream.
+ * Believes a message only where a key of the cluster has signed it, for this cluster and stream,
+ * and nothing newer came by it before. Used by one thread; allocates nothing but for a new stream.
  */
 public final class SignatureCheck {
   static final int MOST_STREAMS = 4096;
@@ -16,6 +16,11 @@ public final class SignatureCheck {
   private final Hmac[] accepted;
   private final Long2LongHashMap newest = new Long2LongHashMap(NONE);
 
+  /** The value of {@link #takenCount} when each entry of {@link #newest} was last updated. */
+  private final Long2LongHashMap lastUse = new Long2LongHashMap(NONE);
+
+  private final long clusterId;
+  private long takenCount;
   private long stream;
   private long number;
 
@@ -23,8 +28,10 @@ public final class SignatureCheck {
    * Begins without having heard anybody.
    *
    * @param keys of the cluster.
+   * @param clusterId of the receiver.
    */
-  public SignatureCheck(final MessageKeys keys) {
+  public SignatureCheck(final MessageKeys keys, final long clusterId) {
+    this.clusterId = clusterId;
     accepted = keys.accepted();
   }
 
@@ -33,7 +40,7 @@ public final class SignatureCheck {
    * as there was no room for it, is checked again: a datagram of anybody's may have been written
    * over it.
    *
-   * @param ofStream names the stream that brought it.
+   * @param ofStream names the stream that brought it; less than 2^40.
    * @param buffer holds the signature, and the message behind it.
    * @param offset of the signature.
    * @param length of both in bytes.
@@ -50,22 +57,29 @@ public final class SignatureCheck {
     if (!isSigned(buffer, offset, length)) {
       return DropReason.FORGED;
     }
-    return number > newest.get(ofStream) ? null : DropReason.REPLAYED;
+    return number > newest.get(key()) ? null : DropReason.REPLAYED;
   }
 
-  /** The message that was looked at last has been taken, and is not to be taken again. */
+  /** Records the message that was checked last. Call this only after all other validation. */
   public void onTaken() {
-    if (newest.size() >= MOST_STREAMS && !newest.containsKey(stream)) {
+    final long key = key();
+    if (newest.size() >= MOST_STREAMS && !newest.containsKey(key)) {
       forgetOldest();
     }
-    newest.put(stream, number);
+    newest.put(key, number);
+    lastUse.put(key, ++takenCount);
+  }
+
+  /** Random epochs have no order, so each one is tracked like a stream of its own. */
+  private long key() {
+    return number < 0 ? stream | (number & MessageSigner.EPOCH_MASK) : stream;
   }
 
   private boolean isSigned(final DirectBuffer buffer, final int offset, final int length) {
     boolean isSigned = false;
     for (int i = 0; i < accepted.length && !isSigned; i++) {
       final Hmac hmac = accepted[i];
-      hmac.begin(stream, number);
+      hmac.begin(clusterId, stream, number);
       hmac.update(buffer, offset + MessageSigner.LENGTH, length - MessageSigner.LENGTH);
       isSigned = isEqual(hmac.end(), buffer, offset);
     }
@@ -84,7 +98,7 @@ public final class SignatureCheck {
   private void forgetOldest() {
     long oldest = stream;
     long least = Long.MAX_VALUE;
-    final Long2LongHashMap.EntryIterator entries = newest.entrySet().iterator();
+    final Long2LongHashMap.EntryIterator entries = lastUse.entrySet().iterator();
     while (entries.hasNext()) {
       entries.next();
       if (entries.getLongValue() < least) {
@@ -93,5 +107,6 @@ public final class SignatureCheck {
       }
     }
     newest.remove(oldest);
+    lastUse.remove(oldest);
   }
 }

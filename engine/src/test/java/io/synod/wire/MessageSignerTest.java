@@ -4,11 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -21,13 +23,14 @@ import org.junit.jupiter.api.Test;
 class MessageSignerTest {
   private static final String KEY = "0123456789abcdef".repeat(4);
   private static final String OLD_KEY = "fedcba9876543210".repeat(8);
+  private static final long CLUSTER = 12;
   private static final long STREAM = 77;
   private static final int SIGNATURE = MessageSigner.LENGTH;
 
   private final Random random = new Random(3);
   private final MessageKeys keys = new MessageKeys(List.of(KEY));
-  private final MessageSigner signer = new MessageSigner(keys, 5);
-  private final SignatureCheck check = new SignatureCheck(keys);
+  private final MessageSigner signer = new MessageSigner(keys, CLUSTER, 5);
+  private final SignatureCheck check = new SignatureCheck(keys, CLUSTER);
 
   /** What {@code javax.crypto.Mac} gives, wherever the bytes lie. */
   @Test
@@ -35,7 +38,7 @@ class MessageSignerTest {
     final Mac mac = Mac.getInstance("HmacSHA256");
     for (final String key : List.of(KEY, OLD_KEY)) {
       mac.init(new SecretKeySpec(HexFormat.of().parseHex(key), "HmacSHA256"));
-      final MessageSigner one = new MessageSigner(new MessageKeys(List.of(key)), 0);
+      final MessageSigner one = new MessageSigner(new MessageKeys(List.of(key)), CLUSTER, 0);
       for (int number = 1; number < 300; number++) {
         final byte[] message = new byte[random.nextInt(number % 50 == 0 ? 20_000 : 300)];
         random.nextBytes(message);
@@ -49,8 +52,9 @@ class MessageSignerTest {
         one.sign(STREAM, buffer, 2, headLength, rest, 3, length);
 
         final byte[] before =
-            ByteBuffer.allocate(16)
+            ByteBuffer.allocate(24)
                 .order(ByteOrder.LITTLE_ENDIAN)
+                .putLong(CLUSTER)
                 .putLong(STREAM)
                 .putLong(number)
                 .array();
@@ -74,7 +78,7 @@ class MessageSignerTest {
       assertEquals(DropReason.FORGED, check.check(STREAM, message, 0, length));
     }
     assertEquals(DropReason.FORGED, look(check, STREAM + 1, message));
-    final MessageSigner other = new MessageSigner(new MessageKeys(List.of(OLD_KEY)), 9);
+    final MessageSigner other = new MessageSigner(new MessageKeys(List.of(OLD_KEY)), CLUSTER, 9);
     assertEquals(DropReason.FORGED, look(check, STREAM, signed(other)));
     assertNull(look(check, STREAM, message));
   }
@@ -95,6 +99,34 @@ class MessageSignerTest {
     assertEquals(DropReason.REPLAYED, look(check, STREAM, third));
   }
 
+  /** A restored cluster has a new id and the same key, and its incarnations start again. */
+  @Test
+  void shouldRejectMessagesRecordedInAnotherClusterWithTheSameKey() {
+    final MessageSigner former = new MessageSigner(keys, CLUSTER + 1, 1_000_000);
+
+    assertEquals(DropReason.FORGED, look(check, STREAM, signed(former)));
+    assertNull(look(check, STREAM, signed(signer)));
+  }
+
+  @Test
+  void shouldAcceptEveryRestartOfASenderWithoutStateAndRejectItsReplays() {
+    final List<UnsafeBuffer> recorded = new ArrayList<>();
+    // The epochs descend, as clock-based numbers did after the clock was set back.
+    for (long epoch = 20; epoch > 0; epoch--) {
+      recorded.add(signed(new MessageSigner(keys, CLUSTER, Long.MIN_VALUE | epoch << 40)));
+    }
+    recorded.add(signed(MessageSigner.withRandomEpoch(keys, CLUSTER)));
+    // An observer may also become an acceptor.
+    recorded.add(signed(signer));
+
+    for (final UnsafeBuffer message : recorded) {
+      assertNull(look(check, STREAM, message));
+      check.onTaken();
+    }
+    recorded.forEach(message -> assertEquals(DropReason.REPLAYED, look(check, STREAM, message)));
+    assertTrue(recorded.get(20).getLong(MessageSigner.MAC_LENGTH, ByteOrder.LITTLE_ENDIAN) < 0);
+  }
+
   /** It waits in Aeron's buffer, into which the media driver writes what anybody sends. */
   @Test
   void shouldNotBelieveAMessageThatWasChangedWhileItWaitedForRoom() {
@@ -111,8 +143,8 @@ class MessageSignerTest {
   /** A key is added on every node, then signs, then the old one goes. */
   @Test
   void shouldAcceptTheOldKeyWhileKeysAreChanged() {
-    final SignatureCheck both = new SignatureCheck(new MessageKeys(List.of(KEY, OLD_KEY)));
-    final MessageSigner old = new MessageSigner(new MessageKeys(List.of(OLD_KEY, KEY)), 9);
+    final SignatureCheck both = new SignatureCheck(new MessageKeys(List.of(KEY, OLD_KEY)), CLUSTER);
+    final MessageSigner old = new MessageSigner(new MessageKeys(List.of(OLD_KEY, KEY)), CLUSTER, 9);
     assertNull(look(both, STREAM, signed(signer)));
     assertNull(look(both, STREAM, signed(old)));
   }

@@ -54,8 +54,8 @@ public class CodecBenchmark {
   private final MessageSeal seal = new MessageSeal();
   private final ClientFrame frame = new ClientFrame();
   private final MessageKeys keys = new MessageKeys(List.of("0123456789abcdef".repeat(4)));
-  private final MessageSigner signer = new MessageSigner(keys, 0);
-  private final SignatureCheck signatures = new SignatureCheck(keys);
+  private final MessageSigner signer = new MessageSigner(keys, 1, 0);
+  private final SignatureCheck signatures = new SignatureCheck(keys, 1);
   private final UnsafeBuffer signed =
       new UnsafeBuffer(ByteBuffer.allocateDirect(MessageSigner.LENGTH + STRIDE));
   private long instance;

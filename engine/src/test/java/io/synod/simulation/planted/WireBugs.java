@@ -24,9 +24,11 @@ final class WireBugs {
               .wire("SignatureCheck", "return difference == 0;", "return true;"),
           bug("replay taken", "a signed message is believed once")
               .wire(
-                  "SignatureCheck",
-                  "number > newest.get(ofStream) ? null :",
-                  "number != 0 ? null :"),
+                  "SignatureCheck", "number > newest.get(key()) ? null :", "number != 0 ? null :"),
+          bug(
+                  "invalid message counted as heard",
+                  "only a valid message advances the replay counter")
+              .wire("PeerDecoder", "if (isValid) {", "if (true) {"),
           bug("message of another cluster taken", "only what is of this cluster is believed")
               .wire("PeerDecoder", "sender.clusterId() != clusterId", "false"),
           bug("message of another configuration taken", "only this configuration's is believed")
