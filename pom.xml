@@ -40,6 +40,7 @@
     <google-java-format.version>1.28.0</google-java-format.version>
     <gson.version>2.13.2</gson.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <jetty.version>12.1.15</jetty.version>
     <jmh.version>1.37</jmh.version>
     <junit.version>6.1.3</junit.version>
     <picocli.version>4.7.7</picocli.version>
@@ -56,6 +57,8 @@
 
     <!-- A JUnit tag expression. Tests tagged "slow" run with -Pslow, or with the others with -Pall. -->
     <test.tier>!slow</test.tier>
+    <!-- JUnit interrupts a test that times out. If the test ignores that, its JVM is killed after this time. Use 0 for long fuzzing runs. -->
+    <test.jvm.timeout.seconds>1800</test.jvm.timeout.seconds>
   </properties>
 
   <dependencyManagement>
@@ -105,6 +108,11 @@
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
         <version>${gson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.eclipse.jetty</groupId>
+        <artifactId>jetty-server</artifactId>
+        <version>${jetty.version}</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>
@@ -239,6 +247,12 @@
             <argLine>${jvm.flags.base} ${jvm.flags.newer} -Xmx2g -XX:+UseParallelGC -XX:MetaspaceSize=128m -Daeron.dir.delete.on.start=true</argLine>
             <trimStackTrace>false</trimStackTrace>
             <groups>${test.tier}</groups>
+            <forkedProcessTimeoutInSeconds>${test.jvm.timeout.seconds}</forkedProcessTimeoutInSeconds>
+            <systemPropertyVariables>
+              <junit.jupiter.execution.timeout.default>10m</junit.jupiter.execution.timeout.default>
+              <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
+              <org.slf4j.simpleLogger.log.org.eclipse.jetty>error</org.slf4j.simpleLogger.log.org.eclipse.jetty>
+            </systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>

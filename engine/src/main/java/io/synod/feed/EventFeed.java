@@ -1,9 +1,9 @@
 package io.synod.feed;
 
-import com.sun.net.httpserver.HttpHandler;
 import io.synod.feed.EventQueue.NoRoomException;
 import io.synod.journal.DiskRoom;
 import io.synod.session.EventSink;
+import io.synod.telemetry.HttpAnswer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +25,7 @@ public final class EventFeed implements AutoCloseable {
   /** Name of the directory in the node's own. */
   public static final String DIRECTORY = "feed";
 
-  /** Where {@link #page} belongs. */
+  /** The HTTP path at which {@link #answer} is served. */
   public static final String PATH = FeedPage.PATH;
 
   private static final int LIMIT = 256;
@@ -128,13 +128,9 @@ public final class EventFeed implements AutoCloseable {
     buffer.onPublished(through);
   }
 
-  /**
-   * Answers who asks for events.
-   *
-   * @return handles {@link #PATH}.
-   */
-  public HttpHandler page() {
-    return page;
+  /** Answers an HTTP request for {@link #PATH}. Any thread may call this method. */
+  public HttpAnswer answer(final String query) {
+    return page.answer(query);
   }
 
   /**
@@ -171,7 +167,7 @@ public final class EventFeed implements AutoCloseable {
         isInterrupted = true;
       }
     }
-    CloseHelper.closeAll(page, live, queue);
+    CloseHelper.closeAll(live, queue);
     if (isInterrupted) {
       Thread.currentThread().interrupt();
     }

@@ -43,7 +43,7 @@ final class Connections implements ReplySink, QueryApplier.Sink {
   private final Outlets outlets;
   private final EgressPublisher publisher;
   private final SessionCounts counts;
-  private final CutOffWarnings warnings;
+  private final Consumer<String> warnings;
   private final Notices notices;
   private final Doorkeeper doorkeeper;
   final Entrance entrance;
@@ -71,7 +71,7 @@ final class Connections implements ReplySink, QueryApplier.Sink {
       final EgressPublisher publisher,
       final SessionCounts counts,
       final Consumer<String> warnings) {
-    this.warnings = new CutOffWarnings(warnings);
+    this.warnings = warnings;
     this.outlets = outlets;
     this.publisher = publisher;
     this.counts = counts;
@@ -396,7 +396,6 @@ final class Connections implements ReplySink, QueryApplier.Sink {
   }
 
   void close() {
-    warnings.tellRest();
     for (int i = all.size() - 1; i >= 0; i--) {
       remove(all.get(i));
     }
@@ -449,7 +448,13 @@ final class Connections implements ReplySink, QueryApplier.Sink {
 
   private void cutOff(final Connection connection) {
     counts.cutOff++;
-    warnings.onCutOff(connection, nowNs);
+    warnings.accept(
+        "evicted a client that does not read its replies: "
+            + connection.endpoint
+            + " sessionId="
+            + connection.sessionId
+            + " principal="
+            + connection.principal);
     remove(connection);
   }
 
@@ -499,7 +504,6 @@ final class Connections implements ReplySink, QueryApplier.Sink {
     checkedNs = nowNs;
     doorkeeper.onInterval();
     opened = 0;
-    warnings.doWork(nowNs);
     int work = 0;
     for (int i = all.size() - 1; i >= 0; i--) {
       final Connection connection = all.get(i);

@@ -184,6 +184,7 @@ final class NodeAgent implements Agent, Upcalls {
     if (transfer != null) {
       transfer.close();
     }
+    log.flush();
     // The snapshots before the journal: their helper deletes segments.
     CloseHelper.closeAll(
         latency,
@@ -194,6 +195,10 @@ final class NodeAgent implements Agent, Upcalls {
         snapshots,
         journal,
         countersFile);
+  }
+
+  NodeLog log() {
+    return log;
   }
 
   /** The counters as they stand; may be called by any thread. */
@@ -319,6 +324,7 @@ final class NodeAgent implements Agent, Upcalls {
     if (startNs - publishedNs >= PUBLISH_INTERVAL_NS) {
       publishedNs = startNs;
       counters.doSlowWork(startNs, replica);
+      log.doSlowWork(startNs);
       condition.tell();
       feed.onPublished(applier.tables().published());
       answerStateHash();

@@ -6,6 +6,7 @@ import io.synod.service.Authenticator;
 import io.synod.service.Authoriser;
 import io.synod.transport.DriverMode;
 import io.synod.wire.MessageKeys;
+import io.synod.wire.PrivateFile;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -26,6 +27,7 @@ public final class NodeContext {
   private Authenticator authenticator;
   private Authoriser authoriser;
   private MessageKeys keys;
+  private String adminToken;
   private boolean concluded;
 
   /**
@@ -524,6 +526,21 @@ public final class NodeContext {
     return get(NodeSettings.HTTP_PORT);
   }
 
+  /** Sets {@link #adminTokenFile()}. */
+  public NodeContext adminTokenFile(final String value) {
+    return put(NodeSettings.ADMIN_TOKEN_FILE, value);
+  }
+
+  /** The file with the HTTP admin token. If it is empty, only loopback callers are admins. */
+  public String adminTokenFile() {
+    return get(NodeSettings.ADMIN_TOKEN_FILE);
+  }
+
+  /** The admin token after {@link #conclude()}, or null if there is none. */
+  String adminToken() {
+    return adminToken;
+  }
+
   /** Sets {@link #feedMaxBytes()}. */
   public NodeContext feedMaxBytes(final long value) {
     return put(NodeSettings.FEED_MAX_BYTES, value);
@@ -618,12 +635,21 @@ public final class NodeContext {
       all.addAll(PartSettings.transport(this, 0).problems());
     }
     concludeAuthenticator(all);
+    concludeAdminToken(all);
     if (!all.isEmpty()) {
       throw new IllegalArgumentException(
           "the node cannot start with these settings:\n  " + String.join("\n  ", all));
     }
     concluded = true;
     return this;
+  }
+
+  private void concludeAdminToken(final List<String> problems) {
+    try {
+      adminToken = adminTokenFile().isEmpty() ? null : PrivateFile.token(Path.of(adminTokenFile()));
+    } catch (final IllegalArgumentException e) {
+      problems.add("admin.token.file: " + e.getMessage());
+    }
   }
 
   private void concludeAuthenticator(final List<String> all) {

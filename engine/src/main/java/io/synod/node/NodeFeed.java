@@ -78,7 +78,7 @@ final class NodeFeed implements AutoCloseable {
   /** Has the node's page answer who asks for events. */
   void addTo(final StatusServer server) {
     if (feed != null) {
-      server.add(EventFeed.PATH, feed.page());
+      server.add(EventFeed.PATH, feed::answer);
     }
   }
 

@@ -6,10 +6,12 @@ import io.synod.transport.TransportListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes to the log what people should know of a node. */
+/** Writes a node's log messages and limits the rate of repeated ones. Any thread may use it. */
 final class NodeLog implements TransportListener, SnapshotListener {
   private static final Logger LOG = LoggerFactory.getLogger(SynodNode.class);
+  private static final Logger ADMIN_LOG = LoggerFactory.getLogger("io.synod.admin");
 
+  private final LogThrottle throttle = new LogThrottle();
   private final int nodeId;
 
   NodeLog(final int nodeId) {
@@ -18,16 +20,34 @@ final class NodeLog implements TransportListener, SnapshotListener {
 
   @Override
   public void onWarning(final String words) {
-    LOG.warn("node {}: {}", nodeId, words);
+    throttle.log(words, line -> LOG.warn("node {}: {}", nodeId, line), System.nanoTime());
   }
 
   @Override
   public void onError(final String words, final Throwable cause) {
     if (cause instanceof TransportException) {
-      // Its message says all that helps.
-      LOG.error("node {}: {}: {}", nodeId, words, cause.getMessage());
+      // The message names the cause and the remedy, so a stack trace would add nothing.
+      throttle.log(
+          words + ": " + cause.getMessage(),
+          line -> LOG.error("node {}: {}", nodeId, line),
+          System.nanoTime());
     } else {
-      LOG.error("node {}: {}", nodeId, words, cause);
+      throttle.log(words, line -> LOG.error("node {}: {}", nodeId, line, cause), System.nanoTime());
     }
+  }
+
+  /** Records an authorised admin request. These lines are never suppressed. */
+  void onAdminRequest(final String request) {
+    ADMIN_LOG.info("node {}: {}", nodeId, request);
+  }
+
+  /** Logs the summaries of suppressed messages when they are due. */
+  void doSlowWork(final long nowNs) {
+    throttle.doWork(nowNs);
+  }
+
+  /** Logs the summaries of suppressed messages now. */
+  void flush() {
+    throttle.flush(System.nanoTime());
   }
 }

@@ -345,6 +345,18 @@ final class NodeSettings {
           "TCP port of the status page: a number, base for the number of the node's first UDP port,"
               + " or off");
 
+  static final Setting<String> ADMIN_TOKEN_FILE =
+      new Setting<>(
+          "admin.token.file",
+          "",
+          false,
+          value -> value,
+          value -> value,
+          value -> null,
+          "File with the token that HTTP requests need to take or download a snapshot, hash the"
+              + " state or transfer leadership; only its owner may read it; if empty, these"
+              + " requests are served on loopback only");
+
   static final Setting<Long> FEED_MAX_BYTES =
       number(
           "feed.max.bytes",
@@ -425,6 +437,7 @@ final class NodeSettings {
           SESSION_TIMEOUT_MS,
           REPLY_BUFFER_LENGTH,
           HTTP_PORT,
+          ADMIN_TOKEN_FILE,
           FEED_MAX_BYTES,
           FEED_CHANNEL,
           FEED_AERON_DIR,

@@ -7,6 +7,7 @@ import io.synod.journal.RecoveryProgress;
 import io.synod.service.StateMachine;
 import io.synod.session.CheckedMachine;
 import io.synod.snapshot.SnapshotDirectory;
+import io.synod.telemetry.AdminAccess;
 import io.synod.telemetry.LatencyFigures;
 import io.synod.telemetry.StateHash;
 import io.synod.telemetry.StatusServer;
@@ -61,7 +62,7 @@ public final class SynodNode implements AutoCloseable, StatusSource {
                 ? new CheckedMachine(stateMachine, context.checkInterval())
                 : stateMachine,
             journals);
-    log = new NodeLog(context.nodeId());
+    log = agent.log();
     settings = context.asText();
   }
 
@@ -378,7 +379,8 @@ public final class SynodNode implements AutoCloseable, StatusSource {
           new StatusServer(
               host.startsWith("[") ? host.substring(1, host.length() - 1) : host,
               EndpointCheck.httpPort(context),
-              this);
+              this,
+              new AdminAccess(context.adminToken(), log::onAdminRequest, log::onWarning));
       agent.feed().addTo(statusServer);
     }
   }

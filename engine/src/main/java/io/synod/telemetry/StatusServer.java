@@ -1,201 +1,190 @@
 package io.synod.telemetry;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpHandler;
-import com.sun.net.httpserver.HttpServer;
+import static org.eclipse.jetty.http.HttpStatus.ACCEPTED_202;
+import static org.eclipse.jetty.http.HttpStatus.BAD_REQUEST_400;
+import static org.eclipse.jetty.http.HttpStatus.METHOD_NOT_ALLOWED_405;
+import static org.eclipse.jetty.http.HttpStatus.NOT_FOUND_404;
+import static org.eclipse.jetty.http.HttpStatus.OK_200;
+import static org.eclipse.jetty.http.HttpStatus.SERVICE_UNAVAILABLE_503;
+import static org.eclipse.jetty.http.HttpStatus.UNAUTHORIZED_401;
+
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.InetSocketAddress;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.StandardOpenOption;
-import java.util.Locale;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.agrona.CloseHelper;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.HttpConfiguration;
+import org.eclipse.jetty.server.HttpConnectionFactory;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.server.Server;
+import org.eclipse.jetty.server.ServerConnector;
+import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.thread.QueuedThreadPool;
+import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
 
 /**
- * Serves a node's status over HTTP, on threads of its own: {@code GET /status} for settings,
- * counters, warnings and why it has failed, {@code GET /latency} for the stages of commits, {@code
- * GET /state-hash} for the hash of the state, {@code POST /snapshot} to have a snapshot taken (202
- * while it is being written: ask again), {@code POST /leader} or {@code /leader/ID} to have the
- * lead given to another node, all as JSON; {@code GET /snapshot/INSTANCE} for the bytes of one, to
- * one reader at a time.
+ * A node's HTTP server.
+ *
+ * <p>Anybody may call {@code GET /status} and {@code GET /latency}. The following operations are
+ * subject to {@link AdminAccess}:
+ *
+ * <ul>
+ *   <li>{@code GET /state-hash} hashes the state on the node's thread.
+ *   <li>{@code POST /snapshot} takes a snapshot. It answers 202 if the snapshot is still being
+ *       written, and the caller should then repeat the request.
+ *   <li>{@code GET /snapshot/INSTANCE} downloads a snapshot.
+ *   <li>{@code POST /leader} and {@code POST /leader/ID} transfer leadership.
+ * </ul>
+ *
+ * <p>No thread waits for a caller or for the node, so slow callers cannot starve others.
  */
 public final class StatusServer implements AutoCloseable {
-  private static final int BACKLOG = 16;
-  private static final int THREADS = 3;
-  private static final String LEADER = "/leader";
-  private static final String LEADER_ID = "|/[0-9]{1,5}";
-  private static final String SNAPSHOT_FILE = "/snapshot/";
-  private static final String SNAPSHOT_NUMBER = "[0-9]{1,18}";
-  private static final long HASH_TIMEOUT_S = 10;
-  private static final long SNAPSHOT_PATIENCE_S = 5;
-  private static final long HAND_OVER_TIMEOUT_S = 30;
-  private static final String LATENCY_QUERY = "after=[0-9]{1,18}";
-  private static final int CHUNK_LENGTH = 1 << 13;
+  private static final int MAX_THREADS = 6;
+  private static final int ACCEPT_BACKLOG = 128;
+  private static final int SEND_BUFFER_BYTES = 256 * 1024;
+  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(40);
+  private static final Duration HASH_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(30);
+  private static final Pattern LATENCY_QUERY = Pattern.compile("after=[0-9]{1,18}");
+  private static final Pattern ADMIN_OPERATION =
+      Pattern.compile(
+          "GET /state-hash|POST /snapshot|GET /snapshot/[0-9]{1,18}|POST /leader(/[0-9]{1,5})?");
+  private static final HttpAnswer NO_ANSWER =
+      HttpAnswer.error(SERVICE_UNAVAILABLE_503, "the node did not answer in time");
+  private static final String OPERATIONS =
+      "the operations are GET /status, /latency, /state-hash and /snapshot/INSTANCE, and POST"
+          + " /snapshot, /leader and /leader/ID";
 
-  /** Who takes no more of a snapshot for so long gives way to the next reader. */
-  private static final long READER_PATIENCE_NS = TimeUnit.SECONDS.toNanos(3);
-
-  private static final int OK = 200;
-  private static final int ACCEPTED = 202;
-  private static final int BAD_REQUEST = 400;
-  private static final int NOT_FOUND = 404;
-  private static final int METHOD_NOT_ALLOWED = 405;
-  private static final int UNAVAILABLE = 503;
-
+  private final Map<String, Function<String, HttpAnswer>> pages = new ConcurrentHashMap<>();
+  private final ConnectionBudget budget = new ConnectionBudget();
   private final StatusSource source;
-  private final HttpServer server;
-  private final ExecutorService executor;
-  private final Semaphore readers = new Semaphore(1);
+  private final AdminAccess access;
+  private final Server server;
+  private final ServerConnector connector;
   private CompletableFuture<Long> snapshot;
-  private volatile HttpExchange reader;
-  private volatile long readNs;
+
+  /** Starts a server that serves admin operations to loopback callers only. */
+  public StatusServer(final String host, final int port, final StatusSource source) {
+    this(host, port, source, AdminAccess.loopbackOnly());
+  }
 
   /**
-   * Starts to listen.
+   * Starts a server.
    *
-   * @param host to listen on.
-   * @param port TCP port; 0 lets the system choose.
-   * @param source of what is shown.
-   * @throws IllegalStateException where the port is taken or the host is not this one.
+   * @param host the local address to listen on.
+   * @param port the TCP port, or 0 to let the operating system choose one.
+   * @param source the node that is served.
+   * @param access decides who may call admin operations.
+   * @throws IllegalStateException if the port is in use or the address is not local.
    */
-  public StatusServer(final String host, final int port, final StatusSource source) {
+  public StatusServer(
+      final String host, final int port, final StatusSource source, final AdminAccess access) {
     this.source = source;
+    this.access = access;
+    add("/status", query -> HttpAnswer.json(OK_200, StatusJson.of(source)));
+    add("/latency", this::latency);
+    server = newServer("synod-http-" + port);
+    connector = newConnector(host, port);
+    server.addConnector(connector);
+    server.setHandler(
+        new Handler.Abstract() {
+          @Override
+          public boolean handle(final Request request, final Response response, final Callback done)
+              throws IOException {
+            new Exchange(request, response, done).serve();
+            return true;
+          }
+        });
     try {
-      server = HttpServer.create(new InetSocketAddress(host, port), BACKLOG);
-    } catch (final IOException | RuntimeException e) {
+      server.start();
+    } catch (final Exception e) {
+      close();
       throw new IllegalStateException(
           "the status page cannot listen on TCP "
               + host
               + ":"
               + port
               + ": "
-              + e.getMessage()
+              + (e.getCause() == null ? e : e.getCause()).getMessage()
               + "; choose another http.port, or http.port=off",
           e);
     }
-    executor =
-        Executors.newFixedThreadPool(
-            THREADS,
-            task -> {
-              final Thread thread = new Thread(task, "synod-status-" + port);
-              thread.setDaemon(true);
-              return thread;
-            });
-    server.setExecutor(executor);
-    server.createContext("/", this::handle);
-    server.start();
   }
 
   /**
-   * Adds a page.
+   * Adds a page that anybody may fetch with GET.
    *
-   * @param path that it answers.
-   * @param page called by the server's threads, of which there are few.
+   * @param path the path of the page, such as {@code /feed}.
+   * @param page maps the query string, or null if there is none, to the response. It is called by
+   *     several threads at once.
    */
-  public void add(final String path, final HttpHandler page) {
-    server.createContext(path, page);
+  public void add(final String path, final Function<String, HttpAnswer> page) {
+    pages.put(path, page);
   }
 
-  /**
-   * Where it listens.
-   *
-   * @return the TCP port.
-   */
+  /** Returns the TCP port that the server listens on. */
   public int port() {
-    return server.getAddress().getPort();
+    return connector.getLocalPort();
   }
 
   @Override
   public void close() {
-    server.stop(0);
-    executor.shutdownNow();
-  }
-
-  private void handle(final HttpExchange exchange) throws IOException {
-    try (exchange) {
-      final String path = exchange.getRequestURI().getPath();
-      if (path.equals("/snapshot") && "POST".equals(exchange.getRequestMethod())) {
-        answerSnapshot(exchange);
-        return;
-      }
-      if (path.startsWith(LEADER) && "POST".equals(exchange.getRequestMethod())) {
-        answerHandOver(exchange, path.substring(LEADER.length()));
-        return;
-      }
-      if (!"GET".equals(exchange.getRequestMethod())) {
-        answer(
-            exchange,
-            METHOD_NOT_ALLOWED,
-            error("only GET is answered, and POST /snapshot and /leader"));
-        return;
-      }
-      if (path.startsWith(SNAPSHOT_FILE)) {
-        answerSnapshotFile(exchange, path.substring(SNAPSHOT_FILE.length()));
-        return;
-      }
-      switch (path) {
-        case "/status" -> answer(exchange, OK, status());
-        case "/latency" -> answerLatency(exchange);
-        case "/state-hash" -> answerStateHash(exchange);
-        default -> answer(exchange, NOT_FOUND, error("there is /status, /latency and /state-hash"));
-      }
+    // Jetty cannot wait for its threads if the interrupt flag is set.
+    final boolean wasInterrupted = Thread.interrupted();
+    CloseHelper.quietClose(server::stop);
+    if (wasInterrupted) {
+      Thread.currentThread().interrupt();
     }
   }
 
-  private void answerLatency(final HttpExchange exchange) throws IOException {
-    final String query = exchange.getRequestURI().getQuery();
-    if (query != null && !query.matches(LATENCY_QUERY)) {
-      answer(exchange, BAD_REQUEST, error("/latency takes after=NUMBER, of an incident"));
-      return;
+  private static Server newServer(final String name) {
+    final QueuedThreadPool threads = new QueuedThreadPool(MAX_THREADS, 2);
+    threads.setName(name);
+    threads.setDaemon(true);
+    threads.setReservedThreads(0);
+    return new Server(threads, new ScheduledExecutorScheduler(name + "-timer", true), null);
+  }
+
+  private ServerConnector newConnector(final String host, final int port) {
+    final HttpConfiguration http = new HttpConfiguration();
+    http.setSendServerVersion(false);
+    http.setSendDateHeader(false);
+    // The selector thread also accepts, so connections cannot be opened faster than evicted.
+    final ServerConnector created =
+        new ServerConnector(server, 0, 1, new HttpConnectionFactory(http));
+    created.setHost(host);
+    created.setPort(port);
+    created.setAcceptQueueSize(ACCEPT_BACKLOG);
+    created.setAcceptedSendBufferSize(SEND_BUFFER_BYTES);
+    created.setIdleTimeout(IDLE_TIMEOUT.toMillis());
+    created.addEventListener(budget);
+    return created;
+  }
+
+  private HttpAnswer latency(final String query) {
+    if (query != null && !LATENCY_QUERY.matcher(query).matches()) {
+      return HttpAnswer.error(BAD_REQUEST_400, "/latency takes after=NUMBER, of an incident");
     }
     final long after = query == null ? 0 : Long.parseLong(query.substring(query.indexOf('=') + 1));
-    answer(exchange, OK, source.latency(after).toJson(source.settings().get("node.id")));
+    return HttpAnswer.json(OK_200, source.latency(after).toJson(source.settings().get("node.id")));
   }
 
-  private void answerStateHash(final HttpExchange exchange) throws IOException {
-    try {
-      final StateHash answer = source.stateHash().get(HASH_TIMEOUT_S, TimeUnit.SECONDS);
-      answer(
-          exchange,
-          OK,
-          String.format(
-              Locale.ROOT,
-              "{\"appliedThrough\":%d,\"stateHash\":\"%016x\"}%n",
-              answer.appliedThrough(),
-              answer.hash()));
-    } catch (final ExecutionException | TimeoutException e) {
-      answer(exchange, UNAVAILABLE, error("the node does not answer: " + e));
-    } catch (final InterruptedException e) {
-      Thread.currentThread().interrupt();
-      answer(exchange, UNAVAILABLE, error("the node stops"));
-    }
-  }
-
-  /** A large state takes minutes: whoever asks again waits for the same snapshot. */
-  private void answerSnapshot(final HttpExchange exchange) throws IOException {
-    try {
-      final long instance = snapshot().get(SNAPSHOT_PATIENCE_S, TimeUnit.SECONDS);
-      answer(exchange, OK, "{\"instance\":" + instance + "}\n");
-    } catch (final ExecutionException e) {
-      answer(exchange, UNAVAILABLE, error(e.getCause().getMessage()));
-    } catch (final TimeoutException e) {
-      answer(exchange, ACCEPTED, "{}\n");
-    } catch (final InterruptedException e) {
-      Thread.currentThread().interrupt();
-      answer(exchange, UNAVAILABLE, error("the node stops"));
-    }
-  }
-
+  /** Returns the snapshot in progress, or starts one. A large state can take minutes to write. */
   private synchronized CompletableFuture<Long> snapshot() {
     if (snapshot == null || snapshot.isDone()) {
       snapshot = source.takeSnapshot();
@@ -203,127 +192,100 @@ public final class StatusServer implements AutoCloseable {
     return snapshot;
   }
 
-  private void answerHandOver(final HttpExchange exchange, final String successor)
-      throws IOException {
-    if (!successor.matches(LEADER_ID)) {
-      answer(exchange, NOT_FOUND, error("a leader is named by its id"));
-      return;
-    }
-    try {
-      final int id =
-          successor.isEmpty() ? StatusSource.ANY : Integer.parseInt(successor.substring(1));
-      final int leader = source.handOver(id).get(HAND_OVER_TIMEOUT_S, TimeUnit.SECONDS);
-      answer(exchange, OK, "{\"leader\":" + leader + "}\n");
-    } catch (final ExecutionException e) {
-      answer(exchange, UNAVAILABLE, error(e.getCause().getMessage()));
-    } catch (final TimeoutException e) {
-      answer(exchange, UNAVAILABLE, error("the node does not answer: " + e));
-    } catch (final InterruptedException e) {
-      Thread.currentThread().interrupt();
-      answer(exchange, UNAVAILABLE, error("the node stops"));
-    }
-  }
+  /** One request and its response. */
+  private final class Exchange {
+    private final Request request;
+    private final Response response;
+    private final Callback done;
+    private final Connection connection;
 
-  private void answerSnapshotFile(final HttpExchange exchange, final String number)
-      throws IOException {
-    if (!number.matches(SNAPSHOT_NUMBER)) {
-      answer(exchange, NOT_FOUND, error("a snapshot is named by its instance"));
-      return;
+    Exchange(final Request request, final Response response, final Callback done) {
+      this.request = request;
+      this.response = response;
+      this.done = done;
+      connection = request.getConnectionMetaData().getConnection();
     }
-    if (!readers.tryAcquire() && !takesPlace()) {
-      answer(exchange, UNAVAILABLE, error("another one reads a snapshot just now"));
-      return;
-    }
-    try (FileChannel file =
-        FileChannel.open(source.snapshotFile(Long.parseLong(number)), StandardOpenOption.READ)) {
-      exchange.getResponseHeaders().set("Content-Type", "application/octet-stream");
-      exchange.sendResponseHeaders(OK, file.size());
-      send(file, exchange);
-    } catch (final NoSuchFileException e) {
-      answer(exchange, NOT_FOUND, error("there is no snapshot of instance " + number));
-    } finally {
-      readers.release();
-    }
-  }
 
-  private void send(final FileChannel file, final HttpExchange exchange) throws IOException {
-    final InputStream from = Channels.newInputStream(file);
-    final byte[] chunk = new byte[CHUNK_LENGTH];
-    readNs = System.nanoTime();
-    reader = exchange;
-    try {
-      for (int length = from.read(chunk); length >= 0; length = from.read(chunk)) {
-        exchange.getResponseBody().write(chunk, 0, length);
-        readNs = System.nanoTime();
-      }
-    } finally {
-      reader = null;
-    }
-  }
-
-  /** Ends a reader that has stopped to read; answers whether its place is free then. */
-  private boolean takesPlace() {
-    final HttpExchange other = reader;
-    if (other == null || System.nanoTime() - readNs < READER_PATIENCE_NS) {
-      return false;
-    }
-    other.close();
-    try {
-      return readers.tryAcquire(1, TimeUnit.SECONDS);
-    } catch (final InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
-  }
-
-  private String status() {
-    final StringBuilder json = new StringBuilder("{\"settings\":{");
-    String separator = "";
-    for (final Map.Entry<String, String> setting : source.settings().entrySet()) {
-      json.append(separator).append(quoted(setting.getKey())).append(':');
-      json.append(quoted(setting.getValue()));
-      separator = ",";
-    }
-    json.append("},\"counters\":{");
-    separator = "";
-    for (final Map.Entry<String, Long> counter : source.counters().entrySet()) {
-      json.append(separator).append(quoted(counter.getKey())).append(':');
-      json.append(counter.getValue());
-      separator = ",";
-    }
-    json.append("},\"warnings\":[");
-    separator = "";
-    for (final String warning : source.warnings()) {
-      json.append(separator).append(quoted(warning));
-      separator = ",";
-    }
-    return json.append("],\"failure\":").append(quoted(source.failure())).append("}\n").toString();
-  }
-
-  private static String error(final String text) {
-    return "{\"error\":" + quoted(text) + "}\n";
-  }
-
-  private static String quoted(final String text) {
-    final StringBuilder quoted = new StringBuilder("\"");
-    for (int i = 0; i < text.length(); i++) {
-      final char c = text.charAt(i);
-      if (c == '"' || c == '\\') {
-        quoted.append('\\').append(c);
-      } else if (c < ' ') {
-        quoted.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
+    void serve() throws IOException {
+      final String path = request.getHttpURI().getPath();
+      final Function<String, HttpAnswer> page = path == null ? null : pages.get(path);
+      final boolean isGet = request.getMethod().equals("GET");
+      if (isGet && page != null) {
+        send(page.apply(request.getHttpURI().getQuery()));
+      } else if (!ADMIN_OPERATION.matcher(request.getMethod() + " " + path).matches()) {
+        send(HttpAnswer.error(isGet ? NOT_FOUND_404 : METHOD_NOT_ALLOWED_405, OPERATIONS));
       } else {
-        quoted.append(c);
+        final HttpAnswer refusal = access.check(request);
+        if (refusal == null) {
+          budget.release(connection);
+          serveAdmin(path);
+        } else {
+          send(refusal);
+        }
       }
     }
-    return quoted.append('"').toString();
-  }
 
-  private static void answer(final HttpExchange exchange, final int status, final String json)
-      throws IOException {
-    final byte[] body = json.getBytes(StandardCharsets.UTF_8);
-    exchange.getResponseHeaders().set("Content-Type", "application/json; charset=utf-8");
-    exchange.sendResponseHeaders(status, body.length);
-    exchange.getResponseBody().write(body);
+    private void serveAdmin(final String path) throws IOException {
+      final String argument = path.substring(path.lastIndexOf('/') + 1);
+      if (path.equals("/state-hash")) {
+        sendLater(source.stateHash().thenApply(StatusJson::of), HASH_TIMEOUT, NO_ANSWER);
+      } else if (path.equals("/snapshot")) {
+        sendLater(
+            snapshot().thenApply(instance -> "{\"instance\":" + instance + "}\n"),
+            SNAPSHOT_TIMEOUT,
+            HttpAnswer.json(ACCEPTED_202, "{}\n"));
+      } else if (path.startsWith("/snapshot/")) {
+        sendSnapshot(Long.parseLong(argument));
+      } else {
+        final int target = path.equals("/leader") ? StatusSource.ANY : Integer.parseInt(argument);
+        sendLater(
+            source.handOver(target).thenApply(leader -> "{\"leader\":" + leader + "}\n"),
+            TRANSFER_TIMEOUT,
+            NO_ANSWER);
+      }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // Jetty reports the outcome to the callback.
+    private void sendLater(
+        final CompletableFuture<String> json, final Duration timeout, final HttpAnswer onTimeout) {
+      json.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+          .whenCompleteAsync(
+              (body, error) -> {
+                if (error == null) {
+                  send(HttpAnswer.json(OK_200, body));
+                } else if (error instanceof TimeoutException) {
+                  send(onTimeout);
+                } else {
+                  final String reason = String.valueOf(error.getCause().getMessage());
+                  send(HttpAnswer.error(SERVICE_UNAVAILABLE_503, reason));
+                }
+              },
+              server.getThreadPool());
+    }
+
+    private void sendSnapshot(final long instance) throws IOException {
+      final Path file = source.snapshotFile(instance);
+      try {
+        response.getHeaders().put(HttpHeader.CONTENT_LENGTH, Files.size(file));
+      } catch (final NoSuchFileException e) {
+        send(HttpAnswer.error(NOT_FOUND_404, "there is no snapshot of instance " + instance));
+        return;
+      }
+      response.getHeaders().put(HttpHeader.CONTENT_TYPE, "application/octet-stream");
+      Content.copy(Content.Source.from(file), response, done);
+    }
+
+    private void send(final HttpAnswer answer) {
+      response.setStatus(answer.status());
+      answer.headers().forEach(response.getHeaders()::put);
+      if (answer.status() == UNAUTHORIZED_401) {
+        response.getHeaders().put(HttpHeader.WWW_AUTHENTICATE, "Bearer");
+      }
+      budget.charge(connection, answer.body().length);
+      response.write(
+          true,
+          ByteBuffer.wrap(answer.body()),
+          Callback.from(() -> budget.charge(connection, 0), done));
+    }
   }
 }

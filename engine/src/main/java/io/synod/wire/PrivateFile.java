@@ -49,6 +49,24 @@ public final class PrivateFile {
   }
 
   /**
+   * Reads a file that holds one bearer token.
+   *
+   * @param file with one line of 16 to 256 printable ASCII characters, without spaces.
+   * @return the token.
+   * @throws IllegalArgumentException as {@link #lines} does, or if the file holds anything else.
+   */
+  public static String token(final Path file) {
+    final List<String> lines = lines(file);
+    if (lines.size() != 1 || !lines.get(0).matches("\\p{Graph}{16,256}")) {
+      throw new IllegalArgumentException(
+          file
+              + " must hold one line of 16 to 256 printable ASCII characters without spaces;"
+              + " openssl rand -hex 32 prints such a token");
+    }
+    return lines.get(0);
+  }
+
+  /**
    * Whether others than its owner may use a file or directory.
    *
    * @param path of it.

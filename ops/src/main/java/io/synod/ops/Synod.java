@@ -131,9 +131,6 @@ public final class Synod implements Runnable {
   /** What must be set before the first class of a library loads. */
   private static void setUp() {
     setDefault("java.awt.headless", "true");
-    // Seconds: who sends half a request does not hold one of the status page's few threads for
-    // ever.
-    setDefault("sun.net.httpserver.maxReqTime", "5");
     setDefault("org.slf4j.simpleLogger.defaultLogLevel", "warn");
     setDefault("org.slf4j.simpleLogger.showDateTime", "true");
     setDefault("org.slf4j.simpleLogger.dateTimeFormat", "yyyy-MM-dd HH:mm:ss.SSS");
