@@ -1,5 +1,9 @@
 package io.synod.client;
 
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.UnknownHostException;
+
 /**
  * Where somebody listens: a host and a port. Only what can stand in an Aeron channel without
  * changing its meaning passes.
@@ -72,6 +76,25 @@ public record Endpoint(String host, int port) {
     return true;
   }
 
+  /**
+   * The URI of a page of an HTTP server at this endpoint. {@link URI} rejects some names that
+   * resolve, such as those with an underscore; such a name is looked up and replaced by its
+   * address.
+   *
+   * @param path starts with a slash and may have a query.
+   * @return a URI that the JDK's HTTP client accepts.
+   * @throws UnknownHostException if the name must be looked up and has no address.
+   */
+  public URI httpUri(final String path) throws UnknownHostException {
+    final URI uri = URI.create("http://" + this + path);
+    if (uri.getHost() != null) {
+      return uri;
+    }
+    final String address = InetAddress.getByName(host).getHostAddress();
+    return URI.create(
+        "http://" + (address.contains(":") ? "[" + address + "]" : address) + ":" + port + path);
+  }
+
   @Override
   public String toString() {
     return host + ":" + port;
@@ -83,7 +106,8 @@ public record Endpoint(String host, int port) {
           && host.length() > 2
           && host.substring(1, host.length() - 1).chars().allMatch(Endpoint::isIpv6);
     }
-    return host.chars().allMatch(c -> isDigit(c) || isLetter(c) || c == '.' || c == '-');
+    return host.chars()
+        .allMatch(c -> isDigit(c) || isLetter(c) || c == '.' || c == '-' || c == '_');
   }
 
   private static boolean isIpv6(final int c) {

@@ -11,13 +11,9 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.net.UnknownHostException;
 import java.nio.file.Path;
 
-/**
- * Looks up every member's host and tries every port that a node is to listen on, so that one that
- * is unknown or taken is told of at once.
- */
+/** Tries every port on which a node will listen, so that a port in use is reported at once. */
 final class EndpointCheck {
   private static final long DRIVER_TIMEOUT_MS = 5_000;
 
@@ -30,10 +26,14 @@ final class EndpointCheck {
    * @throws IllegalStateException naming the first that cannot be opened.
    */
   static void check(final NodeContext context) {
-    final Endpoint self = context.self().endpoint();
-    final InetAddress host = resolve(self, context.nodeId());
-    for (final ClusterMember each : context.clusterMembers()) {
-      resolve(each.endpoint(), each.member().id());
+    final Endpoint self = context.bindAddress();
+    final InetAddress host = new InetSocketAddress(self.host(), 0).getAddress();
+    if (!context.bind().reason().isEmpty()) {
+      new NodeLog(context.nodeId())
+          .onWarning(
+              "listens on all interfaces (%s) because its advertised host %s; set bind.address to"
+                      .formatted(self, context.bind().reason())
+                  + " choose the interface");
     }
     // An external driver keeps the ports of a node that died for a while, and gives them back to
     // it.
@@ -60,25 +60,18 @@ final class EndpointCheck {
     }
   }
 
-  /** The status page's port. */
+  /** The local port on which the HTTP server listens. */
   static int httpPort(final NodeContext context) {
-    return httpPort(context, context.self());
+    return context.httpPort().equals(NodeSettings.HTTP_BASE)
+        ? context.bindAddress().port()
+        : Integer.parseInt(context.httpPort());
   }
 
-  /** The same of another node, if it has the same setting. */
+  /** The advertised HTTP port of a member, assuming that it has the same setting. */
   static int httpPort(final NodeContext context, final ClusterMember member) {
     return context.httpPort().equals(NodeSettings.HTTP_BASE)
         ? member.endpoint().port()
         : Integer.parseInt(context.httpPort());
-  }
-
-  private static InetAddress resolve(final Endpoint endpoint, final int nodeId) {
-    try {
-      return InetAddress.getByName(endpoint.host());
-    } catch (final UnknownHostException e) {
-      throw new IllegalStateException(
-          "unknown host " + endpoint.host() + " of node " + nodeId + ": see members", e);
-    }
   }
 
   private static void checkUdp(
@@ -96,7 +89,7 @@ final class EndpointCheck {
               + e.getMessage()
               + (isInUse(e)
                   ? owner(context, e) + "; see members"
-                  : "; is the host in members this one?"),
+                  : "; bind.address must be an address of this host"),
           e);
     }
   }

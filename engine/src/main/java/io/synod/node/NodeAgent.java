@@ -132,7 +132,8 @@ final class NodeAgent implements Agent, Upcalls {
       // Both may read much, and from the launch on Aeron must be served.
       feed = new NodeFeed(context, () -> condition.role().isLeader(), log);
       snapshots = createSnapshots();
-      runtime = AeronRuntime.launch(PartSettings.transport(context, journal.incarnation()), log);
+      runtime =
+          AeronRuntime.launch(PartSettings.boundTransport(context, journal.incarnation()), log);
       audit = new NodeAudit(context, stateMachine, log);
       transport = new PeerTransport(runtime, this::createReplica, snapshots, audit, log);
       createClientSide();
@@ -469,7 +470,7 @@ final class NodeAgent implements Agent, Upcalls {
   }
 
   private Subscription subscribe(final Aeron aeron, final UnavailableImageHandler ended) {
-    final String endpoint = context.self().endpoint().toString();
+    final String endpoint = context.bindAddress().toString();
     try {
       return aeron.addSubscription(
           // What a client's stream has lost is asked for again every 50 ms: there may be thousands.

@@ -1,10 +1,12 @@
 package io.synod.node;
 
+import io.synod.client.Endpoint;
 import io.synod.journal.Durability;
 import io.synod.paxos.Configuration;
 import io.synod.service.Authenticator;
 import io.synod.service.Authoriser;
 import io.synod.transport.DriverMode;
+import io.synod.transport.HostNames;
 import io.synod.wire.MessageKeys;
 import io.synod.wire.PrivateFile;
 import java.nio.file.Path;
@@ -28,6 +30,7 @@ public final class NodeContext {
   private Authoriser authoriser;
   private MessageKeys keys;
   private String adminToken;
+  private BindAddress bind;
   private boolean concluded;
 
   /**
@@ -98,6 +101,43 @@ public final class NodeContext {
   /** All nodes, as in {@code 1=host:port,2=host:port/witness}. */
   public String members() {
     return get(NodeSettings.MEMBERS);
+  }
+
+  /**
+   * Sets the local address of all listening sockets.
+   *
+   * @param value a host or {@code host:port}; empty to derive it from {@link #members()}.
+   * @return this.
+   */
+  public NodeContext bindAddress(final String value) {
+    return put(NodeSettings.BIND_ADDRESS, value);
+  }
+
+  /**
+   * The local address of all listening sockets, once concluded. Peers and clients use the
+   * advertised address in {@link #self()} instead. The first call may look up host names.
+   *
+   * @return a numeric host, which may be the wildcard address, and the base port.
+   */
+  public Endpoint bindAddress() {
+    return bind().endpoint();
+  }
+
+  synchronized BindAddress bind() {
+    if (bind == null) {
+      if (!clusterMembers.stream().allMatch(member -> member.endpoint().isNumeric())) {
+        HostNames.shortenJvmCache();
+      }
+      final List<Endpoint> peers =
+          clusterMembers.stream()
+              .filter(member -> member.member().id() != nodeId())
+              .map(ClusterMember::endpoint)
+              .toList();
+      bind =
+          BindAddress.choose(
+              get(NodeSettings.BIND_ADDRESS), self().endpoint(), peers, HostNames.SYSTEM);
+    }
+    return bind;
   }
 
   /** Sets {@link #phase1Quorum()}. */

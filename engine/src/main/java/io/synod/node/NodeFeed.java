@@ -40,7 +40,7 @@ final class NodeFeed implements AutoCloseable {
   /** The node's own place among its ports, on which it hears no member, where it has one for it. */
   static PeerAddress ownPlace(final NodeContext context) {
     final PeerAddress address =
-        new PeerAddress(context.self().endpoint().host(), context.self().endpoint().port());
+        new PeerAddress(context.bindAddress().host(), context.bindAddress().port());
     return PeerAddress.parse(
         address.memberEndpoint(context.configuration().indexOf(context.nodeId())));
   }

@@ -48,6 +48,18 @@ final class NodeSettings {
               + " hear the k-th member (UDP, its own place unused). /witness after it votes only,"
               + " /observer learns only, /proposer has no vote");
 
+  static final Setting<String> BIND_ADDRESS =
+      new Setting<>(
+          "bind.address",
+          "",
+          false,
+          text -> text,
+          text -> text,
+          BindAddress::problemOf,
+          "Local address of all listening sockets, if it differs from this node's address in members:"
+              + " a host, or host:port for a port mapping. If empty, the node listens on its address in"
+              + " members, or on all interfaces if peers could not reach it there");
+
   static final Setting<Long> QUORUM_PHASE1 =
       number("quorum.phase1", 0L, 0, 32, "Acceptors that make a leader; 0 for the majority");
 
@@ -400,6 +412,7 @@ final class NodeSettings {
           CLUSTER_ID,
           NODE_ID,
           MEMBERS,
+          BIND_ADDRESS,
           QUORUM_PHASE1,
           QUORUM_PHASE2,
           DATA_DIR,

@@ -126,6 +126,12 @@ final class PartSettings {
         Math.max(1, (int) (mark.getValue() >>> 1)), own.members(), own.quorums());
   }
 
+  /** The transport's settings with the bind address, for which host names may be looked up. */
+  static TransportSettings boundTransport(final NodeContext context, final long incarnation) {
+    final Endpoint bind = context.bindAddress();
+    return transport(context, incarnation).bindAddress(new PeerAddress(bind.host(), bind.port()));
+  }
+
   static TransportSettings transport(final NodeContext context, final long incarnation) {
     final TransportSettings settings =
         new TransportSettings()

@@ -374,7 +374,7 @@ public final class SynodNode implements AutoCloseable, StatusSource {
 
   private void startStatusServer() {
     if (!context.httpPort().equals(NodeSettings.HTTP_OFF)) {
-      final String host = context.self().endpoint().host();
+      final String host = context.bindAddress().host();
       statusServer =
           new StatusServer(
               host.startsWith("[") ? host.substring(1, host.length() - 1) : host,

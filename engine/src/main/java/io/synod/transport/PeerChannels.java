@@ -80,9 +80,7 @@ final class PeerChannels {
 
   /** Where this node hears a sender. */
   String endpointOf(final int senderId) {
-    return settings
-        .address(settings.nodeId())
-        .memberEndpoint(settings.configuration().indexOf(senderId));
+    return settings.bindAddress().memberEndpoint(settings.configuration().indexOf(senderId));
   }
 
   /** Where a receiver hears this node. */

@@ -40,6 +40,7 @@ public final class TransportSettings {
   private Durability durability = Durability.REPLICATED;
   private MessageKeys keys;
   private final Map<Integer, PeerAddress> addresses = new LinkedHashMap<>();
+  private PeerAddress bindAddress;
 
   private DriverMode driverMode = DriverMode.INVOKER;
   private Path aeronDirectory;
@@ -178,6 +179,26 @@ public final class TransportSettings {
    */
   public TransportSettings address(final int id, final PeerAddress address) {
     addresses.put(id, address);
+    return this;
+  }
+
+  /**
+   * The local address on which this node listens.
+   *
+   * @return by default this node's advertised address.
+   */
+  public PeerAddress bindAddress() {
+    return bindAddress == null ? address(nodeId) : bindAddress;
+  }
+
+  /**
+   * Sets {@link #bindAddress()}.
+   *
+   * @param address a numeric host and the base port.
+   * @return this.
+   */
+  public TransportSettings bindAddress(final PeerAddress address) {
+    this.bindAddress = address;
     return this;
   }
 

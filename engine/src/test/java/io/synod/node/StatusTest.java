@@ -123,21 +123,34 @@ class StatusTest {
     allowed.forEach((name, list) -> assertNotEquals(Integer.toString(core), list, name));
   }
 
-  @Test
-  void shouldNameTheMemberAndWriteNothingWhenItsHostIsUnknown() {
+  @ParameterizedTest
+  @ValueSource(strings = {"192.0.2.1", "no.such.host.invalid"})
+  void shouldServeOnAllInterfacesIfItsAdvertisedHostIsNotLocal(final String host) throws Exception {
     final NodeContext context =
-        context().founding(true).members("7=127.0.0.1:22400,8=no.such.host.invalid:22410");
-    final IllegalStateException thrown =
-        assertThrows(
-            IllegalStateException.class, () -> SynodNode.launch(context, new EchoMachine()));
-    assertEquals("unknown host no.such.host.invalid of node 8: see members", thrown.getMessage());
-    assertFalse(Files.exists(directory.resolve("identity")));
+        context().founding(true).members("7=" + host + ":22400,8=no.such.host.invalid:22410");
+    try (SynodNode node = SynodNode.launch(context, new EchoMachine())) {
+      assertEquals("", node.failure());
+      assertEquals(200, get("/status").statusCode());
+    }
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"192.0.2.1:22400", "no.such.host.invalid:22400"})
-  void shouldNameTheHostAndWriteNothingWhenItIsNotThisOne(final String endpoint) {
-    final NodeContext context = context().founding(true).members("7=" + endpoint);
+  @Test
+  void shouldServeClientsAndHttpOnTheBindAddress() throws Exception {
+    final NodeContext context =
+        context().founding(true).members("7=192.0.2.1:9000").bindAddress(ENDPOINT);
+    try (SynodNode node = SynodNode.launch(context, new EchoMachine());
+        SynodClient client =
+            SynodClient.connect(new ClientContext().clusterId(3).ingressEndpoints(ENDPOINT))) {
+      client.call(new UnsafeBuffer(new byte[8]), 0, 8, Duration.ofSeconds(30));
+      assertEquals("", node.failure());
+      assertEquals(200, get("/status").statusCode());
+    }
+  }
+
+  @Test
+  void shouldNameTheHostAndWriteNothingIfTheBindAddressIsNotLocal() {
+    final String endpoint = "192.0.2.1:22400";
+    final NodeContext context = context().founding(true).bindAddress(endpoint);
     final IllegalStateException thrown =
         assertThrows(
             IllegalStateException.class, () -> SynodNode.launch(context, new EchoMachine()));

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.Writer;
-import java.net.URI;
 import java.net.UnknownHostException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -196,7 +195,7 @@ public record NodeStatus(
   public static Download openSnapshot(final Endpoint endpoint, final long instance)
       throws IOException, InterruptedException {
     final HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://" + endpoint + "/snapshot/" + instance)).build();
+        HttpRequest.newBuilder(endpoint.httpUri("/snapshot/" + instance)).build();
     final HttpResponse<InputStream> response =
         HTTP.send(request, HttpResponse.BodyHandlers.ofInputStream());
     if (response.statusCode() != OK) {
@@ -251,7 +250,7 @@ public record NodeStatus(
   private static JsonObject get(final Endpoint endpoint, final String path)
       throws IOException, InterruptedException {
     final HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://" + endpoint + path)).timeout(TIMEOUT).build();
+        HttpRequest.newBuilder(endpoint.httpUri(path)).timeout(TIMEOUT).build();
     final HttpResponse<String> response = HTTP.send(request, HttpResponse.BodyHandlers.ofString());
     if (response.statusCode() != OK) {
       throw new IOException(endpoint + " answers " + response.statusCode() + " to " + path);
@@ -262,7 +261,7 @@ public record NodeStatus(
   private static JsonObject post(final Endpoint endpoint, final String path)
       throws IOException, InterruptedException {
     final HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://" + endpoint + path))
+        HttpRequest.newBuilder(endpoint.httpUri(path))
             .timeout(POST_TIMEOUT)
             .POST(HttpRequest.BodyPublishers.noBody())
             .build();
