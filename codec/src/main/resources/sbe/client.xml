@@ -50,6 +50,7 @@
       <validValue name="QUERY" description="Answers to queries, as of the last instance that was applied">1</validValue>
       <validValue name="REFUSED_QUERY" description="Why queries are not answered, in words">2</validValue>
       <validValue name="REFUSED_COMMAND" description="Why commands were not applied, and never will be, in words: their clients may not send them">3</validValue>
+      <validValue name="EVICTED_COMMAND" description="Commands that were processed earlier and whose replies are no longer cached; no payload">4</validValue>
     </enum>
     <enum name="ReadKind" encodingType="uint8">
       <validValue name="CONFIRMED" description="Sees all that was answered before, by a quorum's word">1</validValue>

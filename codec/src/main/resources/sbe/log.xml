@@ -60,6 +60,7 @@
     <field name="timeoutNs" id="3" type="int64" description="Silence in log time after which the session may expire, in nanoseconds"/>
     <field name="window" id="4" type="int32" description="Most commands that the client may have open, from 1"/>
     <field name="maxSessions" id="5" type="int32" description="Most sessions at once: beyond, none is opened"/>
+    <field name="replyCacheBytes" id="6" type="int64" description="Limit on the cached replies of all sessions from this entry on, in bytes"/>
   </sbe:message>
 
   <sbe:message name="SessionMark" id="5" description="Stands behind the Entry of SESSION_CLOSE, SESSION_KEEP_ALIVE and SESSION_EXPIRE">

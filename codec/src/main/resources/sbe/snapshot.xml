@@ -48,6 +48,7 @@
 
   <sbe:message name="SessionTable" id="4" description="Begins the section SESSIONS, without a message header">
     <field name="pushes" id="2" type="int64" description="Messages that the state machine has sent to all sessions"/>
+    <field name="replyCacheBytes" id="3" type="int64" description="Limit on the cached replies of all sessions, in bytes"/>
     <field name="count" id="1" type="int32" description="Sessions that follow"/>
   </sbe:message>
 
@@ -58,7 +59,8 @@
     <field name="timeoutNs" id="4" type="int64" description="Silence in log time after which it may expire, in nanoseconds"/>
     <field name="lastActiveNs" id="5" type="int64" description="The cluster's time when the log last named it"/>
     <field name="confirmedThrough" id="6" type="int64" description="Its client has the replies up to this command"/>
-    <field name="appliedThrough" id="7" type="int64" description="Its last command that was applied: a KeptReply for each behind confirmedThrough"/>
+    <field name="evictedThrough" id="12" type="int64" description="No reply up to this command is cached; at least confirmedThrough"/>
+    <field name="appliedThrough" id="7" type="int64" description="Its last command that was applied: a KeptReply for each after evictedThrough"/>
     <field name="attempt" id="8" type="int64" description="The client's last attempt to connect that the log has named; 0 where there was none"/>
     <field name="pushOffset" id="10" type="int64" description="Messages to this session alone, less those to all before it was opened: with SessionTable.pushes, the number of its last one"/>
     <field name="window" id="9" type="int32" description="Most commands that its client may have open"/>

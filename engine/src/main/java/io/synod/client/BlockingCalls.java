@@ -17,10 +17,10 @@ final class BlockingCalls {
   private final UnsafeBuffer replyView = new UnsafeBuffer(new byte[0]);
   private final IdleStrategy idle = new SharedCoreIdleStrategy();
   private long awaited;
-  private String refusal;
+  private RuntimeException failure;
 
   /** Of another command or query, while a caller waited: it would take it for its own. */
-  private RefusedException deferred;
+  private RuntimeException deferred;
 
   BlockingCalls(
       final SynodClient client,
@@ -51,7 +51,7 @@ final class BlockingCalls {
       sequence = client.offer(buffer, offset, length);
     }
     awaited = sequence;
-    refusal = null;
+    failure = null;
     try {
       while (commands.isOpen(sequence)) {
         if (isPast(deadlineNs)) {
@@ -69,8 +69,8 @@ final class BlockingCalls {
     } finally {
       awaited = 0;
     }
-    if (refusal != null) {
-      throw new RefusedException("command refused: " + refusal);
+    if (failure != null) {
+      throw failure;
     }
     return replyView;
   }
@@ -115,13 +115,13 @@ final class BlockingCalls {
     replyView.wrap(reply, 0, length);
   }
 
-  void onRefused(final String reason) {
-    refusal = reason;
+  void onFailure(final RuntimeException reason) {
+    failure = reason;
   }
 
   /** Throws the first refusal that no listener took while a caller waited, once. */
   void throwDeferred() {
-    final RefusedException first = deferred;
+    final RuntimeException first = deferred;
     if (first != null) {
       deferred = null;
       throw first;
@@ -153,7 +153,7 @@ final class BlockingCalls {
   private void pollOrYield() {
     try {
       idle.idle(client.pollWhileWaiting());
-    } catch (final RefusedException e) {
+    } catch (final RefusedException | ReplyEvictedException e) {
       deferred = deferred == null ? e : deferred;
     }
   }

@@ -65,6 +65,13 @@ public interface EgressHandler {
   void onCommandRefused(long sequence, Refusal reason, String text);
 
   /**
+   * A command was processed earlier, and its reply is no longer cached.
+   *
+   * @param sequence of the command.
+   */
+  default void onReplyEvicted(final long sequence) {}
+
+  /**
    * A node asks the client to prove who it is, before it says anything else.
    *
    * @param attempt that is answered.

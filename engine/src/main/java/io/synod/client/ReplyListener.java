@@ -28,4 +28,15 @@ public interface ReplyListener {
   default void onRefused(final long sequence, final String reason) {
     throw new RefusedException("command refused: sequence=" + sequence + " reason=" + reason);
   }
+
+  /**
+   * The cluster processed a command exactly once, but evicted its reply before this client received
+   * it. Later commands are not affected. By default, {@link SynodClient#poll} throws {@link
+   * ReplyEvictedException}.
+   *
+   * @param sequence of the command.
+   */
+  default void onReplyEvicted(final long sequence) {
+    throw new ReplyEvictedException(sequence);
+  }
 }

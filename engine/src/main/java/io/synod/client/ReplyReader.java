@@ -60,6 +60,8 @@ final class ReplyReader {
         } else if (kind == ReplyKind.REFUSED_COMMAND.value()) {
           final String reason = buffer.getStringWithoutLengthAscii(payload, payloadLength);
           handler.onCommandRefused(reply.sequence(), Refusal.NOT_AUTHORISED, reason);
+        } else if (kind == ReplyKind.EVICTED_COMMAND.value()) {
+          handler.onReplyEvicted(reply.sequence());
         } else {
           handler.onAnswer(
               reply.sequence(),

@@ -285,7 +285,7 @@ final class RequestLoop implements Runnable {
   private static void tellLate(final Runnable refusal) {
     try {
       refusal.run();
-    } catch (final RefusedException ignored) {
+    } catch (final RefusedException | ReplyEvictedException ignored) {
       // Nobody listens for it, and its caller was answered: no reason to end the client for all.
     }
   }
@@ -313,6 +313,16 @@ final class RequestLoop implements Runnable {
         tellLate(() -> lateReplies.onRefused(sequence, reason));
       } else {
         request.fail(new RefusedException("command refused: " + reason));
+      }
+    }
+
+    @Override
+    public void onReplyEvicted(final long sequence) {
+      final Request<?> request = commands.remove(sequence);
+      if (request == null) {
+        tellLate(() -> lateReplies.onReplyEvicted(sequence));
+      } else {
+        request.fail(new ReplyEvictedException(sequence));
       }
     }
   }

@@ -606,9 +606,24 @@ public final class SynodClient implements AutoCloseable {
       if (!commands.complete(sequence)) {
         repeatedReplies++;
       } else if (calls.isAwaited(sequence)) {
-        calls.onRefused(words);
+        calls.onFailure(new RefusedException("command refused: " + words));
       } else {
         replies.onRefused(sequence, words);
+      }
+    }
+
+    @Override
+    public void onReplyEvicted(final long sequence) {
+      connection.onHeard();
+      if (closed) {
+        return;
+      }
+      if (!commands.complete(sequence)) {
+        repeatedReplies++;
+      } else if (calls.isAwaited(sequence)) {
+        calls.onFailure(new ReplyEvictedException(sequence));
+      } else {
+        replies.onReplyEvicted(sequence);
       }
     }
 

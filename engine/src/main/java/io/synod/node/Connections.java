@@ -20,6 +20,7 @@ import java.util.function.ToIntFunction;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.EpochNanoClock;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The clients of this node, and what they are sent. A reply that a client does not take at once is
@@ -39,6 +40,8 @@ final class Connections implements ReplySink, QueryApplier.Sink {
 
   /** Of the session's timeout: so that who goes on reading still has the session. */
   private static final int UNREAD_SHARE = 4;
+
+  private static final DirectBuffer NO_PAYLOAD = new UnsafeBuffer(new byte[0]);
 
   private final Outlets outlets;
   private final EgressPublisher publisher;
@@ -259,6 +262,11 @@ final class Connections implements ReplySink, QueryApplier.Sink {
       final int offset,
       final int length) {
     reply(ReplyKind.REFUSED_COMMAND, sessionId, sequence, instance, buffer, offset, length);
+  }
+
+  @Override
+  public void onReplyEvicted(final long sessionId, final long sequence) {
+    reply(ReplyKind.EVICTED_COMMAND, sessionId, sequence, 0, NO_PAYLOAD, 0, 0);
   }
 
   private void reply(

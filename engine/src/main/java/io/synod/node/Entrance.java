@@ -18,6 +18,7 @@ final class Entrance {
   private final Long2ObjectHashMap<Connection> bySession;
   private final int limit;
   private final int maxWindow;
+  private final long replyCacheBytes;
   private final long timeoutNs;
   private final boolean hasState;
   private CommandProposer proposer;
@@ -32,7 +33,8 @@ final class Entrance {
     this.clients = clients;
     this.bySession = bySession;
     limit = context.sessionLimit();
-    maxWindow = context.grantedWindow();
+    maxWindow = context.sessionWindow();
+    replyCacheBytes = context.replyCacheBytes();
     timeoutNs = TimeUnit.MILLISECONDS.toNanos(context.sessionTimeoutMs());
     hasState = context.self().member().isLearner();
   }
@@ -40,6 +42,7 @@ final class Entrance {
   void start(final SessionTable table, final CommandProposer proposer) {
     this.table = table;
     this.proposer = proposer;
+    proposer.replyCacheBytes(replyCacheBytes);
   }
 
   /** Clients whose commands are taken. */

@@ -27,7 +27,7 @@ final class MissedReplies {
 
   /** Whether sessions keep such replies: not the answers to queries. */
   static boolean isKept(final ReplyKind kind) {
-    return kind == ReplyKind.COMMAND || kind == ReplyKind.REFUSED_COMMAND;
+    return kind != ReplyKind.QUERY && kind != ReplyKind.REFUSED_QUERY;
   }
 
   /** Sends some of them again, up to where the client takes no more. */

@@ -507,6 +507,9 @@ final class NodeAgent implements Agent, Upcalls {
     counters.add("queries refused", queries::refused);
     counters.add("sessions", () -> applier.sessions().size());
     counters.add("sessions expired", applier::expired);
+    counters.add("reply cache bytes", () -> applier.sessions().replyCache().bytes());
+    counters.add(NodeCounters.REPLY_CACHE_LIMIT, () -> applier.sessions().replyCache().limit());
+    counters.add("replies evicted", applier::evicted);
     counters.add("timers", () -> applier.tables().timers().size());
     counters.add("cluster time in ns", applier::clusterTimeNs);
     counters.add("longest duty cycle in ns", () -> longestGapNs);

@@ -20,9 +20,6 @@ import java.util.Map;
  * default: {@link #describe()}.
  */
 public final class NodeContext {
-  /** Most bytes of unconfirmed replies that one session may come to. */
-  private static final int MAX_KEPT_BYTES = 1 << 29;
-
   private final SettingValues values = new SettingValues();
   private List<ClusterMember> clusterMembers = List.of();
   private Configuration configuration;
@@ -526,9 +523,14 @@ public final class NodeContext {
     return (int) (long) get(NodeSettings.SESSION_WINDOW);
   }
 
-  /** The most that a client is granted: also bounded by what the kept replies would take. */
-  int grantedWindow() {
-    return Math.max(1, Math.min(sessionWindow(), MAX_KEPT_BYTES / Math.max(1, maxReplyLength())));
+  /** Sets {@link #replyCacheBytes()}. */
+  public NodeContext replyCacheBytes(final long value) {
+    return put(NodeSettings.REPLY_CACHE_BYTES, value);
+  }
+
+  /** The limit on the unconfirmed replies of all sessions together, in bytes. */
+  public long replyCacheBytes() {
+    return get(NodeSettings.REPLY_CACHE_BYTES);
   }
 
   /** Sets {@link #sessionTimeoutMs()}. */

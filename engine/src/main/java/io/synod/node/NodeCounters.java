@@ -16,6 +16,8 @@ import org.agrona.concurrent.status.AtomicCounter;
 /** Copies what a node's parts count to where it can be read from outside. */
 final class NodeCounters {
   /** Counter of the first instance that is damaged and not repaired; 0 for none. */
+  static final String REPLY_CACHE_LIMIT = "reply cache limit";
+
   static final String FIRST_DAMAGED = "first damaged instance";
 
   private static final long STEADY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);

@@ -11,6 +11,7 @@ import io.synod.journal.Durability;
 import io.synod.journal.JournalSettings;
 import io.synod.paxos.LeaseTerms;
 import io.synod.paxos.ReplicaSettings;
+import io.synod.session.ReplyCache;
 import io.synod.transport.DriverMode;
 import io.synod.transport.TransportSettings;
 import java.util.List;
@@ -337,6 +338,16 @@ final class NodeSettings {
           "Silence after which a client's session ends; one that leaves its replies unread for a"
               + " quarter of it is cut off");
 
+  static final Setting<Long> REPLY_CACHE_BYTES =
+      number(
+          "reply.cache.bytes",
+          ReplyCache.DEFAULT_LIMIT,
+          ReplyCache.MIN_LIMIT,
+          ReplyCache.MAX_LIMIT,
+          "Bytes of unconfirmed replies cached for all sessions together, in direct memory; above it,"
+              + " the sessions that hold the most lose their oldest replies. Use the same value on"
+              + " every node: the leader's applies when it next opens a session");
+
   static final Setting<Long> REPLY_BUFFER_LENGTH =
       number(
           "reply.buffer.length",
@@ -448,6 +459,7 @@ final class NodeSettings {
           SESSION_LIMIT,
           SESSION_WINDOW,
           SESSION_TIMEOUT_MS,
+          REPLY_CACHE_BYTES,
           REPLY_BUFFER_LENGTH,
           HTTP_PORT,
           ADMIN_TOKEN_FILE,

@@ -72,6 +72,7 @@ public final class BatchBuilder {
   private long lastSessionId;
   private long lastAttempt;
   private long lastSequence;
+  private long replyCacheBytes = ReplyCache.DEFAULT_LIMIT;
 
   /**
    * Makes the buffer.
@@ -239,6 +240,15 @@ public final class BatchBuilder {
   }
 
   /**
+   * Sets the limit on cached replies that {@link #appendOpen} writes into the log.
+   *
+   * @param bytes of all sessions together.
+   */
+  public void replyCacheBytes(final long bytes) {
+    replyCacheBytes = bytes;
+  }
+
+  /**
    * Appends the opening of a session.
    *
    * @param clientId half of the client's random number.
@@ -267,7 +277,8 @@ public final class BatchBuilder {
         .nonce(nonce)
         .timeoutNs(timeoutNs)
         .window(window)
-        .maxSessions(limit);
+        .maxSessions(limit)
+        .replyCacheBytes(replyCacheBytes);
     buffer.putBytes(length + SESSION_OPEN_LENGTH, name);
     end(entryLength, false);
     return true;

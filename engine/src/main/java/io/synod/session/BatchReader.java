@@ -174,6 +174,14 @@ public final class BatchReader {
     require(index < 1 << SessionTable.INDEX_BITS, instance, "too many entries", "index", index);
     open.wrap(buffer, block, SessionOpenDecoder.BLOCK_LENGTH, SessionOpenDecoder.SCHEMA_VERSION);
     require(open.window() >= 1, instance, "a session without a window", "window", open.window());
+    final long cacheBytes = open.replyCacheBytes();
+    require(
+        ReplyCache.isLimit(cacheBytes),
+        instance,
+        "an invalid reply cache limit",
+        "bytes",
+        cacheBytes);
+    handler.onReplyCacheLimit(cacheBytes);
     handler.onSessionOpen(
         clusterTimeNs,
         SessionTable.idOf(instance, index),

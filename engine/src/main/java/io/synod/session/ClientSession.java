@@ -27,7 +27,7 @@ public final class ClientSession {
       final long timeoutNs,
       final int window,
       final String principal,
-      final long confirmedThrough,
+      final KeptReplies replies,
       final long lastActiveNs) {
     this.id = id;
     this.clientId = clientId;
@@ -36,7 +36,7 @@ public final class ClientSession {
     this.window = window;
     this.principal = principal;
     this.lastActiveNs = lastActiveNs;
-    replies = new KeptReplies(confirmedThrough);
+    this.replies = replies;
   }
 
   /**
@@ -121,6 +121,15 @@ public final class ClientSession {
     return replies.confirmedThrough();
   }
 
+  /**
+   * Returns the last command whose reply is no longer cached.
+   *
+   * @return the sequence; above {@link #confirmedThrough()} if unconfirmed replies were evicted.
+   */
+  public long evictedThrough() {
+    return replies.evictedThrough();
+  }
+
   KeptReplies replies() {
     return replies;
   }
@@ -174,6 +183,7 @@ public final class ClientSession {
     hash = Hash.add(Hash.add(Hash.add(hash, timeoutNs), window), lastActiveNs);
     hash = Hash.add(hash, principal.hashCode());
     hash = Hash.add(Hash.add(Hash.add(hash, attempt), confirmedThrough()), appliedThrough());
+    hash = Hash.add(hash, evictedThrough());
     return Hash.mix(Hash.add(Hash.add(hash, pushOffset), replies.hash()));
   }
 

@@ -41,6 +41,7 @@ public final class CommandApplier {
   private long ended;
   private long outdated;
   private long expired;
+  private long evicted;
 
   /**
    * Connects the parts, and drops what the state machine sends of its own accord.
@@ -119,20 +120,23 @@ public final class CommandApplier {
   }
 
   /**
-   * Gives a reply that a session has kept to the sink, as it was.
+   * Gives a reply that a session has kept to the sink, or reports that it was evicted.
    *
    * @param sessionId of the client.
    * @param sequence of the command, as {@link #firstKept} gave it.
    */
   public void replyAgain(final long sessionId, final long sequence) {
     final KeptReplies kept = sessions.find(sessionId).replies();
-    final long instance = kept.instance(sequence);
-    final int offset = kept.offset(sequence);
-    final int length = kept.length(sequence);
-    if (kept.isRefusal(sequence)) {
-      replies.onCommandRefused(sessionId, sequence, instance, kept.buffer(), offset, length);
+    if (sequence <= kept.evictedThrough()) {
+      replies.onReplyEvicted(sessionId, sequence);
+      return;
+    }
+    final KeptReplies.Reader reply = kept.read(sequence);
+    final long instance = reply.instance();
+    if (reply.isRefusal()) {
+      replies.onCommandRefused(sessionId, sequence, instance, reply.payload(), 0, reply.length());
     } else {
-      replies.onReply(sessionId, sequence, instance, kept.buffer(), offset, length);
+      replies.onReply(sessionId, sequence, instance, reply.payload(), 0, reply.length());
     }
   }
 
@@ -246,6 +250,19 @@ public final class CommandApplier {
     return expired;
   }
 
+  /**
+   * Unconfirmed replies evicted from the cache since the start of the process.
+   *
+   * @return from 0.
+   */
+  public long evicted() {
+    return evicted;
+  }
+
+  private void enforceReplyLimit() {
+    evicted += sessions.replyCache().enforceLimit();
+  }
+
   private void advance(final long batchTimeNs) {
     clusterTimeNs = Math.max(clusterTimeNs, batchTimeNs);
     host.moveTo(instance, clusterTimeNs);
@@ -267,6 +284,7 @@ public final class CommandApplier {
       if (session != null) {
         commands++;
         host.onCommand(session, sequence, buffer, offset, length);
+        enforceReplyLimit();
       }
     }
 
@@ -284,6 +302,7 @@ public final class CommandApplier {
         refused++;
         session.replies().add(instance, true, buffer, offset, length);
         replies.onCommandRefused(sessionId, sequence, instance, buffer, offset, length);
+        enforceReplyLimit();
       }
     }
 
@@ -324,6 +343,12 @@ public final class CommandApplier {
     }
 
     @Override
+    public void onReplyCacheLimit(final long bytes) {
+      sessions.replyCache().limit(bytes);
+      enforceReplyLimit();
+    }
+
+    @Override
     public void onSessionOpen(
         final long batchTimeNs,
         final long sessionId,
@@ -343,7 +368,14 @@ public final class CommandApplier {
       if (isNew) {
         session =
             new ClientSession(
-                sessionId, clientId, nonce, timeoutNs, window, principal, 0, clusterTimeNs);
+                sessionId,
+                clientId,
+                nonce,
+                timeoutNs,
+                window,
+                principal,
+                sessions.replyCache().open(0, 0),
+                clusterTimeNs);
         sessions.open(session);
       }
       session.onActive(clusterTimeNs);

@@ -93,6 +93,15 @@ public final class CommandProposer {
   }
 
   /**
+   * Sets the limit on cached replies that {@link #open} proposes.
+   *
+   * @param bytes of all sessions together.
+   */
+  public void replyCacheBytes(final long bytes) {
+    batch.replyCacheBytes(bytes);
+  }
+
+  /**
    * Takes the opening of a session.
    *
    * @param clientId half of the client's random number.

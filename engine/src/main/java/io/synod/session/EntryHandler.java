@@ -56,6 +56,13 @@ public interface EntryHandler {
       final int length) {}
 
   /**
+   * Reports the leader's limit on cached replies. It is part of every entry that opens a session.
+   *
+   * @param bytes of all sessions together, from this entry on.
+   */
+  default void onReplyCacheLimit(final long bytes) {}
+
+  /**
    * A client opens a session, or asks again for the one that it has.
    *
    * @param clusterTimeNs that the leader stamped on the batch.

@@ -36,6 +36,14 @@ public interface ReplySink {
       final int offset,
       final int length) {}
 
+  /**
+   * A command that was processed earlier came again, and its reply is no longer cached.
+   *
+   * @param sessionId of the client.
+   * @param sequence of the command.
+   */
+  default void onReplyEvicted(final long sessionId, final long sequence) {}
+
   /** The last command of the batch was applied: what replies were gathered can go out. */
   void onBatchApplied();
 

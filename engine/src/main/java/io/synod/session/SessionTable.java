@@ -38,6 +38,7 @@ public final class SessionTable {
 
   private Map<Client, ClientSession> byClient = new HashMap<>();
   private final UnsafeBuffer block = new UnsafeBuffer(new byte[SessionEncoder.BLOCK_LENGTH]);
+  private ReplyCache replyCache = new ReplyCache();
   private ClientSession last;
 
   /** Messages that the state machine has sent to all sessions. */
@@ -105,6 +106,15 @@ public final class SessionTable {
     return pushes + session.pushOffset();
   }
 
+  /**
+   * Returns the cache of all sessions' unconfirmed replies.
+   *
+   * @return the cache; loading a snapshot replaces it.
+   */
+  public ReplyCache replyCache() {
+    return replyCache;
+  }
+
   void onPushToAll() {
     pushes++;
   }
@@ -126,6 +136,7 @@ public final class SessionTable {
   }
 
   void remove(final ClientSession session) {
+    replyCache.close(session.replies());
     byId.remove(session.id());
     byClient.remove(new Client(session.clientId(), session.nonce()));
     last = null;
@@ -139,7 +150,11 @@ public final class SessionTable {
   public void save(final SnapshotOutput output) {
     final long[] ids = byId.keySet().stream().mapToLong(Long::longValue).toArray();
     Arrays.sort(ids);
-    new SessionTableEncoder().wrap(block, 0).pushes(pushes).count(ids.length);
+    new SessionTableEncoder()
+        .wrap(block, 0)
+        .pushes(pushes)
+        .replyCacheBytes(replyCache.limit())
+        .count(ids.length);
     output.write(block, 0, SessionTableEncoder.BLOCK_LENGTH);
     for (final long id : ids) {
       save(byId.get(id), output);
@@ -161,6 +176,10 @@ public final class SessionTable {
         new SessionTableDecoder()
             .wrap(block, 0, SessionTableDecoder.BLOCK_LENGTH, SessionTableDecoder.SCHEMA_VERSION);
     pushes = table.pushes();
+    final long limit = table.replyCacheBytes();
+    require(ReplyCache.isLimit(limit), "replyCacheBytes", limit);
+    replyCache = new ReplyCache();
+    replyCache.limit(limit);
     final int count = table.count();
     require(count >= 0, "count", count);
     long before = 0;
@@ -180,6 +199,7 @@ public final class SessionTable {
   public void replaceBy(final SessionTable other) {
     byId = other.byId;
     byClient = other.byClient;
+    replyCache = other.replyCache;
     pushes = other.pushes;
     last = null;
   }
@@ -190,7 +210,7 @@ public final class SessionTable {
    * @return the hash. Takes time proportional to the number of sessions, not to what they keep.
    */
   public long hash() {
-    final long[] sum = {Hash.add(byId.size(), pushes)};
+    final long[] sum = {Hash.add(Hash.add(byId.size(), pushes), replyCache.limit())};
     byId.values().forEach(session -> sum[0] += session.hash());
     return sum[0];
   }
@@ -205,6 +225,7 @@ public final class SessionTable {
         .timeoutNs(session.timeoutNs())
         .lastActiveNs(session.lastActiveNs())
         .confirmedThrough(session.confirmedThrough())
+        .evictedThrough(session.evictedThrough())
         .appliedThrough(session.appliedThrough())
         .attempt(session.attempt())
         .pushOffset(session.pushOffset())
@@ -216,14 +237,17 @@ public final class SessionTable {
     }
     final KeptReplies replies = session.replies();
     final KeptReplyEncoder reply = new KeptReplyEncoder();
-    for (long i = session.confirmedThrough() + 1; i <= session.appliedThrough(); i++) {
+    for (long i = session.evictedThrough() + 1; i <= session.appliedThrough(); i++) {
+      final KeptReplies.Reader cached = replies.scan(i);
       reply
           .wrap(block, 0)
-          .instance(replies.instance(i))
-          .length(replies.length(i))
-          .refused((short) (replies.isRefusal(i) ? 1 : 0));
+          .instance(cached.instance())
+          .length(cached.length())
+          .refused((short) (cached.isRefusal() ? 1 : 0));
       output.write(block, 0, KeptReplyEncoder.BLOCK_LENGTH);
-      replies.write(i, output);
+      if (cached.length() > 0) {
+        output.write(cached.payload(), 0, cached.length());
+      }
     }
   }
 
@@ -238,6 +262,8 @@ public final class SessionTable {
     require(window >= 1 && window <= MAX_WINDOW, "window", window);
     require(confirmed >= 0, "confirmedThrough", confirmed);
     require(applied >= confirmed && applied - confirmed <= window, "appliedThrough", applied);
+    final long evicted = decoder.evictedThrough();
+    require(evicted >= confirmed && evicted <= applied, "evictedThrough", evicted);
     final ClientSession session =
         new ClientSession(
             decoder.sessionId(),
@@ -246,12 +272,13 @@ public final class SessionTable {
             decoder.timeoutNs(),
             window,
             loadPrincipal(decoder.principalLength(), input),
-            confirmed,
+            replyCache.open(confirmed, evicted),
             decoder.lastActiveNs());
     session.onAttempt(decoder.attempt());
     session.pushOffset(decoder.pushOffset());
-    for (long i = confirmed + 1; i <= applied; i++) {
+    for (long i = evicted + 1; i <= applied; i++) {
       loadReply(session.replies(), input);
+      require(replyCache.bytes() <= replyCache.limit(), "cachedBytes", replyCache.bytes());
     }
     return session;
   }

@@ -106,7 +106,7 @@ final class ClientMessages {
   /** How the commands are named whose {@link #replies} these are. */
   long subject() {
     final short kind = replies.kindRaw();
-    return kind == ReplyKind.COMMAND.value() || kind == ReplyKind.REFUSED_COMMAND.value()
+    return kind != ReplyKind.QUERY.value() && kind != ReplyKind.REFUSED_QUERY.value()
         ? replies.sessionId()
         : Subject.QUERY;
   }

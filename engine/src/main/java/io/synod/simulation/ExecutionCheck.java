@@ -28,7 +28,11 @@ final class ExecutionCheck {
 
   /** A chosen value, and what state machines were told and asked for in it, besides commands. */
   private record Batch(
-      long instance, List<SessionModel.Due> due, long timeNs, List<Object> account) {}
+      long instance,
+      List<SessionModel.Due> due,
+      long timeNs,
+      long replyCacheBytes,
+      List<Object> account) {}
 
   /** So many snapshots do not differ by chance alone, or by what does not count. */
   private static final int SUSPICIOUS = 8;
@@ -91,6 +95,17 @@ final class ExecutionCheck {
     return executed.get(command.instance()).get(command.position()).reply;
   }
 
+  /** The length of the reply to a command that was executed or refused. */
+  int replyLength(final long session, final long sequence) {
+    final Answer answer = answers.get(new Name(session, sequence));
+    return answer == null ? model.refusalLength(session, sequence) : answer.reply.length;
+  }
+
+  /** The limit on cached replies that the log has set as of an instance. */
+  long replyCacheBytes(final long instance) {
+    return batches.get((int) instance - 1).replyCacheBytes;
+  }
+
   /** The replies that a violation is about, which no client need have got. */
   List<byte[]> refuted() {
     return refuted;
@@ -118,7 +133,8 @@ final class ExecutionCheck {
   void onApplied(final int node, final long instance, final byte[] value) {
     if (instance == batches.size() + 1) {
       final List<SessionModel.Due> due = model.next(instance, value);
-      batches.add(new Batch(instance, due, model.timeNs(), new ArrayList<>()));
+      batches.add(
+          new Batch(instance, due, model.timeNs(), model.replyCacheBytes(), new ArrayList<>()));
     }
     cursors.put(node, new Cursor(batches.get((int) instance - 1)));
   }

@@ -48,6 +48,7 @@ final class NodeContexts {
         .replyBufferLength(4 * SimulationPlan.MAX_REPLY_LENGTH)
         .authenticator(principals.authenticator(node))
         .authoriser(principals.authoriser())
+        .replyCacheBytes(plan.replyCacheBytes(node))
         .sessionLimit(plan.sessionLimit())
         .sessionWindow(plan.clientWindow())
         .sessionTimeoutMs(plan.sessionTimeoutNs() / SimulationPlan.MILLISECOND)

@@ -7,6 +7,7 @@ import io.synod.codec.log.MessageHeaderDecoder;
 import io.synod.codec.log.OriginDecoder;
 import io.synod.codec.log.SessionMarkDecoder;
 import io.synod.codec.log.SessionOpenDecoder;
+import io.synod.session.ReplyCache;
 import io.synod.simulation.history.AppliedEvent;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -65,6 +66,7 @@ final class SessionModel {
   private final SessionOpenDecoder open = new SessionOpenDecoder();
   private final SessionMarkDecoder mark = new SessionMarkDecoder();
   private long timeNs;
+  private long replyCacheBytes = ReplyCache.DEFAULT_LIMIT;
   private long sessionId;
   private long sequence;
   private long attempt;
@@ -72,6 +74,16 @@ final class SessionModel {
   /** The cluster's time as of the last value. */
   long timeNs() {
     return timeNs;
+  }
+
+  /** The limit on cached replies as of the last value. */
+  long replyCacheBytes() {
+    return replyCacheBytes;
+  }
+
+  /** The length of the reason for which a command was refused. */
+  int refusalLength(final long session, final long number) {
+    return refused.get(new Name(session, number)).reason.length();
   }
 
   /** Whether a session was opened and has not ended. */
@@ -147,6 +159,7 @@ final class SessionModel {
 
   private int open(final long id, final int block, final List<Due> due) {
     open.wrap(buffer, block, SessionOpenDecoder.BLOCK_LENGTH, SessionOpenDecoder.SCHEMA_VERSION);
+    replyCacheBytes = open.replyCacheBytes();
     Session session = null;
     for (final Session each : sessions.values()) {
       if (each.clientId == open.clientId() && each.nonce == open.nonce()) {

@@ -39,6 +39,7 @@ final class SessionService implements SimulatedService, ReplySink, StateAudit.Li
   private final ClientNetwork network;
   private final CommandProposer proposer;
   private final CommandApplier applier;
+  private final ReplyCacheCheck replyCache;
   private final QueryApplier queries;
   private final TimerKeeper timers;
   private final LongSupplier monotonicNs;
@@ -87,6 +88,7 @@ final class SessionService implements SimulatedService, ReplySink, StateAudit.Li
         new CommandApplier(
             machine, this, pushes, this::onPublished, SimulationPlan.MAX_REPLY_LENGTH);
     pushes.start(applier.sessions());
+    replyCache = new ReplyCacheCheck(node.id(), applier.sessions(), checker.executions());
     final ClusterClock clock = new ClusterClock(wallNs::getAsLong, applier::clusterTimeNs);
     proposer =
         new CommandProposer(replica, clock, plan.batchLength(), SimulationPlan.MAX_COMMAND_LENGTH);
@@ -201,6 +203,7 @@ final class SessionService implements SimulatedService, ReplySink, StateAudit.Li
     position = 0;
     applier.apply(instance, value.buffer(), value.offset(), value.length());
     checker.executions().onBatchApplied(node.id());
+    replyCache.onApplied(instance);
     machine.check(instance);
     if (plan.workload() == Workload.OWN) {
       checker.states().onApplied(node.id(), instance, machine.stateHash());
@@ -279,6 +282,12 @@ final class SessionService implements SimulatedService, ReplySink, StateAudit.Li
     final String reason = buffer.getStringWithoutLengthAscii(offset, length);
     checker.executions().onRefused(node.id(), sessionId, sequence, instance, reason);
     desk.replies().onCommandRefused(sessionId, sequence, instance, buffer, offset, length);
+  }
+
+  @Override
+  public void onReplyEvicted(final long sessionId, final long sequence) {
+    replyCache.onEvicted(sessionId, sequence);
+    desk.replies().onReplyEvicted(sessionId, sequence);
   }
 
   @Override

@@ -335,6 +335,12 @@ final class SimulatedClient implements EgressHandler {
     }
   }
 
+  /** The operation stays in the history with an unknown result. */
+  @Override
+  public void onReplyEvicted(final long sequence) {
+    open.remove(sequence);
+  }
+
   private boolean isAllowed(final byte[] command) {
     return world.principals().may(number, Operation.COMMAND, command);
   }

@@ -6,6 +6,7 @@ import io.synod.paxos.Member;
 import io.synod.paxos.Quorums;
 import io.synod.paxos.ReplicaSettings;
 import io.synod.paxos.Role;
+import io.synod.session.ReplyCache;
 import io.synod.wire.MessageKeys;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -304,6 +305,18 @@ public record SimulationPlan(
   /** Most sessions at once: clients that are gone leave theirs behind for a while. */
   int sessionLimit() {
     return clients + 1;
+  }
+
+  /** In one run of eight, every node has a different limit, small enough to evict replies. */
+  long replyCacheBytes(final int node) {
+    return hasSmallReplyCache()
+        ? ReplyCache.MIN_LIMIT + Math.floorMod(SeededRandom.mix(seed * 97 + node), 128L * clients)
+        : ReplyCache.DEFAULT_LIMIT;
+  }
+
+  /** Scenarios and other runs without faults never lose a reply. */
+  private boolean hasSmallReplyCache() {
+    return !faults.isEmpty() && (SeededRandom.mix(seed * 89 + 1) & 7) == 0;
   }
 
   boolean has(final Fault fault) {

@@ -14,7 +14,7 @@ class KeptRepliesTest {
 
   @Test
   void shouldHaveTheHashOfWhatIsKeptWhateverWasBefore() {
-    final KeptReplies old = new KeptReplies(0);
+    final KeptReplies old = new ReplyCache().open(0, 0);
     for (int i = 1; i <= 300; i++) {
       add(old, i, i + 7, i);
       old.confirm(i - 20);
@@ -25,14 +25,14 @@ class KeptRepliesTest {
     }
     old.confirm(290);
 
-    final KeptReplies loaded = new KeptReplies(290);
+    final KeptReplies loaded = new ReplyCache().open(290, 290);
     for (int i = 291; i <= 300; i++) {
       add(loaded, i, i + 7, i);
     }
     assertEquals(loaded.hash(), old.hash());
 
     old.confirm(Long.MAX_VALUE);
-    assertEquals(new KeptReplies(300).hash(), old.hash());
+    assertEquals(new ReplyCache().open(300, 300).hash(), old.hash());
     assertEquals(300, old.confirmedThrough());
   }
 
@@ -58,7 +58,7 @@ class KeptRepliesTest {
     if (changed >= 0) {
       reply.putByte(changed, (byte) 4);
     }
-    final KeptReplies replies = new KeptReplies(through);
+    final KeptReplies replies = new ReplyCache().open(through, through);
     replies.add(instance, false, reply, 0, length);
     return replies.hash();
   }

@@ -266,27 +266,6 @@ class SessionTest {
         IllegalArgumentException.class, () -> load(new SessionTable(), Arrays.copyOf(bytes, 20)));
   }
 
-  @Test
-  void shouldGiveBackEveryReplyWhenLengthsAreRandom() {
-    final Random random = new Random(5);
-    final KeptReplies kept = new KeptReplies(0);
-    for (long sequence = 1; sequence < 50_000; sequence++) {
-      final int length = random.nextInt(random.nextInt(50) == 0 ? 1024 : 40);
-      payload.setMemory(0, length, (byte) sequence);
-      kept.add(sequence * 3, false, payload, 0, length);
-      if (random.nextInt(3) == 0) {
-        kept.confirm(sequence - random.nextInt(200));
-      }
-      final long looked = sequence - random.nextInt((int) (sequence - kept.confirmedThrough()) + 1);
-      if (kept.holds(looked)) {
-        assertEquals(looked * 3, kept.instance(looked));
-        for (int i = 0; i < kept.length(looked); i++) {
-          assertEquals((byte) looked, kept.buffer().getByte(kept.offset(looked) + i));
-        }
-      }
-    }
-  }
-
   private long open(final int client) {
     builder.appendOpen(client, 0, TIMEOUT_NS, WINDOW, LIMIT, "client " + client);
     apply();

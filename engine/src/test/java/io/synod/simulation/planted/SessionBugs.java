@@ -75,8 +75,7 @@ final class SessionBugs {
               .session(
                   "CommandApplier", "} else if (sequence > expected) {", "} else if (false) {"),
           bug("retry answered as of another instance", "a retry gets the first reply")
-              .session(
-                  "CommandApplier", "kept.instance(sequence);", "kept.instance(sequence) + 1;"),
+              .session("CommandApplier", "reply.instance();", "reply.instance() + 1;"),
           bug("retry left without an answer", "a retry gets the first reply")
               .session(
                   "CommandApplier", "if (session.replies().holds(sequence)) {", "if (false) {"),
@@ -85,6 +84,22 @@ final class SessionBugs {
                   "CommandApplier",
                   "confirm(sequence - session.window())",
                   "confirm(sequence - 1)"),
+          bug("reply cache without a limit", "cached replies fit the limit in the log")
+              .session("ReplyCache", "bytes > limit ? evict() : 0", "0"),
+          bug(
+                  "reply cache limit left out of the snapshot",
+                  "cached replies fit the limit in the log")
+              .session("SessionTable", "replyCache.limit(limit);", ""),
+          bug("ended session keeps its replies", "cached replies fit the limit in the log")
+              .session("SessionTable", "replyCache.close(session.replies());", ""),
+          bug("evicted command applied again", "every command is applied once")
+              .session(
+                  "CommandApplier",
+                  "if (sequence < expected) {",
+                  "if (sequence < expected && (sequence <= session.confirmedThrough()"
+                      + " || sequence > session.evictedThrough())) {"),
+          bug("eviction not reported", "a retry of an evicted reply gets an error")
+              .session("CommandApplier", "replies.onReplyEvicted(sessionId, sequence);", ""),
           bug("client opened twice has two sessions", "a client that asks again gets its session")
               .session(
                   "CommandApplier",

@@ -61,7 +61,11 @@ final class SnapshotBugs {
                   ".confirmedThrough(session.appliedThrough())")
               .session(
                   "SessionTable",
-                  "for (long i = session.confirmedThrough() + 1; i <= session.appliedThrough(); i++)",
+                  ".evictedThrough(session.evictedThrough())",
+                  ".evictedThrough(session.appliedThrough())")
+              .session(
+                  "SessionTable",
+                  "for (long i = session.evictedThrough() + 1; i <= session.appliedThrough(); i++)",
                   "for (long i = 1; i <= 0; i++)"),
           bug("snapshot without the clients' attempts", "a number names one command")
               .session("SessionTable", ".attempt(session.attempt())", ".attempt(0)"),
