@@ -8,8 +8,11 @@ import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.NakFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.PortUnreachableException;
 import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
@@ -22,12 +25,16 @@ import org.agrona.concurrent.status.AtomicCounter;
  */
 final class SendEndpoint extends SendChannelEndpoint {
   private static final int MOST_READS = 1024;
+  private static final long ERROR_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(5);
+  private static final long FULL_PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(50);
 
   private final StatusMessageFlyweight report = new StatusMessageFlyweight();
   private final NakFlyweight request = new NakFlyweight();
   private final UnsafeBuffer datagram = new UnsafeBuffer();
   private final BooleanSupplier isHeard;
   private DriverConductorProxy conductor;
+  private boolean isPaused;
+  private long resumeNs;
 
   SendEndpoint(
       final UdpChannel channel,
@@ -36,6 +43,38 @@ final class SendEndpoint extends SendChannelEndpoint {
       final BooleanSupplier isHeard) {
     super(channel, status, context);
     this.isHeard = isHeard;
+  }
+
+  /**
+   * Aeron retries a failed send in every duty cycle. The system calls and exceptions would slow
+   * down all other streams, so a socket with one destination pauses after a failure.
+   */
+  @Override
+  public int send(final ByteBuffer buffer) {
+    if (connectAddress == null
+        || sendDatagramChannel == null
+        || !sendDatagramChannel.isConnected()) {
+      return super.send(buffer);
+    }
+    if (isPaused && System.nanoTime() - resumeNs < 0) {
+      return 0;
+    }
+    isPaused = false;
+    try {
+      final int sent = sendDatagramChannel.write(buffer);
+      return sent > 0 ? sent : pause(FULL_PAUSE_NS);
+    } catch (final PortUnreachableException e) {
+      return pause(ERROR_PAUSE_NS);
+    } catch (final IOException e) {
+      onSendError(e, connectAddress, errorHandler);
+      return pause(ERROR_PAUSE_NS);
+    }
+  }
+
+  private int pause(final long durationNs) {
+    isPaused = true;
+    resumeNs = System.nanoTime() + durationNs;
+    return 0;
   }
 
   @Override

@@ -32,6 +32,7 @@ import io.synod.telemetry.LatencyFigures;
 import io.synod.telemetry.StateHash;
 import io.synod.transport.AeronRuntime;
 import io.synod.transport.PeerTransport;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -215,6 +216,11 @@ final class NodeAgent implements Agent, Upcalls {
   /** How the node is, as of the last millisecond; any thread may ask it for role and shortage. */
   NodeCondition condition() {
     return condition;
+  }
+
+  /** The current faults of the links to other nodes; any thread may call this. */
+  List<String> transportWarnings() {
+    return transport.warnings();
   }
 
   /** What the node does for those who follow its events. */

@@ -220,6 +220,7 @@ public final class SynodNode implements AutoCloseable, StatusSource {
     if (!shortage.isEmpty()) {
       warnings.add("has no room for the next file of its journal: " + shortage);
     }
+    warnings.addAll(agent.transportWarnings());
     if (background != null && !background.problem().isEmpty()) {
       warnings.add(background.problem());
     }

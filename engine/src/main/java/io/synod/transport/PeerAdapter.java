@@ -1,37 +1,26 @@
 package io.synod.transport;
 
 import io.aeron.Aeron;
-import io.aeron.driver.status.SystemCounterDescriptor;
 import io.synod.paxos.AuditHandler;
 import io.synod.paxos.PeerHandler;
 import io.synod.paxos.SnapshotHandler;
 import io.synod.wire.PeerDecoder;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
-import org.agrona.concurrent.status.CountersReader;
 
-/**
- * Polls the streams of all peers: first what commits depend on, last what may wait.
- *
- * <p>A broadcast goes at the pace of its fastest receiver. One that stalled for longer than its
- * receive window lasts finds only packets ahead of that window, drops them, and would stay deaf
- * until the stream times out. It is noticed here by its sign, packets over the window while the
- * broadcast stands still, and cured by joining anew; the protocol asks for what was missed.
- */
+/** Polls the streams of all peers: first what commits depend on, last what may wait. */
 final class PeerAdapter implements AutoCloseable {
   private static final int STRANGE_HEARTBEATS = 3;
-  private static final int OVER_RUNS = SystemCounterDescriptor.FLOW_CONTROL_OVER_RUNS.id();
 
   private final PeerReceiver[] receivers;
   private final TransportSettings settings;
   private final PeerDecoder decoder;
-  private final CountersReader counters;
+  private final TransportListener listener;
   private final TransportCounts counts;
   private final int fragmentLimit;
   private final int bulkFragmentLimit;
   private final long lookIntervalNs;
   private long nextLookNs;
-  private long overRuns;
   private boolean isFirstLook = true;
 
   PeerAdapter(
@@ -55,11 +44,12 @@ final class PeerAdapter implements AutoCloseable {
             audits,
             new Arrivals(settings, counts, listener));
     final PeerChannels channels = new PeerChannels(settings, runtime.socketBufferBytes());
-    this.counters = aeron.countersReader();
+    this.listener = listener;
     this.counts = counts;
     this.fragmentLimit = settings.fragmentLimit();
     this.bulkFragmentLimit = settings.bulkFragmentLimit();
-    this.lookIntervalNs = TimeUnit.MILLISECONDS.toNanos(settings.rejoinMs());
+    this.lookIntervalNs =
+        TimeUnit.MILLISECONDS.toNanos(settings.rejoinMs()) / PeerSubscription.STALLED_CHECKS;
     final int members = settings.configuration().members().size();
     final int self = settings.configuration().indexOf(settings.nodeId());
     receivers = new PeerReceiver[members - 1];
@@ -97,35 +87,33 @@ final class PeerAdapter implements AutoCloseable {
   }
 
   /**
-   * Joins a broadcast again where this node has fallen behind it.
+   * Joins stalled streams again.
    *
    * @param nowNs monotonic.
    * @return work done.
    * @throws TransportException where the cluster's leader is set to another durability level.
    */
   int doWork(final long nowNs) {
+    checkLevel();
     if (!isFirstLook && nowNs - nextLookNs < 0) {
       return 0;
     }
     isFirstLook = false;
     nextLookNs = nowNs + lookIntervalNs;
-    checkLevel();
-    final long overRunsBefore = overRuns;
-    overRuns = counters.getCounterValue(OVER_RUNS);
-    PeerReceiver behind = null;
+    int workCount = 0;
     for (final PeerReceiver receiver : receivers) {
-      receiver.look(nowNs);
-      if (receiver.isStill()
-          && (behind == null || receiver.progressNs() - behind.progressNs() > 0)) {
-        behind = receiver;
+      if (receiver.rejoinIfStalled()) {
+        listener.onWarning(receiver.problem());
+        counts.onRejoined();
+        workCount++;
       }
     }
-    if (overRuns == overRunsBefore || behind == null) {
-      return 0;
-    }
-    behind.rejoin();
-    counts.onRejoined();
-    return 1;
+    return workCount;
+  }
+
+  /** The receiver of the n-th of the other members. */
+  PeerReceiver receiver(final int peerIndex) {
+    return receivers[peerIndex];
   }
 
   @Override

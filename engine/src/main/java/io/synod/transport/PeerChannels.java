@@ -1,12 +1,14 @@
 package io.synod.transport;
 
 import io.aeron.ChannelUriStringBuilder;
-import io.aeron.CommonContext;
+import io.synod.transport.PeerMonitor.Route;
+import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
+import org.agrona.BitUtil;
 
 /** Names the channels and streams between nodes. */
 final class PeerChannels {
-  /** Accepts and heartbeats, sent once for all. */
+  /** Accepts and heartbeats. They are encoded once and copied into this stream for each peer. */
   static final int BROADCAST_STREAM = 1;
 
   /** Everything else that is small. */
@@ -17,6 +19,7 @@ final class PeerChannels {
 
   private static final long LINGER_MS = 100;
   private static final int TERMS = 3;
+  private static final int MIN_BROADCAST_TERM_BYTES = 4 << 20;
   private static final long OTHER_BYTES = 64L << 20;
 
   private final TransportSettings settings;
@@ -27,31 +30,32 @@ final class PeerChannels {
     this.socketBufferBytes = socketBufferBytes;
   }
 
-  /**
-   * The broadcast goes at the pace of the fastest follower: one that is slow or dead holds nobody
-   * back. What it misses it asks for.
-   */
-  String broadcast() {
-    return publication(settings.termBytes())
-        .controlMode(CommonContext.MDC_CONTROL_MODE_MANUAL)
-        .flowControl("max")
-        .sparse(false)
-        .build();
+  String broadcast(final Route route) {
+    return publication(route, broadcastTermBytes(settings)).sparse(false).build();
   }
 
-  String destination(final int receiverId) {
-    return new ChannelUriStringBuilder().media("udp").endpoint(endpointAt(receiverId)).build();
+  String control(final Route route) {
+    return publication(route, settings.controlTermBytes()).sparse(false).build();
   }
 
-  String control(final int receiverId) {
-    return publication(settings.controlTermBytes())
-        .endpoint(endpointAt(receiverId))
-        .sparse(false)
-        .build();
+  String bulk(final Route route) {
+    return publication(route, settings.termBytes()).sparse(true).build();
   }
 
-  String bulk(final int receiverId) {
-    return publication(settings.termBytes()).endpoint(endpointAt(receiverId)).sparse(true).build();
+  /** The peers' broadcast streams divide one term length among them, down to a minimum. */
+  static int broadcastTermBytes(final TransportSettings settings) {
+    final int peers = settings.configuration().members().size() - 1;
+    final int share = settings.termBytes() / BitUtil.findNextPositivePowerOfTwo(Math.max(1, peers));
+    final int needed =
+        BitUtil.findNextPositivePowerOfTwo(
+            SettingsCheck.MESSAGES_PER_TERM * settings.longestMessageBytes());
+    return Math.min(
+        settings.termBytes(), Math.max(share, Math.max(needed, MIN_BROADCAST_TERM_BYTES)));
+  }
+
+  /** The most bytes that a publication holds before they are sent. */
+  static int windowLength(final int termBytes) {
+    return termBytes / 2;
   }
 
   /**
@@ -93,16 +97,23 @@ final class PeerChannels {
   /** Space that a node's streams take in the driver's directory, in bytes, in and out. */
   static long neededBytes(final TransportSettings settings) {
     final long peers = settings.configuration().members().size() - 1L;
-    final long valueTerms = (1 + peers) + 2 * peers;
+    final long valueTerms = 2 * peers;
+    final long broadcastTerms = 2 * peers;
     final long controlTerms = 2 * peers;
     return OTHER_BYTES
-        + TERMS * (valueTerms * settings.termBytes() + controlTerms * settings.controlTermBytes());
+        + TERMS
+            * (valueTerms * settings.termBytes()
+                + broadcastTerms * broadcastTermBytes(settings)
+                + controlTerms * settings.controlTermBytes());
   }
 
-  private ChannelUriStringBuilder publication(final int termBytes) {
+  private ChannelUriStringBuilder publication(final Route route, final int termBytes) {
+    final InetSocketAddress remote = route.remote();
     return new ChannelUriStringBuilder()
         .media("udp")
-        .mtu(settings.mtuBytes())
+        .endpoint(HostNames.format(remote.getAddress()) + ":" + remote.getPort())
+        .mtu(route.mtu())
+        .publicationWindowLength(windowLength(termBytes))
         .termLength(termBytes)
         .socketSndbufLength(socketBufferBytes)
         .linger(TimeUnit.MILLISECONDS.toNanos(LINGER_MS));

@@ -1,92 +1,120 @@
 package io.synod.transport;
 
 import io.aeron.Aeron;
+import io.aeron.AeronCounters;
 import io.aeron.DirectBufferVector;
 import io.aeron.ExclusivePublication;
 import io.aeron.Publication;
 import io.aeron.exceptions.RegistrationException;
 import io.aeron.logbuffer.BufferClaim;
-import java.util.ArrayList;
-import java.util.List;
 import org.agrona.CloseHelper;
+import org.agrona.concurrent.status.CountersReader;
 
 /**
- * One publication of this node, and what it takes to keep it open: a host whose name has no address
- * yet is tried again, and a stream that came to its end begins anew.
+ * One stream to one peer. It is opened without blocking, and opened again if that fails or if the
+ * stream reaches its last position.
  */
-final class PeerPublication implements AutoCloseable {
+final class PeerPublication implements Destination, AutoCloseable {
   private final Aeron aeron;
-  private final String channel;
   private final int streamId;
   private final long name;
-  private final List<String> destinations;
-  private final List<String> missing = new ArrayList<>();
-  private final long reopenNs;
+  private final long retryNs;
   private final TransportCounts counts;
   private final TransportListener listener;
 
+  private String channel;
   private ExclusivePublication publication;
-  private long reopenDeadlineNs;
-  private boolean needsWork = true;
+  private long registrationId = Aeron.NULL_VALUE;
+  private boolean isRegistrationStale;
+  private long openNs;
   private boolean wasWarned;
+  private boolean isEnabled = true;
   private int maxPayloadLength;
+  private int halfWindowLength;
+  private int nakCounterId;
 
   /**
-   * Describes a publication; {@link #doWork} opens it.
+   * Creates a publication that refuses messages until it is opened.
    *
-   * @param name as the receivers name it: see {@link PeerChannels#name}.
-   * @param destinations of a channel with several; empty for one with an endpoint.
+   * @param name as the receiver names it: see {@link PeerChannels#name}.
+   * @param retryNs the pause after a failed attempt to open it.
    */
   PeerPublication(
       final Aeron aeron,
-      final String channel,
       final int streamId,
       final long name,
-      final List<String> destinations,
-      final long reopenNs,
+      final long retryNs,
       final TransportCounts counts,
       final TransportListener listener) {
     this.aeron = aeron;
-    this.channel = channel;
     this.streamId = streamId;
     this.name = name;
-    this.destinations = List.copyOf(destinations);
-    this.reopenNs = reopenNs;
+    this.retryNs = retryNs;
     this.counts = counts;
     this.listener = listener;
   }
 
   /**
-   * Opens what is not open.
+   * Discards the current stream with its unsent messages. {@link #doWork} opens a new one.
    *
-   * @param nowNs monotonic.
-   * @return work done.
+   * @param channel has a numeric endpoint, so that the media driver looks up no name.
+   * @param notBeforeNs the earliest time to open it.
    */
+  void open(final String channel, final long notBeforeNs) {
+    if (publication != null) {
+      publication.revokeOnClose();
+      discard();
+    }
+    this.channel = channel;
+    isRegistrationStale = true;
+    openNs = notBeforeNs;
+  }
+
+  /** A disabled publication stays open but refuses every message. */
+  void enable(final boolean isEnabled) {
+    this.isEnabled = isEnabled;
+  }
+
+  /** Takes the next step to open the stream, and returns the amount of work done. */
   int doWork(final long nowNs) {
-    if (!needsWork || (wasWarned && nowNs - reopenDeadlineNs < 0)) {
+    if (publication != null || channel == null || nowNs - openNs < 0) {
       return 0;
     }
-    open(nowNs);
+    if (registrationId == Aeron.NULL_VALUE) {
+      registrationId = aeron.asyncAddExclusivePublication(channel, streamId);
+      isRegistrationStale = false;
+      return 1;
+    }
+    try {
+      final ExclusivePublication opened = aeron.getExclusivePublication(registrationId);
+      if (opened == null) {
+        return 0;
+      }
+      onOpened(opened);
+    } catch (final RegistrationException ex) {
+      onFailed(ex, nowNs);
+    }
+    registrationId = Aeron.NULL_VALUE;
     return 1;
   }
 
-  /** As the receivers name it. */
-  long name() {
+  @Override
+  public long name() {
     return name;
   }
 
-  /** Longest message in bytes that {@link #claim} takes; 0 before the publication is open. */
+  /** The longest message in bytes that {@link #claim} takes; 0 before the publication is open. */
   int maxPayloadLength() {
     return maxPayloadLength;
   }
 
   /**
-   * Claims room for one message, to be committed.
+   * Claims room for one message, which must then be committed.
    *
-   * @return false where there is none.
+   * @return false if there is no room.
    */
   boolean claim(final int length, final BufferClaim claim) {
-    if (publication == null) {
+    if (!isOpen()) {
       return refuse(Refusal.NOT_OPEN);
     }
     long position = publication.tryClaim(length, claim);
@@ -97,13 +125,9 @@ final class PeerPublication implements AutoCloseable {
     return position > 0 || refuse(Refusal.of(position));
   }
 
-  /**
-   * Sends one message of any length.
-   *
-   * @return false where there is no room.
-   */
-  boolean offer(final DirectBufferVector[] vectors) {
-    if (publication == null) {
+  @Override
+  public boolean offer(final DirectBufferVector[] vectors) {
+    if (!isOpen()) {
       return refuse(Refusal.NOT_OPEN);
     }
     long position = publication.offer(vectors);
@@ -115,51 +139,79 @@ final class PeerPublication implements AutoCloseable {
   }
 
   boolean isConnected() {
-    return publication != null && publication.isConnected();
+    return isOpen() && publication.isConnected();
+  }
+
+  /** Whether at least half of the window for unsent messages is free. */
+  boolean isHalfEmpty() {
+    return isOpen() && publication.availableWindow() >= halfWindowLength;
+  }
+
+  /** The number of retransmission requests for the current stream. */
+  long naks() {
+    return publication == null || nakCounterId == CountersReader.NULL_COUNTER_ID
+        ? 0
+        : aeron.countersReader().getCounterValue(nakCounterId);
+  }
+
+  /** The number of bytes offered to the current stream. */
+  long position() {
+    return publication == null ? 0 : publication.position();
+  }
+
+  /** Aeron's id of the current stream, or 0 if there is none. */
+  int sessionId() {
+    return publication == null ? 0 : publication.sessionId();
   }
 
   @Override
   public void close() {
     CloseHelper.quietClose(publication);
     publication = null;
-    needsWork = false;
+    channel = null;
+  }
+
+  private boolean isOpen() {
+    return publication != null && isEnabled;
   }
 
   private boolean refuse(final Refusal refusal) {
     counts.onRefused(refusal);
     if (refusal == Refusal.CLOSED || refusal == Refusal.MAX_POSITION_EXCEEDED) {
-      CloseHelper.quietClose(publication);
-      publication = null;
-      needsWork = true;
-      counts.onReopened();
+      discard();
     }
     return false;
   }
 
-  private void open(final long nowNs) {
-    try {
-      if (publication == null) {
-        publication = aeron.addExclusivePublication(channel, streamId);
-        maxPayloadLength = publication.maxPayloadLength();
-        missing.clear();
-        missing.addAll(destinations);
-      }
-      while (!missing.isEmpty()) {
-        publication.addDestination(missing.get(missing.size() - 1));
-        missing.remove(missing.size() - 1);
-      }
-      needsWork = false;
-      wasWarned = false;
-    } catch (final RegistrationException ex) {
-      reopenDeadlineNs = nowNs + reopenNs;
-      if (!wasWarned) {
-        wasWarned = true;
-        listener.onWarning(
-            "a peer cannot be sent to, and is tried again: channel="
-                + (missing.isEmpty() ? channel : missing.get(missing.size() - 1))
-                + " reason="
-                + ErrorWords.reason(ex));
-      }
+  private void discard() {
+    CloseHelper.quietClose(publication);
+    publication = null;
+    counts.onReopened();
+  }
+
+  private void onOpened(final ExclusivePublication opened) {
+    if (isRegistrationStale) {
+      opened.revoke();
+      return;
+    }
+    publication = opened;
+    wasWarned = false;
+    maxPayloadLength = opened.maxPayloadLength();
+    halfWindowLength = PeerChannels.windowLength(opened.termBufferLength()) / 2;
+    nakCounterId =
+        aeron
+            .countersReader()
+            .findByTypeIdAndRegistrationId(
+                AeronCounters.DRIVER_SENDER_NAKS_RECEIVED_TYPE_ID, opened.registrationId());
+  }
+
+  private void onFailed(final RegistrationException ex, final long nowNs) {
+    openNs = nowNs + retryNs;
+    if (!wasWarned) {
+      wasWarned = true;
+      listener.onWarning(
+          "cannot open a stream to a peer, and keeps trying: channel=%s reason=%s"
+              .formatted(channel, ErrorWords.reason(ex)));
     }
   }
 }

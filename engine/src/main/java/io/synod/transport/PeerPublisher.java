@@ -15,16 +15,15 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Has the protocol's messages encoded straight into claimed space of Aeron's term buffers. A
- * message that is longer than a datagram is gathered from its head and its value instead.
+ * Encodes the protocol's messages directly into claimed space of Aeron's term buffers. A broadcast,
+ * or a message that is longer than a datagram, is gathered from its head and its value instead.
  */
 final class PeerPublisher implements Peers, SnapshotPeers, AuditPeers {
   /** Messages that a node may sign between two starts: at a million a second, for 200 days. */
   private static final int NUMBER_BITS = 44;
 
-  private final PeerPublication broadcast;
-  private final PeerPublication[] control;
-  private final PeerPublication[] bulk;
+  private final Broadcast broadcast;
+  private final PeerLink[] links;
   private final int[] indexes;
   private final int maxValueBytes;
   private final TransportCounts counts;
@@ -33,36 +32,37 @@ final class PeerPublisher implements Peers, SnapshotPeers, AuditPeers {
   private final UnsafeBuffer head =
       new UnsafeBuffer(
           BufferUtil.allocateDirectAligned(
-              MessageSigner.LENGTH + MessageKind.MAX_VALUE_HEAD, Long.BYTES));
+              MessageSigner.LENGTH + MessageKind.MAX_WITHOUT_VALUE, Long.BYTES));
   private final DirectBufferVector[] vectors = {new DirectBufferVector(), new DirectBufferVector()};
+  private final DirectBufferVector[] headAlone = {vectors[0]};
   private final PeerEncoder encoder;
 
   /** Null where nothing is signed. */
   private final MessageSigner signer;
 
   private final int signatureLength;
+
+  // The message that is being encoded.
+  private Destination destination;
+  private MessageKind kind;
   private boolean isGathered;
-  private long claimedStream;
-  private int claimedLength;
+  private int encodedLength;
 
   /**
    * Makes a publisher.
    *
    * @param settings concluded.
    * @param broadcast to all others; null where there are none.
-   * @param control one for each member, by its index; null for this node.
-   * @param bulk one for each member, by its index; null for this node.
+   * @param links one for each member, by its index; null for this node.
    * @param counts to keep.
    */
   PeerPublisher(
       final TransportSettings settings,
-      final PeerPublication broadcast,
-      final PeerPublication[] control,
-      final PeerPublication[] bulk,
+      final Broadcast broadcast,
+      final PeerLink[] links,
       final TransportCounts counts) {
     this.broadcast = broadcast;
-    this.control = control;
-    this.bulk = bulk;
+    this.links = links;
     this.maxValueBytes = settings.maxValueBytes();
     this.counts = counts;
     this.indexes = indexesById(settings);
@@ -79,7 +79,9 @@ final class PeerPublisher implements Peers, SnapshotPeers, AuditPeers {
 
   @Override
   public boolean canvass(final int to, final long ballot, final long appliedThrough) {
-    if (!claim(control(to), MessageKind.CANVASS)) {
+    // A node that could not lead this peer must not ask for its pre-vote. Otherwise a leader that
+    // was replaced because of a stalled stream could win the next election, too.
+    if (!links[index(to)].canBroadcast() || !claim(control(to), MessageKind.CANVASS)) {
       return false;
     }
     encoder.canvass(ballot, appliedThrough);
@@ -141,8 +143,16 @@ final class PeerPublisher implements Peers, SnapshotPeers, AuditPeers {
       final DirectBuffer value,
       final int offset,
       final int length) {
-    return broadcast == null
-        || accept(broadcast, ballot, base, instance, chosenThrough, value, offset, length);
+    if (broadcast == null) {
+      return true;
+    }
+    checkValue(value, offset, length);
+    if (!broadcast.isReady()) {
+      return false;
+    }
+    gather(broadcast, MessageKind.ACCEPT, MessageKind.ACCEPT.headLength());
+    encoder.accept(ballot, base, instance, chosenThrough, value, offset, length);
+    return commit(value, offset, length);
   }
 
   @Override
@@ -155,7 +165,11 @@ final class PeerPublisher implements Peers, SnapshotPeers, AuditPeers {
       final DirectBuffer value,
       final int offset,
       final int length) {
-    return accept(bulk(to), ballot, base, instance, chosenThrough, value, offset, length);
+    if (!begin(bulk(to), MessageKind.ACCEPT, value, offset, length)) {
+      return false;
+    }
+    encoder.accept(ballot, base, instance, chosenThrough, value, offset, length);
+    return commit(value, offset, length);
   }
 
   @Override
@@ -192,28 +206,21 @@ final class PeerPublisher implements Peers, SnapshotPeers, AuditPeers {
     if (broadcast == null) {
       return true;
     }
-    return sendHeartbeat(broadcast, ballot, base, chosenThrough, tail, sequence, incarnations);
+    if (!broadcast.isReady()) {
+      return false;
+    }
+    gather(broadcast, MessageKind.HEARTBEAT, PeerEncoder.heartbeatLength(incarnations));
+    encoder.heartbeat(ballot, base, chosenThrough, tail, sequence, incarnations);
+    return commit();
   }
 
   @Override
   public boolean announce(
       final int to, final long ballot, final long base, final long chosenThrough, final long tail) {
-    return sendHeartbeat(control(to), ballot, base, chosenThrough, tail, 0, NO_INCARNATIONS);
-  }
-
-  private boolean sendHeartbeat(
-      final PeerPublication publication,
-      final long ballot,
-      final long base,
-      final long chosenThrough,
-      final long tail,
-      final long sequence,
-      final long[] incarnations) {
-    final int length = PeerEncoder.heartbeatLength(incarnations);
-    if (!claim(publication, MessageKind.HEARTBEAT, length)) {
+    if (!claim(control(to), MessageKind.HEARTBEAT, PeerEncoder.heartbeatLength(NO_INCARNATIONS))) {
       return false;
     }
-    encoder.heartbeat(ballot, base, chosenThrough, tail, sequence, incarnations);
+    encoder.heartbeat(ballot, base, chosenThrough, tail, 0, NO_INCARNATIONS);
     return commit();
   }
 
@@ -234,12 +241,11 @@ final class PeerPublisher implements Peers, SnapshotPeers, AuditPeers {
       final DirectBuffer value,
       final int offset,
       final int length) {
-    final PeerPublication publication = bulk(to);
-    if (!begin(publication, MessageKind.LEARN, value, offset, length)) {
+    if (!begin(bulk(to), MessageKind.LEARN, value, offset, length)) {
       return false;
     }
     encoder.learn(instance, ballot, value, offset, length);
-    return end(publication, MessageKind.LEARN, value, offset, length);
+    return commit(value, offset, length);
   }
 
   @Override
@@ -260,20 +266,20 @@ final class PeerPublisher implements Peers, SnapshotPeers, AuditPeers {
       final DirectBuffer value,
       final int offset,
       final int length) {
-    final PeerPublication publication = bulk(to);
-    if (!begin(publication, MessageKind.VOTED_VALUE, value, offset, length)) {
+    if (!begin(bulk(to), MessageKind.VOTED_VALUE, value, offset, length)) {
       return false;
     }
     encoder.votedValue(ballot, instance, voted, value, offset, length);
-    return end(publication, MessageKind.VOTED_VALUE, value, offset, length);
+    return commit(value, offset, length);
   }
 
   @Override
   public boolean resign(
       final long ballot, final long base, final long chosenThrough, final int successor) {
-    if (broadcast == null || !claim(broadcast, MessageKind.RESIGN)) {
+    if (broadcast == null || !broadcast.isReady()) {
       return false;
     }
+    gather(broadcast, MessageKind.RESIGN, MessageKind.RESIGN.headLength());
     encoder.resign(ballot, base, chosenThrough, successor);
     return commit();
   }
@@ -315,12 +321,11 @@ final class PeerPublisher implements Peers, SnapshotPeers, AuditPeers {
       final DirectBuffer buffer,
       final int offset,
       final int length) {
-    final PeerPublication publication = bulk(to);
-    if (!begin(publication, MessageKind.SNAPSHOT_CHUNK, buffer, offset, length)) {
+    if (!begin(bulk(to), MessageKind.SNAPSHOT_CHUNK, buffer, offset, length)) {
       return false;
     }
     encoder.snapshotChunk(instance, position, total, buffer, offset, length);
-    return end(publication, MessageKind.SNAPSHOT_CHUNK, buffer, offset, length);
+    return commit(buffer, offset, length);
   }
 
   @Override
@@ -332,55 +337,87 @@ final class PeerPublisher implements Peers, SnapshotPeers, AuditPeers {
     return commit();
   }
 
-  private boolean accept(
-      final PeerPublication publication,
-      final long ballot,
-      final long base,
-      final long instance,
-      final long chosenThrough,
-      final DirectBuffer value,
-      final int offset,
-      final int length) {
-    if (!begin(publication, MessageKind.ACCEPT, value, offset, length)) {
-      return false;
-    }
-    encoder.accept(ballot, base, instance, chosenThrough, value, offset, length);
-    return end(publication, MessageKind.ACCEPT, value, offset, length);
-  }
-
   private boolean claim(final PeerPublication publication, final MessageKind kind) {
     return claim(publication, kind, kind.headLength());
   }
 
+  /** Prepares the encoder for a message without a value. */
   private boolean claim(
       final PeerPublication publication, final MessageKind kind, final int length) {
-    if (!publication.claim(signatureLength + length, claim)) {
-      return false;
-    }
-    counts.onSent(kind, length);
-    encoder.wrap(claim.buffer(), claim.offset() + signatureLength);
-    claimedStream = publication.name();
-    claimedLength = length;
-    return true;
+    return begin(publication, kind, length, 0);
   }
 
-  private boolean commit() {
-    if (signer != null) {
-      signer.sign(claimedStream, claim.buffer(), claim.offset(), claimedLength, null, 0, 0);
-    }
-    claim.commit();
-    return true;
-  }
-
-  /**
-   * Makes room for the head of a message with a value: in the claim, or beside it if it is long.
-   */
+  /** Prepares the encoder for a message with a value. */
   private boolean begin(
       final PeerPublication publication,
       final MessageKind kind,
       final DirectBuffer value,
       final int offset,
       final int length) {
+    checkValue(value, offset, length);
+    return begin(publication, kind, kind.headLength(), length);
+  }
+
+  private boolean begin(
+      final PeerPublication publication,
+      final MessageKind kind,
+      final int headLength,
+      final int valueLength) {
+    final int length = headLength + valueLength;
+    if (signatureLength + length > publication.maxPayloadLength()) {
+      gather(publication, kind, headLength);
+      return true;
+    }
+    if (!publication.claim(signatureLength + length, claim)) {
+      return false;
+    }
+    encoder.wrap(claim.buffer(), claim.offset() + signatureLength);
+    destination = publication;
+    this.kind = kind;
+    isGathered = false;
+    encodedLength = length;
+    return true;
+  }
+
+  /** Prepares the encoder to write only the head of a message, into a buffer of its own. */
+  private void gather(final Destination to, final MessageKind kind, final int headLength) {
+    encoder.wrapHead(head, signatureLength);
+    destination = to;
+    this.kind = kind;
+    isGathered = true;
+    encodedLength = headLength;
+  }
+
+  private boolean commit() {
+    return commit(null, 0, 0);
+  }
+
+  private boolean commit(final DirectBuffer value, final int offset, final int length) {
+    if (isGathered) {
+      return offer(value, offset, length);
+    }
+    if (signer != null) {
+      signer.sign(destination.name(), claim.buffer(), claim.offset(), encodedLength, null, 0, 0);
+    }
+    claim.commit();
+    counts.onSent(kind, encodedLength);
+    return true;
+  }
+
+  private boolean offer(final DirectBuffer value, final int offset, final int length) {
+    if (signer != null) {
+      signer.sign(destination.name(), head, 0, encodedLength, value, offset, length);
+    }
+    vectors[0].reset(head, 0, signatureLength + encodedLength);
+    vectors[1].reset(value, offset, length);
+    if (!destination.offer(length == 0 ? headAlone : vectors)) {
+      return false;
+    }
+    counts.onSent(kind, encodedLength + length);
+    return true;
+  }
+
+  private void checkValue(final DirectBuffer value, final int offset, final int length) {
     if (length > maxValueBytes) {
       throw new IllegalArgumentException(
           "a value is too long: length="
@@ -390,33 +427,6 @@ final class PeerPublisher implements Peers, SnapshotPeers, AuditPeers {
               + "; where max.command.length was lowered, set it back");
     }
     value.boundsCheck(offset, length);
-    isGathered = signatureLength + kind.headLength() + length > publication.maxPayloadLength();
-    if (!isGathered) {
-      return claim(publication, kind, kind.headLength() + length);
-    }
-    encoder.wrapHead(head, signatureLength);
-    return true;
-  }
-
-  private boolean end(
-      final PeerPublication publication,
-      final MessageKind kind,
-      final DirectBuffer value,
-      final int offset,
-      final int length) {
-    if (!isGathered) {
-      return commit();
-    }
-    if (signer != null) {
-      signer.sign(publication.name(), head, 0, kind.headLength(), value, offset, length);
-    }
-    vectors[0].reset(head, 0, signatureLength + kind.headLength());
-    vectors[1].reset(value, offset, length);
-    if (!publication.offer(vectors)) {
-      return false;
-    }
-    counts.onSent(kind, kind.headLength() + length);
-    return true;
   }
 
   /**
@@ -432,11 +442,11 @@ final class PeerPublisher implements Peers, SnapshotPeers, AuditPeers {
   }
 
   private PeerPublication control(final int to) {
-    return control[index(to)];
+    return links[index(to)].control();
   }
 
   private PeerPublication bulk(final int to) {
-    return bulk[index(to)];
+    return links[index(to)].bulk();
   }
 
   private int index(final int to) {

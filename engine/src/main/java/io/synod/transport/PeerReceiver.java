@@ -14,16 +14,9 @@ final class PeerReceiver implements AutoCloseable {
   private final int senderId;
   private final String endpoint;
   private final String channel;
-  private final Reassembly broadcastReassembly;
-  private final Reassembly controlReassembly;
-  private final Reassembly bulkReassembly;
-  private final Subscription control;
-  private final Subscription bulk;
-
-  private Subscription broadcast;
-  private long broadcastPosition;
-  private long progressNs;
-  private boolean isStill;
+  private final PeerSubscription broadcast;
+  private final PeerSubscription control;
+  private final PeerSubscription bulk;
 
   PeerReceiver(
       final Aeron aeron,
@@ -34,73 +27,69 @@ final class PeerReceiver implements AutoCloseable {
     this.aeron = aeron;
     senderId = settings.configuration().members().get(senderIndex).id();
     endpoint = channels.endpointOf(senderId);
-    final int longest =
-        settings.maxValueBytes() + MessageKind.MAX_VALUE_HEAD + settings.signatureLength();
+    final int longest = settings.longestMessageBytes();
+    // Control messages are fragmented only on a path with a very small MTU.
+    final int longestControl = MessageKind.MAX_WITHOUT_VALUE + settings.signatureLength();
     final SignatureCheck signatures =
         settings.keys() == null ? null : new SignatureCheck(settings.keys(), settings.clusterId());
     final int self = settings.nodeId();
     final long toAll = PeerChannels.name(senderId, senderId, PeerChannels.BROADCAST_STREAM);
     final long small = PeerChannels.name(senderId, self, PeerChannels.CONTROL_STREAM);
     final long large = PeerChannels.name(senderId, self, PeerChannels.BULK_STREAM);
-    broadcastReassembly = new Reassembly(decoder, senderIndex, signatures, toAll, longest);
-    controlReassembly = new Reassembly(decoder, senderIndex, signatures, small, 0);
-    bulkReassembly = new Reassembly(decoder, senderIndex, signatures, large, longest);
     channel = channels.subscription(senderId);
-    broadcast = subscribe(PeerChannels.BROADCAST_STREAM);
-    control = subscribe(PeerChannels.CONTROL_STREAM);
-    bulk = subscribe(PeerChannels.BULK_STREAM);
+    broadcast =
+        stream(
+            PeerChannels.BROADCAST_STREAM,
+            new Reassembly(decoder, senderIndex, signatures, toAll, longest));
+    control =
+        stream(
+            PeerChannels.CONTROL_STREAM,
+            new Reassembly(decoder, senderIndex, signatures, small, longestControl));
+    bulk =
+        stream(
+            PeerChannels.BULK_STREAM,
+            new Reassembly(decoder, senderIndex, signatures, large, longest));
   }
 
   int pollControl(final int fragmentLimit) {
-    final int fragments = control.poll(controlReassembly, fragmentLimit);
-    controlReassembly.throwFailure();
-    return fragments;
+    return control.poll(fragmentLimit);
   }
 
   int pollBroadcast(final int fragmentLimit) {
-    final int fragments = broadcast.poll(broadcastReassembly, fragmentLimit);
-    broadcastReassembly.throwFailure();
-    return fragments;
+    return broadcast.poll(fragmentLimit);
   }
 
   int pollBulk(final int fragmentLimit) {
-    final int fragments = bulk.poll(bulkReassembly, fragmentLimit);
-    bulkReassembly.throwFailure();
-    return fragments;
+    return bulk.poll(fragmentLimit);
   }
 
-  /** Whether the peer's broadcast is heard, and did not move between the last two looks. */
-  boolean isStill() {
-    return isStill;
+  boolean isConnected() {
+    return control.isConnected();
   }
 
-  /** When the peer's broadcast was last seen to move. */
-  long progressNs() {
-    return progressNs;
+  /** Joins stalled streams again, and returns true if there was one. */
+  boolean rejoinIfStalled() {
+    final boolean hasBroadcastStalled = broadcast.rejoinIfStalled();
+    final boolean hasControlStalled = control.rejoinIfStalled();
+    return bulk.rejoinIfStalled() || hasBroadcastStalled || hasControlStalled;
   }
 
-  /** Looks whether the peer's broadcast has moved since the last look. */
-  void look(final long nowNs) {
-    long position = 0;
-    for (int i = 0, size = broadcast.imageCount(); i < size; i++) {
-      position += broadcast.imageAtIndex(i).position();
-    }
-    isStill = position == broadcastPosition && position != 0;
-    if (position != broadcastPosition) {
-      broadcastPosition = position;
-      progressNs = nowNs;
-    }
-  }
-
-  /** Leaves the peer's broadcast and joins it where it is now. */
-  void rejoin() {
-    broadcast.close();
-    broadcast = subscribe(PeerChannels.BROADCAST_STREAM);
+  /** Describes a stall that the last check has found, or is empty. Any thread may call this. */
+  String problem() {
+    return broadcast.hasStalled() || control.hasStalled() || bulk.hasStalled()
+        ? ("a stream from node %d to UDP %s has stalled because lost datagrams were not"
+                + " retransmitted, and is joined again: check the path MTU and packet loss")
+            .formatted(senderId, endpoint)
+        : "";
   }
 
   @Override
   public void close() {
     CloseHelper.quietCloseAll(broadcast, control, bulk);
+  }
+
+  private PeerSubscription stream(final int streamId, final Reassembly reassembly) {
+    return new PeerSubscription(aeron, () -> subscribe(streamId), reassembly);
   }
 
   private Subscription subscribe(final int streamId) {

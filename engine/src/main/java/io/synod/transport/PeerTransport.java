@@ -8,7 +8,9 @@ import io.synod.paxos.Peers;
 import io.synod.paxos.SnapshotHandler;
 import io.synod.paxos.SnapshotPeers;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.agrona.CloseHelper;
@@ -16,16 +18,19 @@ import org.agrona.CloseHelper;
 /**
  * Sends to the other members of the cluster and hears them. Used by the node's thread alone.
  *
- * <p>Accepts and heartbeats leave in one claim for all followers. Everything else goes to one
- * member, values on a stream of their own, so that a member that catches up delays nobody.
+ * <p>Accepts and heartbeats are encoded once for all followers. Everything else goes to one member,
+ * values on a stream of their own, so that a member that catches up delays nobody.
  */
 public final class PeerTransport implements AutoCloseable {
+  private static final long WATCH_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
+
   private final TransportCounts counts = new TransportCounts();
-  private final List<PeerPublication> publications = new ArrayList<>();
-  private final PeerPublication[] control;
+  private final PeerLink[] links;
+  private final PeerLink[] linksByMember;
   private final PeerPublisher publisher;
   private final PeerAdapter adapter;
   private final TransportSettings settings;
+  private long watchedNs = System.nanoTime();
 
   /**
    * Opens the streams. Peers need not be there yet.
@@ -60,44 +65,19 @@ public final class PeerTransport implements AutoCloseable {
     settings = runtime.settings();
     final PeerChannels channels = new PeerChannels(settings, runtime.socketBufferBytes());
     final List<Member> members = settings.configuration().members();
-    control = new PeerPublication[members.size()];
-    final PeerPublication[] bulk = new PeerPublication[members.size()];
-    final List<String> destinations = new ArrayList<>();
+    linksByMember = new PeerLink[members.size()];
     for (int i = 0; i < members.size(); i++) {
       final int id = members.get(i).id();
       if (id != settings.nodeId()) {
-        destinations.add(channels.destination(id));
-        control[i] =
-            publication(
-                runtime,
-                channels.control(id),
-                PeerChannels.CONTROL_STREAM,
-                id,
-                List.of(),
-                listener);
-        bulk[i] =
-            publication(
-                runtime, channels.bulk(id), PeerChannels.BULK_STREAM, id, List.of(), listener);
+        linksByMember[i] = new PeerLink(runtime, channels, id, counts, listener);
       }
     }
-    final PeerPublication broadcast =
-        destinations.isEmpty()
-            ? null
-            : publication(
-                runtime,
-                channels.broadcast(),
-                PeerChannels.BROADCAST_STREAM,
-                settings.nodeId(),
-                destinations,
-                listener);
-    publisher = new PeerPublisher(settings, broadcast, control, bulk, counts);
+    links = Arrays.stream(linksByMember).filter(Objects::nonNull).toArray(PeerLink[]::new);
+    publisher = new PeerPublisher(settings, broadcast(), linksByMember, counts);
     adapter =
         new PeerAdapter(runtime, handler.apply(publisher), snapshots, audits, counts, listener);
-    try {
-      doWork(System.nanoTime());
-    } catch (final RuntimeException ex) {
-      close();
-      throw ex;
+    for (final PeerLink link : links) {
+      link.start();
     }
   }
 
@@ -147,10 +127,31 @@ public final class PeerTransport implements AutoCloseable {
    */
   public int doWork(final long nowNs) {
     int workCount = adapter.doWork(nowNs);
-    for (int i = 0, size = publications.size(); i < size; i++) {
-      workCount += publications.get(i).doWork(nowNs);
+    for (final PeerLink link : links) {
+      workCount += link.doWork(nowNs);
+    }
+    if (nowNs - watchedNs >= WATCH_INTERVAL_NS) {
+      watchedNs = nowNs;
+      for (int i = 0; i < links.length; i++) {
+        links[i].watch(nowNs, adapter.receiver(i).isConnected());
+      }
     }
     return workCount;
+  }
+
+  /**
+   * The current faults of the links to other members. Any thread may call this.
+   *
+   * @return one line for each fault, with its cause and remedy.
+   */
+  public List<String> warnings() {
+    final List<String> warnings = new ArrayList<>();
+    for (int i = 0; i < links.length; i++) {
+      warnings.add(links[i].problem());
+      warnings.add(adapter.receiver(i).problem());
+    }
+    warnings.removeIf(String::isEmpty);
+    return warnings;
   }
 
   /**
@@ -161,7 +162,7 @@ public final class PeerTransport implements AutoCloseable {
    */
   public boolean isConnected(final int nodeId) {
     final int index = settings.configuration().indexOf(nodeId);
-    return index >= 0 && control[index] != null && control[index].isConnected();
+    return index >= 0 && linksByMember[index] != null && linksByMember[index].isConnected();
   }
 
   /**
@@ -175,28 +176,18 @@ public final class PeerTransport implements AutoCloseable {
 
   @Override
   public void close() {
-    CloseHelper.quietCloseAll(publications);
+    CloseHelper.quietCloseAll(links);
     adapter.close();
   }
 
-  private PeerPublication publication(
-      final AeronRuntime runtime,
-      final String channel,
-      final int streamId,
-      final int receiverId,
-      final List<String> destinations,
-      final TransportListener listener) {
-    final PeerPublication publication =
-        new PeerPublication(
-            runtime.aeron(),
-            channel,
-            streamId,
-            PeerChannels.name(settings.nodeId(), receiverId, streamId),
-            destinations,
-            TimeUnit.MILLISECONDS.toNanos(settings.reopenMs()),
-            counts,
-            listener);
-    publications.add(publication);
-    return publication;
+  /** Returns null if there is no other member. */
+  private Broadcast broadcast() {
+    final int self = settings.nodeId();
+    return links.length == 0
+        ? null
+        : new Broadcast(
+            Arrays.stream(links).map(PeerLink::broadcast).toArray(PeerPublication[]::new),
+            PeerChannels.name(self, self, PeerChannels.BROADCAST_STREAM),
+            counts);
   }
 }

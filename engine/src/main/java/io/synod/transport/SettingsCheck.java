@@ -1,7 +1,6 @@
 package io.synod.transport;
 
 import io.synod.paxos.Member;
-import io.synod.wire.MessageKind;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.BitUtil;
@@ -9,7 +8,7 @@ import org.agrona.BitUtil;
 /** Finds all that is wrong with settings. */
 final class SettingsCheck {
   private static final int FRAME_BYTES = 32;
-  private static final int MESSAGES_PER_TERM = 8;
+  static final int MESSAGES_PER_TERM = 8;
   private static final long MAX_TIMEOUT_MS = 3_600_000;
 
   private final TransportSettings settings;
@@ -98,8 +97,7 @@ final class SettingsCheck {
     powerOfTwo("termBytes", settings.termBytes());
     powerOfTwo("controlTermBytes", settings.controlTermBytes());
     within("maxValueBytes", settings.maxValueBytes(), 1, TransportSettings.MAX_VALUE_BYTES);
-    final int longest =
-        settings.maxValueBytes() + MessageKind.MAX_VALUE_HEAD + settings.signatureLength();
+    final int longest = settings.longestMessageBytes();
     if (settings.termBytes() / MESSAGES_PER_TERM < longest) {
       problems.add(
           "a message with a value takes up to %d bytes and a term holds at least %d of them: "

@@ -88,8 +88,7 @@ public final class TransportCounts {
   }
 
   /**
-   * Times that a peer's broadcast was left and joined again, because this node had fallen behind
-   * what the peer can send again.
+   * Times that a stalled stream from a peer was left and joined again.
    *
    * @return number since the start.
    */

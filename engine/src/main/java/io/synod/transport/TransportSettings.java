@@ -3,6 +3,7 @@ package io.synod.transport;
 import io.synod.codec.peer.Durability;
 import io.synod.paxos.Configuration;
 import io.synod.wire.MessageKeys;
+import io.synod.wire.MessageKind;
 import io.synod.wire.MessageSigner;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -41,6 +42,7 @@ public final class TransportSettings {
   private MessageKeys keys;
   private final Map<Integer, PeerAddress> addresses = new LinkedHashMap<>();
   private PeerAddress bindAddress;
+  private HostNames hostNames = HostNames.SYSTEM;
 
   private DriverMode driverMode = DriverMode.INVOKER;
   private Path aeronDirectory;
@@ -57,7 +59,7 @@ public final class TransportSettings {
   private long imageLivenessMs = 2_000;
   private long clientLivenessMs = 60_000;
   private long reopenMs = 1_000;
-  private long rejoinMs = 20;
+  private long rejoinMs = 3_000;
   private int maxSenders = 4_096;
 
   /**
@@ -199,6 +201,26 @@ public final class TransportSettings {
    */
   public TransportSettings bindAddress(final PeerAddress address) {
     this.bindAddress = address;
+    return this;
+  }
+
+  /**
+   * Looks up the peers' hosts.
+   *
+   * @return by default the JVM's resolver.
+   */
+  public HostNames hostNames() {
+    return hostNames;
+  }
+
+  /**
+   * Sets {@link #hostNames()}.
+   *
+   * @param resolver called by one background thread for each peer.
+   * @return this.
+   */
+  public TransportSettings hostNames(final HostNames resolver) {
+    this.hostNames = resolver;
     return this;
   }
 
@@ -349,6 +371,11 @@ public final class TransportSettings {
    */
   public MessageKeys keys() {
     return keys;
+  }
+
+  /** The length of the longest message with a value, including its signature. */
+  int longestMessageBytes() {
+    return maxValueBytes + MessageKind.MAX_VALUE_HEAD + signatureLength();
   }
 
   /** Bytes that stand before each message. */
@@ -513,8 +540,8 @@ public final class TransportSettings {
   }
 
   /**
-   * Pause before a publication that could not be opened, for its host has no address yet, is tried
-   * again.
+   * The interval at which a faulty link to a peer is checked and its host name is looked up again.
+   * A working link is checked at five times this interval.
    *
    * @return milliseconds.
    */
@@ -534,8 +561,8 @@ public final class TransportSettings {
   }
 
   /**
-   * How long a broadcast may stand still, while packets come in that are ahead of the receive
-   * window, before this node leaves it and joins it again at its present position.
+   * How long a stream from a peer may wait for a lost datagram before this node joins the stream
+   * again at the sender's position.
    *
    * @return milliseconds.
    */

@@ -191,7 +191,9 @@ class AeronRuntimeTest {
             one.peers().heartbeat(BALLOT, 1, 0, 0, 5, Peers.NO_INCARNATIONS);
             return cluster.node(2).events().contains(TestCluster.heartbeat(BALLOT, 5));
           });
-      assertTrue(one.listener().warnings().get(0).contains("no-such-host.invalid"));
+      cluster.await(
+          "the name is reported",
+          () -> one.transport().warnings().toString().contains("no-such-host.invalid"));
       assertFalse(one.peers().canvass(3, BALLOT, 4));
     }
   }

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.aeron.Aeron;
 import io.aeron.Subscription;
 import io.aeron.logbuffer.BufferClaim;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class PeerPublicationTest {
@@ -57,7 +56,9 @@ class PeerPublicationTest {
   }
 
   private PeerPublication publication(final Aeron aeron, final String channel) {
-    return new PeerPublication(
-        aeron, channel, STREAM, 0, List.of(), 1, counts, new RecordingListener());
+    final PeerPublication publication =
+        new PeerPublication(aeron, STREAM, 0, 1, counts, new RecordingListener());
+    publication.open(channel, System.nanoTime());
+    return publication;
   }
 }

@@ -127,7 +127,7 @@ class PeerTransportTest {
   }
 
   @Test
-  void shouldReachEveryFollowerWithOneClaimWhenAcceptsAreSent() {
+  void shouldReachEveryFollowerWithOneEncodingWhenAcceptsAreSent() {
     final int messages = 500;
     final UnsafeBuffer value = new UnsafeBuffer(random(64));
     try (TestCluster cluster = TestCluster.started(3)) {
@@ -158,7 +158,7 @@ class PeerTransportTest {
   @Test
   void shouldRefuseAndRecoverWhenTheReceiverDoesNotPoll() {
     final UnsafeBuffer value = new UnsafeBuffer(random(1_000));
-    try (TestCluster cluster = TestCluster.started(2)) {
+    try (TestCluster cluster = new TestCluster(2, s -> s.rejoinMs(3_600_000)).startAll()) {
       final TestCluster.Node sender = cluster.node(1);
       final Peers peers = sender.peers();
       cluster.send(() -> peers.learn(2, 1, BALLOT, value, 0, 1_000));
@@ -185,7 +185,13 @@ class PeerTransportTest {
   void shouldRefuseByNameWhenThePeerIsNotThere() {
     try (TestCluster cluster = new TestCluster(2, settings -> {})) {
       final TestCluster.Node node = cluster.start(1, 1, new RecordingHandler());
-      assertFalse(node.peers().canvass(2, BALLOT, 0));
+      assertFalse(node.peers().reject(2, BALLOT, BALLOT));
+      assertEquals(1, node.counts().refused(Refusal.NOT_OPEN));
+      cluster.await(
+          "the stream is open",
+          () ->
+              !node.peers().reject(2, BALLOT, BALLOT)
+                  && node.counts().refused(Refusal.NOT_CONNECTED) > 0);
       assertFalse(node.peers().heartbeat(BALLOT, 1, 0, 0, 1, Peers.NO_INCARNATIONS));
       assertEquals(2, node.counts().refused(Refusal.NOT_CONNECTED));
       assertEquals(0, node.counts().bytesSent());

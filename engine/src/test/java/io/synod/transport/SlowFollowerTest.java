@@ -1,6 +1,5 @@
 package io.synod.transport;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.paxos.Peers;
@@ -35,21 +34,21 @@ class SlowFollowerTest {
   }
 
   @Test
-  void shouldJoinAgainSoonWhenAWholeFollowerStalledForLongerThanItsWindow() {
+  void shouldReachAFollowerAgainThatStalledForLongerThanItsWindow() {
     try (TestCluster cluster = cluster()) {
       cluster.node(3).paused(true);
       broadcast(cluster, 2);
       cluster.node(3).paused(false);
       awaitHeardAgain(cluster, 3);
-      assertTrue(cluster.node(3).counts().rejoined() > 0);
-      assertEquals(0, cluster.node(2).counts().rejoined());
+      assertTrue(cluster.node(3).counts().received(MessageKind.ACCEPT) < MESSAGES);
       broadcast(cluster, 2);
     }
   }
 
-  /** An hour's liveness: what comes back here comes back by joining again, not by a timeout. */
+  /** An hour's liveness: a follower must come back without any timeout. */
   private static TestCluster cluster() {
-    return new TestCluster(3, s -> s.receiveWindowBytes(1 << 17).imageLivenessMs(3_600_000))
+    return new TestCluster(
+            3, s -> s.receiveWindowBytes(1 << 17).imageLivenessMs(3_600_000).rejoinMs(3_600_000))
         .startAll();
   }
 

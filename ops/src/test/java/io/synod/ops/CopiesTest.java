@@ -34,8 +34,9 @@ class CopiesTest implements ConnectionListener {
   /** In memory is the datagram that came, as the media driver took it from the system. */
   private static final List<String> OF_A_FOLLOWER = List.of(JOURNAL, MEMORY);
 
-  /** And the batch that became the instance's value. */
-  private static final List<String> OF_THE_LEADER = List.of(ACCEPT, JOURNAL, MEMORY, MEMORY);
+  /** The leader also has an Accept for each follower, and the batch that became the value. */
+  private static final List<String> OF_THE_LEADER =
+      List.of(ACCEPT, ACCEPT, JOURNAL, MEMORY, MEMORY);
 
   /** Its last bytes outlive in each buffer what comes later, which is shorter. */
   private static final int LENGTH = 1200;
