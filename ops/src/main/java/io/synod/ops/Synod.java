@@ -4,6 +4,10 @@ import io.synod.ops.backup.BackupCommand;
 import io.synod.ops.backup.RestoreCommand;
 import io.synod.ops.bench.BenchCommand;
 import io.synod.ops.book.BookCommand;
+import io.synod.ops.chaos.ChaosClientCommand;
+import io.synod.ops.chaos.ChaosCommand;
+import io.synod.ops.chaos.ChaosNodeCommand;
+import io.synod.ops.chaos.RoundCommand;
 import io.synod.ops.compare.AeronClusterNodeCommand;
 import io.synod.ops.compare.FloorNodeCommand;
 import io.synod.ops.compare.TrialCommand;
@@ -60,6 +64,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       RestoreCommand.class,
       TraceCommand.class,
       SimulateCommand.class,
+      ChaosCommand.class,
       JournalCommand.class,
       BookCommand.class,
       BenchCommand.class,
@@ -68,6 +73,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
       FloorNodeCommand.class,
       AeronClusterNodeCommand.class,
       TrialCommand.class,
+      RoundCommand.class,
+      ChaosNodeCommand.class,
+      ChaosClientCommand.class,
       CommandLine.HelpCommand.class
     })
 public final class Synod implements Runnable {

@@ -9,6 +9,7 @@ import io.synod.ops.Service;
 import io.synod.ops.UserException;
 import io.synod.ops.process.Termination;
 import io.synod.paxos.Ballot;
+import io.synod.service.StateMachine;
 import io.synod.transport.TransportException;
 import java.io.PrintWriter;
 import java.time.LocalTime;
@@ -35,7 +36,7 @@ import picocli.CommandLine.Spec;
       "Runs one server until SIGTERM or Ctrl-C.",
       "ops/node.properties is a sample with every setting, its unit and its default."
     })
-public final class NodeCommand implements Callable<Integer> {
+public class NodeCommand implements Callable<Integer> {
   private static final int FAILED = 1;
   private static final long WATCH_MS = 50;
   private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss.SSS");
@@ -59,6 +60,15 @@ public final class NodeCommand implements Callable<Integer> {
     final NodeContext context = settings.context();
     CompilerThreads.giveWay();
     return Termination.guard(() -> run(context));
+  }
+
+  /**
+   * Creates the state machine that the node replicates.
+   *
+   * @return the one that {@code --service} names.
+   */
+  protected StateMachine createStateMachine() {
+    return service.create();
   }
 
   private int run(final NodeContext context) {
@@ -85,7 +95,7 @@ public final class NodeCommand implements Callable<Integer> {
       context.maxReplyLength(Math.max(context.maxReplyLength(), context.maxCommandLength()));
     }
     try {
-      return SynodNode.launch(context, service.create());
+      return SynodNode.launch(context, createStateMachine());
     } catch (final RuntimeException e) {
       throw new UserException(e.getMessage(), e);
     }

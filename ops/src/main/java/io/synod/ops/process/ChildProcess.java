@@ -50,13 +50,27 @@ public final class ChildProcess implements AutoCloseable {
       final Path log,
       final List<String> jvmArguments,
       final List<String> arguments) {
-    final List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(JvmFlags.current());
-    command.addAll(jvmArguments);
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), Synod.class.getName()));
-    command.addAll(arguments);
-    command.add(TIED_OPTION);
+    return start(name, log, List.of(), jvmArguments, arguments);
+  }
+
+  /**
+   * Starts a child through a launcher.
+   *
+   * @param name for messages.
+   * @param log takes its output; appended to.
+   * @param launcher a command prefix, such as {@code nsenter}, that replaces itself with the JVM.
+   * @param jvmArguments besides those that every JVM of Synod needs.
+   * @param arguments of the {@code synod} command.
+   * @return the running child.
+   * @throws UserException if it cannot be started.
+   */
+  public static ChildProcess start(
+      final String name,
+      final Path log,
+      final List<String> launcher,
+      final List<String> jvmArguments,
+      final List<String> arguments) {
+    final List<String> command = command(launcher, jvmArguments, arguments);
     final File output = log.toFile();
     final long logStart = output.length();
     try {
@@ -69,6 +83,26 @@ public final class ChildProcess implements AutoCloseable {
     } catch (final IOException e) {
       throw new UserException(name + " cannot be started: " + e.getMessage(), e);
     }
+  }
+
+  /**
+   * Builds the command line of a child, which exits when its standard input closes.
+   *
+   * @param launcher a command prefix; may be empty.
+   * @param jvmArguments besides those that every JVM of Synod needs.
+   * @param arguments of the {@code synod} command.
+   * @return the program and its arguments.
+   */
+  public static List<String> command(
+      final List<String> launcher, final List<String> jvmArguments, final List<String> arguments) {
+    final List<String> command = new ArrayList<>(launcher);
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(JvmFlags.current());
+    command.addAll(jvmArguments);
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), Synod.class.getName()));
+    command.addAll(arguments);
+    command.add(TIED_OPTION);
+    return command;
   }
 
   /** Ends this process when its parent's pipe does. Called by a child, once. */
