@@ -19,6 +19,7 @@
       <type name="version" primitiveType="uint16"/>
     </composite>
     <composite name="Record" description="What every record begins with">
+      <type name="tag" primitiveType="int64" description="The data directory's secret salt plus the record's offset in its file; a client cannot put it into a value"/>
       <type name="recordNumber" primitiveType="int64" description="Consecutive from 1 over all segments"/>
       <type name="incarnation" primitiveType="int64" description="Start of the process that wrote the record"/>
       <type name="instance" primitiveType="int64" description="Instance of a vote or learned value; 0 for the others"/>
@@ -30,6 +31,7 @@
       <type name="chosenThrough" primitiveType="int64" description="Every instance up to it is chosen, and its newest record before this one holds the chosen value"/>
       <type name="forcedThrough" primitiveType="int64" description="Number of the record through which forces had returned when this one was written; of use at level DURABLE"/>
       <type name="bodyLength" primitiveType="int32" description="Bytes behind the Record"/>
+      <type name="zeroSectors" primitiveType="int32" description="Number of disk sectors in which the body has only zeros; a sector that never reached the disk raises it"/>
       <type name="bodyChecksum" primitiveType="int32" description="CRC32C of the body"/>
       <type name="headerChecksum" primitiveType="int32" description="CRC32C of the message header and all of the Record before this field"/>
     </composite>

@@ -1,5 +1,6 @@
 package io.synod.feed;
 
+import io.synod.journal.Sectors;
 import net.openhft.chronicle.bytes.BytesStore;
 import net.openhft.chronicle.bytes.PointerBytesStore;
 import net.openhft.chronicle.wire.WireIn;
@@ -10,19 +11,26 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * An event as it stands in a queue: by named fields, so that Chronicle's own tools show it. The
  * checksum is that of the message which goes to subscribers, as the queue has none.
+ *
+ * <p>The queue's length words have no checksum, so a corrupt one can point into a payload. The tag
+ * keeps a payload from passing for an event: it is the directory's secret salt plus the number of
+ * {@linkplain Sectors all-zero sectors} in the payload.
  */
 final class EventDocument {
   private static final String NUMBER = "number";
   private static final String TIME = "time";
   private static final String PAYLOAD = "payload";
   private static final String CHECKSUM = "checksum";
+  private static final String TAG = "tag";
 
   private final PointerBytesStore bytes = BytesStore.nativePointer();
   private final UnsafeBuffer payload = new UnsafeBuffer(0, 0);
   private final EventMessage message;
+  private final long salt;
   private long number;
 
-  EventDocument(final long clusterId) {
+  EventDocument(final long clusterId, final long salt) {
+    this.salt = salt;
     message = new EventMessage(clusterId);
   }
 
@@ -32,7 +40,11 @@ final class EventDocument {
     wire.write(NUMBER).int64(event.number());
     wire.write(TIME).int64(event.clusterTimeNs());
     wire.write(PAYLOAD).bytes(bytes);
+    final int length = event.payloadLength();
+    final long fileOffset = wire.bytes().writePosition() - length;
     wire.write(CHECKSUM).int32(event.checksum());
+    wire.write(TAG)
+        .int64(salt + Sectors.countZero(event.buffer(), event.payloadOffset(), length, fileOffset));
   }
 
   /**
@@ -46,17 +58,24 @@ final class EventDocument {
     final long read;
     final long clusterTimeNs;
     final int checksum;
+    final long payloadEnd;
+    final long tag;
     try {
       read = wire.read(NUMBER).int64();
       clusterTimeNs = wire.read(TIME).int64();
       wire.read(PAYLOAD).bytesSet(bytes);
+      payloadEnd = wire.bytes().readPosition();
       checksum = wire.read(CHECKSUM).int32();
+      tag = wire.read(TAG).int64();
     } catch (final RuntimeException e) {
       // Bytes that were lost with a host may read as anything.
       return 0;
     }
     final int length = (int) bytes.capacity();
     payload.wrap(bytes.addressForRead(0), length);
+    if (tag != salt + Sectors.countZero(payload, 0, length, payloadEnd - length)) {
+      return 0;
+    }
     message.encode(to, at, read, clusterTimeNs, payload, 0, length);
     message.seal(to, at, EventMessage.lengthOf(length));
     if (message.wrap(to, at, EventMessage.lengthOf(length)) == 0

@@ -7,6 +7,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.Locale;
 import net.openhft.chronicle.bytes.Bytes;
 import net.openhft.chronicle.bytes.BytesStore;
 import net.openhft.chronicle.bytes.PointerBytesStore;
@@ -39,7 +40,8 @@ record EventFile(int cycle, long first, long next) {
   /** For {@link #read}: the first event alone, and no end is marked. */
   static final long FIRST = 0;
 
-  private static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern(CYCLE.format());
+  private static final DateTimeFormatter NAME =
+      DateTimeFormatter.ofPattern(CYCLE.format(), Locale.ROOT);
   private static final int SECONDS = CYCLE.lengthInMillis() / 1000;
 
   static Path path(final Path directory, final int cycle) {

@@ -2,12 +2,16 @@ package io.synod.feed;
 
 import io.synod.journal.ChronicleRuntime;
 import io.synod.journal.Directories;
+import io.synod.journal.Disk;
 import io.synod.journal.DiskRoom;
 import io.synod.journal.Host;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +52,7 @@ final class EventQueue implements AutoCloseable {
   private static final int ANSWER_LENGTH = 1 << 18;
 
   private static final String BOOT = "boot";
+  private static final String SALT = "salt";
   private static final int TIMEOUT_MS = 300;
 
   // The longest event must be shorter than a quarter of it.
@@ -56,6 +61,7 @@ final class EventQueue implements AutoCloseable {
   private final FeedSettings settings;
   private final DiskRoom room;
   private final long fileLength;
+  private final long salt;
   private final EventDocument document;
   private final ConcurrentSkipListMap<Long, Integer> cycles = new ConcurrentSkipListMap<>();
   private SingleChronicleQueue queue;
@@ -78,10 +84,12 @@ final class EventQueue implements AutoCloseable {
     fileLength = settings.maxBytes() / FILES;
     // Each start begins a file.
     tail = fileLength;
-    document = new EventDocument(settings.clusterId());
     ChronicleRuntime.prepare();
     final boolean hostDied;
     try {
+      Directories.createForOwner(settings.directory());
+      salt = readOrCreateSalt(settings.directory().resolve(SALT));
+      document = newDocument();
       hostDied = recover();
     } catch (final IOException e) {
       throw unreadable(e);
@@ -134,6 +142,11 @@ final class EventQueue implements AutoCloseable {
    */
   static void doubt(final Path directory) throws IOException {
     Files.deleteIfExists(directory.resolve(BOOT));
+  }
+
+  /** Creates a reader of this queue's events, for use by one thread. */
+  EventDocument newDocument() {
+    return new EventDocument(settings.clusterId(), salt);
   }
 
   /** Number of the event that is to be appended next; 1 where there is none yet. */
@@ -217,10 +230,11 @@ final class EventQueue implements AutoCloseable {
   /** Answers whether the host has crashed or booted since the queue was open. */
   private boolean recover() throws IOException {
     final Path directory = settings.directory();
-    Directories.createForOwner(directory);
     final Path boot = directory.resolve(BOOT);
     final boolean hostDied =
-        !Files.exists(boot) || !Files.readString(boot).equals(Host.systemBootId());
+        !Files.exists(boot)
+            || Host.mayHaveRebooted(
+                Files.readString(boot, StandardCharsets.ISO_8859_1), Host.systemBootId());
     final Path metadata = directory.resolve(SingleChronicleQueue.QUEUE_METADATA_FILE);
     if (hostDied) {
       // Nobody has it open, and damage in it would make the queue wait for long.
@@ -248,6 +262,18 @@ final class EventQueue implements AutoCloseable {
       cycles.put(file.first(), file.cycle());
     }
     return hostDied;
+  }
+
+  /** If the salt is lost, older events are dropped like corrupt ones. */
+  private static long readOrCreateSalt(final Path file) throws IOException {
+    if (!Files.exists(file) || Files.size(file) != Long.BYTES) {
+      final byte[] fresh = new byte[Long.BYTES];
+      new SecureRandom().nextBytes(fresh);
+      Files.write(file, fresh);
+      Disk.SYSTEM.force(file);
+      Disk.SYSTEM.force(file.toAbsolutePath().getParent());
+    }
+    return ByteBuffer.wrap(Files.readAllBytes(file)).getLong();
   }
 
   private void endBefore(final long end) throws IOException {

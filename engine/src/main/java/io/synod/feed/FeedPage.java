@@ -48,7 +48,7 @@ final class FeedPage {
     // These are read before the events, because more events may be appended meanwhile.
     final long ahead = order.ahead();
     final long end = order.next();
-    final EventDocument document = new EventDocument(clusterId);
+    final EventDocument document = queue.newDocument();
     final ExpandableArrayBuffer events = new ExpandableArrayBuffer();
     final int length = from == 0 || from >= end ? 0 : queue.read(from, document, events);
     final long next = next(from, length > 0 ? document.number() : 0, end, ahead);

@@ -3,12 +3,12 @@ package io.synod.journal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
@@ -55,12 +55,13 @@ final class DataDirectory implements AutoCloseable {
    * Takes the directory for this process, as a new incarnation.
    *
    * @param settings of the journal.
-   * @param disk that forces what is written.
-   * @param bootId of the host.
+   * @param host that the node runs on.
    * @return the directory, which is this process' until it is closed.
    * @throws JournalException where it is refused.
    */
-  static DataDirectory open(final JournalSettings settings, final Disk disk, final String bootId) {
+  static DataDirectory open(final JournalSettings settings, final Host host) {
+    final Disk disk = host.disk();
+    final String bootId = host.bootId();
     final Path directory = settings.directory();
     try {
       checkFounding(settings);
@@ -69,12 +70,13 @@ final class DataDirectory implements AutoCloseable {
       }
       final DirectoryLock lock = DirectoryLock.take(directory);
       try {
-        final Identity previous = previous(settings, bootId);
+        final Identity previous = previous(settings, host);
         final TruncationMark truncated = TruncationMark.read(directory);
         final ForcedMark forced =
             previous.segment() == 0 ? ForcedMark.NONE : ForcedMark.read(directory);
         checkPromiseIsKnown(directory, previous, forced, bootId);
         final List<Segment> segments = segments(directory, previous, truncated);
+        checkSalts(segments, previous);
         lock.checkPlace(disk);
         deleteTruncated(segments, truncated);
         final boolean mayHaveLostVotes =
@@ -91,19 +93,12 @@ final class DataDirectory implements AutoCloseable {
       }
     } catch (final IOException | UncheckedIOException ex) {
       throw new JournalException(
-          "the data directory cannot be opened: directory=" + directory + " reason=" + reason(ex),
+          "the data directory cannot be opened: directory="
+              + directory
+              + " reason="
+              + Directories.reason(ex),
           ex);
     }
-  }
-
-  private static String reason(final Exception problem) {
-    final Throwable cause = problem instanceof UncheckedIOException ? problem.getCause() : problem;
-    if (cause instanceof AccessDeniedException) {
-      return "permission denied";
-    }
-    return cause instanceof FileAlreadyExistsException
-        ? "there is a file of that name"
-        : cause.getMessage();
   }
 
   /** How the start before this one left the directory. */
@@ -150,7 +145,11 @@ final class DataDirectory implements AutoCloseable {
 
   /** Whether the system may hold what a killed process had appended and not forced. */
   boolean mayHoldUnforcedMemory() {
-    return !previous.isCleanShutdown() && !hasHostCrashed(previous, bootId);
+    // If a boot id is unknown, recovery must be right both with and without a reboot.
+    return !previous.isCleanShutdown()
+        && (previous.bootId().equals(bootId)
+            || previous.bootId().equals(Host.UNKNOWN_BOOT_ID)
+            || bootId.equals(Host.UNKNOWN_BOOT_ID));
   }
 
   /** At REPLICATED the mark alone has a new promise: where that is lost, so may the promise be. */
@@ -184,7 +183,9 @@ final class DataDirectory implements AutoCloseable {
   /** Makes the directory for the segments of this incarnation. */
   Path createIncarnation() throws IOException {
     final Path incarnation =
-        directory.resolve(SEGMENTS).resolve(String.format("%019d", identity.incarnation()));
+        directory
+            .resolve(SEGMENTS)
+            .resolve(String.format(Locale.ROOT, "%019d", identity.incarnation()));
     Directories.create(disk, incarnation);
     return incarnation;
   }
@@ -206,11 +207,18 @@ final class DataDirectory implements AutoCloseable {
     if (hasIdentity) {
       return;
     }
-    if (!isEmpty(directory)) {
+    if (Files.isDirectory(directory) && !Files.isExecutable(directory)) {
+      throw new AccessDeniedException(directory.toString());
+    }
+    final List<String> others = new ArrayList<>(Directories.contents(directory));
+    others.removeAll(List.of(DirectoryLock.FILE_NAME, Identity.NEW_FILE_NAME));
+    if (!others.isEmpty()) {
       throw new JournalException(
           "the data directory "
               + directory
-              + " has no identity file, but other files; it is not a data directory, or was damaged");
+              + " has no identity file, but other files, such as "
+              + others.get(0)
+              + "; it is not a data directory, or its identity file was lost. For a new node, name an empty directory or a new subdirectory");
     }
     if (!settings.founding()) {
       throw new JournalException(
@@ -221,19 +229,7 @@ final class DataDirectory implements AutoCloseable {
     }
   }
 
-  private static boolean isEmpty(final Path directory) throws IOException {
-    if (!Files.exists(directory)) {
-      return true;
-    }
-    try (Stream<Path> files = Files.list(directory)) {
-      return files
-          .map(file -> file.getFileName().toString())
-          .allMatch(
-              name -> name.equals(DirectoryLock.FILE_NAME) || name.equals(Identity.NEW_FILE_NAME));
-    }
-  }
-
-  private static Identity previous(final JournalSettings settings, final String bootId)
+  private static Identity previous(final JournalSettings settings, final Host host)
       throws IOException {
     if (settings.founding()) {
       checkFounding(settings);
@@ -241,8 +237,9 @@ final class DataDirectory implements AutoCloseable {
           settings.clusterId(),
           settings.nodeId(),
           settings.members(),
+          host.salts().getAsLong(),
           0,
-          bootId,
+          host.bootId(),
           settings.durability(),
           false,
           0,
@@ -339,7 +336,7 @@ final class DataDirectory implements AutoCloseable {
   }
 
   static boolean hasHostCrashed(final Identity previous, final String bootId) {
-    return !previous.isCleanShutdown() && !previous.bootId().equals(bootId);
+    return !previous.isCleanShutdown() && Host.mayHaveRebooted(previous.bootId(), bootId);
   }
 
   private static List<Segment> segments(
@@ -347,7 +344,7 @@ final class DataDirectory implements AutoCloseable {
       throws IOException {
     final List<Segment> segments = new ArrayList<>();
     for (final Path incarnation : incarnations(directory)) {
-      addSegments(segments, incarnation);
+      addSegments(segments, incarnation, previous.salt());
     }
     segments.sort(Comparator.comparingLong(Segment::number));
     long last = 0;
@@ -371,6 +368,20 @@ final class DataDirectory implements AutoCloseable {
               + previous.segment());
     }
     return segments;
+  }
+
+  private static void checkSalts(final List<Segment> segments, final Identity identity)
+      throws IOException {
+    for (final Segment segment : segments) {
+      final SegmentOwner owner = SegmentOwner.read(segment.file());
+      if (owner != null && owner.salt() != identity.salt()) {
+        throw new JournalException(
+            "a segment belongs elsewhere: it was written in another data directory; file="
+                + segment.file()
+                + " "
+                + owner);
+      }
+    }
   }
 
   /** What a crash left of segments that were truncated. */
@@ -399,8 +410,8 @@ final class DataDirectory implements AutoCloseable {
     return Long.parseLong(path.getFileName().toString());
   }
 
-  private static void addSegments(final List<Segment> segments, final Path incarnation)
-      throws IOException {
+  private static void addSegments(
+      final List<Segment> segments, final Path incarnation, final long salt) throws IOException {
     try (Stream<Path> paths = Files.list(incarnation)) {
       paths
           .filter(path -> path.toString().endsWith(SEGMENT_SUFFIX))
@@ -410,6 +421,7 @@ final class DataDirectory implements AutoCloseable {
                       new Segment(
                           SegmentCycle.segmentOf(path),
                           incarnationOf(incarnation),
+                          salt,
                           path,
                           new BlockIndex(0))));
     }

@@ -1,17 +1,96 @@
 package io.synod.journal;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Directories that survive a crash of the host. */
 public final class Directories {
+  /** Entries that file systems and volume managers create. Hidden names count as such too. */
+  private static final Pattern VOLUME_ENTRY =
+      Pattern.compile(
+          "\\..*|lost\\+found|a?quota\\.(user|group)|System Volume Information|\\$RECYCLE\\.BIN"
+              + "|[#@](recycle|snapshot|eaDir)|~snapshot");
+
   private Directories() {}
+
+  /**
+   * Lists a directory, without the entries that a fresh volume has, such as {@code lost+found}.
+   *
+   * @param directory that need not exist.
+   * @return the sorted names.
+   * @throws IOException if it cannot be listed.
+   */
+  public static List<String> contents(final Path directory) throws IOException {
+    if (!Files.exists(directory)) {
+      return List.of();
+    }
+    try (Stream<Path> files = Files.list(directory)) {
+      return files
+          .map(file -> file.getFileName().toString())
+          .filter(name -> !VOLUME_ENTRY.matcher(name).matches())
+          .sorted()
+          .toList();
+    }
+  }
+
+  /**
+   * Chooses where to assemble the contents of a directory for {@link #publish}. An existing
+   * directory may be a mount point, which cannot be replaced, so the place is then inside it.
+   *
+   * @param target absolute path of a directory that is missing or has no {@link #contents}.
+   * @return a hidden path on the target's file system.
+   */
+  public static Path staging(final Path target) {
+    final String name = "." + target.getFileName() + ".part";
+    return Files.isDirectory(target) ? target.resolve(name) : target.resolveSibling(name);
+  }
+
+  /**
+   * Moves assembled contents to their place, durably.
+   *
+   * @param staging as chosen by {@link #staging}; its files are synced already.
+   * @param target directory.
+   * @param last name of the file that marks the contents as complete; it appears last.
+   * @throws IOException if that fails.
+   */
+  public static void publish(final Path staging, final Path target, final String last)
+      throws IOException {
+    if (!staging.startsWith(target)) {
+      Files.move(staging, target, StandardCopyOption.ATOMIC_MOVE);
+      Disk.SYSTEM.force(target.getParent());
+      return;
+    }
+    for (final String name : contents(staging)) {
+      if (!name.equals(last)) {
+        Files.move(staging.resolve(name), target.resolve(name));
+      }
+    }
+    Disk.SYSTEM.force(target);
+    Files.move(staging.resolve(last), target.resolve(last));
+    Disk.SYSTEM.force(target);
+  }
+
+  /** Names the cause of an I/O error. Some exceptions have only a path as their message. */
+  static String reason(final Exception problem) {
+    final Throwable cause = problem instanceof UncheckedIOException ? problem.getCause() : problem;
+    if (cause instanceof AccessDeniedException) {
+      return "permission denied";
+    }
+    return cause instanceof FileAlreadyExistsException || cause instanceof NotDirectoryException
+        ? "there is a file of that name"
+        : cause.getMessage();
+  }
 
   /**
    * Makes a directory, and those above it that are missing, for the owner alone.

@@ -100,7 +100,8 @@ final class DiskBlocks {
   private static int open(final Path file, final OpenFlag how) throws IOException {
     final int descriptor = PosixAPI.posix().open(file.toString(), how, 0);
     if (descriptor < 0) {
-      throw new IOException("the file cannot be opened: file=" + file);
+      throw new IOException(
+          "the file cannot be opened: file=" + file + " reason=" + PosixAPI.posix().lastErrorStr());
     }
     return descriptor;
   }

@@ -18,12 +18,21 @@ final class FileOrigin {
   private static final int ANSWER_LENGTH = 256;
   private static final int SECONDS_OFFSET = 80;
   private static final int NANOS_OFFSET = 88;
+  private static final String BORN = " of ";
   private static final Calls CALLS = load();
 
   private FileOrigin() {}
 
   static String of(final Path file) throws IOException {
     return Files.getAttribute(file, "unix:ino") + bornAt(file);
+  }
+
+  /**
+   * Whether two origins can be those of one file. The birth time is compared only if both have one,
+   * because a sandbox or an older kernel may hide it.
+   */
+  static boolean matches(final String one, final String other) {
+    return one.equals(other) || one.startsWith(other + BORN) || other.startsWith(one + BORN);
   }
 
   /** Empty where the system does not tell. Java does not before version 22. */
@@ -37,7 +46,7 @@ final class FileOrigin {
     final ByteBuffer fields = ByteBuffer.wrap(answer).order(ByteOrder.nativeOrder());
     return (fields.getInt(0) & BIRTH_TIME) == 0
         ? ""
-        : " of " + fields.getLong(SECONDS_OFFSET) + "." + fields.getInt(NANOS_OFFSET);
+        : BORN + fields.getLong(SECONDS_OFFSET) + "." + fields.getInt(NANOS_OFFSET);
   }
 
   private static Calls load() {

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Objects;
 import java.util.zip.CRC32C;
@@ -20,6 +21,7 @@ import java.util.zip.CRC32C;
  * @param clusterId of the cluster.
  * @param nodeId of the node.
  * @param members of the cluster with their roles and quorums: votes of other ones do not count.
+ * @param salt secret random number of this directory, which tells records from bytes in values.
  * @param incarnation number of the last start; ascends with every start.
  * @param bootId of the host at the last start.
  * @param durability of the last start that had recovered: what was appended before it is on disk.
@@ -35,6 +37,7 @@ record Identity(
     long clusterId,
     int nodeId,
     String members,
+    long salt,
     long incarnation,
     String bootId,
     Durability durability,
@@ -48,7 +51,7 @@ record Identity(
   static final String FILE_NAME = "identity";
   static final String NEW_FILE_NAME = "identity.new";
 
-  private static final int FORMAT = 1;
+  private static final int FORMAT = 2;
   private static final String FORMAT_KEY = "synodFormat";
   private static final String CHECKSUM_KEY = "crc32c";
   private static final int MAX_LENGTH = 4096;
@@ -62,6 +65,7 @@ record Identity(
         clusterId,
         nodeId,
         members,
+        salt,
         incarnation + 1,
         bootId,
         durability,
@@ -79,6 +83,7 @@ record Identity(
         clusterId,
         nodeId,
         members,
+        salt,
         incarnation,
         bootId,
         durability,
@@ -96,6 +101,7 @@ record Identity(
         clusterId,
         nodeId,
         members,
+        salt,
         incarnation,
         hostBootId,
         level,
@@ -113,6 +119,7 @@ record Identity(
         clusterId,
         nodeId,
         members,
+        salt,
         incarnation,
         bootId,
         durability,
@@ -140,7 +147,11 @@ record Identity(
       return parse(file, Files.readString(file, StandardCharsets.ISO_8859_1));
     } catch (final IOException ex) {
       throw new JournalException(
-          "the identity of a data directory cannot be read: file=" + file, ex);
+          "the identity of a data directory cannot be read: file="
+              + file
+              + " reason="
+              + Directories.reason(ex),
+          ex);
     }
   }
 
@@ -172,7 +183,8 @@ record Identity(
       Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
       disk.force(directory);
     } catch (final IOException ex) {
-      throw new JournalException("the identity cannot be written: file=" + file, ex);
+      throw new JournalException(
+          "the identity cannot be written: file=" + file + " reason=" + Directories.reason(ex), ex);
     } finally {
       if (isInterrupted) {
         Thread.currentThread().interrupt();
@@ -191,6 +203,8 @@ record Identity(
             + nodeId
             + "\nmembers="
             + members
+            + "\nsalt="
+            + HexFormat.of().toHexDigits(salt)
             + "\nincarnation="
             + incarnation
             + "\nbootId="
@@ -223,15 +237,17 @@ record Identity(
     final Map<String, String> values = new HashMap<>();
     text.substring(0, checked)
         .lines()
+        .filter(line -> line.contains("="))
         .forEach(
             line ->
                 values.put(
                     line.substring(0, line.indexOf('=')), line.substring(line.indexOf('=') + 1)));
     try {
       final int format = Integer.parseInt(values.get(FORMAT_KEY));
-      if (format > FORMAT) {
+      if (format != FORMAT) {
         throw new JournalException(
-            "a newer version of the engine has written this data directory: file="
+            (format > FORMAT ? "a newer" : "an older")
+                + " version of the engine has written this data directory: file="
                 + file
                 + " format="
                 + format
@@ -242,8 +258,9 @@ record Identity(
           Long.parseLong(values.get("clusterId")),
           Integer.parseInt(values.get("nodeId")),
           Objects.requireNonNull(values.get("members")),
+          HexFormat.fromHexDigitsToLong(values.get("salt")),
           Long.parseLong(values.get("incarnation")),
-          values.get("bootId"),
+          Objects.requireNonNull(values.get("bootId")),
           Durability.valueOf(values.get("durability")),
           Boolean.parseBoolean(values.get("mayHaveLostVotes")),
           Long.parseLong(values.get("segment")),
@@ -267,6 +284,6 @@ record Identity(
   private static String checksum(final String text) {
     final CRC32C crc = new CRC32C();
     crc.update(text.getBytes(StandardCharsets.ISO_8859_1));
-    return String.format("%08x", crc.getValue());
+    return HexFormat.of().toHexDigits((int) crc.getValue());
   }
 }

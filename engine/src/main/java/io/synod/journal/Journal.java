@@ -28,6 +28,9 @@ import org.agrona.DirectBuffer;
  * beside this one, which {@link #doWork()} asks.
  */
 public final class Journal implements VoteStore, AutoCloseable {
+  /** The file without which a directory does not count as a node's data. */
+  public static final String IDENTITY_FILE_NAME = Identity.FILE_NAME;
+
   private static final long MARK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final JournalSettings settings;
@@ -50,6 +53,7 @@ public final class Journal implements VoteStore, AutoCloseable {
   private long wantedPosition;
   private long markedNs;
   private JournalException failure;
+  private boolean hasFsyncFailed;
   private boolean isClosed;
 
   /**
@@ -88,6 +92,7 @@ public final class Journal implements VoteStore, AutoCloseable {
    */
   public Journal(final JournalSettings settings, final RecoveryProgress progress, final Host host) {
     JvmFlags.check();
+    NativeLibraries.load(settings.directory());
     ChronicleRuntime.prepare();
     this.settings = settings;
     this.progress = progress;
@@ -96,7 +101,7 @@ public final class Journal implements VoteStore, AutoCloseable {
     maps = new SegmentMaps(this::release);
     recent = new RecentIndex(settings.recentInstances());
     lengths = SegmentLengths.of(settings);
-    directory = DataDirectory.open(settings, host.disk(), host.bootId());
+    directory = DataDirectory.open(settings, host);
   }
 
   /**
@@ -428,6 +433,15 @@ public final class Journal implements VoteStore, AutoCloseable {
     return appender.appendedBytes();
   }
 
+  /**
+   * Whether an fsync has failed, so that the page cache may hold data that the disk has lost.
+   *
+   * @return true after such a failure, also if it has not been thrown yet.
+   */
+  public boolean hasFsyncFailed() {
+    return hasFsyncFailed || (forcer != null && forcer.failure() != null);
+  }
+
   /** How many segments were begun, with those that were there at the start. */
   public int begunSegments() {
     return segments.size();
@@ -480,7 +494,7 @@ public final class Journal implements VoteStore, AutoCloseable {
     forcer = Forcer.start(host, settings, directory, state.nextRecord - 1);
     preparer = new SegmentPreparer(settings, incarnation, host);
     final SegmentAppender first = preparer.first(segment, segments);
-    appender = new RecordAppender(settings, state, incarnation(), host.helpers());
+    appender = new RecordAppender(settings, state, directory.identity(), host.helpers());
     begin(first);
     force();
     keepPromise();
@@ -504,7 +518,9 @@ public final class Journal implements VoteStore, AutoCloseable {
     newestIndex = next.index();
     newestIndex.firstRecord(position);
     newestSegment = segments.size();
-    segments.add(new Segment(next.segment(), incarnation(), next.file(), newestIndex));
+    segments.add(
+        new Segment(
+            next.segment(), incarnation(), directory.identity().salt(), next.file(), newestIndex));
     reader.newest(next.memory());
     isNextWanted = false;
   }
@@ -620,6 +636,7 @@ public final class Journal implements VoteStore, AutoCloseable {
    * and believe it: so it is noted that votes may be lost, where the disk still takes that.
    */
   private JournalException notForced(final Throwable cause) {
+    hasFsyncFailed = true;
     final JournalException failed = failed("the journal cannot be forced to disk", cause);
     try {
       directory.identity(directory.identity().withMayHaveLostVotes(true));

@@ -5,8 +5,10 @@ import io.synod.codec.journal.SegmentHeaderDecoder;
 import io.synod.paxos.ValueView;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -38,6 +40,7 @@ public final class JournalReader implements AutoCloseable {
   private final long totalBytes;
   private JournalVisitor visitor;
   private long readBytes;
+  private Long salt;
   private long clusterId;
   private int nodeId = (int) UNKNOWN;
   private long nextRecord;
@@ -51,6 +54,7 @@ public final class JournalReader implements AutoCloseable {
    */
   public JournalReader(final Path directory) {
     JvmFlags.check();
+    NativeLibraries.load(null);
     ChronicleRuntime.prepare();
     this.directory = directory;
     try {
@@ -74,6 +78,7 @@ public final class JournalReader implements AutoCloseable {
       // A node that died while it cut its log leaves segments that no longer count.
       segments.removeIf(segment -> segment.number() < truncated.firstSegment());
       segments.sort(Comparator.comparingLong(Segment::number));
+      segments.replaceAll(this::withKnownSalt);
       removeDoubles();
       removeBlankEnd();
       for (final Segment segment : segments) {
@@ -249,7 +254,7 @@ public final class JournalReader implements AutoCloseable {
     return isWanted;
   }
 
-  /** The bytes behind damage may be a value's that look like a record. */
+  /** Finds the next record that recovery would accept. */
   private boolean resync(final Segment segment, final long successor) {
     while (scanner.resync()) {
       final RecordDecoder record = scanner.record().record();
@@ -345,7 +350,8 @@ public final class JournalReader implements AutoCloseable {
     }
     if (header.clusterId() == clusterId
         && header.nodeId() == nodeId
-        && header.segment() == segment.number()) {
+        && header.segment() == segment.number()
+        && (identity == null || segment.salt() == identity.salt())) {
       return true;
     }
     damage(
@@ -413,8 +419,12 @@ public final class JournalReader implements AutoCloseable {
       final Identity read = Identity.read(directory);
       clusterId = read.clusterId();
       nodeId = read.nodeId();
+      salt = read.salt();
       return read;
     } catch (final JournalException ex) {
+      if (ex.getCause() instanceof AccessDeniedException) {
+        throw ex;
+      }
       found.add(
           new JournalDamage(
               JournalDamage.Kind.IDENTITY,
@@ -450,6 +460,7 @@ public final class JournalReader implements AutoCloseable {
                   new Segment(
                       SegmentCycle.segmentOf(path),
                       DataDirectory.incarnationOf(incarnation),
+                      saltOf(path),
                       path,
                       new BlockIndex(0)));
             } catch (final JournalException ex) {
@@ -460,6 +471,31 @@ public final class JournalReader implements AutoCloseable {
           };
       paths.filter(path -> path.toString().endsWith(DataDirectory.SEGMENT_SUFFIX)).forEach(add);
     }
+  }
+
+  /** A foreign segment is read with its own salt, so that its header can be reported. */
+  private long saltOf(final Path file) {
+    try {
+      final SegmentOwner owner = SegmentOwner.read(file);
+      if (owner != null) {
+        salt = salt == null ? Long.valueOf(owner.salt()) : salt;
+        return owner.salt();
+      }
+    } catch (final IOException | JournalException ex) {
+      // The problem is reported when the segment is read.
+    }
+    return UNKNOWN;
+  }
+
+  /** A segment whose header is corrupt is read with the directory's salt. */
+  private Segment withKnownSalt(final Segment segment) {
+    if (segment.salt() != UNKNOWN) {
+      return segment;
+    }
+    // If no salt is known, no record can be told from a value, so none must match.
+    final long known = salt == null ? new SecureRandom().nextLong() : salt;
+    return new Segment(
+        segment.number(), segment.incarnation(), known, segment.file(), segment.index());
   }
 
   private void removeDoubles() {

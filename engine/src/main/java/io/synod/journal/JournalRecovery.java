@@ -167,8 +167,8 @@ final class JournalRecovery {
   }
 
   /**
-   * Behind damage a value's bytes may look like a record. And a record in an incomplete frame was
-   * never acknowledged: half of it may be missing.
+   * Whether a record found after damage fits into the sequence. A record in an incomplete frame was
+   * never acknowledged, and half of it may be missing.
    */
   private boolean isCredible(final Segment segment, final long successor) {
     final RecordDecoder record = scanner.record().record();

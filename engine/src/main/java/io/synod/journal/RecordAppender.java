@@ -18,6 +18,7 @@ final class RecordAppender implements AutoCloseable {
   private final JournalSettings settings;
   private final JournalState state;
   private final long incarnation;
+  private final long salt;
   private final WriteBehind writeBehind;
   private final Checksum checksum = new Checksum();
   private final MessageHeaderEncoder header = new MessageHeaderEncoder();
@@ -31,12 +32,13 @@ final class RecordAppender implements AutoCloseable {
   RecordAppender(
       final JournalSettings settings,
       final JournalState state,
-      final long incarnation,
+      final Identity identity,
       final Helper.Factory helpers)
       throws IOException {
     this.settings = settings;
     this.state = state;
-    this.incarnation = incarnation;
+    incarnation = identity.incarnation();
+    salt = identity.salt();
     writeBehind = new WriteBehind(PageCache.of(settings.directory()), helpers);
   }
 
@@ -63,6 +65,7 @@ final class RecordAppender implements AutoCloseable {
    */
   void begin(final SegmentAppender next) throws IOException {
     appender = next;
+    next.memory().salt(salt);
     writeBehind.begin(next.file(), next.memory().buffer().addressOffset());
     offset = appender.claim(RecordView.HEADER_LENGTH + RecordView.SEGMENT_BODY_LENGTH);
     segmentHeader
@@ -126,6 +129,7 @@ final class RecordAppender implements AutoCloseable {
       final long ballot,
       final int bodyLength) {
     final UnsafeBuffer buffer = appender.memory().buffer();
+    final int bodyOffset = offset + RecordView.HEADER_LENGTH;
     header
         .wrap(buffer, offset)
         .blockLength(blockLength)
@@ -134,6 +138,7 @@ final class RecordAppender implements AutoCloseable {
         .version(RecordEncoder.SCHEMA_VERSION);
     record
         .wrap(buffer, offset + RecordView.MESSAGE_HEADER_LENGTH)
+        .tag(appender.memory().tag(offset))
         .recordNumber(state.nextRecord)
         .incarnation(incarnation)
         .instance(instance)
@@ -145,9 +150,8 @@ final class RecordAppender implements AutoCloseable {
         .chosenThrough(state.chosenThrough)
         .forcedThrough(state.forcedThrough)
         .bodyLength(bodyLength)
-        .bodyChecksum(
-            checksum.compute(
-                appender.memory().bytes(), offset + RecordView.HEADER_LENGTH, bodyLength))
+        .zeroSectors(Sectors.countZero(buffer, bodyOffset, bodyLength, bodyOffset))
+        .bodyChecksum(checksum.compute(appender.memory().bytes(), bodyOffset, bodyLength))
         .headerChecksum(
             checksum.compute(appender.memory().bytes(), offset, RecordView.CHECKED_LENGTH));
     appender.commit();

@@ -56,7 +56,8 @@ final class RecordView {
     }
     record.wrap(segment.buffer(), at + MESSAGE_HEADER_LENGTH);
     final int length = record.bodyLength();
-    if (length < 0
+    if (record.tag() != segment.tag(at)
+        || length < 0
         || length > limit - at - HEADER_LENGTH
         || (!isKnownIntact
             && record.headerChecksum() != checksum.compute(segment.bytes(), at, CHECKED_LENGTH))) {
@@ -78,7 +79,9 @@ final class RecordView {
 
   boolean isBodyIntact() {
     return isTrusted
-        || record.bodyChecksum() == checksum.compute(memory.bytes(), bodyOffset(), bodyLength());
+        || (record.bodyChecksum() == checksum.compute(memory.bytes(), bodyOffset(), bodyLength())
+            && record.zeroSectors()
+                == Sectors.countZero(memory.buffer(), bodyOffset(), bodyLength(), bodyOffset()));
   }
 
   int templateId() {

@@ -107,7 +107,7 @@ final class RedoFile implements AutoCloseable {
       while (offset < to && count < most) {
         final int bytes = Math.min(RedoBlock.MOST_BYTES, to - offset);
         read(source, offset, block.wrap(count).bytes(bytes));
-        block.complete(incarnation, segment, offset, bytes);
+        block.complete(incarnation, segment, offset, bytes, (int) (written / capacity()) + 1);
         offset += bytes;
         count++;
       }

@@ -82,7 +82,7 @@ final class RedoRecovery implements AutoCloseable {
     while (read(log, at)) {
       final int count = blocks.position() / RedoBlock.LENGTH;
       for (int i = 0; i < count; i++) {
-        if (block.wrap(i).isIntact()) {
+        if (block.wrap(i).tryRestore()) {
           take(block);
         }
       }

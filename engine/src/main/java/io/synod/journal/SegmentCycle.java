@@ -5,6 +5,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
+import java.util.Locale;
 import net.openhft.chronicle.core.time.TimeProvider;
 import net.openhft.chronicle.queue.RollCycle;
 import net.openhft.chronicle.queue.rollcycles.RollCycleArithmetic;
@@ -16,7 +17,7 @@ import net.openhft.chronicle.queue.rollcycles.RollCycleArithmetic;
  */
 final class SegmentCycle implements RollCycle, TimeProvider {
   private static final String FORMAT = "yyyyMMdd-HHmmss";
-  private static final DateTimeFormatter NAMES = DateTimeFormatter.ofPattern(FORMAT);
+  private static final DateTimeFormatter NAMES = DateTimeFormatter.ofPattern(FORMAT, Locale.ROOT);
   private static final int MILLIS_PER_SEGMENT = 1000;
 
   // The queue's own index is never used, so it is as small and sparse as the queue allows.

@@ -56,10 +56,13 @@ final class SegmentMaps implements AutoCloseable {
       final MappedByteBuffer bytes = channel.map(FileChannel.MapMode.READ_ONLY, 0, length);
       final SegmentMemory memory = new SegmentMemory();
       memory.wrap(bytes);
+      memory.salt(segment.salt());
       keep(segment.number(), memory, () -> BufferUtil.free(bytes));
       return memory;
     } catch (final IOException ex) {
-      throw new JournalException("a segment cannot be read: file=" + segment.file(), ex);
+      throw new JournalException(
+          "a segment cannot be read: file=" + segment.file() + " reason=" + Directories.reason(ex),
+          ex);
     }
   }
 

@@ -10,6 +10,7 @@ final class SegmentMemory {
   private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
   private ByteBuffer bytes;
   private int populated;
+  private long salt;
 
   /**
    * Points at mapped memory.
@@ -33,6 +34,19 @@ final class SegmentMemory {
       }
       populated = position + length;
     }
+  }
+
+  /** Sets the salt of the data directory that the segment belongs to. */
+  void salt(final long value) {
+    salt = value;
+  }
+
+  /**
+   * The tag that a record at an offset must carry. Clients do not know the salt, so they cannot
+   * forge a record inside a value. The offset makes a copy of a real record invalid too.
+   */
+  long tag(final int offset) {
+    return salt + offset;
   }
 
   UnsafeBuffer buffer() {

@@ -6,7 +6,8 @@ import net.openhft.chronicle.wire.Wires;
 /**
  * Walks over the records of a segment as Chronicle Queue frames them: a 4-byte word with length and
  * state, then the record, padded to 4 bytes. The words have no checksum, so they only propose where
- * a record is; the record's own header decides.
+ * a record is; the record's own header decides. A search after damage runs through the bytes of
+ * values, which cannot pass for a header because they lack its secret tag.
  */
 final class SegmentScanner {
   /** What {@link #next()} found. */

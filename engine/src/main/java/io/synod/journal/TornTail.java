@@ -135,7 +135,7 @@ final class TornTail {
         memory, 0, (int) Math.min(memory.capacity(), DiskBlocks.endOfData(segment.file())));
   }
 
-  /** A value's bytes may look like a record. */
+  /** Whether the record was written by the incarnation that owns the segment. */
   private boolean isOwn(final int index, final RecordDecoder record) {
     return record.incarnation() == segments.get(index).incarnation()
         && record.forcedThrough() < record.recordNumber();

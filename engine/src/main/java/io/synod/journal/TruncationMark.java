@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
@@ -68,7 +69,12 @@ record TruncationMark(long firstSegment, long firstRecord, long through, long pr
           Long.parseLong(text.group(4)),
           Long.parseLong(text.group(5)));
     } catch (final IOException ex) {
-      throw new JournalException("the mark of what was truncated cannot be read: file=" + file, ex);
+      throw new JournalException(
+          "the mark of what was truncated cannot be read: file="
+              + file
+              + " reason="
+              + Directories.reason(ex),
+          ex);
     }
   }
 
@@ -115,6 +121,6 @@ record TruncationMark(long firstSegment, long firstRecord, long through, long pr
   private static String checksum(final String text) {
     final CRC32C crc = new CRC32C();
     crc.update(text.getBytes(StandardCharsets.ISO_8859_1));
-    return String.format("%08x", crc.getValue());
+    return String.format(Locale.ROOT, "%08x", crc.getValue());
   }
 }

@@ -2,6 +2,7 @@ package io.synod.simulation;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /** Messages between participants, in the order in which they were sent, for people to read. */
 public final class SequenceDiagram {
@@ -139,21 +140,37 @@ public final class SequenceDiagram {
     final int height = top + rowHeight * (lines.size() + 1);
     final StringBuilder out = new StringBuilder();
     out.append(
-        "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%d\" height=\"%d\""
-            .formatted(width, height));
+        String.format(
+            Locale.ROOT,
+            "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%d\" height=\"%d\"",
+            width,
+            height));
     out.append(" font-family=\"sans-serif\" font-size=\"11\" text-anchor=\"middle\">\n");
     out.append("<rect width=\"100%\" height=\"100%\" fill=\"#ffffff\"/>\n");
     out.append(
-        "<text x=\"%d\" y=\"20\" font-size=\"14\">%s</text>\n".formatted(width / 2, xml(title)));
+        String.format(
+            Locale.ROOT,
+            "<text x=\"%d\" y=\"20\" font-size=\"14\">%s</text>\n",
+            width / 2,
+            xml(title)));
     for (int i = 0; i < participants.size(); i++) {
       final int x = columnWidth * i + columnWidth / 2;
       out.append(
-          "<line x1=\"%d\" y1=\"%d\" x2=\"%d\" y2=\"%d\" stroke=\"#b0b0b0\"/>\n"
-              .formatted(x, 56, x, height - 8));
+          String.format(
+              Locale.ROOT,
+              "<line x1=\"%d\" y1=\"%d\" x2=\"%d\" y2=\"%d\" stroke=\"#b0b0b0\"/>\n",
+              x,
+              56,
+              x,
+              height - 8));
       out.append(
-          "<rect x=\"%d\" y=\"32\" width=\"110\" height=\"24\" rx=\"4\" fill=\"#e8eef7\" stroke=\"#4a6fa5\"/>\n"
-              .formatted(x - 55));
-      out.append("<text x=\"%d\" y=\"48\">%s</text>\n".formatted(x, xml(participants.get(i))));
+          String.format(
+              Locale.ROOT,
+              "<rect x=\"%d\" y=\"32\" width=\"110\" height=\"24\" rx=\"4\" fill=\"#e8eef7\" stroke=\"#4a6fa5\"/>\n",
+              x - 55));
+      out.append(
+          String.format(
+              Locale.ROOT, "<text x=\"%d\" y=\"48\">%s</text>\n", x, xml(participants.get(i))));
     }
     for (int i = 0; i < lines.size(); i++) {
       svgLine(out, lines.get(i), top + rowHeight * (i + 1), columnWidth, width);
@@ -169,8 +186,12 @@ public final class SequenceDiagram {
       final int width) {
     if (line.isNote()) {
       out.append(
-          "<text x=\"%d\" y=\"%d\" fill=\"#806000\" font-style=\"italic\">%s</text>\n"
-              .formatted(width / 2, y - 4, xml(line.text())));
+          String.format(
+              Locale.ROOT,
+              "<text x=\"%d\" y=\"%d\" fill=\"#806000\" font-style=\"italic\">%s</text>\n",
+              width / 2,
+              y - 4,
+              xml(line.text())));
       return;
     }
     final int from = columnWidth * at(line.from()) + columnWidth / 2;
@@ -179,13 +200,32 @@ public final class SequenceDiagram {
     final String colour = line.isWhole() ? "#203864" : "#c03030";
     final int end = line.mark().equals("lost") ? (from + to) / 2 : to;
     out.append(
-        "<line x1=\"%d\" y1=\"%d\" x2=\"%d\" y2=\"%d\" stroke=\"%s\"/>\n"
-            .formatted(from, y, end, y, colour));
+        String.format(
+            Locale.ROOT,
+            "<line x1=\"%d\" y1=\"%d\" x2=\"%d\" y2=\"%d\" stroke=\"%s\"/>\n",
+            from,
+            y,
+            end,
+            y,
+            colour));
     out.append(
-        "<path d=\"M%d %d L%d %d L%d %d Z\" fill=\"%s\"/>\n"
-            .formatted(end, y, end + head, y - 4, end + head, y + 4, colour));
+        String.format(
+            Locale.ROOT,
+            "<path d=\"M%d %d L%d %d L%d %d Z\" fill=\"%s\"/>\n",
+            end,
+            y,
+            end + head,
+            y - 4,
+            end + head,
+            y + 4,
+            colour));
     out.append(
-        "<text x=\"%d\" y=\"%d\">%s</text>\n".formatted((from + to) / 2, y - 4, xml(line.text())));
+        String.format(
+            Locale.ROOT,
+            "<text x=\"%d\" y=\"%d\">%s</text>\n",
+            (from + to) / 2,
+            y - 4,
+            xml(line.text())));
   }
 
   private int at(final String participant) {

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -109,13 +110,27 @@ public final class SimulationRun {
    * @param disks of the nodes.
    */
   public SimulationRun(final SimulationPlan plan, final SimulatedDisk.Factory disks) {
+    this(plan, disks, UnaryOperator.identity());
+  }
+
+  /**
+   * Prepares a run on the caller's disks, with commands that the caller may alter.
+   *
+   * @param plan of the run.
+   * @param disks of the nodes.
+   * @param commands wraps the source of the workload's commands.
+   */
+  public SimulationRun(
+      final SimulationPlan plan,
+      final SimulatedDisk.Factory disks,
+      final UnaryOperator<CommandSource> commands) {
     this(
         plan,
         () ->
             plan.isEventful()
                 ? new EventfulMachine(plan.workload().machine())
                 : plan.workload().machine(),
-        plan.workload().commands(plan.clients(), plan.valuePadding()),
+        commands.apply(plan.workload().commands(plan.clients(), plan.valuePadding())),
         plan.workload().queries(),
         machine -> null,
         plan.workload().search(plan.clients() * plan.commandsPerClient()),

@@ -8,17 +8,21 @@ import io.synod.journal.DiskRoom;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import net.openhft.chronicle.queue.ChronicleQueue;
 import net.openhft.chronicle.queue.ExcerptTailer;
+import net.openhft.chronicle.wire.Wires;
+import org.agrona.BitUtil;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -33,7 +37,7 @@ class EventQueueTest {
   @TempDir private Path directory;
 
   private final EventMessage message = new EventMessage(CLUSTER_ID);
-  private final EventDocument document = new EventDocument(CLUSTER_ID);
+  private final UnsafeBuffer encoded = new UnsafeBuffer(ByteBuffer.allocateDirect(1 << 14));
   private final ExpandableArrayBuffer answer = new ExpandableArrayBuffer();
 
   @Test
@@ -170,6 +174,79 @@ class EventQueueTest {
   }
 
   @Test
+  void shouldNotTakeAPayloadForAnEventIfALengthWordPointsIntoIt(@TempDir final Path other)
+      throws IOException {
+    try (EventQueue queue = open(other)) {
+      append(queue, 1, 2, 10);
+    }
+    final ByteBuffer foreign = head(other);
+    final int second = frameBehind(foreign, firstEventFrame(foreign));
+    final byte[] forged = new byte[frameBehind(foreign, second) - second];
+    foreign.get(second, forged);
+    // One of four copies is aligned.
+    final ByteBuffer payload = ByteBuffer.allocateDirect(4 * (forged.length + 1));
+    while (payload.hasRemaining()) {
+      payload.put(forged).put((byte) 0);
+    }
+    try (EventQueue queue = open()) {
+      append(queue, 1, 1, 10);
+      append(queue, 2, payload);
+    }
+    final ByteBuffer own = head(directory);
+    final int first = firstEventFrame(own);
+    int target = first;
+    while (!own.slice(target, forged.length).equals(ByteBuffer.wrap(forged))) {
+      target += Integer.BYTES;
+    }
+    overwrite(first, own.putInt(first, target - first - Integer.BYTES).slice(first, Integer.BYTES));
+
+    try (EventQueue queue = open()) {
+      assertEquals(2, queue.next());
+    }
+  }
+
+  @Test
+  void shouldDetectALostPageThatLeavesTheChecksumUnchanged() throws IOException {
+    final ByteBuffer payload = ByteBuffer.allocateDirect(3 * 4096);
+    try (EventQueue queue = open()) {
+      append(queue, 1, 1, 10);
+      // The CRC32C polynomial itself, which has the same checksum as five zeros.
+      append(queue, 2, payload.put(6000, new byte[] {(byte) 0xF1, 0x76, (byte) 0xEC, 0x05, 0x01}));
+    }
+    overwrite(firstEventFrame(head(directory)) + 4096, ByteBuffer.allocate(4096));
+
+    try (EventQueue queue = open()) {
+      assertEquals(2, queue.next());
+    }
+  }
+
+  private void overwrite(final int offset, final ByteBuffer bytes) throws IOException {
+    try (FileChannel channel = FileChannel.open(files().get(0), StandardOpenOption.WRITE)) {
+      channel.write(bytes, offset);
+    }
+  }
+
+  private static ByteBuffer head(final Path queue) throws IOException {
+    final ByteBuffer bytes = ByteBuffer.allocate(1 << 18).order(ByteOrder.LITTLE_ENDIAN);
+    try (FileChannel channel = FileChannel.open(files(queue).get(0))) {
+      channel.read(bytes, 0);
+    }
+    return bytes;
+  }
+
+  private static int firstEventFrame(final ByteBuffer file) {
+    int frame = 0;
+    while (!Wires.isReadyData(file.getInt(frame))) {
+      frame = frameBehind(file, frame);
+    }
+    return frame;
+  }
+
+  private static int frameBehind(final ByteBuffer file, final int frame) {
+    return BitUtil.align(frame + Integer.BYTES + Wires.lengthOf(file.getInt(frame)), Integer.BYTES);
+  }
+
+  @Test
   void shouldSayWhatIsNeededWhenTheDiskHasNoRoom() {
     try (EventQueue queue = new EventQueue(settings(directory), ignored -> MAX_BYTES / 16)) {
       final IllegalStateException thrown =
@@ -191,22 +268,26 @@ class EventQueueTest {
   }
 
   private void append(final EventQueue queue, final long from, final int count, final int length) {
-    final UnsafeBuffer payload = new UnsafeBuffer(ByteBuffer.allocateDirect(length));
-    final int whole = EventMessage.lengthOf(length);
-    final UnsafeBuffer bytes = new UnsafeBuffer(ByteBuffer.allocateDirect(whole));
+    final byte[] payload = new byte[length];
     for (long number = from; number < from + count; number++) {
-      payload.setMemory(0, length, (byte) (1 + number % 100));
-      message.encode(bytes, 0, number, number * 1000, payload, 0, length);
-      message.seal(bytes, 0, whole);
-      assertEquals(whole, message.wrap(bytes, 0, whole));
-      queue.makeRoomFor(message);
-      queue.append(message);
+      Arrays.fill(payload, (byte) (1 + number % 100));
+      append(queue, number, ByteBuffer.wrap(payload));
     }
+  }
+
+  private void append(final EventQueue queue, final long number, final ByteBuffer payload) {
+    final int whole = EventMessage.lengthOf(payload.capacity());
+    message.encode(
+        encoded, 0, number, number * 1000, new UnsafeBuffer(payload), 0, payload.capacity());
+    message.seal(encoded, 0, whole);
+    assertEquals(whole, message.wrap(encoded, 0, whole));
+    queue.makeRoomFor(message);
+    queue.append(message);
   }
 
   private List<Long> read(final EventQueue queue, final long from) {
     final List<Long> numbers = new ArrayList<>();
-    final int length = queue.read(from, document, answer);
+    final int length = queue.read(from, queue.newDocument(), answer);
     for (int at = 0; at < length; at += message.length()) {
       assertTrue(message.wrap(answer, at, length - at) > 0);
       numbers.add(message.number());
@@ -234,6 +315,10 @@ class EventQueueTest {
   }
 
   private List<Path> files() throws IOException {
+    return files(directory);
+  }
+
+  private static List<Path> files(final Path directory) throws IOException {
     try (Stream<Path> all = Files.list(directory)) {
       return all.filter(file -> file.toString().endsWith(".cq4")).sorted().toList();
     }

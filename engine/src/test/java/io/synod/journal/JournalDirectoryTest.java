@@ -15,6 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,12 +106,12 @@ class JournalDirectoryTest {
   void shouldRefuseADirectoryOfANewerVersion() throws IOException {
     write();
     final Path file = directory.resolve(Identity.FILE_NAME);
-    final String text = Files.readString(file).replace("synodFormat=1", "synodFormat=2");
+    final String text = Files.readString(file).replace("synodFormat=2", "synodFormat=3");
     final String checked = text.substring(0, text.indexOf("crc32c="));
     final java.util.zip.CRC32C crc = new java.util.zip.CRC32C();
     crc.update(checked.getBytes(StandardCharsets.ISO_8859_1));
     Files.writeString(file, checked + String.format("crc32c=%08x%n", crc.getValue()));
-    assertRefused(settings(directory), "newer version", "format=2 supported=1");
+    assertRefused(settings(directory), "newer version", "format=3 supported=2");
   }
 
   @Test
@@ -215,6 +216,7 @@ class JournalDirectoryTest {
             CLUSTER,
             NODE,
             "",
+            Identity.read(directory).salt(),
             1,
             Host.system(Disk.SYSTEM).bootId(),
             Durability.REPLICATED,
@@ -233,6 +235,7 @@ class JournalDirectoryTest {
             CLUSTER,
             NODE,
             "",
+            Identity.read(directory).salt(),
             left.incarnation(),
             "another boot",
             left.durability(),
@@ -307,8 +310,66 @@ class JournalDirectoryTest {
     }
   }
 
+  @Test
+  void shouldAssumeARebootIfTheBootIdIsUnknown() throws IOException {
+    write();
+    crashHost(Durability.REPLICATED);
+    JournalFiles.setBootId(directory, Host.UNKNOWN_BOOT_ID);
+    final Host host =
+        new Host(Disk.SYSTEM, Helper.Factory.THREADS, DiskRoom.SYSTEM, Host.UNKNOWN_BOOT_ID);
+
+    try (DataDirectory opened = DataDirectory.open(settings(directory), host)) {
+      assertTrue(opened.identity().mayHaveLostVotes());
+      assertTrue(opened.mayHoldUnforcedMemory());
+    }
+    assertEquals(Host.UNKNOWN_BOOT_ID, Host.readBootId(directory.resolve("hidden")));
+    assertEquals(
+        Host.UNKNOWN_BOOT_ID, Host.readBootId(Files.createFile(directory.resolve("masked"))));
+  }
+
+  @Test
+  void shouldAcceptAFreshVolume() throws IOException {
+    for (final String name : new String[] {"lost+found", ".snapshot", "aquota.user"}) {
+      Files.createDirectories(directory.resolve(name));
+    }
+    write();
+    reopen(directory, new Held()).close();
+  }
+
+  @Test
+  void shouldNotTakeADirectoryForACopyIfTheSystemHidesBirthTimes() {
+    write();
+    final Disk sandboxed =
+        new Disk() {
+          @Override
+          public void force(final Path file, final FileChannel channel) {}
+
+          @Override
+          public void force(final Path path) {}
+
+          @Override
+          public String origin(final Path file) throws IOException {
+            return Files.getAttribute(file, "unix:ino").toString();
+          }
+        };
+    Held.opened(settings(directory), new Held(), sandboxed).close();
+  }
+
   private void crashHost(final Durability durability) {
-    new Identity(CLUSTER, NODE, "", 1, "another boot", durability, false, 1, false, 0, 0, 0)
+    new Identity(
+            CLUSTER,
+            NODE,
+            "",
+            Identity.read(directory).salt(),
+            1,
+            "another boot",
+            durability,
+            false,
+            1,
+            false,
+            0,
+            0,
+            0)
         .write(Disk.SYSTEM, directory);
   }
 

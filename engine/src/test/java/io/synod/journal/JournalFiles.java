@@ -75,6 +75,7 @@ final class JournalFiles {
             found.clusterId(),
             found.nodeId(),
             found.members(),
+            found.salt(),
             found.incarnation(),
             bootId,
             found.durability(),
@@ -104,10 +105,16 @@ final class JournalFiles {
     }
   }
 
+  /** A segment in its place in a data directory. */
+  static Segment segment(final Path file) {
+    final Path directory = file.getParent().getParent().getParent();
+    return new Segment(1, 1, Identity.read(directory).salt(), file, new BlockIndex(0));
+  }
+
   private static boolean isBlank(final Path file) {
     final SegmentScanner scanner = new SegmentScanner();
     try (SegmentMaps maps = new SegmentMaps()) {
-      final SegmentMemory memory = maps.map(new Segment(1, 1, file, new BlockIndex(0)));
+      final SegmentMemory memory = maps.map(segment(file));
       scanner.wrap(memory, 0, memory.capacity());
       return memory.capacity() > 0
           && scanner.next() == SegmentScanner.Found.END

@@ -309,7 +309,7 @@ class RecoveryMatrixTest {
   private static int firstRecord(final Path file) {
     final SegmentScanner scanner = new SegmentScanner();
     try (SegmentMaps maps = new SegmentMaps()) {
-      final SegmentMemory memory = maps.map(new Segment(1, 1, file, new BlockIndex(0)));
+      final SegmentMemory memory = maps.map(JournalFiles.segment(file));
       scanner.wrap(memory, 0, memory.capacity());
       assertEquals(SegmentScanner.Found.RECORD, scanner.next());
       return scanner.record().offset();

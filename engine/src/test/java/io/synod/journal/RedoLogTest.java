@@ -57,7 +57,8 @@ class RedoLogTest {
     new Journal(settings(left).withDurability(Durability.DURABLE)).close();
     try (DataDirectory directory =
         DataDirectory.open(
-            settings(left).withDurability(Durability.DURABLE), Disk.SYSTEM, "a third boot")) {
+            settings(left).withDurability(Durability.DURABLE),
+            new Host(Disk.SYSTEM, Helper.Factory.THREADS, DiskRoom.SYSTEM, "a third boot"))) {
       RedoRecovery.run(Disk.SYSTEM, left, directory.previous(), directory.segments());
     }
     assertWhole(left, Durability.DURABLE);
@@ -113,8 +114,8 @@ class RedoLogTest {
   void shouldRefuseALogOfANewerVersion() throws IOException {
     final Path left = crashed();
     final ByteBuffer block = ByteBuffer.allocateDirect(RedoBlock.LENGTH);
-    new RedoBlock(block).wrap(0).complete(1, 1, 0, 1);
-    block.clear().putInt(28, 2).putInt(0, new Checksum().compute(block, 4, 29));
+    new RedoBlock(block).wrap(0).complete(1, 1, 0, 1, 1);
+    block.clear().putInt(28, 2).putInt(0, new Checksum().compute(block, 4, 61));
     final byte[] bytes = new byte[RedoBlock.LENGTH];
     block.clear().get(bytes);
     JournalFiles.write(left.resolve(RedoFile.FILE_NAME), 0, bytes);

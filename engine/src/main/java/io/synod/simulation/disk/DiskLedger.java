@@ -77,6 +77,7 @@ final class DiskLedger {
   private final Map<Long, Entry> newest = new HashMap<>();
   private final Map<Long, Entry> lostBeforeOthers = new HashMap<>();
   private Entry pending;
+  private byte[] lastValue = {};
   private long unrecordedPromise = Ballot.NONE;
   private long incarnation;
   private long promised;
@@ -123,6 +124,11 @@ final class DiskLedger {
     return mayBeFaulty;
   }
 
+  /** The value that the node wrote last. */
+  byte[] lastValue() {
+    return lastValue;
+  }
+
   long durableCount() {
     return durableCount;
   }
@@ -162,6 +168,7 @@ final class DiskLedger {
       final int length) {
     final byte[] bytes = new byte[length];
     value.getBytes(offset, bytes);
+    lastValue = bytes;
     begin(kind, instance, ballot, bytes);
   }
 

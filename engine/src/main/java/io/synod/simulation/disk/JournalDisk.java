@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.agrona.DirectBuffer;
@@ -43,6 +44,7 @@ final class JournalDisk implements SimulatedDisk {
   private final boolean isForcedLate;
   private final boolean isFragile;
   private final SeededRandom random;
+  private final long salt;
   private final DiskLedger ledger;
   private final SnapshotLedger snapshotFiles;
   private final ObserverRelay observer = new ObserverRelay();
@@ -93,6 +95,7 @@ final class JournalDisk implements SimulatedDisk {
     this.isFragile = isFragile;
     this.isForcedLate = isForcedLate;
     random = new SeededRandom(seed);
+    salt = SeededRandom.mix(~seed);
     files = new SimulatedFiles(nextRoot());
     snapshotFiles = new SnapshotLedger(node);
     ledger = new DiskLedger(node, isForcedLate, observer);
@@ -185,7 +188,9 @@ final class JournalDisk implements SimulatedDisk {
   public void lost() {
     final Path directory = directory();
     final Path newest =
-        directory.resolve("segments").resolve(String.format("%019d", ledger.incarnation()));
+        directory
+            .resolve("segments")
+            .resolve(String.format(Locale.ROOT, "%019d", ledger.incarnation()));
     host = new SimulatedHost(files, random.split(), SimulatedHost.Events.NONE);
     try {
       if (restorable != null && Files.exists(newest)) {
@@ -411,6 +416,9 @@ final class JournalDisk implements SimulatedDisk {
     mayAbstain = mayHaveLostVotes() || (loss != null && !isForcedLate);
     if (loss == null) {
       left = files.afterProcess(nextRoot());
+      if (journal != null && hasStarted && random.nextBoolean()) {
+        TornAppend.leave(left, ledger.lastValue());
+      }
       ledger.afterProcess(left);
     } else {
       boots++;
@@ -506,7 +514,7 @@ final class JournalDisk implements SimulatedDisk {
             .withRecentInstances(RECENT_INSTANCES)
             .withBounds(BOUNDS),
         RecoveryProgress.NONE,
-        new Host(host, host, this::freeBytes, "boot-" + boots));
+        new Host(host, host, this::freeBytes, "boot-" + boots, () -> salt));
   }
 
   /** The journal asks for its redo log in the directory of the data, for segments below. */

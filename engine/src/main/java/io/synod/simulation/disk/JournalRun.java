@@ -81,7 +81,8 @@ public final class JournalRun {
                   scratch,
                   plan.forcesLate(),
                   node == plan.fragile(),
-                  SeededRandom.mix(plan.seed() * 1009 + node)));
+                  SeededRandom.mix(plan.seed() * 1009 + node)),
+          ForgedRecords::new);
     } catch (final IOException ex) {
       throw new UncheckedIOException(ex);
     }

@@ -32,6 +32,9 @@ final class RecoveryCheck implements VoteStore.Recovery {
 
   @Override
   public void onRecord(final long instance, final long ballot, final byte state) {
+    if (ballot == ForgedRecords.BALLOT) {
+      throw failure("the bytes of a value are taken for a record: instance=" + instance);
+    }
     records.put(instance, new Told(ballot, state));
     sink.onRecord(instance, ballot, state);
   }

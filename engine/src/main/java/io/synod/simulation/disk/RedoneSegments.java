@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -21,9 +22,11 @@ import java.util.zip.CRC32C;
 final class RedoneSegments {
   private static final String REDO = "redo";
   private static final Path SEGMENTS = Path.of("data", "segments");
-  private static final DateTimeFormatter NAMES = DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss");
+  private static final DateTimeFormatter NAMES =
+      DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT);
   private static final int BLOCK_LENGTH = 4096;
-  private static final int HEAD_LENGTH = 32;
+  private static final int HEAD_LENGTH = 64;
+  private static final int ROUND_OFFSET = 32;
 
   private final Map<Path, Redone> known = new HashMap<>();
 
@@ -41,7 +44,17 @@ final class RedoneSegments {
   private record Block(Path segment, int offset, int at, int length) {
     byte[] writeOver(final byte[] bytes, final byte[] log) {
       final byte[] over = Arrays.copyOf(bytes, Math.max(bytes.length, offset + length));
-      System.arraycopy(log, at + HEAD_LENGTH, over, offset, length);
+      final byte[] block = Arrays.copyOfRange(log, at, at + BLOCK_LENGTH);
+      // The header holds the bytes that the stamp of each later sector has displaced.
+      for (int sector = 1; sector < BLOCK_LENGTH / FileImage.SECTOR_LENGTH; sector++) {
+        System.arraycopy(
+            block,
+            ROUND_OFFSET + sector * Integer.BYTES,
+            block,
+            sector * FileImage.SECTOR_LENGTH,
+            Integer.BYTES);
+      }
+      System.arraycopy(block, HEAD_LENGTH, over, offset, length);
       return over;
     }
   }
@@ -160,7 +173,7 @@ final class RedoneSegments {
           && bytes.getInt(at) == checksum(log, at, length)) {
         final Path segment =
             file.resolveSibling("segments")
-                .resolve(String.format("%019d", bytes.getLong(at + 8)))
+                .resolve(String.format(Locale.ROOT, "%019d", bytes.getLong(at + 8)))
                 .resolve(
                     LocalDateTime.ofEpochSecond(bytes.getLong(at + 16), 0, ZoneOffset.UTC)
                             .format(NAMES)

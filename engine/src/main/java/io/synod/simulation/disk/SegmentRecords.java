@@ -40,8 +40,7 @@ final class SegmentRecords {
   }
 
   private static final int ALIGNMENT = 4;
-  private static final int HEAD_LENGTH =
-      MessageHeaderDecoder.ENCODED_LENGTH + RecordDecoder.ENCODED_LENGTH;
+  static final int HEAD_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH + RecordDecoder.ENCODED_LENGTH;
   private static final int CHECKED_LENGTH =
       MessageHeaderDecoder.ENCODED_LENGTH + RecordDecoder.headerChecksumEncodingOffset();
 
@@ -51,6 +50,7 @@ final class SegmentRecords {
   private long forcedThrough;
   private long last;
   private long lastHead;
+  private int end;
 
   private SegmentRecords() {}
 
@@ -65,6 +65,7 @@ final class SegmentRecords {
       record.wrap(buffer, at + MessageHeaderDecoder.ENCODED_LENGTH);
       final boolean isHead =
           header.schemaId() == RecordDecoder.SCHEMA_ID
+              && record.tag() != ForgedRecords.TAG
               && checksum(bytes, at, CHECKED_LENGTH) == record.headerChecksum();
       if (isHead) {
         records.lastHead = Math.max(records.lastHead, record.recordNumber());
@@ -73,6 +74,7 @@ final class SegmentRecords {
         records.last = Math.max(records.last, record.recordNumber());
         records.promised = Math.max(records.promised, record.promised());
         records.forcedThrough = Math.max(records.forcedThrough, record.forcedThrough());
+        records.end = at + HEAD_LENGTH + record.bodyLength();
         records.add(header.templateId(), record, at);
         at += HEAD_LENGTH + record.bodyLength() & -ALIGNMENT;
       } else {
@@ -100,6 +102,11 @@ final class SegmentRecords {
   /** The same, also of a record of which only the head is intact. */
   long lastHead() {
     return lastHead;
+  }
+
+  /** The offset after the last intact record. */
+  int end() {
+    return end;
   }
 
   /** The records of votes, promises and learned values. */

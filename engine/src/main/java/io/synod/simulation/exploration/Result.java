@@ -1,5 +1,7 @@
 package io.synod.simulation.exploration;
 
+import java.util.Locale;
+
 /**
  * What an exploration found.
  *
@@ -27,15 +29,16 @@ public record Result(
     Violation violation) {
   @Override
   public String toString() {
-    return "states=%,d transitions=%,d depth=%d node-states=%,d core-steps=%,d instances=%d messages=%,d %s"
-        .formatted(
-            states,
-            transitions,
-            depth,
-            nodeStates,
-            coreSteps,
-            instances,
-            messages,
-            violation != null ? "VIOLATION" : complete ? "complete" : "incomplete");
+    return String.format(
+        Locale.ROOT,
+        "states=%,d transitions=%,d depth=%d node-states=%,d core-steps=%,d instances=%d messages=%,d %s",
+        states,
+        transitions,
+        depth,
+        nodeStates,
+        coreSteps,
+        instances,
+        messages,
+        violation != null ? "VIOLATION" : complete ? "complete" : "incomplete");
   }
 }

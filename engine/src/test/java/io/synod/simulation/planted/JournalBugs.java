@@ -76,9 +76,7 @@ final class JournalBugs {
                   "    if (!Files.exists(settings.directory().resolve(Identity.FILE_NAME))) {"),
           bug("crash of the host not noticed", "who may have lost votes knows it")
               .journal(
-                  "DataDirectory",
-                  "return !previous.isCleanShutdown() && !previous.bootId().equals(bootId);",
-                  "return false;"),
+                  "DataDirectory", "Host.mayHaveRebooted(previous.bootId(), bootId);", "false;"),
           bug("lost votes forgotten at a start", "who may have lost votes knows it at every start")
               .journal(
                   "DataDirectory",
@@ -114,6 +112,8 @@ final class JournalBugs {
                   "final boolean isBodyIntact = view.isBodyIntact();",
                   "final boolean isBodyIntact = true;")
               .journal("SegmentReader", "|| !record.isBodyIntact()", ""),
+          bug("value taken for a record", "the bytes of a value are never taken for a record")
+              .journal("RecordView", "record.tag() != segment.tag(at)", "false"),
           bug("promise not recovered", "a promise is kept for ever")
               .journal(
                   "JournalRecovery",
