@@ -2,6 +2,7 @@ package io.synod.node;
 
 import io.synod.client.ReplyBuilder;
 import io.synod.journal.Durability;
+import io.synod.journal.Host;
 import io.synod.paxos.Member;
 import io.synod.transport.DriverMode;
 import io.synod.wire.PrivateFile;
@@ -135,6 +136,12 @@ final class ContextChecks {
         warnings,
         "others than its owner may look into data.dir, which holds the whole state: chmod 700 "
             + context.dataDirectory());
+    require(
+        !Host.systemBootId().equals(Host.UNKNOWN_BOOT_ID),
+        warnings,
+        Host.BOOT_ID_FILE
+            + " cannot be read, so this node treats every unclean stop as a crash of its host; make"
+            + " the file visible (with systemd, remove ProcSubset=pid)");
     return warnings;
   }
 

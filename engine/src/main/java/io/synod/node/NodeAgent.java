@@ -64,6 +64,7 @@ final class NodeAgent implements Agent, Upcalls {
   private final StateMachine stateMachine;
   private final BiFunction<JournalSettings, RecoveryProgress, Journal> journals;
   private final NodeLog log;
+  private final SafetyStop safetyStop;
   private final Mailbox<StateHash> mailbox = new Mailbox<>();
   private final NodeLatency latency;
   private final CommitPoints points;
@@ -112,6 +113,7 @@ final class NodeAgent implements Agent, Upcalls {
     this.stateMachine = stateMachine;
     log = new NodeLog(context.nodeId());
     ContextChecks.warnings(context).forEach(log::onWarning);
+    safetyStop = new SafetyStop(context.dataDirectory());
     latency = new NodeLatency(context);
     points = latency.points();
     isForcing = context.durability() == Durability.DURABLE;
@@ -127,15 +129,16 @@ final class NodeAgent implements Agent, Upcalls {
   @Override
   public void onStart() {
     try {
-      NodeAudit.checkNoEvidence(context.dataDirectory());
+      safetyStop.check();
       journal = journals.apply(PartSettings.journal(context), this::onRecovering);
+      safetyStop.reserve();
       countersFile = CountersFile.create(context.dataDirectory().resolve(COUNTERS));
       // Both may read much, and from the launch on Aeron must be served.
       feed = new NodeFeed(context, () -> condition.role().isLeader(), log);
       snapshots = createSnapshots();
       runtime =
           AeronRuntime.launch(PartSettings.boundTransport(context, journal.incarnation()), log);
-      audit = new NodeAudit(context, stateMachine, log);
+      audit = new NodeAudit(context, stateMachine, log, safetyStop);
       transport = new PeerTransport(runtime, this::createReplica, snapshots, audit, log);
       createClientSide();
       transfer = new LeaderTransfer(context, replica, transport::isConnected);
@@ -152,6 +155,7 @@ final class NodeAgent implements Agent, Upcalls {
       publishedNs = nowNs;
       counters.publish();
     } catch (final RuntimeException | Error e) {
+      onFailure(e);
       onClose();
       throw e;
     }
@@ -169,6 +173,9 @@ final class NodeAgent implements Agent, Upcalls {
       return work;
     } catch (final AeronException e) {
       throw runtime.explained(e);
+    } catch (final RuntimeException | Error e) {
+      onFailure(e);
+      throw e;
     } finally {
       isFailed = !isDone;
     }
@@ -195,8 +202,23 @@ final class NodeAgent implements Agent, Upcalls {
         transport,
         runtime,
         snapshots,
-        journal,
+        this::closeJournal,
+        safetyStop,
         countersFile);
+  }
+
+  /** Closing syncs the journal, which can fail like any other fsync. */
+  private void closeJournal() {
+    try {
+      CloseHelper.close(journal);
+    } catch (final RuntimeException e) {
+      onFailure(e);
+      throw e;
+    }
+  }
+
+  private void onFailure(final Throwable failure) {
+    safetyStop.onFailure(failure, journal != null && journal.hasFsyncFailed());
   }
 
   NodeLog log() {

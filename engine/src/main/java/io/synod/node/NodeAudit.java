@@ -10,16 +10,14 @@ import io.synod.session.CommandApplier;
 import io.synod.snapshot.SnapshotDirectory;
 import io.synod.snapshot.SnapshotHead;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * Compares this node's state with that of the others as the log goes on. Where it must not go on,
- * the state is kept as evidence and the node ends; it is not started again before somebody has
- * taken the evidence away, for what was wrong may be in its snapshots.
+ * the state is kept as evidence and the node ends; the stop is persisted, because its snapshots may
+ * hold the wrong state.
  */
 final class NodeAudit implements AuditHandler, StateAudit.Listener {
   private static final String EVIDENCE = "evidence-";
@@ -30,43 +28,21 @@ final class NodeAudit implements AuditHandler, StateAudit.Listener {
   private final NodeContext context;
   private final StateMachine stateMachine;
   private final NodeLog log;
+  private final SafetyStop safetyStop;
   private StateAudit audit;
   private CommandApplier applier;
   private Replica replica;
   private long othersDifferAt;
 
-  NodeAudit(final NodeContext context, final StateMachine stateMachine, final NodeLog log) {
+  NodeAudit(
+      final NodeContext context,
+      final StateMachine stateMachine,
+      final NodeLog log,
+      final SafetyStop safetyStop) {
+    this.safetyStop = safetyStop;
     this.context = context;
     this.stateMachine = stateMachine;
     this.log = log;
-  }
-
-  /**
-   * Checks that the node did not stop because of its state.
-   *
-   * @param dataDirectory of the node.
-   * @throws StateDivergedException where it did and the evidence is still there.
-   */
-  static void checkNoEvidence(final Path dataDirectory) {
-    if (!Files.isDirectory(dataDirectory)) {
-      return;
-    }
-    try (Stream<Path> files = Files.list(dataDirectory)) {
-      final Path evidence =
-          files
-              .filter(file -> file.getFileName().toString().startsWith(EVIDENCE))
-              .findFirst()
-              .orElse(null);
-      if (evidence != null) {
-        throw new StateDivergedException(
-            "the node stopped because its state was not that of the others, and may come back with"
-                + " that state: read "
-                + evidence.resolve(REPORT)
-                + ", do as it says, and move the evidence away");
-      }
-    } catch (final IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   /** The parts are there: from now on states are compared. */
@@ -129,8 +105,10 @@ final class NodeAudit implements AuditHandler, StateAudit.Listener {
             + " replay --until "
             + instance
             + "` on a copy of the\ndirectory tells which hash is right. To start the node again: delete"
-            + " from snapshots/ what is of an instance\nabove agreedThrough, and move this directory"
-            + " away. What the node then lacks it gets from the others.\n";
+            + " from snapshots/ what is of an instance\nabove agreedThrough, and delete the file"
+            + " safety-stop. What the node then lacks it gets from the others.\n";
+    // Saving the state can take long, and the process may be killed meanwhile.
+    safetyStop.record(SafetyStop.Reason.DIVERGENCE, words + "; evidence in " + evidence);
     String kept = "evidence in " + evidence;
     try {
       Directories.createForOwner(evidence);

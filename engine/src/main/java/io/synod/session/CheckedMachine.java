@@ -81,7 +81,8 @@ public final class CheckedMachine implements StateMachine {
     machine.onQuery(context, buffer, offset, length);
     if (machine.stateHash() != before) {
       // What a query throws is told to its client alone.
-      throw new AssertionError("a query changed the state, on this node alone");
+      final String violation = "a query changed the state, on this node alone";
+      throw new AssertionError(violation, new DeterminismException(violation));
     }
   }
 
@@ -134,7 +135,7 @@ public final class CheckedMachine implements StateMachine {
 
   private static void require(final boolean holds, final String violation) {
     if (!holds) {
-      throw new IllegalStateException(violation);
+      throw new DeterminismException(violation);
     }
   }
 }

@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -113,11 +112,11 @@ class AuditTest {
           "the others to know", () -> cluster.counter(other, "state of others differed at") > 0);
 
       checkEvidence(odd);
-      final StateDivergedException refused =
+      final SafetyStopException refused =
           assertThrows(
-              StateDivergedException.class, () -> cluster.start(odd, false, new EchoMachine()));
+              SafetyStopException.class, () -> cluster.start(odd, false, new EchoMachine()));
       assertTrue(refused.getMessage().contains("report.txt"), refused::getMessage);
-      IoUtil.delete(evidence(odd, INTERVAL).toFile(), false);
+      Files.delete(evidence(odd, INTERVAL).resolveSibling(SafetyStop.FILE_NAME));
       cluster.start(odd, false, new EchoMachine());
       run(cluster, client, COMMANDS);
       cluster.await(

@@ -68,6 +68,10 @@ class DurabilityTest {
         assertTrue(third.failure().contains("reason=Input/output error"), third::failure);
         assertThrows(IllegalStateException.class, () -> third.doWork());
       }
+      final String refusal =
+          assertThrows(SafetyStopException.class, () -> cluster.start(3, false, new EchoMachine()))
+              .getMessage();
+      assertTrue(refusal.contains("Input/output error") && refusal.contains("reboot"), refusal);
       send(cluster, client(cluster));
     }
   }

@@ -211,6 +211,10 @@ class MachineEventsInNodesTest {
               });
       assertTrue(thrown.getMessage().contains("not deterministic"), thrown::getMessage);
       assertTrue(thrown.getMessage().contains("sequence=2"), thrown::getMessage);
+      cluster.stop(1);
+      final SafetyStopException refused =
+          assertThrows(SafetyStopException.class, () -> cluster.start(1, false, clock));
+      assertTrue(refused.getMessage().contains("not deterministic"), refused::getMessage);
     }
   }
 

@@ -3,6 +3,7 @@ package io.synod.ops.node;
 import io.synod.driver.CompilerThreads;
 import io.synod.journal.JournalException;
 import io.synod.node.NodeContext;
+import io.synod.node.SafetyStopException;
 import io.synod.node.StateDivergedException;
 import io.synod.node.SynodNode;
 import io.synod.ops.Service;
@@ -15,6 +16,7 @@ import java.io.PrintWriter;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
@@ -125,7 +127,8 @@ public class NodeCommand implements Callable<Integer> {
         return 0;
       } catch (final ExecutionException | CompletionException e) {
         if (e.getCause() instanceof JournalException
-            || e.getCause() instanceof StateDivergedException) {
+            || e.getCause() instanceof StateDivergedException
+            || isUnpersistedSafetyStop(e.getCause())) {
           tellOfFailure(context, e.getCause(), out);
         }
         if (e.getCause() instanceof TransportException) {
@@ -155,6 +158,10 @@ public class NodeCommand implements Callable<Integer> {
     } catch (final InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  private static boolean isUnpersistedSafetyStop(final Throwable failure) {
+    return Arrays.stream(failure.getSuppressed()).anyMatch(SafetyStopException.class::isInstance);
   }
 
   private static String standing(final int nodeId, final long leader, final long ballot) {
