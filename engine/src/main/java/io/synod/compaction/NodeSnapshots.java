@@ -19,6 +19,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -448,9 +449,12 @@ public final class NodeSnapshots implements SnapshotHandler, AutoCloseable {
     if (hash != head.stateHash()) {
       throw new SnapshotException(
           String.format(
+              Locale.ROOT,
               "the state machine does not come back from a snapshot as it was: file=%s hash=%016x"
                   + " expected=%016x",
-              file, hash, head.stateHash()));
+              file,
+              hash,
+              head.stateHash()));
     }
   }
 

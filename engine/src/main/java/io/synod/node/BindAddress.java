@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -124,8 +125,11 @@ record BindAddress(Endpoint endpoint, String reason) {
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_INTERVAL_MS));
     }
     throw new IllegalStateException(
-        "unknown host %s (%s): correct the name, or set bind.address to a numeric address"
-            .formatted(endpoint.host(), purpose));
+        String.format(
+            Locale.ROOT,
+            "unknown host %s (%s): correct the name, or set bind.address to a numeric address",
+            endpoint.host(),
+            purpose));
   }
 
   /** Looks up all hosts in parallel. Unknown and slow names contribute no address. */

@@ -12,6 +12,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.util.Locale;
 
 /** Tries every port on which a node will listen, so that a port in use is reported at once. */
 final class EndpointCheck {
@@ -31,8 +32,11 @@ final class EndpointCheck {
     if (!context.bind().reason().isEmpty()) {
       new NodeLog(context.nodeId())
           .onWarning(
-              "listens on all interfaces (%s) because its advertised host %s; set bind.address to"
-                      .formatted(self, context.bind().reason())
+              String.format(
+                      Locale.ROOT,
+                      "listens on all interfaces (%s) because its advertised host %s; set bind.address to",
+                      self,
+                      context.bind().reason())
                   + " choose the interface");
     }
     // An external driver keeps the ports of a node that died for a while, and gives them back to

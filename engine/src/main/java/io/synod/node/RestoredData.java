@@ -1,6 +1,7 @@
 package io.synod.node;
 
 import io.synod.compaction.NodeSnapshots;
+import io.synod.journal.Directories;
 import io.synod.journal.Durability;
 import io.synod.journal.Journal;
 import io.synod.journal.JournalSettings;
@@ -10,13 +11,9 @@ import io.synod.snapshot.SnapshotHead;
 import io.synod.snapshot.SnapshotReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.function.LongConsumer;
-import java.util.stream.Stream;
 import org.agrona.IoUtil;
 
 /**
@@ -47,7 +44,7 @@ public final class RestoredData {
     final SnapshotHead origin = SnapshotReader.verify(snapshot, progress);
     final long[] copied = {snapshot.toFile().length()};
     final Path directory = context.dataDirectory().toAbsolutePath();
-    final Path part = directory.resolveSibling("." + directory.getFileName() + ".restoring");
+    final Path part = Directories.staging(directory);
     check(context, origin, directory);
     try {
       IoUtil.delete(part.toFile(), false);
@@ -77,9 +74,7 @@ public final class RestoredData {
                   reader.copyTo(output);
                 });
       }
-      Files.deleteIfExists(directory);
-      Files.move(part, directory, StandardCopyOption.ATOMIC_MOVE);
-      force(directory.getParent());
+      Directories.publish(part, directory, Journal.IDENTITY_FILE_NAME);
       return head;
     } catch (final IOException e) {
       throw new UncheckedIOException(e);
@@ -114,8 +109,8 @@ public final class RestoredData {
     if (!Files.isDirectory(directory)) {
       return false;
     }
-    try (Stream<Path> files = Files.list(directory)) {
-      return files.findAny().isEmpty();
+    try {
+      return Directories.contents(directory).isEmpty();
     } catch (final IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -136,12 +131,6 @@ public final class RestoredData {
               // 0, as nothing was chosen.
             }
           });
-    }
-  }
-
-  private static void force(final Path directory) throws IOException {
-    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-      channel.force(true);
     }
   }
 }

@@ -3,6 +3,7 @@ package io.synod.node;
 import io.synod.compaction.NodeSnapshots;
 import io.synod.journal.Journal;
 import io.synod.journal.JournalSettings;
+import io.synod.journal.NativeLibraries;
 import io.synod.journal.RecoveryProgress;
 import io.synod.service.StateMachine;
 import io.synod.session.CheckedMachine;
@@ -55,6 +56,7 @@ public final class SynodNode implements AutoCloseable, StatusSource {
       final StateMachine stateMachine,
       final BiFunction<JournalSettings, RecoveryProgress, Journal> journals) {
     this.context = context.conclude();
+    NativeLibraries.load(context.dataDirectory());
     agent =
         new NodeAgent(
             context,

@@ -1,6 +1,7 @@
 package io.synod.paxos;
 
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Finds nodes whose state is not that of the others. All nodes that apply the log hash their state
@@ -310,7 +311,7 @@ public final class StateAudit implements AuditHandler {
     for (int i = 0; i < members.size(); i++) {
       if (round.hasTold(i)) {
         words.append(i == ownIndex ? " this node " : " node ").append(members.get(i).id());
-        words.append("=").append(String.format("%016x", round.hashes[i]));
+        words.append("=").append(String.format(Locale.ROOT, "%016x", round.hashes[i]));
       }
     }
     return words.toString();

@@ -13,6 +13,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
@@ -212,7 +213,7 @@ public final class SnapshotDirectory {
    * @return the file, be it there or not.
    */
   public static Path file(final Path directory, final long instance) {
-    return directory.resolve(String.format("%s%019d%s", PREFIX, instance, SUFFIX));
+    return directory.resolve(String.format(Locale.ROOT, "%s%019d%s", PREFIX, instance, SUFFIX));
   }
 
   /**

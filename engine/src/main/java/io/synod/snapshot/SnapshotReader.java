@@ -374,6 +374,6 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
   }
 
   private static SnapshotException unreadable(final Path file, final IOException ex) {
-    return new SnapshotException("a snapshot cannot be read: file=" + file, ex);
+    return new SnapshotException("a snapshot cannot be read: file=" + file + " reason=" + ex, ex);
   }
 }

@@ -7,6 +7,7 @@ import io.synod.driver.OwnedDirectory;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 
 /** Finds the directory of a node's embedded media driver. */
 final class AeronDirectory {
@@ -60,8 +61,13 @@ final class AeronDirectory {
       return memory;
     }
     listener.onWarning(
-        "%s has %d MiB free and the transport may need %d: it uses %s, which is slower; "
-                .formatted(memory, freeBytes >> 20, neededBytes >> 20, temporary)
+        String.format(
+                Locale.ROOT,
+                "%s has %d MiB free and the transport may need %d: it uses %s, which is slower; ",
+                memory,
+                freeBytes >> 20,
+                neededBytes >> 20,
+                temporary)
             + "enlarge it, lower termBytes, or set aeronDirectory");
     return temporary;
   }

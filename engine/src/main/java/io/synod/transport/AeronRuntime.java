@@ -13,6 +13,7 @@ import io.synod.driver.OwnedDirectory;
 import io.synod.driver.SocketBuffers;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentInvoker;
@@ -277,10 +278,13 @@ public final class AeronRuntime implements AutoCloseable {
       final int granted = SocketBuffers.granted(wanted);
       if (granted < wanted) {
         listener.onWarning(
-            ("the operating system grants socket buffers of %d bytes, socketBufferBytes asks for "
+            String.format(
+                Locale.ROOT,
+                "the operating system grants socket buffers of %d bytes, socketBufferBytes asks for "
                     + "%d: raise net.core.rmem_max and net.core.wmem_max, or expect losses under "
-                    + "load")
-                .formatted(granted, wanted));
+                    + "load",
+                granted,
+                wanted));
       }
       return granted;
     } catch (final UncheckedIOException ex) {

@@ -7,6 +7,7 @@ import io.synod.wire.DropReason;
 import io.synod.wire.MessageKind;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Counts what arrives, and says in words what is dropped the first time for each sender and reason.
@@ -58,22 +59,33 @@ final class Arrivals implements DecoderListener {
           case REPLAYED -> "a message was dropped that had come before: look who sends";
           case MALFORMED -> "a message that no node sends was dropped";
           case UNSUPPORTED_VERSION ->
-              "a message of schema version %d was dropped, this build reads %d: upgrade the older"
-                  .formatted(found, MessageHeaderDecoder.SCHEMA_VERSION);
+              String.format(
+                  Locale.ROOT,
+                  "a message of schema version %d was dropped, this build reads %d: upgrade the older",
+                  found,
+                  MessageHeaderDecoder.SCHEMA_VERSION);
           case FOREIGN_CLUSTER ->
-              "a message of another cluster was dropped: clusterId=%d, this node's is %d"
-                  .formatted(found, settings.clusterId());
+              String.format(
+                  Locale.ROOT,
+                  "a message of another cluster was dropped: clusterId=%d, this node's is %d",
+                  found,
+                  settings.clusterId());
           case FOREIGN_CONFIGURATION ->
               "a message of a node that is set otherwise was dropped: let members, their roles,"
                   + " quorum.phase1, quorum.phase2, lease.ms, lease.drift.percent and"
                   + " max.command.length (where that is less than mtu, mtu as well) be the same on"
                   + " every node; the last is never to be lowered";
           case OTHER_DURABILITY ->
-              "a message of a node set to durability=%s was dropped, this node's is %s: set one level"
-                  .formatted(level(found), settings.durability());
+              String.format(
+                  Locale.ROOT,
+                  "a message of a node set to durability=%s was dropped, this node's is %s: set one level",
+                  level(found),
+                  settings.durability());
           case UNKNOWN_SENDER ->
-              "a message of another node was dropped: nodeId=%d; check the order of the members"
-                  .formatted(found);
+              String.format(
+                  Locale.ROOT,
+                  "a message of another node was dropped: nodeId=%d; check the order of the members",
+                  found);
         };
     return what + where;
   }

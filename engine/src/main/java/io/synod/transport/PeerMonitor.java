@@ -8,6 +8,7 @@ import java.net.PortUnreachableException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
@@ -122,22 +123,32 @@ final class PeerMonitor implements AutoCloseable {
     isFaulty &= hasAnswered == hadAnswered;
     if (!isResolved && !hasAnswered) {
       onFault(
-          "cannot resolve %s, the host of node %d, and keeps trying: check members and DNS"
-              .formatted(target.host(), peerId),
+          String.format(
+              Locale.ROOT,
+              "cannot resolve %s, the host of node %d, and keeps trying: check members and DNS",
+              target.host(),
+              peerId),
           0);
     } else if (!activity.isReceiving && isLoopbackMismatch()) {
       onFault(
-          ("listens on the loopback address %s, which node %d at %s cannot reach: correct this"
-                  + " node's address in members or /etc/hosts, or set bind.address")
-              .formatted(listenEndpoint, peerId, describeTarget()),
+          String.format(
+              Locale.ROOT,
+              "listens on the loopback address %s, which node %d at %s cannot reach: correct this"
+                  + " node's address in members or /etc/hosts, or set bind.address",
+              listenEndpoint,
+              peerId,
+              describeTarget()),
           0);
     } else if (!fault.isEmpty()) {
       onFault(fault, GRACE_INTERVALS);
     } else if (!activity.isReceiving) {
       onFault(
-          ("reaches node %d but receives nothing from it on UDP %s: check this node's address in"
-                  + " that node's members, bind.address, port mappings and firewalls")
-              .formatted(peerId, listenEndpoint),
+          String.format(
+              Locale.ROOT,
+              "reaches node %d but receives nothing from it on UDP %s: check this node's address in"
+                  + " that node's members, bind.address, port mappings and firewalls",
+              peerId,
+              listenEndpoint),
           GRACE_INTERVALS);
     } else {
       isFaulty = false;
@@ -189,11 +200,17 @@ final class PeerMonitor implements AutoCloseable {
     } catch (final SocketTimeoutException e) {
       return activity.isSending
           ? ""
-          : "node %d does not answer at UDP %s: it is down, or a firewall drops the traffic"
-              .formatted(peerId, describeTarget());
+          : String.format(
+              Locale.ROOT,
+              "node %d does not answer at UDP %s: it is down, or a firewall drops the traffic",
+              peerId,
+              describeTarget());
     } catch (final PortUnreachableException e) {
-      return "node %d does not listen on UDP %s: it is down, or it listens on another address"
-          .formatted(peerId, describeTarget());
+      return String.format(
+          Locale.ROOT,
+          "node %d does not listen on UDP %s: it is down, or it listens on another address",
+          peerId,
+          describeTarget());
     } catch (final IOException e) {
       return describeSendError(e);
     }
@@ -222,23 +239,35 @@ final class PeerMonitor implements AutoCloseable {
       return "";
     }
     final String fault =
-        "the path MTU to node %d is too small: datagrams of mtu=%d bytes to %s are lost while short"
-                .formatted(peerId, settings.mtuBytes(), describeTarget())
+        String.format(
+                Locale.ROOT,
+                "the path MTU to node %d is too small: datagrams of mtu=%d bytes to %s are lost while short",
+                peerId,
+                settings.mtuBytes(),
+                describeTarget())
             + " ones arrive. ";
     if (pathMtu == PathProbe.TOO_SHORT) {
       return fault
-          + "Not even %d bytes arrive, so nothing is sent to that node; repair the network"
-              .formatted(PathProbe.MIN_LENGTH);
+          + String.format(
+              Locale.ROOT,
+              "Not even %d bytes arrive, so nothing is sent to that node; repair the network",
+              PathProbe.MIN_LENGTH);
     }
     return fault
-        + "Datagrams to that node are now limited to %d bytes; repair the network"
-            .formatted(pathMtu)
+        + String.format(
+            Locale.ROOT,
+            "Datagrams to that node are now limited to %d bytes; repair the network",
+            pathMtu)
         + (pathMtu < TransportSettings.MIN_MTU_BYTES ? "" : ", or set mtu=" + pathMtu);
   }
 
   private String describeSendError(final IOException error) {
-    return "cannot send to node %d at UDP %s (%s): check routes and firewalls"
-        .formatted(peerId, describeTarget(), error.getMessage());
+    return String.format(
+        Locale.ROOT,
+        "cannot send to node %d at UDP %s (%s): check routes and firewalls",
+        peerId,
+        describeTarget(),
+        error.getMessage());
   }
 
   private String describeTarget() {

@@ -7,6 +7,7 @@ import io.aeron.ExclusivePublication;
 import io.aeron.Publication;
 import io.aeron.exceptions.RegistrationException;
 import io.aeron.logbuffer.BufferClaim;
+import java.util.Locale;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.status.CountersReader;
 
@@ -210,8 +211,11 @@ final class PeerPublication implements Destination, AutoCloseable {
     if (!wasWarned) {
       wasWarned = true;
       listener.onWarning(
-          "cannot open a stream to a peer, and keeps trying: channel=%s reason=%s"
-              .formatted(channel, ErrorWords.reason(ex)));
+          String.format(
+              Locale.ROOT,
+              "cannot open a stream to a peer, and keeps trying: channel=%s reason=%s",
+              channel,
+              ErrorWords.reason(ex)));
     }
   }
 }

@@ -6,6 +6,7 @@ import io.aeron.exceptions.RegistrationException;
 import io.synod.wire.MessageKind;
 import io.synod.wire.PeerDecoder;
 import io.synod.wire.SignatureCheck;
+import java.util.Locale;
 import org.agrona.CloseHelper;
 
 /** Hears one peer: three streams on one endpoint. */
@@ -77,9 +78,12 @@ final class PeerReceiver implements AutoCloseable {
   /** Describes a stall that the last check has found, or is empty. Any thread may call this. */
   String problem() {
     return broadcast.hasStalled() || control.hasStalled() || bulk.hasStalled()
-        ? ("a stream from node %d to UDP %s has stalled because lost datagrams were not"
-                + " retransmitted, and is joined again: check the path MTU and packet loss")
-            .formatted(senderId, endpoint)
+        ? String.format(
+            Locale.ROOT,
+            "a stream from node %d to UDP %s has stalled because lost datagrams were not"
+                + " retransmitted, and is joined again: check the path MTU and packet loss",
+            senderId,
+            endpoint)
         : "";
   }
 

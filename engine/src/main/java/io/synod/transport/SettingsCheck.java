@@ -3,6 +3,7 @@ package io.synod.transport;
 import io.synod.paxos.Member;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.agrona.BitUtil;
 
 /** Finds all that is wrong with settings. */
@@ -60,21 +61,25 @@ final class SettingsCheck {
       }
       if (!address.reaches(members.size())) {
         problems.add(
-            "node %d needs the ports %s, past 65535: choose a lower one"
-                .formatted(id, ports(address)));
+            String.format(
+                Locale.ROOT,
+                "node %d needs the ports %s, past 65535: choose a lower one",
+                id,
+                ports(address)));
       }
       for (int j = 0; j < i; j++) {
         final PeerAddress other = settings.address(members.get(j).id());
         if (other != null && address.overlaps(other, members.size())) {
           problems.add(
-              "nodes %d and %d share ports of host %s: %s and %s; put them %d apart"
-                  .formatted(
-                      members.get(j).id(),
-                      id,
-                      address.host(),
-                      ports(other),
-                      ports(address),
-                      members.size() + 1));
+              String.format(
+                  Locale.ROOT,
+                  "nodes %d and %d share ports of host %s: %s and %s; put them %d apart",
+                  members.get(j).id(),
+                  id,
+                  address.host(),
+                  ports(other),
+                  ports(address),
+                  members.size() + 1));
         }
       }
     }
@@ -100,11 +105,19 @@ final class SettingsCheck {
     final int longest = settings.longestMessageBytes();
     if (settings.termBytes() / MESSAGES_PER_TERM < longest) {
       problems.add(
-          "a message with a value takes up to %d bytes and a term holds at least %d of them: "
-                  .formatted(longest, MESSAGES_PER_TERM)
-              + "raise term.length=%d or lower max.command.length and mtu,"
-                  .formatted(settings.termBytes())
-              + " from which the longest value has %d bytes".formatted(settings.maxValueBytes()));
+          String.format(
+                  Locale.ROOT,
+                  "a message with a value takes up to %d bytes and a term holds at least %d of them: ",
+                  longest,
+                  MESSAGES_PER_TERM)
+              + String.format(
+                  Locale.ROOT,
+                  "raise term.length=%d or lower max.command.length and mtu,",
+                  settings.termBytes())
+              + String.format(
+                  Locale.ROOT,
+                  " from which the longest value has %d bytes",
+                  settings.maxValueBytes()));
     }
     within(
         "socketBufferBytes",
@@ -127,7 +140,9 @@ final class SettingsCheck {
 
   private void within(final String name, final long value, final long lowest, final long highest) {
     if (value < lowest || value > highest) {
-      problems.add("%s is from %d to %d: %s=%d".formatted(name, lowest, highest, name, value));
+      problems.add(
+          String.format(
+              Locale.ROOT, "%s is from %d to %d: %s=%d", name, lowest, highest, name, value));
     }
   }
 }

@@ -9,6 +9,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
@@ -33,8 +34,12 @@ public final class PrivateFile {
         final Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file);
         if (!OF_THE_OWNER.containsAll(permissions)) {
           throw new IllegalArgumentException(
-              "%s holds a secret, and others than its owner may use it (%s): chmod 600 %s"
-                  .formatted(file, PosixFilePermissions.toString(permissions), file));
+              String.format(
+                  Locale.ROOT,
+                  "%s holds a secret, and others than its owner may use it (%s): chmod 600 %s",
+                  file,
+                  PosixFilePermissions.toString(permissions),
+                  file));
         }
       }
       return Files.readAllLines(file, StandardCharsets.UTF_8).stream()

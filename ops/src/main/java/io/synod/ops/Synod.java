@@ -28,6 +28,7 @@ import io.synod.ops.status.StatusCommand;
 import io.synod.ops.trace.TraceCommand;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -111,6 +112,8 @@ public final class Synod implements Runnable {
    * @param arguments of the command.
    */
   public static void main(final String[] arguments) {
+    // The output is English and is read by scripts, including that of the libraries.
+    Locale.setDefault(Locale.ROOT);
     final PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
     final PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
     System.exit(run(out, err, arguments));

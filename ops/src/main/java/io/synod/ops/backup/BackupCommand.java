@@ -2,6 +2,7 @@ package io.synod.ops.backup;
 
 import io.synod.bench.report.Json;
 import io.synod.client.Endpoint;
+import io.synod.journal.Directories;
 import io.synod.ops.FileProblem;
 import io.synod.ops.UserException;
 import io.synod.ops.process.Termination;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -98,13 +98,9 @@ public final class BackupCommand implements Callable<Integer> {
       if (Files.isRegularFile(directory)) {
         throw new UserException("DIR=" + directory + " is a file");
       }
-      if (Files.isDirectory(directory)) {
-        try (Stream<Path> files = Files.list(directory)) {
-          if (files.findAny().isPresent()) {
-            throw new UserException(
-                "DIR=" + directory + " holds something already: a backup overwrites nothing");
-          }
-        }
+      if (!Directories.contents(directory).isEmpty()) {
+        throw new UserException(
+            "DIR=" + directory + " holds something already: a backup overwrites nothing");
       }
     } catch (final IOException e) {
       throw new UserException("DIR=" + directory + " cannot be read: " + FileProblem.inWords(e), e);

@@ -2,6 +2,7 @@ package io.synod.ops.backup;
 
 import io.synod.client.Endpoint;
 import io.synod.driver.OwnedDirectory;
+import io.synod.journal.Directories;
 import io.synod.ops.FileProblem;
 import io.synod.ops.Progress;
 import io.synod.ops.SnapshotCheck;
@@ -16,7 +17,6 @@ import java.io.PrintWriter;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -125,7 +125,7 @@ final class BackupRun {
   private Backup fetch(final Endpoint node, final long instance)
       throws IOException, InterruptedException {
     final Path target = directory.toAbsolutePath();
-    final Path part = target.resolveSibling("." + target.getFileName() + ".part");
+    final Path part = Directories.staging(target);
     try {
       IoUtil.delete(part.toFile(), false);
       OwnedDirectory.make(part);
@@ -148,9 +148,7 @@ final class BackupRun {
       for (final Path each : List.of(file, part.resolve("backup.txt"), part)) {
         force(each);
       }
-      Files.deleteIfExists(target);
-      Files.move(part, target, StandardCopyOption.ATOMIC_MOVE);
-      force(target.getParent());
+      Directories.publish(part, target, "backup.txt");
     } catch (final SnapshotException e) {
       throw new IOException(e.getMessage(), e);
     } finally {
