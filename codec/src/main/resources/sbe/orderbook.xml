@@ -49,7 +49,7 @@
       <validValue name="PRICE_OUT_OF_RANGE" description="Not between 1 and the highest price">6</validValue>
       <validValue name="SIZE_OUT_OF_RANGE" description="Not between 1 and the largest size">7</validValue>
       <validValue name="ORDERS_FULL" description="As many orders rest as may, or as many expire">8</validValue>
-      <validValue name="LEVELS_FULL" description="The side has as many price levels as it may">9</validValue>
+      <validValue name="LEVELS_FULL" description="The side, or all books together, have as many price levels as they may">9</validValue>
       <validValue name="DEPTH_OUT_OF_RANGE" description="More levels were asked for than fit a reply, or none">10</validValue>
     </enum>
   </types>

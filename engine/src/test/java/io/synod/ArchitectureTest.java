@@ -42,7 +42,8 @@ class ArchitectureTest {
           Map.entry("transport", List.of("paxos", "wire", "driver", "codec")),
           Map.entry("orderbook", List.of("service", "codec")),
           Map.entry("client", List.of("driver", "wire", "codec")),
-          Map.entry("feed", List.of("session", "journal", "client", "telemetry", "codec")),
+          Map.entry(
+              "feed", List.of("session", "journal", "client", "driver", "telemetry", "codec")),
           Map.entry(
               "simulation",
               List.of(

@@ -5,7 +5,6 @@ import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
 import io.aeron.ControlledFragmentAssembler;
 import io.aeron.Subscription;
-import io.aeron.logbuffer.ControlledFragmentHandler;
 import io.aeron.logbuffer.ControlledFragmentHandler.Action;
 import io.aeron.logbuffer.Header;
 import io.synod.client.ClientContext;
@@ -40,7 +39,7 @@ public final class FeedSubscriber implements AutoCloseable {
   /** A new stream has so long to begin. */
   private static final long BEGIN_NS = TimeUnit.SECONDS.toNanos(1);
 
-  private final ControlledFragmentHandler assembler =
+  private final ControlledFragmentAssembler assembler =
       new ControlledFragmentAssembler(this::onFragment);
   private final ClientContext context;
   private final ClientDriver driver;
@@ -178,7 +177,14 @@ public final class FeedSubscriber implements AutoCloseable {
     }
     channel = newChannel;
     if (!channel.isEmpty()) {
-      opening = driver.aeron().asyncAddSubscription(own(channel), ClientStreams.FEED);
+      opening =
+          driver
+              .aeron()
+              .asyncAddSubscription(
+                  own(channel),
+                  ClientStreams.FEED,
+                  null,
+                  image -> assembler.freeSessionBuffer(image.sessionId()));
     }
   }
 

@@ -229,7 +229,8 @@ final class SegmentPreparer implements AutoCloseable {
               + " segments="
               + kept
               + " maxBytes="
-              + bounds.maxBytes());
+              + bounds.maxBytes()
+              + "; take a snapshot, or raise journal.max.bytes (if that is 0, the heap, which holds the journal's index)");
     }
   }
 

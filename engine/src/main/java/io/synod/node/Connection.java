@@ -34,7 +34,7 @@ final class Connection {
 
   static final byte[] NO_CHALLENGE = {};
 
-  private static final int INITIAL_BUFFER_LENGTH = 4096;
+  static final int INITIAL_BUFFER_LENGTH = 512;
   private static final int DRAIN_LIMIT = 64;
 
   /** That the client means. */

@@ -56,6 +56,7 @@ final class Connections implements ReplySink, QueryApplier.Sink {
   private final BusyConnections busy = new BusyConnections();
   private final ToIntFunction<Connection> server = this::serve;
   private final GatheredReplies replies;
+  private final ReplyBuffers buffers;
   private final long clusterId;
   private final int limit;
   private final int bufferLength;
@@ -82,6 +83,7 @@ final class Connections implements ReplySink, QueryApplier.Sink {
     clusterId = context.clusterId();
     limit = context.sessionLimit();
     bufferLength = context.replyBufferLength();
+    buffers = new ReplyBuffers(bufferLength);
     timeoutNs = TimeUnit.MILLISECONDS.toNanos(context.sessionTimeoutMs());
     notices = new Notices(context, publisher, counts);
     doorkeeper = new Doorkeeper(context.authenticator(), counts, warnings);
@@ -334,7 +336,7 @@ final class Connections implements ReplySink, QueryApplier.Sink {
       connection.blockedSinceNs = nowNs;
     }
     busy.add(connection);
-    return connection.delay(message, length);
+    return buffers.append(connection, message, length);
   }
 
   @Override
@@ -446,6 +448,7 @@ final class Connections implements ReplySink, QueryApplier.Sink {
 
   private void remove(final Connection connection) {
     replies.forget(connection);
+    buffers.release(connection);
     entrance.leave(connection);
     connection.close(outlets);
     clients.remove(connection);
@@ -530,6 +533,7 @@ final class Connections implements ReplySink, QueryApplier.Sink {
         onKeepAlive(connection);
       }
       connection.isPaused = false;
+      buffers.trim(connection);
     }
     return work;
   }

@@ -93,14 +93,20 @@ final class IngressAdapter implements ControlledFragmentHandler {
     assembler =
         new LongMessages(
             this,
-            Math.max(maxCommandLength, MAX_ENDPOINT_LENGTH + Credentials.MAX_LENGTH) + MOST_HEADERS,
+            longestMessage(maxCommandLength),
             Doorkeeper.mostConnections(context.sessionLimit()),
+            System::nanoTime,
             this::onDropped);
     subscription = subscriptions.apply(this::onStreamEnded);
     silent =
         subscription == null
             ? null
             : new SilentStreams(subscription, counts, context.sessionTimeoutMs());
+  }
+
+  /** Returns the length of the longest valid message from a client. */
+  static int longestMessage(final int maxCommandLength) {
+    return Math.max(maxCommandLength, MAX_ENDPOINT_LENGTH + Credentials.MAX_LENGTH) + MOST_HEADERS;
   }
 
   /** Takes clients of this host as well, by shared memory. */

@@ -21,6 +21,7 @@ import java.util.Map;
  */
 public final class NodeContext {
   private final SettingValues values = new SettingValues();
+  private long indexableJournalBytes;
   private List<ClusterMember> clusterMembers = List.of();
   private Configuration configuration;
   private Authenticator authenticator;
@@ -427,6 +428,19 @@ public final class NodeContext {
   /** Bytes that the journal leaves free on its disk. */
   public long diskReserveBytes() {
     return get(NodeSettings.DISK_RESERVE_BYTES);
+  }
+
+  long number(final Setting<Long> setting) {
+    return get(setting);
+  }
+
+  /** The limit on the journal that applies: {@link #journalMaxBytes()}, or what the heap allows. */
+  long journalLimitBytes() {
+    return journalMaxBytes() > 0 ? journalMaxBytes() : indexableJournalBytes;
+  }
+
+  void indexableJournalBytes(final long bytes) {
+    indexableJournalBytes = bytes;
   }
 
   /** Sets {@link #journalMaxBytes()}. */

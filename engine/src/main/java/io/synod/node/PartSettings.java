@@ -89,7 +89,7 @@ final class PartSettings {
         .withMaxValueLength(maxValueLength(context))
         .withBounds(
             new DiskBounds(
-                context.diskReserveBytes(), context.journalMaxBytes(), context.segmentsSpare()));
+                context.diskReserveBytes(), context.journalLimitBytes(), context.segmentsSpare()));
   }
 
   static SnapshotSettings snapshots(final NodeContext context) {

@@ -57,6 +57,7 @@ public final class SynodNode implements AutoCloseable, StatusSource {
       final BiFunction<JournalSettings, RecoveryProgress, Journal> journals) {
     this.context = context.conclude();
     NativeLibraries.load(context.dataDirectory());
+    context.indexableJournalBytes(new MemoryBudget(context, stateMachine).check());
     agent =
         new NodeAgent(
             context,
@@ -218,6 +219,14 @@ public final class SynodNode implements AutoCloseable, StatusSource {
     if (firstDamaged > 0) {
       warnings.add(NodeCondition.damageInWords(firstDamaged));
     }
+    final long cacheLimit = counter(NodeCounters.REPLY_CACHE_LIMIT, 0);
+    final long sessions = counter("sessions", 0);
+    if (sessions > 0 && cacheLimit > context.replyCacheBytes()) {
+      warnings.add(exceedsSetting("reply.cache.bytes", cacheLimit));
+    }
+    if (sessions > context.sessionLimit()) {
+      warnings.add(exceedsSetting("session.limit", sessions));
+    }
     final String shortage = agent.condition().shortage();
     if (!shortage.isEmpty()) {
       warnings.add("has no room for the next file of its journal: " + shortage);
@@ -230,6 +239,14 @@ public final class SynodNode implements AutoCloseable, StatusSource {
       warnings.add(agent.feed().problem());
     }
     return warnings;
+  }
+
+  private static String exceedsSetting(final String name, final long value) {
+    return "a leader has allowed "
+        + name
+        + "="
+        + value
+        + ", more than this node checked its memory for: use the same value on every node";
   }
 
   @Override

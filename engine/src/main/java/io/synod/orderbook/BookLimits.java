@@ -25,6 +25,8 @@ public record BookLimits(int maxSymbols, int maxOrders, int maxLevelsPerSide) {
   /** What {@link #maxLevelsPerSide} may be at most. */
   public static final int MOST_LEVELS = 1 << 20;
 
+  private static final int MIN_TOTAL_LEVELS = 1 << 17;
+
   /** 1,024 symbols, 1,048,576 orders, 4,096 levels a side. */
   public static final BookLimits DEFAULT = new BookLimits(1 << 10, 1 << 20, 1 << 12);
 
@@ -35,6 +37,15 @@ public record BookLimits(int maxSymbols, int maxOrders, int maxLevelsPerSide) {
     check("maxSymbols", maxSymbols, MOST_SYMBOLS);
     check("maxOrders", maxOrders, MOST_ORDERS);
     check("maxLevelsPerSide", maxLevelsPerSide, MOST_LEVELS);
+  }
+
+  /**
+   * Returns how many price levels all books may have together.
+   *
+   * @return 131,072, or enough for both sides of one book if that is more.
+   */
+  public int maxLevels() {
+    return Math.max(MIN_TOTAL_LEVELS, 2 * maxLevelsPerSide);
   }
 
   private static void check(final String name, final int value, final int most) {

@@ -11,10 +11,11 @@ import java.util.Arrays;
  * knows it: nothing is searched for an order that leaves, unless it is the last.
  */
 final class BookSide {
-  private static final int INITIAL_LEVELS = 64;
+  static final int INITIAL_LEVELS = 64;
   private static final int NEAR_LEVELS = 16;
 
   private final OrderPool pool;
+  private final LevelBudget budget;
   private final int maxLevels;
   private final boolean isBuy;
 
@@ -34,11 +35,14 @@ final class BookSide {
   private int orderCount;
   private long hash;
 
-  BookSide(final OrderPool pool, final boolean isBuy, final int maxLevels) {
+  BookSide(
+      final OrderPool pool, final LevelBudget budget, final boolean isBuy, final int maxLevels) {
     this.pool = pool;
+    this.budget = budget;
     this.isBuy = isBuy;
     this.maxLevels = maxLevels;
     growTo(Math.min(INITIAL_LEVELS, maxLevels));
+    budget.add(this);
   }
 
   int levelCount() {
@@ -96,7 +100,7 @@ final class BookSide {
 
   /** Whether an order at that price can be added as far as the number of levels goes. */
   boolean hasRoomAt(final long price) {
-    return levelCount < maxLevels || search(key(price)) >= 0;
+    return (levelCount < maxLevels && !budget.isFull()) || search(key(price)) >= 0;
   }
 
   /** Whether no other order has the price of this one. */
@@ -163,6 +167,38 @@ final class BookSide {
     sizes[pool.level(slot)] -= by;
   }
 
+  /** Shrinks the arrays to the open levels, renumbering them, and returns the capacity freed. */
+  int compact() {
+    final int capacity = Math.max(INITIAL_LEVELS, levelCount);
+    final int freed = keys.length - capacity;
+    if (freed <= 0) {
+      return 0;
+    }
+    final long[] oldSizes = sizes;
+    sizes = new long[capacity];
+    counts = inKeyOrder(counts, capacity);
+    heads = inKeyOrder(heads, capacity);
+    tails = inKeyOrder(tails, capacity);
+    for (int level = 0; level < levelCount; level++) {
+      sizes[level] = oldSizes[levels[level]];
+      for (int slot = heads[level]; slot != OrderPool.NONE; slot = pool.next(slot)) {
+        pool.level(slot, level);
+      }
+    }
+    keys = Arrays.copyOf(keys, capacity);
+    levels = new int[capacity];
+    Arrays.setAll(levels, level -> level);
+    return freed;
+  }
+
+  private int[] inKeyOrder(final int[] byLevel, final int capacity) {
+    final int[] ordered = new int[capacity];
+    for (int i = 0; i < levelCount; i++) {
+      ordered[i] = byLevel[levels[i]];
+    }
+    return ordered;
+  }
+
   private long term(final int slot) {
     return StateHash.order(pool.orderId(slot), pool.price(slot), pool.size(slot));
   }
@@ -191,8 +227,11 @@ final class BookSide {
   /** Answers the number of the new level, which is empty. */
   private int open(final int index, final long key) {
     if (levelCount == keys.length) {
-      growTo((int) Math.min(maxLevels, keys.length * 2L));
+      final int capacity = (int) Math.min(maxLevels, keys.length * 2L);
+      budget.reserve(capacity - keys.length);
+      growTo(capacity);
     }
+    budget.onLevelOpened();
     final int level = levels[levelCount];
     shift(index, index + 1, levelCount - index);
     levelCount++;
@@ -203,6 +242,7 @@ final class BookSide {
 
   private void close(final int index) {
     final int level = levels[index];
+    budget.onLevelClosed();
     levelCount--;
     shift(index + 1, index, levelCount - index);
     levels[levelCount] = level;

@@ -65,13 +65,13 @@ final class BookSnapshot {
   /**
    * Reads what {@link #save} wrote.
    *
-   * @param limits of the new books.
+   * @param books empty, to be filled.
    * @param totals gets the counts.
    * @param input gives the bytes.
-   * @return new books.
    * @throws IllegalArgumentException where the bytes are no snapshot, or one with other limits.
    */
-  OrderBooks load(final BookLimits limits, final BookTotals totals, final SnapshotInput input) {
+  void load(final OrderBooks books, final BookTotals totals, final SnapshotInput input) {
+    final BookLimits limits = books.limits();
     input.read(buffer, 0, HEAD_LENGTH);
     headerDecoder.wrap(buffer, 0);
     checkHeader();
@@ -83,7 +83,6 @@ final class BookSnapshot {
     loaded.rejectedCount = headDecoder.rejectedCount();
     loaded.malformedCount = headDecoder.malformedCount();
 
-    final OrderBooks books = new OrderBooks(limits);
     for (int symbolId = 0; symbolId < limits.maxSymbols(); symbolId++) {
       loadBook(books.book(symbolId), input);
     }
@@ -92,7 +91,6 @@ final class BookSnapshot {
           "order book snapshot: orderCount=" + orderCount + " but orders=" + books.orderCount());
     }
     totals.set(loaded);
-    return books;
   }
 
   private void saveOrders(final OrderBook book, final Side side, final SnapshotOutput output) {

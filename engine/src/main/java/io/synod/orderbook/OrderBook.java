@@ -29,11 +29,15 @@ public final class OrderBook {
   private final BookSide asks;
   private long tradeCount;
 
-  OrderBook(final int symbolId, final OrderPool pool, final int maxLevelsPerSide) {
+  OrderBook(
+      final int symbolId,
+      final OrderPool pool,
+      final LevelBudget budget,
+      final int maxLevelsPerSide) {
     this.symbolId = symbolId;
     this.pool = pool;
-    bids = new BookSide(pool, true, maxLevelsPerSide);
-    asks = new BookSide(pool, false, maxLevelsPerSide);
+    bids = new BookSide(pool, budget, true, maxLevelsPerSide);
+    asks = new BookSide(pool, budget, false, maxLevelsPerSide);
   }
 
   /**

@@ -34,6 +34,7 @@ import org.agrona.DirectBuffer;
  */
 public final class OrderBookMachine implements StateMachine {
   private static final int NO_SYMBOL = -1;
+  private static final int MAX_EXPIRIES = 1 << 17;
 
   private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
   private final NewOrderDecoder newOrderDecoder = new NewOrderDecoder();
@@ -116,7 +117,21 @@ public final class OrderBookMachine implements StateMachine {
 
   @Override
   public void loadSnapshot(final SnapshotInput input) {
-    books = snapshot.load(books.limits(), totals, input);
+    // The heap need not hold two full sets of books. A failed load stops the node anyway.
+    books = new OrderBooks(books.limits());
+    snapshot.load(books, totals, input);
+  }
+
+  @Override
+  public long maxHeapBytes() {
+    final BookLimits limits = books.limits();
+    return OrderPool.maxHeapBytes(limits.maxOrders()) + LevelBudget.maxHeapBytes(limits);
+  }
+
+  /** Each order that expires has a timer. An expiry beyond the limit is rejected. */
+  @Override
+  public int maxTimers() {
+    return MAX_EXPIRIES;
   }
 
   @Override

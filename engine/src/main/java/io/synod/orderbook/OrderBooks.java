@@ -4,6 +4,7 @@ package io.synod.orderbook;
 public final class OrderBooks {
   private final BookLimits limits;
   private final OrderPool pool;
+  private final LevelBudget levels;
   private final OrderBook[] books;
 
   /**
@@ -14,9 +15,10 @@ public final class OrderBooks {
   public OrderBooks(final BookLimits limits) {
     this.limits = limits;
     pool = new OrderPool(limits.maxOrders());
+    levels = new LevelBudget(limits);
     books = new OrderBook[limits.maxSymbols()];
     for (int i = 0; i < books.length; i++) {
-      books[i] = new OrderBook(i, pool, limits.maxLevelsPerSide());
+      books[i] = new OrderBook(i, pool, levels, limits.maxLevelsPerSide());
     }
   }
 
@@ -47,6 +49,10 @@ public final class OrderBooks {
    */
   public OrderBook book(final int symbolId) {
     return books[symbolId];
+  }
+
+  LevelBudget levels() {
+    return levels;
   }
 
   /** The book in which an order rests; null where it rests in none. */

@@ -30,9 +30,13 @@ final class OrderPool {
   private static final int BUCKETS_PER_ORDER = 4;
   private static final int INITIAL_ORDERS = 1 << 12;
 
+  /** The last step is large, so that the old and new arrays together barely exceed the new one. */
+  private static final int LAST_GROWTH_FACTOR = 8;
+
   private final int maxOrders;
   private long[] orders = {};
   private int[] buckets = {};
+  private int capacity;
   private int bucketShift;
   private int count;
   private int firstFree = NONE;
@@ -40,6 +44,12 @@ final class OrderPool {
   OrderPool(final int maxOrders) {
     this.maxOrders = maxOrders;
     growTo(Math.min(maxOrders, INITIAL_ORDERS));
+  }
+
+  static long maxHeapBytes(final int maxOrders) {
+    final long slots = (long) maxOrders + maxOrders / LAST_GROWTH_FACTOR;
+    final long buckets = (long) BitUtil.findNextPositivePowerOfTwo(maxOrders) * BUCKETS_PER_ORDER;
+    return slots * LONGS_PER_ORDER * Long.BYTES + buckets * Integer.BYTES;
   }
 
   int count() {
@@ -73,7 +83,7 @@ final class OrderPool {
     } else {
       // None is free, so all before this one are taken.
       slot = count;
-      if (slot * LONGS_PER_ORDER == orders.length) {
+      if (slot == capacity) {
         growTo(Math.min(maxOrders, 2 * slot));
       }
     }
@@ -189,8 +199,14 @@ final class OrderPool {
   }
 
   /** No slot is free. */
-  private void growTo(final int capacity) {
-    orders = Arrays.copyOf(orders, capacity * LONGS_PER_ORDER);
+  private void growTo(final int newCapacity) {
+    capacity = newCapacity;
+    if (capacity * LONGS_PER_ORDER > orders.length) {
+      final int slots = capacity > maxOrders / LAST_GROWTH_FACTOR ? maxOrders : capacity;
+      orders = Arrays.copyOf(orders, slots * LONGS_PER_ORDER);
+    }
+    // The old table is rebuilt from the orders, so it can be collected first.
+    buckets = null;
     buckets = new int[BitUtil.findNextPositivePowerOfTwo(capacity) * BUCKETS_PER_ORDER];
     bucketShift = Long.SIZE - Integer.numberOfTrailingZeros(buckets.length);
     Arrays.fill(buckets, NONE);

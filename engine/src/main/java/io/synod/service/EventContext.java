@@ -11,7 +11,7 @@ public interface EventContext {
   /** Stands for all sessions that are open, in {@link #push}. */
   long ALL_SESSIONS = 0;
 
-  /** Most timers that may be set at once. */
+  /** The largest value of {@link StateMachine#maxTimers()}. */
   int MAX_TIMERS = 1 << 20;
 
   /** Longest interval of a timer, in nanoseconds: about 36 years. */
@@ -36,7 +36,8 @@ public interface EventContext {
    *
    * @param timerId the state machine's own name for it.
    * @param deadlineNs by the cluster's time, in nanoseconds since 1970-01-01T00:00:00Z.
-   * @return false where {@link #MAX_TIMERS} are set: then it is not.
+   * @return false if {@link StateMachine#maxTimers()} other timers are set; this one is then not
+   *     set.
    */
   default boolean schedule(final long timerId, final long deadlineNs) {
     return schedule(timerId, deadlineNs, 0);
@@ -53,7 +54,8 @@ public interface EventContext {
    * @param intervalNs after which it fires again and again, counted from {@code deadlineNs}; what
    *     was missed, because the cluster was down, is not made up for. 0 to fire once, at most
    *     {@link #MAX_INTERVAL_NS}.
-   * @return false where {@link #MAX_TIMERS} are set: then it is not.
+   * @return false if {@link StateMachine#maxTimers()} other timers are set; this one is then not
+   *     set.
    * @throws IllegalArgumentException where the interval is out of its range.
    */
   boolean schedule(long timerId, long deadlineNs, long intervalNs);

@@ -101,4 +101,25 @@ public interface StateMachine {
    * @return the hash.
    */
   long stateHash();
+
+  /**
+   * Declares the most heap that this state machine can occupy, including while it grows or loads a
+   * snapshot. A node refuses to start if this does not fit next to its own needs. The node does not
+   * enforce the figure: a state machine must reject commands that would exceed its own limits.
+   *
+   * @return bytes; by default 0, which leaves the state machine out of the check.
+   */
+  default long maxHeapBytes() {
+    return 0;
+  }
+
+  /**
+   * Declares how many timers may be set at once. Beyond that, {@link EventContext#schedule} returns
+   * false, so the number must be constant and the same on every replica.
+   *
+   * @return from 0 to {@link EventContext#MAX_TIMERS}; by default 65,536.
+   */
+  default int maxTimers() {
+    return 1 << 16;
+  }
 }

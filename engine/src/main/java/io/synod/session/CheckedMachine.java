@@ -97,6 +97,11 @@ public final class CheckedMachine implements StateMachine {
   }
 
   @Override
+  public int maxTimers() {
+    return machine.maxTimers();
+  }
+
+  @Override
   public long stateHash() {
     return machine.stateHash();
   }

@@ -145,6 +145,9 @@ final class MachineHost implements CommandContext {
       throw new IllegalArgumentException(
           "intervalNs=" + intervalNs + " must be from 0 to " + MAX_INTERVAL_NS);
     }
+    if (timers.size() >= machine.maxTimers() && !timers.isSet(timerId)) {
+      return false;
+    }
     // Were it due at once, a state machine could keep the node in one instance for ever.
     return timers.schedule(timerId, Math.max(deadlineNs, clusterTimeNs + 1), intervalNs);
   }

@@ -8,6 +8,7 @@ import io.synod.service.EventContext;
 import io.synod.service.SnapshotInput;
 import io.synod.service.SnapshotOutput;
 import java.util.Arrays;
+import org.agrona.BitUtil;
 import org.agrona.collections.Hashing;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -23,6 +24,7 @@ public final class Timers {
 
   private static final int MIN_CAPACITY = 16;
   private static final int NONE = -1;
+  private static final long BYTES_PER_TIMER = 80;
 
   private final UnsafeBuffer block = new UnsafeBuffer(new byte[TimerEncoder.BLOCK_LENGTH]);
   private Long2LongHashMap slotById =
@@ -58,6 +60,21 @@ public final class Timers {
    */
   public int size() {
     return size;
+  }
+
+  /**
+   * Returns the most heap that a table takes, including the old arrays while it grows.
+   *
+   * @param maxTimers that may be set at once.
+   * @return bytes.
+   */
+  public static long maxHeapBytes(final int maxTimers) {
+    final int timers = Math.min(Math.max(MIN_CAPACITY, maxTimers), EventContext.MAX_TIMERS);
+    return BYTES_PER_TIMER * BitUtil.findNextPositivePowerOfTwo(timers);
+  }
+
+  boolean isSet(final long id) {
+    return slotById.containsKey(id);
   }
 
   /** Sets a timer, in the place of the one that has the same id; false where there is no room. */

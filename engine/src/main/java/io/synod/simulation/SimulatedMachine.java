@@ -207,6 +207,11 @@ final class SimulatedMachine implements StateMachine {
   }
 
   @Override
+  public int maxTimers() {
+    return current.maxTimers();
+  }
+
+  @Override
   public long stateHash() {
     return current.stateHash();
   }

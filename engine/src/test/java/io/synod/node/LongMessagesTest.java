@@ -22,6 +22,7 @@ class LongMessagesTest {
   private final UnsafeBuffer frame = new UnsafeBuffer(new byte[64]);
   private final UnsafeBuffer part = new UnsafeBuffer(new byte[PART]);
   private final Header header = new Header(0, 16);
+  private long nowNs;
   private Action answer = Action.CONTINUE;
   private final LongMessages messages =
       new LongMessages(
@@ -31,6 +32,7 @@ class LongMessagesTest {
           },
           VALID,
           2,
+          this::nowNs,
           dropped::add);
 
   /** Aeron's own assembler would take all of the heap. */
@@ -62,17 +64,41 @@ class LongMessagesTest {
   }
 
   @Test
-  void shouldTakeLongMessagesOfSoManyStreamsAtOnce() {
-    for (int stream = 1; stream <= 3; stream++) {
-      send(stream, BEGIN);
-    }
-    assertEquals(List.of(3), dropped);
-    send(1, END);
-    send(3, BEGIN);
+  void shouldBackPressureAMessageUntilABufferIsFree() {
+    send(1, BEGIN);
+    send(2, BEGIN);
+    assertEquals(Action.ABORT, send(3, BEGIN));
+    assertEquals(Action.BREAK, send(1, END));
+    assertEquals(Action.CONTINUE, send(3, BEGIN));
     send(3, END);
     send(2, END);
     assertEquals(3, whole.size());
-    assertEquals(List.of(3), dropped);
+    assertEquals(List.of(), dropped);
+  }
+
+  @Test
+  void shouldTakeTheBufferOfAStalledMessageButNotOfABackPressuredOne() {
+    send(1, BEGIN);
+    send(2, BEGIN);
+    nowNs += 2 * LongMessages.STALL_NS;
+    answer = Action.ABORT;
+    send(1, END);
+
+    assertEquals(Action.CONTINUE, send(3, BEGIN));
+    assertEquals(Action.ABORT, send(4, BEGIN));
+    assertEquals(List.of(2), dropped);
+  }
+
+  @Test
+  void shouldBoundTheBuffersOfAllStreamsTogether() {
+    final int longest = 1 << 20;
+    final LongMessages bounded =
+        new LongMessages(messages, longest, 10_000, this::nowNs, dropped::add);
+    int streams = 0;
+    while (streams < 10_000 && send(bounded, streams, BEGIN) == Action.CONTINUE) {
+      streams++;
+    }
+    assertEquals(10, streams);
   }
 
   @Test
@@ -85,11 +111,19 @@ class LongMessagesTest {
     assertEquals(List.of(2 * PART, 2 * PART), whole);
   }
 
+  private long nowNs() {
+    return nowNs;
+  }
+
   private Action send(final int stream, final byte flags) {
+    return send(messages, stream, flags);
+  }
+
+  private Action send(final LongMessages target, final int stream, final byte flags) {
     frame.putByte(DataHeaderFlyweight.FLAGS_FIELD_OFFSET, flags);
     frame.putInt(DataHeaderFlyweight.SESSION_ID_FIELD_OFFSET, stream);
     header.buffer(frame);
     header.offset(0);
-    return messages.onFragment(part, 0, PART, header);
+    return target.onFragment(part, 0, PART, header);
   }
 }

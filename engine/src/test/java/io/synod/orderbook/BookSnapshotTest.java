@@ -108,7 +108,7 @@ class BookSnapshotTest {
   }
 
   @Test
-  void shouldKeepItsStateWhenASnapshotIsRefused() {
+  void shouldRefuseAnInvalidSnapshotAndStillLoadAValidOne() {
     final MachineDriver driver = small();
     final byte[] snapshot = driver.snapshot();
     final long hash = driver.machine.stateHash();
@@ -129,6 +129,7 @@ class BookSnapshotTest {
     assertRefused(
         driver, snapshot, FIRST_ORDER + ORDER_LENGTH + 16, (short) 0, "SIZE_OUT_OF_RANGE");
 
+    driver.load(snapshot);
     assertEquals(hash, driver.machine.stateHash());
   }
 

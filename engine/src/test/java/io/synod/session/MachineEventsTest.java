@@ -1,6 +1,7 @@
 package io.synod.session;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -267,6 +268,21 @@ class MachineEventsTest {
     assertEquals(5050, clock.nanoTime());
     clockNs.addAndGet(10_000);
     assertEquals(10_400, clock.nanoTime());
+  }
+
+  @Test
+  void shouldRefuseANewTimerBeyondTheStateMachinesLimitButMoveAnExistingOne() {
+    final long session = open(100);
+    onCommand =
+        context -> {
+          for (int id = 0; id < machine.maxTimers(); id++) {
+            assertTrue(context.schedule(id, 500));
+          }
+          assertFalse(context.schedule(-1, 500));
+          assertTrue(context.schedule(0, 600));
+        };
+    command(session, 110);
+    assertEquals(machine.maxTimers(), applier.tables().timers().size());
   }
 
   private void assertFault(
