@@ -194,4 +194,11 @@
     <field name="instance" id="2" type="int64" description="Last instance that was applied to the state"/>
     <field name="hash" id="3" type="int64" description="Of the state"/>
   </sbe:message>
+
+  <sbe:message name="ClockProbe" id="30" description="Asks for the receiver's wall clock, or answers that request">
+    <field name="sender" id="1" type="Sender"/>
+    <field name="originNs" id="2" type="int64" description="Monotonic time at which the request was sent; a reply echoes it"/>
+    <field name="wallNs" id="3" type="int64" description="Wall clock of the sender, in nanoseconds since 1970"/>
+    <field name="reply" id="4" type="Flag" description="NO for a request"/>
+  </sbe:message>
 </sbe:messageSchema>

@@ -195,7 +195,10 @@ public final class NodeSnapshots implements SnapshotHandler, AutoCloseable {
    */
   public int doWork(final long nowNs) {
     this.nowNs = nowNs;
-    return loan.doWork() + helper.doWork() + server.doWork(nowNs) + fetcher.doWork(nowNs);
+    final int work = loan.doWork() + helper.doWork() + server.doWork(nowNs) + fetcher.doWork(nowNs);
+    final long incoming = fetcher.advancingInstance();
+    replica.suspendFetching(toInstall != 0 || (incoming != 0 && replica.lacks(incoming)));
+    return work;
   }
 
   /**

@@ -27,7 +27,16 @@ final class SnapshotFetcher implements AutoCloseable {
   private static final int NOBODY = -1;
 
   /** Most parts that are asked for and not written down. */
-  private static final int CREDIT = 16;
+  private static final int CREDIT = 64;
+
+  /**
+   * The bytes in flight are limited to this fraction of what the source has delivered. They arrive
+   * twice if the source is given up and was only stalled.
+   */
+  private static final int GROWTH_DIVISOR = 5;
+
+  /** Consecutive timeouts double the timeout, up to this multiple of the retry interval. */
+  private static final int MAX_BACKOFF = 4;
 
   private final Configuration configuration;
   private final int ownIndex;
@@ -47,6 +56,8 @@ final class SnapshotFetcher implements AutoCloseable {
   private long written;
   private long askedThrough;
   private long askedNs;
+  private long receivedAtSwitch;
+  private int backoff = 1;
   private int source = NOBODY;
   private boolean hasAnswered;
   private boolean isUnreachable;
@@ -122,6 +133,13 @@ final class SnapshotFetcher implements AutoCloseable {
     return state == State.IDLE ? 0 : received;
   }
 
+  /** The instance of the snapshot in transfer; 0 if there is none, or if its source is silent. */
+  long advancingInstance() {
+    return state == State.IDLE || (state == State.FETCHING && backoff == MAX_BACKOFF)
+        ? 0
+        : instance;
+  }
+
   /** Asks the next node which snapshot it has, unless one is being fetched. */
   void look(final long nowNs) {
     if (state == State.IDLE && nowNs - askedNs >= retryNs && nextSource()) {
@@ -146,7 +164,10 @@ final class SnapshotFetcher implements AutoCloseable {
         && ofTotal == total
         && position == received) {
       take(buffer, offset, length);
+      // A source that was given up may still deliver more than the new one was asked for.
+      askedThrough = Math.max(askedThrough, received);
       hasAnswered = true;
+      backoff = 1;
       refusals = 0;
       askedNs = nowNs;
     }
@@ -166,19 +187,21 @@ final class SnapshotFetcher implements AutoCloseable {
     if (received == askedThrough && !isUnreachable) {
       // Nothing is under way: the disk is waited for, not the source.
       askedNs = nowNs;
-    } else if (nowNs - askedNs >= retryNs) {
+    } else if (nowNs - askedNs >= retryNs * backoff) {
       if (!nextSource()) {
         return 0;
       }
       // From another node, or once more: what was asked for ahead is lost.
       askedThrough = received;
+      receivedAtSwitch = received;
+      backoff = Math.min(MAX_BACKOFF, 2 * backoff);
       askedNs = nowNs;
     }
     int work = 0;
     // Each request may be answered by a refusal, after which the next node is asked: as long as it
     // is not known whether this one has the snapshot, one at a time, or they would multiply.
     while (askedThrough < total
-        && (hasAnswered || askedThrough == received)
+        && ((hasAnswered && mayAskAhead()) || askedThrough == received)
         && askedThrough + partLength - written <= (long) CREDIT * partLength
         && ask()) {
       askedThrough = Math.min(total, askedThrough + partLength);
@@ -193,6 +216,10 @@ final class SnapshotFetcher implements AutoCloseable {
     CloseHelper.quietClose(channel);
   }
 
+  private boolean mayAskAhead() {
+    return askedThrough + partLength - received <= (received - receivedAtSwitch) / GROWTH_DIVISOR;
+  }
+
   private boolean ask() {
     isUnreachable = !peers.fetchSnapshot(id(source), instance, askedThrough);
     return !isUnreachable;
@@ -202,7 +229,7 @@ final class SnapshotFetcher implements AutoCloseable {
     if (state == State.FETCHING && from == source && offered != instance) {
       // It does not have the one that is being fetched, or not any more: the next node may.
       refusals++;
-      askedNs = nowNs - retryNs;
+      askedNs = nowNs - retryNs * backoff;
       if (refusals >= configuration.members().size()) {
         state = State.IDLE;
         transfer++;
@@ -321,6 +348,8 @@ final class SnapshotFetcher implements AutoCloseable {
       received = held;
       written = held;
       askedThrough = held;
+      receivedAtSwitch = held;
+      backoff = 1;
     }
   }
 

@@ -23,6 +23,7 @@ import io.synod.service.StateMachine;
 import io.synod.session.ClusterClock;
 import io.synod.session.CommandApplier;
 import io.synod.session.CommandProposer;
+import io.synod.session.PeerClocks;
 import io.synod.session.QueryApplier;
 import io.synod.session.TimerKeeper;
 import io.synod.snapshot.SnapshotDirectory;
@@ -39,9 +40,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
-import org.agrona.concurrent.EpochNanoClock;
 import org.agrona.concurrent.IdleStrategy;
-import org.agrona.concurrent.OffsetEpochNanoClock;
 import org.agrona.concurrent.SystemNanoClock;
 
 /**
@@ -85,6 +84,8 @@ final class NodeAgent implements Agent, Upcalls {
   private NodeSnapshots snapshots;
   private NodeAudit audit;
   private LeaderTransfer transfer;
+  private PeerClocks peerClocks;
+  private ClusterClock clock;
   private TimerKeeper timers;
   private QueryApplier queries;
   private NodeFeed feed;
@@ -139,7 +140,15 @@ final class NodeAgent implements Agent, Upcalls {
       runtime =
           AeronRuntime.launch(PartSettings.boundTransport(context, journal.incarnation()), log);
       audit = new NodeAudit(context, stateMachine, log, safetyStop);
-      transport = new PeerTransport(runtime, this::createReplica, snapshots, audit, log);
+      peerClocks =
+          new PeerClocks(
+              context.configuration(),
+              context.nodeId(),
+              context.wallClock(),
+              SystemNanoClock.INSTANCE);
+      transport =
+          new PeerTransport(runtime, this::createReplica, snapshots, audit, peerClocks, log);
+      peerClocks.start(transport.clockPeers());
       createClientSide();
       transfer = new LeaderTransfer(context, replica, transport::isConnected);
       audit.start(applier, replica, transport.auditPeers());
@@ -243,6 +252,11 @@ final class NodeAgent implements Agent, Upcalls {
   /** The current faults of the links to other nodes; any thread may call this. */
   List<String> transportWarnings() {
     return transport.warnings();
+  }
+
+  /** The clock problems that this node sees. Any thread may call this. */
+  List<String> clockWarnings() {
+    return clock.warnings();
   }
 
   /** What the node does for those who follow its events. */
@@ -354,6 +368,8 @@ final class NodeAgent implements Agent, Upcalls {
       publishedNs = startNs;
       counters.doSlowWork(startNs, replica);
       log.doSlowWork(startNs);
+      clock.doWork();
+      replica.reachesQuorum(peerClocks.reachesQuorum());
       condition.tell();
       feed.onPublished(applier.tables().published());
       answerStateHash();
@@ -442,8 +458,12 @@ final class NodeAgent implements Agent, Upcalls {
     final EgressPublisher egress = new EgressPublisher(context, points);
     connections =
         new Connections(context, new AeronOutlets(context, aeron), egress, counts, log::onWarning);
-    final EpochNanoClock clock =
-        new ClusterClock(new OffsetEpochNanoClock(), () -> applier.clusterTimeNs());
+    clock =
+        new ClusterClock(
+            peerClocks,
+            TimeUnit.MILLISECONDS.toNanos(context.maxClockSkewMs()),
+            () -> applier.clusterTimeNs(),
+            log::onWarning);
     proposer =
         new CommandProposer(
             replica, clock, PartSettings.batchLength(context), context.maxCommandLength());

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import org.agrona.concurrent.EpochNanoClock;
 
 /**
  * Every setting of a node, by its setter here, by a file of properties or by name. {@link
@@ -29,6 +30,7 @@ public final class NodeContext {
   private MessageKeys keys;
   private String adminToken;
   private BindAddress bind;
+  private EpochNanoClock wallClock;
   private boolean concluded;
 
   /**
@@ -288,6 +290,26 @@ public final class NodeContext {
   /** How much a node's monotonic clock may run fast or slow, in percent. */
   public int leaseDriftPercent() {
     return (int) (long) get(NodeSettings.LEASE_DRIFT_PERCENT);
+  }
+
+  /** Sets {@link #maxClockSkewMs()}. */
+  public NodeContext maxClockSkewMs(final long value) {
+    return put(NodeSettings.MAX_CLOCK_SKEW_MS, value);
+  }
+
+  /** How far this node's wall clock may differ from the majority's and still set cluster time. */
+  public long maxClockSkewMs() {
+    return get(NodeSettings.MAX_CLOCK_SKEW_MS);
+  }
+
+  /** Replaces the host's wall clock, for tests. */
+  NodeContext wallClock(final EpochNanoClock value) {
+    wallClock = value;
+    return this;
+  }
+
+  EpochNanoClock wallClock() {
+    return wallClock == null ? new WallClock() : wallClock;
   }
 
   /** Sets {@link #idleStrategy()}. */

@@ -159,6 +159,15 @@ final class NodeSettings {
           "With lease.ms: how much any node's monotonic clock may run fast or slow; beyond it, reads by"
               + " lease may be old");
 
+  static final Setting<Long> MAX_CLOCK_SKEW_MS =
+      number(
+          "max.clock.skew.ms",
+          500L,
+          10,
+          HOUR_MS,
+          "How far this node's wall clock may differ from the majority's. A clock that differs more"
+              + " is reported and is not used for cluster time");
+
   static final Setting<IdleKind> IDLE_STRATEGY =
       choice(
           "idle.strategy",
@@ -438,6 +447,7 @@ final class NodeSettings {
           PREFERRED_LEADERS,
           LEASE_MS,
           LEASE_DRIFT_PERCENT,
+          MAX_CLOCK_SKEW_MS,
           IDLE_STRATEGY,
           CPU,
           DRIVER_MODE,

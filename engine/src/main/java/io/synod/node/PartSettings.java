@@ -28,9 +28,9 @@ import java.util.zip.CRC32C;
 
 /** The settings of a node's parts, as the node's settings give them. */
 final class PartSettings {
-  private static final int SNAPSHOT_PART_LENGTH = 1024 * 1024;
+  private static final int SNAPSHOT_PART_LENGTH = 256 * 1024;
   private static final int SNAPSHOT_CHUNK_LENGTH = 32 * 1024;
-  private static final long SNAPSHOT_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long SNAPSHOT_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private PartSettings() {}
 

@@ -238,6 +238,7 @@ public final class SynodNode implements AutoCloseable, StatusSource {
     if (!agent.feed().problem().isEmpty()) {
       warnings.add(agent.feed().problem());
     }
+    warnings.addAll(agent.clockWarnings());
     return warnings;
   }
 

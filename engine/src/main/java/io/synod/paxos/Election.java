@@ -7,6 +7,12 @@ import java.util.random.RandomGenerator;
  * with a quorum of acceptors that heard none either. So a node that was cut off disturbs nobody.
  */
 final class Election {
+  /**
+   * For this many election timeouts without a leader, an acceptor refuses the pre-vote of a lagging
+   * node. After that it gives way, because the lagging node may be the only one with a quorum.
+   */
+  private static final int PREFERENCE_TIMEOUTS = 3;
+
   private final ReplicaSettings settings;
   private final Log log;
   private final Peers peers;
@@ -27,6 +33,7 @@ final class Election {
   private long ballot;
   private long askedNs;
   private int granted;
+  private int answered;
   private long highestSeen;
 
   Election(
@@ -55,6 +62,7 @@ final class Election {
   void start(final long nowNs) {
     // A lone acceptor has nobody to wait for.
     final boolean alone = settings.configuration().quorums().acceptors() == 1;
+    heardNs = nowNs;
     drawTimeout();
     deadlineNs = alone ? nowNs : nowNs + timeoutNs;
   }
@@ -85,6 +93,11 @@ final class Election {
     deadlineNs += lengthNs;
   }
 
+  /** This node is the leader, which restarts the time without one. */
+  void onLeading(final long nowNs) {
+    heardNs = nowNs;
+  }
+
   void onLeaderLost() {
     heard = false;
   }
@@ -109,14 +122,13 @@ final class Election {
       }
       return;
     }
-    if (abstention.isActive() || !log.hasRoom()) {
+    if (!log.hasRoom()) {
       return;
     }
-    // One that lags far behind could not reply before it has applied the rest: let a fresher one
-    // lead.
-    final boolean fresher =
-        own.isProposer() && learner.appliedThrough() > appliedThrough + settings.windowInstances();
-    final boolean grant = !leads && !hearsLeader(nowNs) && !fresher && !allegiance.isOwed();
+    // An acceptor that abstains refuses, but it answers: a leader would make it a voter again.
+    final boolean mayPromise = !abstention.isActive() && !allegiance.isOwed();
+    final boolean fresher = prefersItself(appliedThrough, nowNs);
+    final boolean grant = !leads && !hearsLeader(nowNs) && !fresher && mayPromise;
     if (!peers.canvassReply(from, ballot, grant)) {
       counts.increment(Counter.BACK_PRESSURED);
     }
@@ -127,6 +139,7 @@ final class Election {
       counts.increment(Counter.STALE);
       return;
     }
+    answered |= 1 << index;
     if (granted) {
       this.granted |= 1 << index;
     }
@@ -158,11 +171,28 @@ final class Election {
     } else if (canvassing && nowNs - askedNs > settings.retryIntervalNs()) {
       ask(nowNs);
     }
-    if (canvassing && Integer.bitCount(granted) >= settings.configuration().quorums().phase1()) {
+    if (canvassing && hasQuorums()) {
       canvassing = false;
       return ballot;
     }
     return Ballot.NONE;
+  }
+
+  /**
+   * A node that reaches a phase-1 quorum but no phase-2 quorum could be elected and never commit.
+   * It would keep a better connected node from leading, so it must not campaign.
+   */
+  private boolean hasQuorums() {
+    final Quorums quorums = settings.configuration().quorums();
+    return Integer.bitCount(granted) >= quorums.phase1()
+        && Integer.bitCount(answered) >= quorums.phase2();
+  }
+
+  /** A node that lags by more than a window could not reply to clients until it has caught up. */
+  private boolean prefersItself(final long candidateAppliedThrough, final long nowNs) {
+    return own.isProposer()
+        && learner.appliedThrough() > candidateAppliedThrough + settings.windowInstances()
+        && nowNs - heardNs < PREFERENCE_TIMEOUTS * settings.electionTimeoutNs();
   }
 
   /** The next ballot of this node's own: above all that it saw, so never used before. */
@@ -180,6 +210,7 @@ final class Election {
     deadlineNs = nowNs + timeoutNs;
     ballot = nextBallot();
     granted = own.isAcceptor() ? 1 << ownIndex : 0;
+    answered = granted;
     counts.increment(Counter.CANVASSES);
     ask(nowNs);
   }

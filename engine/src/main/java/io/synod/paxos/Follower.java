@@ -18,6 +18,7 @@ final class Follower {
   private final int ownIndex;
   private final boolean votes;
   private final DurableProgress progress;
+  private final FetchWindow resends;
 
   private long ballot = Ballot.NONE;
   private int leader;
@@ -48,6 +49,7 @@ final class Follower {
     this.allegiance = allegiance;
     this.milestones = milestones;
     progress = new DurableProgress(settings.windowInstances());
+    resends = new FetchWindow(settings);
     ownIndex = settings.configuration().indexOf(settings.nodeId());
     votes = settings.configuration().member(settings.nodeId()).isAcceptor();
   }
@@ -67,6 +69,7 @@ final class Follower {
     answeredSequence = 0;
     answered = base - 2;
     missingFrom = 0;
+    resends.reset();
     progress.reset(base - 1);
   }
 
@@ -79,7 +82,9 @@ final class Follower {
       final long chosenThrough,
       final DirectBuffer value,
       final int offset,
-      final int length) {
+      final int length,
+      final long nowNs) {
+    resends.onValue(instance, nowNs);
     leaderTail = Math.max(leaderTail, instance);
     leaderChosen = Math.max(leaderChosen, chosenThrough);
     if (instance <= log.chosenThrough()) {
@@ -150,35 +155,35 @@ final class Follower {
     final long missing = through < leaderTail ? through + 1 : log.firstFaultyAbove(leaderTail);
     if (missing == Long.MAX_VALUE || missing <= leaderChosen || !log.hasRoom()) {
       missingFrom = 0;
+      resends.reset();
       return 0;
     }
-    if (missing != missingFrom) {
+    if (missing != missingFrom && !resends.continuesAt(missing)) {
       missingFrom = missing;
       missingSinceNs = nowNs;
-      return 0;
+      resends.reset();
     }
     if (nowNs - missingSinceNs < settings.retryIntervalNs()) {
       return 0;
     }
-    missingSinceNs = nowNs;
-    if (!peers.resend(leader, ballot, missing, lastMissing(missing))) {
+    final FetchWindow.Request request = resends.poll(missing, lastMissing(missing), nowNs);
+    if (request == FetchWindow.Request.NONE) {
+      return 0;
+    }
+    if (!peers.resend(leader, ballot, resends.first(), resends.last())) {
       counts.increment(Counter.BACK_PRESSURED);
       return 0;
     }
+    resends.onSent(request, nowNs);
     counts.increment(Counter.RESENDS_REQUESTED);
     return 1;
   }
 
   private long lastMissing(final long first) {
-    final VoteRanges records = log.records();
     if (first > leaderTail) {
+      final VoteRanges records = log.records();
       return records.last(records.indexOf(first));
     }
-    for (int i = records.indexAtOrAfter(first); i < records.size(); i++) {
-      if (records.ballot(i) == ballot) {
-        return Math.min(leaderTail, Math.max(first, records.first(i) - 1));
-      }
-    }
-    return leaderTail;
+    return Math.min(leaderTail, log.firstVoteFrom(first + 1, ballot) - 1);
   }
 }

@@ -20,6 +20,7 @@ final class Leader {
   private final Adoption adoption = new Adoption();
   private final DurableProgress ownVotes;
   private final Lease lease;
+  private final FetchWindow adoptWindow;
   private final ValueView view = new ValueView();
   private final ExpandableArrayBuffer adopted = new ExpandableArrayBuffer();
   private final int[] lengths;
@@ -44,8 +45,6 @@ final class Leader {
   private long heartbeatNs;
   private long sequence;
   private long awaited;
-  private long adoptAskedNs;
-  private long adoptAskedThrough;
   private long headwayNs;
   private long headwayHeld;
   private int adoptSource;
@@ -66,6 +65,7 @@ final class Leader {
     final Configuration configuration = settings.configuration();
     progress = new Progress(configuration);
     lease = new Lease(settings.lease());
+    adoptWindow = new FetchWindow(settings);
     lengths = new int[settings.windowInstances()];
     ownVotes = new DurableProgress(settings.windowInstances());
     ownIndex = configuration.indexOf(settings.nodeId());
@@ -172,7 +172,7 @@ final class Leader {
     adoptSource = ownIndex;
     headwayNs = nowNs;
     headwayHeld = log.heldThrough();
-    adoptAskedThrough = 0;
+    adoptWindow.reset();
     progress.reset(chosen, nowNs);
     ownVotes.reset(chosen);
     return true;
@@ -276,6 +276,7 @@ final class Leader {
   }
 
   void onVotedValue(
+      final int index,
       final long ballot,
       final long instance,
       final long voted,
@@ -283,6 +284,7 @@ final class Leader {
       final int offset,
       final int length,
       final long nowNs) {
+    adoptWindow.onValue(instance, nowNs);
     if (!active || !adopting || ballot != this.ballot || instance != next || !hasRoom(length)) {
       return;
     }
@@ -295,7 +297,7 @@ final class Leader {
     }
     counts.increment(Counter.ADOPTIONS);
     headwayNs = nowNs;
-    adoptAskedNs = nowNs;
+    adoptSource = index;
   }
 
   /**
@@ -384,28 +386,35 @@ final class Leader {
   }
 
   private int fetchVotes(final long nowNs) {
-    final boolean underWay =
-        next <= adoptAskedThrough && nowNs - adoptAskedNs < settings.retryIntervalNs();
-    if (underWay || openInstances() == settings.windowInstances()) {
-      return 0;
-    }
-    final int size = settings.configuration().members().size();
-    do {
-      adoptSource = (adoptSource + 1) % size;
-    } while ((adoption.holders() & 1 << adoptSource) == 0);
-    if (adoptSource == ownIndex) {
-      return 0;
-    }
     final int room = settings.windowInstances() - openInstances();
-    final long last = Math.min(adoption.last(), next + room - 1);
-    final int to = settings.configuration().members().get(adoptSource).id();
-    if (!peers.fetchVotes(to, ballot, next, last)) {
-      counts.increment(Counter.BACK_PRESSURED);
+    final int holders = adoption.holders() & ~(1 << ownIndex);
+    if (room == 0 || holders == 0) {
       return 0;
     }
-    adoptAskedNs = nowNs;
-    adoptAskedThrough = last;
+    final FetchWindow.Request request =
+        adoptWindow.poll(next, Math.min(adoption.last(), next + room - 1), nowNs);
+    if (request == FetchWindow.Request.NONE) {
+      return 0;
+    }
+    if (request == FetchWindow.Request.PROBE || (holders & 1 << adoptSource) == 0) {
+      nextAdoptSource(holders);
+    }
+    final int to = settings.configuration().members().get(adoptSource).id();
+    if (!peers.fetchVotes(to, ballot, adoptWindow.first(), adoptWindow.last())) {
+      counts.increment(Counter.BACK_PRESSURED);
+      if (request != FetchWindow.Request.PROBE) {
+        nextAdoptSource(holders);
+      }
+      return 0;
+    }
+    adoptWindow.onSent(request, nowNs);
     return 1;
+  }
+
+  private void nextAdoptSource(final int holders) {
+    do {
+      adoptSource = (adoptSource + 1) % settings.configuration().members().size();
+    } while ((holders & 1 << adoptSource) == 0);
   }
 
   private boolean send(

@@ -11,13 +11,8 @@ import org.agrona.DirectBuffer;
  * that record is of the leader's ballot, at or after its base. Else the value is fetched.
  */
 final class Learner {
-  private static final int FETCH_INSTANCES = 2048;
+  /** A gap of this many instances is not fetched from the leader, if another node has it. */
   private static final int LONG_GAP = 256;
-
-  /**
-   * A source that is asked for much may pause for so many retry intervals before it is given up.
-   */
-  private static final int PATIENCE = 8;
 
   private final ReplicaSettings settings;
   private final Log log;
@@ -28,19 +23,24 @@ final class Learner {
   private final boolean applies;
   private final int ownIndex;
   private final ValueView view = new ValueView();
+  private final FetchWindow window;
 
   private long ballot;
   private long base;
   private long announced;
   private long applied;
   private boolean isPaused;
+  private boolean reachesQuorum = true;
 
-  private long lackingSinceNs;
-  private boolean lacking;
-  private long askedNs;
-  private long askedFirst;
-  private long askedThrough;
+  private boolean isFetchSuspended;
+  private long missing;
+  private long waitingSinceNs;
+
+  /** Index of the member that was last asked for a value, or that last delivered one. */
   private int source;
+
+  /** Index of the member that was asked for the range in flight. */
+  private int rangeSource;
 
   Learner(
       final ReplicaSettings settings,
@@ -58,6 +58,7 @@ final class Learner {
     applies = settings.configuration().member(settings.nodeId()).isLearner();
     ownIndex = settings.configuration().indexOf(settings.nodeId());
     source = ownIndex;
+    window = new FetchWindow(settings);
   }
 
   long appliedThrough() {
@@ -66,7 +67,12 @@ final class Learner {
 
   /** What the leader is told, so that it hands the lead only to one that can reply at once. */
   long readyThrough() {
-    return isPaused || !log.hasRoom() ? Peers.CANNOT_LEAD : appliedThrough();
+    return isPaused || !reachesQuorum || !log.hasRoom() ? Peers.CANNOT_LEAD : appliedThrough();
+  }
+
+  /** See {@link Replica#reachesQuorum}. */
+  void reachesQuorum(final boolean reachesQuorum) {
+    this.reachesQuorum = reachesQuorum;
   }
 
   /** Hands nothing over while paused; what is chosen waits in the store. */
@@ -76,6 +82,21 @@ final class Learner {
 
   boolean isPaused() {
     return isPaused;
+  }
+
+  /** See {@link Replica#suspendFetching}. */
+  void suspendFetching(final boolean isSuspended) {
+    isFetchSuspended = isSuspended;
+  }
+
+  /**
+   * An Accept arrived. If it is not beyond the first missing instance, the leader's stream is still
+   * delivering the gap, and a fetch would duplicate it.
+   */
+  void onAccept(final long instance, final long nowNs) {
+    if (instance <= missing) {
+      waitingSinceNs = nowNs;
+    }
   }
 
   /** The leader of a ballot says that every instance up to one is chosen. */
@@ -102,18 +123,20 @@ final class Learner {
   }
 
   void onLearn(
+      final int from,
       final long instance,
       final long ballot,
       final DirectBuffer value,
       final int offset,
       final int length,
       final long nowNs) {
+    window.onValue(instance, nowNs);
     if (instance != log.chosenThrough() + 1 && instance != log.heldThrough() + 1) {
       return;
     }
     if (log.learn(instance, ballot, value, offset, length)) {
       counts.increment(Counter.LEARNED);
-      askedNs = nowNs;
+      source = settings.configuration().indexOf(from);
       believeOwnRecords();
     } else {
       counts.increment(Counter.STORE_REFUSED);
@@ -126,8 +149,8 @@ final class Learner {
 
   /** Whether a snapshot through an instance gives this node something that it lacks. */
   boolean lacks(final long through) {
-    final long missing = firstMissing();
-    return through > log.chosenThrough() || (missing > 0 && missing <= through);
+    final long first = firstMissing();
+    return through > log.chosenThrough() || (first > 0 && first <= through);
   }
 
   /** The state machine holds the state as of an instance. */
@@ -137,80 +160,121 @@ final class Learner {
           "what was applied would go back: applied=" + applied + " through=" + through);
     }
     applied = through;
-    lacking = false;
+    stopFetching();
     believeOwnRecords();
   }
 
-  private int fetch(final long nowNs) {
-    final long missing = firstMissing();
-    if (missing == 0 || !log.hasRoom()) {
-      lacking = false;
-      return 0;
-    }
-    if (!lacking) {
-      lacking = true;
-      lackingSinceNs = nowNs;
-      askedThrough = 0;
-    }
-    // A record may be under way: what is a little late is not fetched.
-    if (nowNs - lackingSinceNs < settings.retryIntervalNs()) {
-      return 0;
-    }
-    final boolean isLong = askedThrough - missing >= LONG_GAP;
-    final boolean silent = nowNs - askedNs >= settings.retryIntervalNs() * (isLong ? PATIENCE : 1);
-    final boolean halfDone = missing > askedFirst + (askedThrough - askedFirst) / 2;
-    if (askedThrough == 0 || silent) {
-      return ask(missing, missing, nowNs, silent);
-    }
-    return halfDone ? ask(missing, Math.max(missing, askedThrough + 1), nowNs, false) : 0;
+  private void stopFetching() {
+    missing = 0;
+    window.reset();
   }
 
-  private int ask(
-      final long missing, final long first, final long nowNs, final boolean otherSource) {
-    // What is damaged is asked for alone: what comes after it is there.
-    final long lacked = missing > log.chosenThrough() ? announced : missing;
-    final long last = Math.min(lacked, missing + FETCH_INSTANCES - 1);
-    if (last < first) {
+  private int fetch(final long nowNs) {
+    final long first = firstMissing();
+    if (first == 0 || !log.hasRoom() || settings.configuration().members().size() == 1) {
+      stopFetching();
       return 0;
     }
-    if (otherSource || source == ownIndex) {
-      chooseSource(last - missing);
+    if (missing == 0) {
+      waitingSinceNs = nowNs;
+      source = ownIndex;
+    }
+    missing = first;
+    // A record may be under way: what is a little late is not fetched.
+    if (isFetchSuspended || nowNs - waitingSinceNs < settings.retryIntervalNs()) {
+      return 0;
+    }
+    final long last = lastMissing();
+    final FetchWindow.Request request = window.poll(missing, last, nowNs);
+    if (request == FetchWindow.Request.NONE) {
+      return 0;
     }
     if (source == ownIndex) {
+      source = firstSource(last - missing);
+    } else if (request == FetchWindow.Request.PROBE) {
+      source = probeSource();
+    }
+    return send(request, nowNs);
+  }
+
+  private int send(final FetchWindow.Request request, final long nowNs) {
+    final int to = request == FetchWindow.Request.EXTEND ? rangeSource : source;
+    if (!peers.fetchChosen(id(to), window.first(), window.last())) {
+      counts.increment(Counter.BACK_PRESSURED);
+      if (request != FetchWindow.Request.PROBE) {
+        source = nextMember(source);
+      }
       return 0;
     }
-    if (!peers.fetchChosen(settings.configuration().members().get(source).id(), first, last)) {
-      counts.increment(Counter.BACK_PRESSURED);
-      return 0;
+    if (request == FetchWindow.Request.RESTART) {
+      cancelRange();
+    }
+    if (request != FetchWindow.Request.PROBE) {
+      rangeSource = to;
     }
     counts.increment(Counter.FETCHES);
-    askedNs = nowNs;
-    askedFirst = first;
-    askedThrough = last;
+    window.onSent(request, nowNs);
     return 1;
   }
 
+  /** A request replaces the previous one, so a source that was only stalled sends no more of it. */
+  private void cancelRange() {
+    if (rangeSource != source && window.inFlight() > FetchWindow.MIN_INSTANCES) {
+      peers.fetchChosen(id(rangeSource), missing, missing);
+    }
+  }
+
   /**
-   * A short gap is asked of the leader, who surely has it; a long one of another, to spare the
-   * leader, and of anybody where that one is silent.
+   * The end of the gap. Votes in the leader's ballot hold the chosen values and are not fetched.
    */
-  private void chooseSource(final long gap) {
+  private long lastMissing() {
+    if (missing <= log.chosenThrough()) {
+      final VoteRanges records = log.records();
+      return Math.min(log.chosenThrough(), records.last(records.indexOf(missing)));
+    }
+    return Math.min(announced, log.firstVoteFrom(Math.max(base, missing + 1), ballot) - 1);
+  }
+
+  /**
+   * The leader surely has a short gap. A long one is asked of another node, to spare the leader.
+   */
+  private int firstSource(final long gap) {
     final int size = settings.configuration().members().size();
-    final int leader =
-        ballot == Ballot.NONE ? -1 : settings.configuration().indexOf(Ballot.nodeId(ballot));
-    if (gap < LONG_GAP && leader >= 0 && leader != ownIndex && source != leader) {
-      source = leader;
-      return;
+    final int leader = leaderIndex();
+    if (gap < LONG_GAP && leader != ownIndex) {
+      return leader;
     }
-    if (size == 1) {
-      return;
-    }
-    final int spared = askedThrough == 0 && size > 2 ? leader : ownIndex;
+    final int spared = size > 2 ? leader : ownIndex;
     int candidate = random.nextInt(size);
     while (candidate == ownIndex || candidate == spared) {
       candidate = random.nextInt(size);
     }
-    source = candidate;
+    return candidate;
+  }
+
+  /** Tries the leader, which may be the only reachable node, and then every member in turn. */
+  private int probeSource() {
+    final int leader = leaderIndex();
+    return window.isProbing() || leader == ownIndex || leader == source
+        ? nextMember(source)
+        : leader;
+  }
+
+  /** The index of the last leader that was heard, or this node's own if there was none. */
+  private int leaderIndex() {
+    return ballot == Ballot.NONE
+        ? ownIndex
+        : settings.configuration().indexOf(Ballot.nodeId(ballot));
+  }
+
+  private int nextMember(final int index) {
+    final int size = settings.configuration().members().size();
+    final int next = (index + 1) % size;
+    return next == ownIndex ? (next + 1) % size : next;
+  }
+
+  private int id(final int index) {
+    return settings.configuration().members().get(index).id();
   }
 
   private long firstMissing() {

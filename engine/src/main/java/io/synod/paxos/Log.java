@@ -130,6 +130,19 @@ final class Log {
     return Long.MAX_VALUE;
   }
 
+  /**
+   * The first instance at or after another with an intact vote in a ballot, or {@link
+   * Long#MAX_VALUE}.
+   */
+  long firstVoteFrom(final long instance, final long ballot) {
+    for (int i = records.indexAtOrAfter(instance); i < records.size(); i++) {
+      if (records.ballot(i) == ballot && records.state(i) == VoteRanges.VOTE) {
+        return Math.max(instance, records.first(i));
+      }
+    }
+    return Long.MAX_VALUE;
+  }
+
   /** Last instance that has a record or is chosen. */
   long tail() {
     return Math.max(chosenThrough, records.tail());

@@ -462,6 +462,26 @@ public final class Replica implements PeerHandler {
     learner.pause(false);
   }
 
+  /**
+   * Stops or resumes requests for chosen values. They are suspended while a snapshot that replaces
+   * those values is being fetched or loaded.
+   *
+   * @param isSuspended true to stop them.
+   */
+  public void suspendFetching(final boolean isSuspended) {
+    learner.suspendFetching(isSuspended);
+  }
+
+  /**
+   * Sets whether this node can exchange messages with enough acceptors to lead. A leader does not
+   * transfer leadership to a node that cannot, because a transfer skips the pre-vote.
+   *
+   * @param reachesQuorum true initially.
+   */
+  public void reachesQuorum(final boolean reachesQuorum) {
+    learner.reachesQuorum(reachesQuorum);
+  }
+
   /** Gives up what this node leads or stands for: another one leads, or soon will. */
   public void giveWay() {
     succession.giveWay(nowNs);
@@ -598,7 +618,8 @@ public final class Replica implements PeerHandler {
       final int offset,
       final int length) {
     if (hears(from, ballot, base)) {
-      follower.onAccept(instance, chosenThrough, value, offset, length);
+      follower.onAccept(instance, chosenThrough, value, offset, length, nowNs);
+      learner.onAccept(instance, nowNs);
       learner.onAnnounced(ballot, base, chosenThrough);
     }
   }
@@ -693,7 +714,7 @@ public final class Replica implements PeerHandler {
     election.onSeen(ballot);
     // Something may be chosen in a higher ballot: then this node is deposed and did not know.
     succession.giveWayTo(ballot, nowNs);
-    learner.onLearn(instance, ballot, value, offset, length, nowNs);
+    learner.onLearn(from, instance, ballot, value, offset, length, nowNs);
   }
 
   @Override
@@ -713,7 +734,10 @@ public final class Replica implements PeerHandler {
       final DirectBuffer value,
       final int offset,
       final int length) {
-    leader.onVotedValue(ballot, instance, voted, value, offset, length, nowNs);
+    final int index = settings.configuration().indexOf(from);
+    if (index >= 0) {
+      leader.onVotedValue(index, ballot, instance, voted, value, offset, length, nowNs);
+    }
   }
 
   /** Whether a message of a leader is heeded: its ballot is its own, and not below the promise. */

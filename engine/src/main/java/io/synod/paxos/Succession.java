@@ -170,6 +170,7 @@ final class Succession {
   }
 
   private int lead(final long nowNs) {
+    election.onLeading(nowNs);
     final int work = leader.doWork(nowNs);
     if (leader.isOverdue(nowNs) || handOver.doWork(nowNs)) {
       stepDown();

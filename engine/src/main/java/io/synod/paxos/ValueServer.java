@@ -40,32 +40,37 @@ final class ValueServer {
     this.counts = counts;
     final int size = configuration.members().size();
     resendNext = new long[size];
+    Arrays.fill(resendNext, 1);
     resendLast = new long[size];
     chosenNext = new long[size];
     Arrays.fill(chosenNext, 1);
     chosenLast = new long[size];
     votesNext = new long[size];
+    Arrays.fill(votesNext, 1);
     votesLast = new long[size];
     votesBallot = new long[size];
   }
 
   void onResend(final int index, final long first, final long last) {
-    resendNext[index] = first;
-    resendLast[index] = last;
+    onRequest(resendNext, resendLast, index, first, last);
   }
 
-  /** A request that goes on where the last one ended prolongs it; any other replaces it. */
   void onFetchChosen(final int index, final long first, final long last) {
-    if (first != chosenLast[index] + 1 || chosenNext[index] > chosenLast[index]) {
-      chosenNext[index] = first;
-    }
-    chosenLast[index] = last;
+    onRequest(chosenNext, chosenLast, index, first, last);
   }
 
   void onFetchVotes(final int index, final long ballot, final long first, final long last) {
     votesBallot[index] = ballot;
-    votesNext[index] = first;
-    votesLast[index] = last;
+    onRequest(votesNext, votesLast, index, first, last);
+  }
+
+  /** A request that starts right after the pending range extends it. Any other replaces it. */
+  private static void onRequest(
+      final long[] nexts, final long[] lasts, final int index, final long first, final long last) {
+    if (first != lasts[index] + 1 || nexts[index] > lasts[index]) {
+      nexts[index] = first;
+    }
+    lasts[index] = last;
   }
 
   void dropResends() {

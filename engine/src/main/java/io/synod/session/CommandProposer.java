@@ -253,6 +253,9 @@ public final class CommandProposer {
       return 0;
     }
     final long nowNs = clock.nanoTime();
+    if (nowNs == ClusterClock.UNKNOWN) {
+      return 0;
+    }
     batch.seal(nowNs);
     if (replica.propose(batch.buffer(), 0, batch.length()) < 0) {
       windowFull++;

@@ -42,7 +42,7 @@ final class AbstentionCheck {
     return !(message instanceof Message.Promise)
         && !(message instanceof Message.Prepare)
         && !(message instanceof Message.Canvass)
-        && !(message instanceof Message.CanvassReply)
+        && !(message instanceof Message.CanvassReply reply && reply.granted())
         && !(message instanceof Message.Accept)
         && !(message instanceof Message.Heartbeat);
   }

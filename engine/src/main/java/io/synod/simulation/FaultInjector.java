@@ -215,10 +215,16 @@ final class FaultInjector {
 
   /** Cuts a node off from all others, once the faults have stopped. */
   void cutOff(final int node) {
+    restrict((from, to, message) -> from != node && to != node);
+  }
+
+  /** Cuts the links that a filter does not pass, after the faults have stopped. */
+  void restrict(final SimulatedNetwork.Filter links) {
     cluster
         .network()
         .filter(
-            (from, to, message) -> from != node && to != node && broken.passes(from, to, message));
+            (from, to, message) ->
+                links.passes(from, to, message) && broken.passes(from, to, message));
   }
 
   /** Lets the node come back that was cut off. */

@@ -534,6 +534,23 @@ public sealed interface Message {
     }
   }
 
+  /** See {@link io.synod.paxos.ClockPeers#clockProbe}. */
+  record ClockProbe(boolean isReply, long originNs, long wallNs) implements Message {
+    /** Clocks are compared outside the protocol core. */
+    @Override
+    public void deliver(final int from, final long incarnation, final PeerHandler handler) {}
+
+    @Override
+    public int encode(final PeerEncoder encoder) {
+      return encoder.clockProbe(isReply, originNs, wallNs);
+    }
+
+    @Override
+    public String toString() {
+      return isReply ? "ClockReply(" + wallNs + ")" : "ClockProbe";
+    }
+  }
+
   /** See {@link io.synod.paxos.AuditPeers#audit}. */
   record Audit(long instance, long hash) implements Message {
     /** The core knows no states: what runs above it does. */

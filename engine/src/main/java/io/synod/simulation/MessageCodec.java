@@ -2,6 +2,7 @@ package io.synod.simulation;
 
 import io.synod.codec.peer.Durability;
 import io.synod.paxos.AuditHandler;
+import io.synod.paxos.ClockHandler;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.PeerHandler;
 import io.synod.paxos.SnapshotHandler;
@@ -57,7 +58,8 @@ final class MessageCodec {
       final MessageKeys keys,
       final PeerHandler handler,
       final SnapshotHandler snapshots,
-      final AuditHandler audits) {
+      final AuditHandler audits,
+      final ClockHandler clocks) {
     this.nodeId = nodeId;
     this.configuration = configuration;
     signer = keys == null ? null : new MessageSigner(keys, CLUSTER_ID, incarnation << Integer.SIZE);
@@ -73,6 +75,7 @@ final class MessageCodec {
             handler,
             snapshots,
             audits,
+            clocks,
             new Outcome());
   }
 

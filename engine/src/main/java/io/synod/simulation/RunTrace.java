@@ -60,8 +60,12 @@ public final class RunTrace {
     cluster
         .network()
         .observer(
-            (from, to, message, fate) ->
-                add(new TraceEvent.Sent(cluster.nowNs(), from, to, message, fate)));
+            (from, to, message, fate) -> {
+              // Clock probes never stop, and would crowd out the messages that explain a failure.
+              if (!(message instanceof Message.ClockProbe)) {
+                add(new TraceEvent.Sent(cluster.nowNs(), from, to, message, fate));
+              }
+            });
     cluster.onNote(text -> add(new TraceEvent.Noted(cluster.nowNs(), text)));
     run.clients().observer(this::add);
   }

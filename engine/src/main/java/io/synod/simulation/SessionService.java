@@ -2,6 +2,7 @@ package io.synod.simulation;
 
 import io.synod.codec.client.Refusal;
 import io.synod.node.ClientDesk;
+import io.synod.paxos.ClockHandler;
 import io.synod.paxos.Replica;
 import io.synod.paxos.SnapshotHandler;
 import io.synod.paxos.StateAudit;
@@ -11,10 +12,12 @@ import io.synod.session.ClientSession;
 import io.synod.session.ClusterClock;
 import io.synod.session.CommandApplier;
 import io.synod.session.CommandProposer;
+import io.synod.session.PeerClocks;
 import io.synod.session.QueryApplier;
 import io.synod.session.ReplySink;
 import io.synod.session.TimerKeeper;
 import io.synod.simulation.history.AppliedCommand;
+import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -41,6 +44,8 @@ final class SessionService implements SimulatedService, ReplySink, StateAudit.Li
   private final CommandApplier applier;
   private final ReplyCacheCheck replyCache;
   private final QueryApplier queries;
+  private final PeerClocks peerClocks;
+  private final ClusterClock clock;
   private final TimerKeeper timers;
   private final LongSupplier monotonicNs;
   private final ClientDesk desk;
@@ -89,7 +94,14 @@ final class SessionService implements SimulatedService, ReplySink, StateAudit.Li
             machine, this, pushes, this::onPublished, SimulationPlan.MAX_REPLY_LENGTH);
     pushes.start(applier.sessions());
     replyCache = new ReplyCacheCheck(node.id(), applier.sessions(), checker.executions());
-    final ClusterClock clock = new ClusterClock(wallNs::getAsLong, applier::clusterTimeNs);
+    peerClocks =
+        new PeerClocks(plan.configuration(), node.id(), wallNs::getAsLong, monotonicNs::getAsLong);
+    peerClocks.start(
+        (to, isReply, originNs, timeNs) ->
+            sender.send(to, new Message.ClockProbe(isReply, originNs, timeNs)));
+    clock =
+        new ClusterClock(
+            peerClocks, SimulationPlan.MAX_CLOCK_SKEW_NS, applier::clusterTimeNs, warning -> {});
     proposer =
         new CommandProposer(replica, clock, plan.batchLength(), SimulationPlan.MAX_COMMAND_LENGTH);
     timers = new TimerKeeper(applier.tables().timers(), proposer, clock);
@@ -160,6 +172,15 @@ final class SessionService implements SimulatedService, ReplySink, StateAudit.Li
     return applier.stateHash();
   }
 
+  List<String> clockWarnings() {
+    return clock.warnings();
+  }
+
+  @Override
+  public ClockHandler clocks() {
+    return peerClocks;
+  }
+
   /** Whether the state is being saved or loaded, and says nothing. */
   boolean isStateMachineOut() {
     return snapshots.isStateMachineOut();
@@ -168,6 +189,8 @@ final class SessionService implements SimulatedService, ReplySink, StateAudit.Li
   @Override
   public int doWork(final long nowNs) {
     desk.tick(nowNs, replica.leaderId());
+    clock.doWork();
+    replica.reachesQuorum(peerClocks.reachesQuorum());
     return snapshots.doWork(nowNs)
         + inbox.poll()
         + queries.doWork()

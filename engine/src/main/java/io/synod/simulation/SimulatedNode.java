@@ -204,7 +204,9 @@ public final class SimulatedNode {
             keys,
             replica,
             new SnapshotTaker(),
-            (from, instance, hash) -> service.onAudit(from, instance, hash));
+            (from, instance, hash) -> service.onAudit(from, instance, hash),
+            (from, isReply, originNs, wallNs) ->
+                service.clocks().onClockProbe(from, isReply, originNs, wallNs));
     service = services.create(this, replica);
     up = true;
     appliedThrough = service.restore();

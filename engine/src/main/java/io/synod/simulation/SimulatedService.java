@@ -1,5 +1,6 @@
 package io.synod.simulation;
 
+import io.synod.paxos.ClockHandler;
 import io.synod.paxos.Replica;
 import io.synod.paxos.SnapshotHandler;
 import io.synod.paxos.Upcalls;
@@ -42,6 +43,11 @@ interface SimulatedService extends Upcalls {
   /** Takes what other nodes say about snapshots. */
   default SnapshotHandler snapshots() {
     return SnapshotHandler.NONE;
+  }
+
+  /** Receives clock probes. */
+  default ClockHandler clocks() {
+    return ClockHandler.NONE;
   }
 
   /** Another node tells the hash of its state. */

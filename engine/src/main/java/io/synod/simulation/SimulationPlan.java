@@ -79,6 +79,7 @@ public record SimulationPlan(
   private static final int MOST_SAVING_TURNS = 64;
 
   static final long MILLISECOND = 1_000_000;
+  static final long MAX_CLOCK_SKEW_NS = 100 * MILLISECOND;
 
   private static final int MAX_AUDIT_INTERVAL = 16;
   private static final int SESSION_RETRIES = 6;

@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -30,6 +31,18 @@ import java.util.stream.Stream;
  */
 public final class SimulationRun {
   private static final int LAST_COMMANDS = 3;
+
+  /** Lets a check drive the clients. */
+  @FunctionalInterface
+  interface Commands {
+    /**
+     * Has each client send more commands, and fails the run unless all are answered.
+     *
+     * @param count commands for each client.
+     * @param event names the situation in the failure.
+     */
+    void commit(int count, String event);
+  }
 
   private record Sent(long session, long sequence) {}
 
@@ -303,19 +316,33 @@ public final class SimulationRun {
     dead.addAll(away.isEmpty() ? drawDead() : away);
     faults.stop(dead);
     clients.extend(LAST_COMMANDS);
-    final long from = cluster.nowNs();
-    if (!cluster.runUntil(() -> clients.areDone() && isCaughtUp(), LIVENESS_NS)) {
-      throw new SimulationFailure(
-          "no progress "
-              + (cluster.nowNs() - from) / SimulationPlan.MILLISECOND
-              + " ms after the faults stopped: clients done="
-              + clients.areDone()
-              + state());
-    }
+    await(() -> clients.areDone() && isCaughtUp(), "the faults stopped");
     final CalmCheck calm = new CalmCheck(plan, cluster, faults, dead);
     calm.awaitLastingLeader();
     calm.cutOff(random);
     awaitTimers();
+    new PartialPartition(plan, cluster, faults, dead, this::commit).attempt();
+    await(this::isCaughtUp, "the partial partition ended");
+    new WrongClock(plan, cluster, checker.executions(), dead, this::commit).attempt();
+  }
+
+  private void commit(final int commands, final String event) {
+    clients.extend(commands);
+    await(clients::areDone, event);
+  }
+
+  private void await(final BooleanSupplier progress, final String event) {
+    final long from = cluster.nowNs();
+    if (!cluster.runUntil(progress, LIVENESS_NS)) {
+      throw new SimulationFailure(
+          "no progress "
+              + (cluster.nowNs() - from) / SimulationPlan.MILLISECOND
+              + " ms after "
+              + event
+              + ": clients done="
+              + clients.areDone()
+              + state());
+    }
   }
 
   /** Timers fire, though nothing else may be written that would tell the log the time. */

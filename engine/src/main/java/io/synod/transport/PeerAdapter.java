@@ -2,6 +2,7 @@ package io.synod.transport;
 
 import io.aeron.Aeron;
 import io.synod.paxos.AuditHandler;
+import io.synod.paxos.ClockHandler;
 import io.synod.paxos.PeerHandler;
 import io.synod.paxos.SnapshotHandler;
 import io.synod.wire.PeerDecoder;
@@ -28,6 +29,7 @@ final class PeerAdapter implements AutoCloseable {
       final PeerHandler handler,
       final SnapshotHandler snapshots,
       final AuditHandler audits,
+      final ClockHandler clocks,
       final TransportCounts counts,
       final TransportListener listener) {
     final TransportSettings settings = runtime.settings();
@@ -42,6 +44,7 @@ final class PeerAdapter implements AutoCloseable {
             handler,
             snapshots,
             audits,
+            clocks,
             new Arrivals(settings, counts, listener));
     final PeerChannels channels = new PeerChannels(settings, runtime.socketBufferBytes());
     this.listener = listener;

@@ -3,6 +3,7 @@ package io.synod.transport;
 import io.aeron.DirectBufferVector;
 import io.aeron.logbuffer.BufferClaim;
 import io.synod.paxos.AuditPeers;
+import io.synod.paxos.ClockPeers;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Peers;
 import io.synod.paxos.SnapshotPeers;
@@ -18,7 +19,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Encodes the protocol's messages directly into claimed space of Aeron's term buffers. A broadcast,
  * or a message that is longer than a datagram, is gathered from its head and its value instead.
  */
-final class PeerPublisher implements Peers, SnapshotPeers, AuditPeers {
+final class PeerPublisher implements Peers, SnapshotPeers, AuditPeers, ClockPeers {
   /** Messages that a node may sign between two starts: at a million a second, for 200 days. */
   private static final int NUMBER_BITS = 44;
 
@@ -334,6 +335,16 @@ final class PeerPublisher implements Peers, SnapshotPeers, AuditPeers {
       return false;
     }
     encoder.audit(instance, hash);
+    return commit();
+  }
+
+  @Override
+  public boolean clockProbe(
+      final int to, final boolean isReply, final long originNs, final long wallNs) {
+    if (!claim(control(to), MessageKind.CLOCK_PROBE)) {
+      return false;
+    }
+    encoder.clockProbe(isReply, originNs, wallNs);
     return commit();
   }
 

@@ -2,6 +2,8 @@ package io.synod.transport;
 
 import io.synod.paxos.AuditHandler;
 import io.synod.paxos.AuditPeers;
+import io.synod.paxos.ClockHandler;
+import io.synod.paxos.ClockPeers;
 import io.synod.paxos.Member;
 import io.synod.paxos.PeerHandler;
 import io.synod.paxos.Peers;
@@ -42,7 +44,13 @@ public final class PeerTransport implements AutoCloseable {
    */
   public PeerTransport(
       final AeronRuntime runtime, final PeerHandler handler, final TransportListener listener) {
-    this(runtime, peers -> handler, SnapshotHandler.NONE, AuditHandler.NONE, listener);
+    this(
+        runtime,
+        peers -> handler,
+        SnapshotHandler.NONE,
+        AuditHandler.NONE,
+        ClockHandler.NONE,
+        listener);
   }
 
   /**
@@ -53,6 +61,7 @@ public final class PeerTransport implements AutoCloseable {
    * @param handler is given what sends to the others, and makes the handler of what arrives.
    * @param snapshots of what arrives about snapshots.
    * @param audits of what arrives about states.
+   * @param clocks receives clock probes.
    * @param listener told in words what people should know.
    * @throws TransportException where an endpoint of this node cannot be opened.
    */
@@ -61,6 +70,7 @@ public final class PeerTransport implements AutoCloseable {
       final Function<Peers, PeerHandler> handler,
       final SnapshotHandler snapshots,
       final AuditHandler audits,
+      final ClockHandler clocks,
       final TransportListener listener) {
     settings = runtime.settings();
     final PeerChannels channels = new PeerChannels(settings, runtime.socketBufferBytes());
@@ -75,7 +85,8 @@ public final class PeerTransport implements AutoCloseable {
     links = Arrays.stream(linksByMember).filter(Objects::nonNull).toArray(PeerLink[]::new);
     publisher = new PeerPublisher(settings, broadcast(), linksByMember, counts);
     adapter =
-        new PeerAdapter(runtime, handler.apply(publisher), snapshots, audits, counts, listener);
+        new PeerAdapter(
+            runtime, handler.apply(publisher), snapshots, audits, clocks, counts, listener);
     for (final PeerLink link : links) {
       link.start();
     }
@@ -105,6 +116,15 @@ public final class PeerTransport implements AutoCloseable {
    * @return the audit's side of this transport.
    */
   public AuditPeers auditPeers() {
+    return publisher;
+  }
+
+  /**
+   * Sends clock probes.
+   *
+   * @return the same object on every call.
+   */
+  public ClockPeers clockPeers() {
     return publisher;
   }
 

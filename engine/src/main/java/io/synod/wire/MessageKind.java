@@ -6,6 +6,7 @@ import io.synod.codec.peer.AskReadIndexDecoder;
 import io.synod.codec.peer.AuditDecoder;
 import io.synod.codec.peer.CanvassDecoder;
 import io.synod.codec.peer.CanvassReplyDecoder;
+import io.synod.codec.peer.ClockProbeDecoder;
 import io.synod.codec.peer.FetchChosenDecoder;
 import io.synod.codec.peer.FetchSnapshotDecoder;
 import io.synod.codec.peer.FetchVotesDecoder;
@@ -60,6 +61,8 @@ public enum MessageKind {
   FETCH_SNAPSHOT(FetchSnapshotDecoder.TEMPLATE_ID, FetchSnapshotDecoder.BLOCK_LENGTH, Tail.NONE),
   /** A part of a snapshot. */
   SNAPSHOT_CHUNK(SnapshotChunkDecoder.TEMPLATE_ID, SnapshotChunkDecoder.BLOCK_LENGTH, Tail.VALUE),
+  /** Asks for a node's wall clock, or answers that request. */
+  CLOCK_PROBE(ClockProbeDecoder.TEMPLATE_ID, ClockProbeDecoder.BLOCK_LENGTH, Tail.NONE),
   /** The hash of a node's state. */
   AUDIT(AuditDecoder.TEMPLATE_ID, AuditDecoder.BLOCK_LENGTH, Tail.NONE);
 

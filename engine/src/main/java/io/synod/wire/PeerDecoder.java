@@ -5,6 +5,7 @@ import io.synod.codec.peer.AcceptedDecoder;
 import io.synod.codec.peer.AuditDecoder;
 import io.synod.codec.peer.CanvassDecoder;
 import io.synod.codec.peer.CanvassReplyDecoder;
+import io.synod.codec.peer.ClockProbeDecoder;
 import io.synod.codec.peer.Durability;
 import io.synod.codec.peer.FetchChosenDecoder;
 import io.synod.codec.peer.FetchSnapshotDecoder;
@@ -22,6 +23,7 @@ import io.synod.codec.peer.SnapshotChunkDecoder;
 import io.synod.codec.peer.VotedValueDecoder;
 import io.synod.paxos.AuditHandler;
 import io.synod.paxos.Ballot;
+import io.synod.paxos.ClockHandler;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
 import io.synod.paxos.PeerHandler;
@@ -50,6 +52,7 @@ public final class PeerDecoder {
   private final PeerHandler handler;
   private final SnapshotHandler snapshots;
   private final AuditHandler audits;
+  private final ClockHandler clocks;
   private final DecoderListener listener;
   private final long clusterId;
   private final int configuration;
@@ -77,6 +80,7 @@ public final class PeerDecoder {
   private final FetchSnapshotDecoder fetchSnapshot = new FetchSnapshotDecoder();
   private final SnapshotChunkDecoder snapshotChunk = new SnapshotChunkDecoder();
   private final AuditDecoder audit = new AuditDecoder();
+  private final ClockProbeDecoder clockProbe = new ClockProbeDecoder();
   private final VoteRanges ranges = new VoteRanges();
   private int strangeHeartbeats;
   private int strangeLeader;
@@ -93,6 +97,7 @@ public final class PeerDecoder {
    * @param handler of what passes.
    * @param snapshots of what passes about snapshots.
    * @param audits of what passes about states.
+   * @param clocks receives clock probes.
    * @param listener told of every message.
    */
   public PeerDecoder(
@@ -103,6 +108,7 @@ public final class PeerDecoder {
       final PeerHandler handler,
       final SnapshotHandler snapshots,
       final AuditHandler audits,
+      final ClockHandler clocks,
       final DecoderListener listener) {
     this.clusterId = clusterId;
     this.configuration = configuration.number();
@@ -112,6 +118,7 @@ public final class PeerDecoder {
     this.handler = handler;
     this.snapshots = snapshots;
     this.audits = audits;
+    this.clocks = clocks;
     this.listener = listener;
     this.incarnations = new long[nodeIds.length];
   }
@@ -313,6 +320,7 @@ public final class PeerDecoder {
       case READ_INDEX -> leads.onAnswer(from, buffer, body, handler);
       case FETCH_SNAPSHOT -> onFetchSnapshot(from, buffer, body);
       case SNAPSHOT_CHUNK -> onSnapshotChunk(from, buffer, body);
+      case CLOCK_PROBE -> onClockProbe(from, buffer, body);
       case AUDIT -> onAudit(from, buffer, body);
     };
   }
@@ -554,6 +562,17 @@ public final class PeerDecoder {
       return false;
     }
     audits.onAudit(from, audit.instance(), audit.hash());
+    return true;
+  }
+
+  private boolean onClockProbe(final int from, final DirectBuffer buffer, final int body) {
+    clockProbe.wrap(buffer, body, ClockProbeDecoder.BLOCK_LENGTH, ClockProbeDecoder.SCHEMA_VERSION);
+    final short reply = clockProbe.replyRaw();
+    if (clockProbe.wallNs() < 0 || (reply != Flag.YES.value() && reply != Flag.NO.value())) {
+      return false;
+    }
+    clocks.onClockProbe(
+        from, reply == Flag.YES.value(), clockProbe.originNs(), clockProbe.wallNs());
     return true;
   }
 

@@ -6,6 +6,7 @@ import io.synod.codec.peer.AskReadIndexEncoder;
 import io.synod.codec.peer.AuditEncoder;
 import io.synod.codec.peer.CanvassEncoder;
 import io.synod.codec.peer.CanvassReplyEncoder;
+import io.synod.codec.peer.ClockProbeEncoder;
 import io.synod.codec.peer.Durability;
 import io.synod.codec.peer.FetchChosenEncoder;
 import io.synod.codec.peer.FetchSnapshotEncoder;
@@ -59,6 +60,7 @@ public final class PeerEncoder {
   private final FetchSnapshotEncoder fetchSnapshot = new FetchSnapshotEncoder();
   private final SnapshotChunkEncoder snapshotChunk = new SnapshotChunkEncoder();
   private final AuditEncoder audit = new AuditEncoder();
+  private final ClockProbeEncoder clockProbe = new ClockProbeEncoder();
 
   private MutableDirectBuffer target;
   private int targetOffset;
@@ -533,6 +535,23 @@ public final class PeerEncoder {
   public int audit(final long instance, final long hash) {
     audit.wrapAndApplyHeader(target, targetOffset, header).instance(instance).hash(hash);
     return end(MessageKind.AUDIT);
+  }
+
+  /**
+   * Encodes a clock probe.
+   *
+   * @param isReply false for a request.
+   * @param originNs the requester's monotonic time.
+   * @param wallNs this node's wall clock.
+   * @return the encoded length in bytes.
+   */
+  public int clockProbe(final boolean isReply, final long originNs, final long wallNs) {
+    clockProbe
+        .wrapAndApplyHeader(target, targetOffset, header)
+        .originNs(originNs)
+        .wallNs(wallNs)
+        .reply(isReply ? Flag.YES : Flag.NO);
+    return end(MessageKind.CLOCK_PROBE);
   }
 
   private int end(final MessageKind kind) {

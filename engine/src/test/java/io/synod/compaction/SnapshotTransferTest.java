@@ -15,8 +15,10 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -27,6 +29,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Node 3 fetches a snapshot that nodes 1 and 2 hold, over a network made of method calls. */
 @Timeout(60)
@@ -50,6 +54,8 @@ class SnapshotTransferTest {
   private SnapshotDirectory source;
   private SnapshotDirectory target;
   private SnapshotFetcher fetcher;
+  private final Queue<Runnable> link = new ArrayDeque<>();
+  private boolean isQueueing;
   private int leader = -1;
   private int deaf;
   private boolean isNarrow;
@@ -103,6 +109,28 @@ class SnapshotTransferTest {
 
     assertTrue(sentBy[other] <= total - received + 16 * PART_LENGTH);
     assertSame();
+  }
+
+  /** The link is slower than the servers, and stalls until the fetcher has changed its source. */
+  @ParameterizedTest
+  @ValueSource(doubles = {0.1, 0.6})
+  void shouldFetchLittleTwiceAfterTheLinkHasStalled(final double share) throws IOException {
+    isQueueing = true;
+    fetcher.look(nowNs += RETRY_NS);
+    drive(() -> deliverOne() && fetcher.received() > share * total);
+    nowNs += RETRY_NS;
+    drive(() -> sentBy[1] > 0 && sentBy[2] > 0);
+    drive(() -> deliverOne() && fetched == INSTANCE);
+
+    assertTrue(sentBy[1] + sentBy[2] <= 1.3 * total, "sent=" + (sentBy[1] + sentBy[2]));
+    assertSame();
+  }
+
+  private boolean deliverOne() {
+    if (!link.isEmpty()) {
+      link.remove().run();
+    }
+    return true;
   }
 
   @Test
@@ -298,7 +326,12 @@ class SnapshotTransferTest {
       }
       if (id != deaf) {
         sentBy[id] += length;
-        fetcher.onChunk(id, instance, position, total, buffer, offset, length, nowNs);
+        final UnsafeBuffer copy = new UnsafeBuffer(new byte[length]);
+        copy.putBytes(0, buffer, offset, length);
+        link.add(() -> fetcher.onChunk(id, instance, position, total, copy, 0, length, nowNs));
+        if (!isQueueing) {
+          link.remove().run();
+        }
       }
       return true;
     }

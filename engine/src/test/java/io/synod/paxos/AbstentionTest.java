@@ -19,11 +19,11 @@ class AbstentionTest {
   private static final long[] PRESENT = {2, 1, 1};
 
   @Test
-  void shouldAnswerNeitherPrepareNorCanvassWhenVotesMayBeLost() {
+  void shouldGrantNeitherPrepareNorCanvassWhenVotesMayBeLost() {
     final Rig rig = abstaining();
     rig.replica.onCanvass(3, B23, 0);
     rig.replica.onPrepare(3, B23, 1, 0);
-    assertEquals(List.of(), rig.run());
+    assertEquals(List.of("canvassReply 3 2.3 false"), rig.run());
     assertEquals(B12, rig.store.promised());
   }
 

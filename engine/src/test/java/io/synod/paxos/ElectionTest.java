@@ -134,6 +134,32 @@ class ElectionTest {
   }
 
   @Test
+  void shouldGrantALaggingNodesCanvassIfNoFresherNodeIsElected() {
+    final Rig rig = Rig.ofThree(1);
+    for (int i = 1; i <= 17; i++) {
+      rig.accept(B12, 1, i, 0, "v");
+    }
+    rig.heartbeat(B12, 1, 17, 17);
+    rig.pass(3 * Rig.TIMEOUT_NS);
+    rig.replica.onCanvass(3, Ballot.of(5, 3), 0);
+    assertEquals(List.of("canvassReply 3 5.3 true"), rig.peers.take());
+  }
+
+  @Test
+  void shouldCampaignOnlyAfterAPhaseTwoQuorumHasAnswered() {
+    final List<Member> members = Configuration.servers(1, 2, 3, 4, 5).members();
+    final Rig rig = Rig.of(1, new Configuration(1, members, new Quorums(5, 2, 4)));
+    rig.pass(2 * Rig.TIMEOUT_NS);
+    rig.replica.onCanvassReply(2, Ballot.of(1, 1), true);
+    rig.replica.onCanvassReply(3, Ballot.of(1, 1), true);
+    rig.run();
+    assertEquals(Ballot.NONE, rig.replica.ballot());
+    rig.replica.onCanvassReply(4, Ballot.of(1, 1), false);
+    rig.run();
+    assertEquals(Ballot.of(1, 1), rig.replica.ballot());
+  }
+
+  @Test
   void shouldTellInItsCanvassHowFarItHasAppliedWhenMoreIsChosen() {
     final Rig rig = Rig.ofThree(1);
     for (int i = 1; i <= 40; i++) {

@@ -107,7 +107,7 @@ class FloorTest {
     rig.run();
 
     assertTrue(
-        sent.stream().anyMatch(line -> line.matches("fetchChosen [23] 2 2")), sent::toString);
+        sent.stream().anyMatch(line -> line.matches("fetchChosen [23] 2 9")), sent::toString);
     assertEquals(List.of("chosen 1 'v1'", "chosen 2 'v2'"), rig.told);
   }
 

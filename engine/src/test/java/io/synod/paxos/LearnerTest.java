@@ -109,7 +109,7 @@ class LearnerTest {
     rig.heartbeat(B12, 3, 2, 2);
     final List<String> sent = rig.pass(30 * Rig.RETRY_NS);
     assertTrue(sent.contains("fetchChosen 2 1 2"), sent::toString);
-    assertTrue(sent.contains("fetchChosen 3 1 2"), sent::toString);
+    assertTrue(sent.contains("fetchChosen 3 1 1"), sent::toString);
   }
 
   @Test
@@ -117,7 +117,7 @@ class LearnerTest {
     final Rig rig = Rig.ofThree(1);
     rig.heartbeat(B12, 3, 5_000, 5_000);
     final List<String> sent = rig.pass(2 * Rig.RETRY_NS);
-    assertTrue(sent.contains("fetchChosen 3 1 2048"), sent::toString);
+    assertTrue(sent.contains("fetchChosen 3 1 8"), sent::toString);
     assertFalse(sent.toString().contains("fetchChosen 2"), sent::toString);
   }
 
@@ -126,14 +126,50 @@ class LearnerTest {
     final Rig rig = Rig.ofThree(1);
     rig.accept(B12, 1, 2, 0, "v");
     rig.heartbeat(B12, 1, 2, 2);
-    assertTrue(rig.pass(3 * Rig.RETRY_NS).contains("fetchChosen 2 1 2"));
+    assertTrue(rig.pass(2 * Rig.RETRY_NS).contains("fetchChosen 2 1 1"));
     rig.learn(2, 1, B12, "v");
     for (int i = 3; i <= 10; i++) {
       rig.accept(B12, 1, i, 2, "v");
     }
     rig.accept(B12, 1, 12, 12, "v");
     final List<String> sent = rig.run();
-    assertTrue(sent.contains("fetchChosen 2 11 12"), sent::toString);
+    assertTrue(sent.contains("fetchChosen 2 11 11"), sent::toString);
+  }
+
+  @Test
+  void shouldNotFetchWhileTheLeadersStreamIsFillingTheGap() {
+    final Rig rig = Rig.ofThree(1);
+    rig.heartbeat(B12, 1, 20, 20);
+    for (int i = 1; i <= 20; i++) {
+      assertFalse(rig.pass(Rig.RETRY_NS - 1).toString().contains("fetchChosen"));
+      rig.accept(B12, 1, i, 0, "v");
+    }
+  }
+
+  @Test
+  void shouldNotFetchWhileASnapshotIsArriving() {
+    final Rig rig = Rig.ofThree(1);
+    rig.heartbeat(B12, 3, 2, 2);
+    rig.replica.suspendFetching(true);
+    assertFalse(rig.pass(10 * Rig.RETRY_NS).toString().contains("fetchChosen"));
+    rig.replica.suspendFetching(false);
+    assertEquals(List.of("fetchChosen 2 1 2"), rig.run());
+  }
+
+  @Test
+  void shouldCancelALargeRequestWhenItChangesTheSource() {
+    final Rig rig = Rig.ofThree(1);
+    rig.heartbeat(B12, 501, 500, 500);
+    rig.pass(2 * Rig.RETRY_NS);
+    for (int i = 1; i <= 200; i++) {
+      rig.learn(3, i, B12, "v");
+      rig.run();
+    }
+    assertEquals(List.of("fetchChosen 2 201 201"), rig.pass(3 * Rig.RETRY_NS));
+    rig.learn(2, 201, B12, "v");
+    assertEquals(
+        List.of("fetchChosen 2 202 209", "fetchChosen 3 202 202"),
+        rig.pass(7 * Rig.RETRY_NS).subList(0, 2));
   }
 
   @Test

@@ -254,23 +254,6 @@ class MachineEventsTest {
   }
 
   @Test
-  void shouldLetTheTimeGoOnWhenTheClockIsBehindTheLog() {
-    final AtomicLong clockNs = new AtomicLong(1000);
-    final AtomicLong appliedNs = new AtomicLong(500);
-    final ClusterClock clock = new ClusterClock(clockNs::get, appliedNs::get);
-    assertEquals(1000, clock.nanoTime());
-
-    appliedNs.set(5000);
-    assertEquals(5000, clock.nanoTime());
-    clockNs.addAndGet(100);
-    assertEquals(5050, clock.nanoTime());
-    clockNs.addAndGet(-700);
-    assertEquals(5050, clock.nanoTime());
-    clockNs.addAndGet(10_000);
-    assertEquals(10_400, clock.nanoTime());
-  }
-
-  @Test
   void shouldRefuseANewTimerBeyondTheStateMachinesLimitButMoveAnExistingOne() {
     final long session = open(100);
     onCommand =

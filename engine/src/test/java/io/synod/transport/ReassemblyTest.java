@@ -44,6 +44,7 @@ class ReassemblyTest {
             handler,
             handler,
             handler,
+            handler,
             counts);
     reassembly = new Reassembly(decoder, 0, null, 0, message.length);
   }

@@ -2,6 +2,7 @@ package io.synod.wire;
 
 import io.synod.paxos.AuditHandler;
 import io.synod.paxos.Ballot;
+import io.synod.paxos.ClockHandler;
 import io.synod.paxos.PeerHandler;
 import io.synod.paxos.Peers;
 import io.synod.paxos.SnapshotHandler;
@@ -9,7 +10,8 @@ import io.synod.paxos.VoteRanges;
 import org.agrona.DirectBuffer;
 
 /** Fails on any value that no node sends, and reads every byte that it is handed. */
-public final class CheckingHandler implements PeerHandler, SnapshotHandler, AuditHandler {
+public final class CheckingHandler
+    implements PeerHandler, SnapshotHandler, AuditHandler, ClockHandler {
   private long calls;
   private long sum;
 
@@ -25,6 +27,12 @@ public final class CheckingHandler implements PeerHandler, SnapshotHandler, Audi
   @Override
   public void onAudit(final int from, final long instance, final long hash) {
     check(from, instance >= 1 && instance <= PeerDecoder.MAX_INSTANCE);
+  }
+
+  @Override
+  public void onClockProbe(
+      final int from, final boolean isReply, final long originNs, final long wallNs) {
+    check(from, wallNs >= 0);
   }
 
   private void check(final int from, final boolean isPossible) {

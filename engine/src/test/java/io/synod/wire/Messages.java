@@ -6,6 +6,7 @@ import io.synod.codec.peer.AskReadIndexEncoder;
 import io.synod.codec.peer.AuditEncoder;
 import io.synod.codec.peer.CanvassEncoder;
 import io.synod.codec.peer.CanvassReplyEncoder;
+import io.synod.codec.peer.ClockProbeEncoder;
 import io.synod.codec.peer.Durability;
 import io.synod.codec.peer.FetchChosenEncoder;
 import io.synod.codec.peer.FetchSnapshotEncoder;
@@ -141,6 +142,11 @@ public final class Messages {
           case SNAPSHOT_CHUNK -> {
             final var message = new SnapshotChunkEncoder().wrapAndApplyHeader(buffer, 0, header);
             message.instance(3).position(12).total(40).putBytes(new byte[28], 0, 28);
+            yield message.encodedLength();
+          }
+          case CLOCK_PROBE -> {
+            final var message = new ClockProbeEncoder().wrapAndApplyHeader(buffer, 0, header);
+            message.originNs(-5).wallNs(3).reply(Flag.YES);
             yield message.encodedLength();
           }
           case AUDIT -> {

@@ -50,6 +50,7 @@ class PeerDecoderTest {
           handler,
           handler,
           handler,
+          handler,
           counts);
 
   @ParameterizedTest

@@ -95,6 +95,7 @@ class PeerEncoderTest {
             handler,
             handler,
             handler,
+            handler,
             listener)
         .onMessage(0, buffer, offset, length);
     assertEquals(1, handler.calls());
@@ -136,6 +137,7 @@ class PeerEncoderTest {
       case VOTED_VALUE -> encoder.votedValue(BALLOT, 3, BALLOT - 5, zeros, 3, 9);
       case FETCH_SNAPSHOT -> encoder.fetchSnapshot(3, 12);
       case SNAPSHOT_CHUNK -> encoder.snapshotChunk(3, 12, 40, zeros, 3, 28);
+      case CLOCK_PROBE -> encoder.clockProbe(true, -5, 3);
       case AUDIT -> encoder.audit(3, -5);
     };
   }

@@ -57,6 +57,7 @@ final class CoreDigest {
           "Candidate", Set.of("startedNs", "position"),
           "HandOver", Set.of("startedNs"),
           "Leader", Set.of("headwayNs", "headwayHeld", "lengths", "openBytes"),
+          "FetchWindow", Set.of("first", "last"),
           "Progress", Set.of("heardNs", "sorted", "votes"));
 
   private final Map<Class<?>, Map<String, Field>> fields = new HashMap<>();
@@ -161,7 +162,7 @@ final class CoreDigest {
     digest.add(number(learner, "applied"));
     if (!clockStands) {
       for (final String name :
-          List.of("lacking", "lackingSinceNs", "askedNs", "askedFirst", "askedThrough", "source")) {
+          List.of("missing", "waitingSinceNs", "source", "rangeSource", "window")) {
         value(of(learner, name));
       }
     }
@@ -187,7 +188,7 @@ final class CoreDigest {
       object(of(follower, "progress"));
       if (!clockStands) {
         for (final String name :
-            List.of("leaderTail", "leaderChosen", "missingSinceNs", "missingFrom")) {
+            List.of("leaderTail", "leaderChosen", "missingSinceNs", "missingFrom", "resends")) {
           value(of(follower, name));
         }
       }

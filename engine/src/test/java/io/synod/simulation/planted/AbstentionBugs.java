@@ -15,11 +15,8 @@ final class AbstentionBugs {
                   "Acceptor",
                   "if (abstention.isActive() || !log.hasRoom()) {",
                   "if (!log.hasRoom()) {"),
-          bug("who abstains grants a canvass", "who may have lost votes answers no Canvass")
-              .core(
-                  "Election",
-                  "if (abstention.isActive() || !log.hasRoom()) {",
-                  "if (!log.hasRoom()) {"),
+          bug("who abstains grants a canvass", "who may have lost votes grants no Canvass")
+              .core("Election", "!abstention.isActive() && ", ""),
           bug("who abstains stands", "who may have lost votes does not stand")
               .core("Election", "!own.isProposer() || abstention.isActive()", "!own.isProposer()"),
           bug("votes of who abstains counted", "who may have lost votes tells of none")

@@ -17,6 +17,8 @@ final class Catalogue {
             LearningBugs.ALL,
             SessionBugs.ALL,
             EventBugs.ALL,
+            ClockBugs.ALL,
+            PartitionBugs.ALL,
             AbstentionBugs.ALL,
             SnapshotBugs.ALL,
             AuditBugs.ALL,

@@ -75,7 +75,7 @@ final class LearningBugs {
               .core(
                   "Log", "if (instance == chosenThrough + 1) {", "if (instance > chosenThrough) {"),
           bug("unanswered fetch never repeated", "what is missing is asked for until it is there")
-              .core("Learner", "if (askedThrough == 0 || silent) {", "if (askedThrough == 0) {"),
+              .core("FetchWindow", "if (nowNs - activeNs >= timeoutNs) {", "if (false) {"),
           bug("heartbeat without the watermark", "who is idle learns what is chosen")
               .core(
                   "Leader",

@@ -20,8 +20,8 @@ final class SnapshotBugs {
           bug("one skipped behind a snapshot", "applying goes on right behind the snapshot")
               .core(
                   "Learner",
-                  "    applied = through;\n    lacking",
-                  "    applied = through == 0 ? 0 : through + 1;\n    lacking"),
+                  "    applied = through;\n",
+                  "    applied = through == 0 ? 0 : through + 1;\n"),
           bug("applied while it was saved", "the state stands still while it is saved")
               .core("Learner", "while (!isPaused && applied", "while (applied"),
           bug("silence below the floor", "who asks for the truncated is offered the snapshot")

@@ -1,0 +1,31 @@
+package io.synod.simulation.planted;
+
+import static io.synod.simulation.planted.PlantedBug.bug;
+
+import java.util.List;
+
+/** Breaks the rules that keep cluster time with the majority of the clocks. */
+final class ClockBugs {
+  static final List<PlantedBug> ALL =
+      List.of(
+          bug("clock ahead is trusted", "one clock cannot move cluster time ahead")
+              .session("ClusterClock", "ownNs <= earliestNs + maxSkewNs", "true"),
+          bug("clock behind is trusted", "one clock cannot hold cluster time back")
+              .session("ClusterClock", "ownNs >= latestNs - maxSkewNs", "true"),
+          bug("fastest clock sets the time", "a majority must have reached cluster time")
+              .session(
+                  "PeerClocks",
+                  "sortedMinsNs[sampledAcceptors - majority]",
+                  "sortedMinsNs[sampledAcceptors - 1]"),
+          bug("time does not catch up after an outage", "cluster time follows the majority ahead")
+              .session(
+                  "ClusterClock",
+                  "Math.max(earliestNs, Math.min(offsetNs, latestNs))",
+                  "Math.min(offsetNs, latestNs)"),
+          bug("reset clock holds a bare majority back", "a clock behind the log is ignored")
+              .session("PeerClocks", "isOneWrong ? sortedMinsNs[1] : earliestNs()", "earliestNs()"),
+          bug("wrong clock is not reported", "a node reports its wrong clock")
+              .session("ClusterClock", "    warnings.update(nowNs, logOffsetNs);\n", ""));
+
+  private ClockBugs() {}
+}
