@@ -138,10 +138,10 @@ final class PeerMonitor implements AutoCloseable {
               listenEndpoint,
               peerId,
               describeTarget()),
-          0);
+          GRACE_INTERVALS);
     } else if (!fault.isEmpty()) {
       onFault(fault, GRACE_INTERVALS);
-    } else if (!activity.isReceiving) {
+    } else if (activity.isSending && !activity.isReceiving) {
       onFault(
           String.format(
               Locale.ROOT,
@@ -150,7 +150,7 @@ final class PeerMonitor implements AutoCloseable {
               peerId,
               listenEndpoint),
           GRACE_INTERVALS);
-    } else {
+    } else if (activity.isSending || hasAnswered) {
       isFaulty = false;
       report(describeMtu());
     }
@@ -198,7 +198,8 @@ final class PeerMonitor implements AutoCloseable {
       }
       return "";
     } catch (final SocketTimeoutException e) {
-      return activity.isSending
+      // Probes are not answered before this node has opened its streams, and may be filtered.
+      return activity.isSending || activity.sessionId == 0
           ? ""
           : String.format(
               Locale.ROOT,
