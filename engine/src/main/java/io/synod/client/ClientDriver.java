@@ -5,6 +5,7 @@ import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
 import io.aeron.Subscription;
 import io.aeron.UnavailableImageHandler;
+import io.synod.driver.DriverGuard;
 import io.synod.driver.ExternalDriverClock;
 import io.synod.driver.InvokedDriver;
 import java.net.InetAddress;
@@ -26,6 +27,7 @@ public final class ClientDriver implements AutoCloseable {
   /** Null where the driver has a thread. */
   private final InvokedDriver invoked;
 
+  private final DriverGuard guard;
   private final Aeron aeron;
   private final AgentInvoker conductorInvoker;
   private boolean failed;
@@ -44,6 +46,7 @@ public final class ClientDriver implements AutoCloseable {
               ? EmbeddedDriver.share()
               : EmbeddedDriver.own(!hasAddressesOnly(context));
     }
+    guard = driver == null ? DriverGuard.external() : driver.guard();
     final AgentInvoker driverInvoker = driver == null ? null : driver.invoker();
     final Aeron.Context client =
         driver == null
@@ -72,6 +75,15 @@ public final class ClientDriver implements AutoCloseable {
    */
   public Aeron aeron() {
     return aeron;
+  }
+
+  /**
+   * The limits and counters of the driver's sockets.
+   *
+   * @return a guard without effect if the driver is external.
+   */
+  public DriverGuard guard() {
+    return guard;
   }
 
   /**

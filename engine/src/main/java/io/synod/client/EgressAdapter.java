@@ -13,6 +13,7 @@ import io.synod.codec.client.RedirectDecoder;
 import io.synod.codec.client.Refusal;
 import io.synod.codec.client.RefusedDecoder;
 import io.synod.codec.client.RepliesDecoder;
+import io.synod.driver.DriverGuard;
 import io.synod.wire.DropReason;
 import io.synod.wire.MessageKeys;
 import io.synod.wire.MessageSigner;
@@ -41,6 +42,7 @@ public final class EgressAdapter {
   private final SignatureCheck signatures;
   private final long clusterId;
   private final long clientId;
+  private DriverGuard guard = DriverGuard.external();
   private long sessionId;
   private long dropped;
   private long damaged;
@@ -93,6 +95,11 @@ public final class EgressAdapter {
     return node.poll(assembler, limit);
   }
 
+  /** Sets the guard that is told about streams that carry valid messages. */
+  void guard(final DriverGuard driverGuard) {
+    guard = driverGuard;
+  }
+
   long dropped() {
     return dropped;
   }
@@ -113,7 +120,11 @@ public final class EgressAdapter {
 
   private void onMessage(
       final DirectBuffer buffer, final int offset, final int length, final Header header) {
+    final long damagedBefore = damaged;
     onMessage(buffer, offset, length, header.sessionId());
+    if (damaged == damagedBefore) {
+      guard.trust((Image) header.context());
+    }
   }
 
   /**

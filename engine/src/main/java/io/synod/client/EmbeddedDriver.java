@@ -3,12 +3,15 @@ package io.synod.client;
 import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.synod.driver.DriverGuard;
 import io.synod.driver.DriverSockets;
 import io.synod.driver.EmbeddedDriverClock;
+import io.synod.driver.HostLimits;
 import io.synod.driver.InvokedDriver;
 import io.synod.driver.OwnedDirectory;
 import io.synod.driver.SharedCoreIdleStrategy;
 import io.synod.driver.SocketBuffers;
+import io.synod.driver.StreamLimits;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,23 +26,36 @@ import org.agrona.concurrent.AgentInvoker;
 final class EmbeddedDriver implements AutoCloseable {
   private static final int MOST_BUFFER_BYTES = 4 * 1024 * 1024;
 
+  /** Enough for a node with the largest max.reply.length. Its first message is short. */
+  private static final StreamLimits REPLY_LIMITS =
+      new StreamLimits(16 << 20, 4096, 64, 64 << 10, 0);
+
+  /**
+   * Shared memory is used only if it has this much space for streams, beside the driver's files.
+   */
+  private static final long MIN_STREAM_BYTES = 32 << 20;
+
+  /** Aeron's minimum, which holds 8,192 counters and makes the control file 35 MiB smaller. */
+  private static final int OWN_COUNTERS_LENGTH = 1 << 20;
+
   private static EmbeddedDriver shared;
   private static int sharers;
 
   private record Cluster(long id, Set<String> endpoints) {}
 
   private final Map<Cluster, SharedSearch> searches = new ConcurrentHashMap<>();
-  private final DriverSockets sockets = new DriverSockets();
+  private final DriverGuard guard = new DriverGuard(REPLY_LIMITS);
+  private final DriverSockets sockets = new DriverSockets(guard);
   private final EmbeddedDriverClock clock = new EmbeddedDriverClock();
   private final OwnedDirectory directory;
   private final MediaDriver driver;
 
   private EmbeddedDriver(final ThreadingMode mode, final boolean hasHelper) {
-    directory = OwnedDirectory.unique(OwnedDirectory.memory(), "client");
+    final MediaDriver.Context context = context(mode).asyncExecutorEnabled(hasHelper);
+    final long neededBytes = HostLimits.driverBytes(context) + MIN_STREAM_BYTES;
+    directory = OwnedDirectory.unique(HostLimits.parentWithSpace(neededBytes), "client");
     try {
-      driver =
-          MediaDriver.launch(
-              context(mode, directory.path().toString()).asyncExecutorEnabled(hasHelper));
+      driver = DriverGuard.launch(context.aeronDirectoryName(directory.path().toString()));
       directory.restrict();
     } catch (final RuntimeException e) {
       directory.close();
@@ -87,6 +103,10 @@ final class EmbeddedDriver implements AutoCloseable {
         cluster -> new SharedSearch());
   }
 
+  DriverGuard guard() {
+    return guard;
+  }
+
   String directory() {
     return driver.aeronDirectoryName();
   }
@@ -110,10 +130,9 @@ final class EmbeddedDriver implements AutoCloseable {
     CloseHelper.quietCloseAll(driver, directory);
   }
 
-  private MediaDriver.Context context(final ThreadingMode mode, final String directory) {
+  private MediaDriver.Context context(final ThreadingMode mode) {
     final MediaDriver.Context context =
         new MediaDriver.Context()
-            .aeronDirectoryName(directory)
             .threadingMode(mode)
             .sharedIdleStrategy(new SharedCoreIdleStrategy())
             .dirDeleteOnStart(true)
@@ -124,10 +143,10 @@ final class EmbeddedDriver implements AutoCloseable {
     // A caller may stop polling for any length of time, even while other clients keep running.
     clock.configure(context, EmbeddedDriverClock.NO_TIMEOUT_NS);
     if (mode == ThreadingMode.INVOKER) {
-      return sockets.configure(context);
+      return sockets.configure(context.counterValuesBufferLength(OWN_COUNTERS_LENGTH));
     }
     // Nodes report to all streams of a socket at about the same time.
     context.socketRcvbufLength(SocketBuffers.granted(MOST_BUFFER_BYTES));
-    return DriverSockets.forMany(context);
+    return sockets.forMany(context);
   }
 }

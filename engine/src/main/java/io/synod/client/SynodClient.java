@@ -95,6 +95,7 @@ public final class SynodClient implements AutoCloseable {
               new Egress(),
               session.token(),
               context.keys());
+      egress.guard(driver.guard());
       context
           .localNodes()
           .forEach(
@@ -405,6 +406,16 @@ public final class SynodClient implements AutoCloseable {
    */
   public long dropped() {
     return egress.dropped();
+  }
+
+  /**
+   * Datagrams that the embedded media driver dropped as invalid or unsolicited. Clients that share
+   * a driver share this count.
+   *
+   * @return from 0.
+   */
+  public long droppedDatagrams() {
+    return driver.guard().dropped();
   }
 
   /**

@@ -6,7 +6,6 @@ import io.aeron.driver.Configuration;
 import io.aeron.driver.DataPacketDispatcher;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
-import io.aeron.driver.media.ReceiveChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
@@ -56,7 +55,22 @@ public final class DriverSockets {
   private final DataHeaderFlyweight data = new DataHeaderFlyweight(buffer);
   private final SetupFlyweight setup = new SetupFlyweight(buffer);
   private final RttMeasurementFlyweight roundTrip = new RttMeasurementFlyweight(buffer);
+  private final DriverGuard guard;
   private boolean hearsReports = true;
+
+  /** Creates sockets that validate frames but do not limit unauthenticated streams. */
+  public DriverSockets() {
+    this(new DriverGuard(StreamLimits.NONE));
+  }
+
+  /**
+   * Creates the sockets of one driver.
+   *
+   * @param guard holds their limits and counters.
+   */
+  public DriverSockets(final DriverGuard guard) {
+    this.guard = guard;
+  }
 
   /**
    * Sets up a driver.
@@ -69,11 +83,13 @@ public final class DriverSockets {
       // Reports are heard in whole turns only: then in each, also where it has sent something.
       context.sendToStatusMessagePollRatio(1);
     }
+    guard.configure(context);
     return context
         .nakUnicastRetryDelayRatio(RETRY_DELAY_RATIO)
         .asyncExecutorIdleStrategy(helperIdle())
         .sendChannelEndpointSupplier(
-            (channel, status, of) -> new SendEndpoint(channel, status, of, () -> hearsReports))
+            (channel, status, of) ->
+                new SendEndpoint(channel, status, of, guard, () -> hearsReports))
         .receiveChannelEndpointSupplier(QuietReceiveEndpoint::new);
   }
 
@@ -83,11 +99,24 @@ public final class DriverSockets {
    * @param context of a driver that is not launched yet.
    * @return the same context.
    */
-  public static MediaDriver.Context forMany(final MediaDriver.Context context) {
+  public MediaDriver.Context forMany(final MediaDriver.Context context) {
+    guard.configure(context);
     return context
         .nakUnicastRetryDelayRatio(RETRY_DELAY_RATIO)
         .sendChannelEndpointSupplier(
-            (channel, status, of) -> new SendEndpoint(channel, status, of, () -> true));
+            (channel, status, of) -> new SendEndpoint(channel, status, of, guard, () -> true))
+        .receiveChannelEndpointSupplier(
+            (channel, dispatcher, status, of) ->
+                new ReceiveEndpoint(channel, dispatcher, status, of, guard));
+  }
+
+  /**
+   * The limits and counters of these sockets.
+   *
+   * @return the guard given to the constructor.
+   */
+  public DriverGuard guard() {
+    return guard;
   }
 
   /** Sets whether the sender looks for receivers' reports: a system call for each socket. */
@@ -157,7 +186,7 @@ public final class DriverSockets {
     return new BackoffIdleStrategy(0, 0, HELPER_LEAST_NS, HELPER_MOST_NS);
   }
 
-  private final class QuietReceiveEndpoint extends ReceiveChannelEndpoint {
+  private final class QuietReceiveEndpoint extends ReceiveEndpoint {
     private final LookPolicy policy = new LookPolicy(DATA_PATIENCE, DATA_STRIDE);
     private final ErrorHandler errors;
 
@@ -166,7 +195,7 @@ public final class DriverSockets {
         final DataPacketDispatcher dispatcher,
         final AtomicCounter status,
         final MediaDriver.Context context) {
-      super(channel, dispatcher, status, context);
+      super(channel, dispatcher, status, context, guard);
       errors = context.errorHandler();
     }
 

@@ -2,7 +2,6 @@ package io.synod.driver;
 
 import io.aeron.driver.DriverConductorProxy;
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.media.SendChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.HeaderFlyweight;
@@ -23,7 +22,7 @@ import org.agrona.concurrent.status.AtomicCounter;
  * what the socket cannot hold is lost, and with it the streams, which nobody seems to hear. So it
  * is read until it is empty.
  */
-final class SendEndpoint extends SendChannelEndpoint {
+final class SendEndpoint extends GuardedSendEndpoint {
   private static final int MOST_READS = 1024;
   private static final long ERROR_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(5);
   private static final long FULL_PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(50);
@@ -40,8 +39,9 @@ final class SendEndpoint extends SendChannelEndpoint {
       final UdpChannel channel,
       final AtomicCounter status,
       final MediaDriver.Context context,
+      final DriverGuard guard,
       final BooleanSupplier isHeard) {
-    super(channel, status, context);
+    super(channel, status, context, guard);
     this.isHeard = isHeard;
   }
 
@@ -110,7 +110,7 @@ final class SendEndpoint extends SendChannelEndpoint {
   /** Hands over what most datagrams are; false where the driver is to do it. */
   private boolean take(final int length, final InetSocketAddress source) {
     if (!isValidFrame(datagram, length)) {
-      return false;
+      return true;
     }
     switch (FrameDescriptor.frameType(datagram, 0)) {
       case HeaderFlyweight.HDR_TYPE_SM ->

@@ -152,6 +152,8 @@ public final class EventFeed implements AutoCloseable {
     counters.accept("events fetched for want of room", buffer::leftOut);
     counters.accept(
         "events left out for slow subscribers", () -> live == null ? 0 : live.leftOut());
+    counters.accept(
+        "datagrams dropped by the feed", () -> live == null ? 0 : live.droppedDatagrams());
   }
 
   /** Ends the thread once it has kept all that was published. */

@@ -39,6 +39,7 @@ final class EventOrder {
   private volatile long ahead = NONE;
 
   private boolean isAsked;
+  private long validMessages;
   private long askedNs;
   private long missingSinceNs;
 
@@ -97,7 +98,16 @@ final class EventOrder {
    */
   boolean take(final DirectBuffer buffer, final int offset, final int length) {
     // What is damaged is missed by its number.
-    return message.wrap(buffer, offset, length) == 0 || take();
+    if (message.wrap(buffer, offset, length) == 0) {
+      return true;
+    }
+    validMessages++;
+    return take();
+  }
+
+  /** The number of intact messages of this cluster that {@code take} has seen. */
+  long validMessages() {
+    return validMessages;
   }
 
   /** Hears that there are events up to a number; answers false as above. */

@@ -4,6 +4,7 @@ import io.aeron.Aeron;
 import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
 import io.aeron.ControlledFragmentAssembler;
+import io.aeron.Image;
 import io.aeron.Subscription;
 import io.aeron.logbuffer.ControlledFragmentHandler.Action;
 import io.aeron.logbuffer.Header;
@@ -11,6 +12,7 @@ import io.synod.client.ClientContext;
 import io.synod.client.ClientDriver;
 import io.synod.client.ClientStreams;
 import io.synod.client.Endpoint;
+import io.synod.driver.StreamLimits;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
@@ -26,6 +28,9 @@ import org.agrona.DirectBuffer;
 public final class FeedSubscriber implements AutoCloseable {
   /** Begins with what is published from now on. */
   public static final long NOW = 0;
+
+  /** A stream is authenticated by its first whole event, and may begin inside the one before. */
+  private static final StreamLimits STREAM_LIMITS = new StreamLimits(64 << 20, 64, 16, 3 << 20, 0);
 
   private static final int LIMIT = 64;
   private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(10);
@@ -61,6 +66,7 @@ public final class FeedSubscriber implements AutoCloseable {
       final ClientContext context, final long from, final FeedListener listener) {
     this.context = context;
     driver = new ClientDriver(context);
+    driver.guard().limit(ClientStreams.FEED, STREAM_LIMITS);
     order =
         new EventOrder(
             context.clusterId(),
@@ -136,6 +142,15 @@ public final class FeedSubscriber implements AutoCloseable {
    */
   public long streamed() {
     return streamed;
+  }
+
+  /**
+   * Datagrams that the embedded media driver dropped as invalid or unsolicited.
+   *
+   * @return from 0.
+   */
+  public long droppedDatagrams() {
+    return driver.guard().dropped();
   }
 
   /**
@@ -217,7 +232,11 @@ public final class FeedSubscriber implements AutoCloseable {
       final DirectBuffer buffer, final int offset, final int length, final Header header) {
     heardNs = System.nanoTime();
     final long before = order.next();
+    final long validBefore = order.validMessages();
     final boolean isTaken = order.take(buffer, offset, length);
+    if (order.validMessages() > validBefore) {
+      driver.guard().trust((Image) header.context());
+    }
     streamed += order.next() - before;
     return isTaken ? Action.CONTINUE : Action.ABORT;
   }

@@ -36,7 +36,7 @@ final class LiveStream implements AutoCloseable {
   /** Null if the feed has an embedded driver. */
   private final ExternalDriverClock externalDriver;
 
-  private ClientDriver driver;
+  private volatile ClientDriver driver;
   private ExclusivePublication publication;
   private boolean isSlow;
   private long triedNs;
@@ -115,6 +115,11 @@ final class LiveStream implements AutoCloseable {
     }
   }
 
+  /** Datagrams that the current media driver has dropped. Any thread may ask. */
+  long droppedDatagrams() {
+    return driver.guard().dropped();
+  }
+
   /** Events that somebody had no room for. Any thread may ask. */
   long leftOut() {
     return leftOut.get();
@@ -129,7 +134,7 @@ final class LiveStream implements AutoCloseable {
     try {
       driver = new ClientDriver(new ClientContext().aeronDirectory(settings.aeronDirectory()));
       publication = driver.aeron().addExclusivePublication(channel, ClientStreams.FEED);
-    } catch (final AeronException | IllegalArgumentException e) {
+    } catch (final AeronException | IllegalArgumentException | IllegalStateException e) {
       CloseHelper.quietClose(driver);
       throw new IllegalStateException(
           "events cannot be published on feed.channel="

@@ -66,6 +66,7 @@ final class Connections implements ReplySink, QueryApplier.Sink {
   private long ballot = Ballot.NONE;
   private int leaderId = -1;
   private int opened;
+  private Consumer<ConnectRequest> authenticated = request -> {};
   private long nowNs;
   private long checkedNs;
 
@@ -140,6 +141,7 @@ final class Connections implements ReplySink, QueryApplier.Sink {
       entrance.leave(connection);
     } else if (connection == known || replace(known, connection)) {
       entrance.decide(connection, isRepeated, ballot != Ballot.NONE);
+      authenticated.accept(request);
     }
     busy.add(connection);
   }
@@ -154,6 +156,11 @@ final class Connections implements ReplySink, QueryApplier.Sink {
     }
     clients.makeKnown(connection);
     return true;
+  }
+
+  /** Sets the listener for requests whose senders have been authenticated. */
+  void onAuthenticated(final Consumer<ConnectRequest> listener) {
+    authenticated = listener;
   }
 
   void onHeard(final Connection connection) {

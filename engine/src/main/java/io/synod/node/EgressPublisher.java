@@ -49,13 +49,16 @@ final class EgressPublisher {
 
   /** What a channel to a client says besides its endpoint. */
   static String channelSettings(final NodeContext context) {
+    return "mtu=" + context.mtu() + "|term-length=" + termLength(context);
+  }
+
+  static int termLength(final NodeContext context) {
     // Aeron refuses a term that does not hold so many of the longest message, or datagram.
     final int signature = context.keys() == null ? 0 : MessageSigner.LENGTH;
     final int longest =
         Math.max(context.mtu(), signature + ReplyBuilder.lengthOf(context.maxReplyLength()));
-    final int termLength =
-        Math.max(MIN_TERM_LENGTH, BitUtil.findNextPositivePowerOfTwo(MESSAGES_PER_TERM * longest));
-    return "mtu=" + context.mtu() + "|term-length=" + termLength;
+    return Math.max(
+        MIN_TERM_LENGTH, BitUtil.findNextPositivePowerOfTwo(MESSAGES_PER_TERM * longest));
   }
 
   long replies(final Outlet publication, final ReplyBuilder replies) {

@@ -16,6 +16,7 @@ import io.synod.codec.client.KeepAliveDecoder;
 import io.synod.codec.client.QueriesDecoder;
 import io.synod.codec.client.ReadKind;
 import io.synod.codec.client.Refusal;
+import io.synod.driver.DriverGuard;
 import io.synod.session.CommandProposer;
 import io.synod.session.CommandRun;
 import io.synod.session.QueryApplier;
@@ -107,6 +108,16 @@ final class IngressAdapter implements ControlledFragmentHandler {
   /** Returns the length of the longest valid message from a client. */
   static int longestMessage(final int maxCommandLength) {
     return Math.max(maxCommandLength, MAX_ENDPOINT_LENGTH + Credentials.MAX_LENGTH) + MOST_HEADERS;
+  }
+
+  /** Sets the guard that is told about the streams of authenticated clients. */
+  void guard(final DriverGuard guard) {
+    connections.onAuthenticated(
+        request -> {
+          if (!request.isLocal()) {
+            guard.trust(subscription.imageBySessionId(request.ingressSessionId()));
+          }
+        });
   }
 
   /** Takes clients of this host as well, by shared memory. */

@@ -5,6 +5,7 @@ import io.aeron.logbuffer.ControlledFragmentHandler;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.logbuffer.Header;
 import io.synod.client.ClientContext;
+import io.synod.driver.Frames;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 import org.agrona.DirectBuffer;
@@ -84,6 +85,10 @@ final class LongMessages implements ControlledFragmentHandler {
   @Override
   public Action onFragment(
       final DirectBuffer buffer, final int offset, final int length, final Header header) {
+    if (!Frames.isInBounds(buffer, offset, length)) {
+      dropped.accept(header.sessionId());
+      return Action.CONTINUE;
+    }
     final byte flags = header.flags();
     if ((flags & FrameDescriptor.UNFRAGMENTED) == FrameDescriptor.UNFRAGMENTED) {
       return assembler.onFragment(buffer, offset, length, header);

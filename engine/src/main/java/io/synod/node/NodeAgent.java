@@ -484,6 +484,7 @@ final class NodeAgent implements Agent, Upcalls {
             snapshots::isStateMachineOut,
             context.maxCommandLength(),
             context.maxReplyLength());
+    ClientResources.apply(context, runtime, log::onWarning);
     ingress =
         new IngressAdapter(
             context,
@@ -493,6 +494,7 @@ final class NodeAgent implements Agent, Upcalls {
             queries,
             counts,
             log::onWarning);
+    ingress.guard(runtime.guard());
     ingress.listenLocally(
         ended ->
             aeron.addSubscription(
@@ -542,6 +544,7 @@ final class NodeAgent implements Agent, Upcalls {
   private void createCounters() {
     counters.add(replica);
     counters.add(transport.counts());
+    runtime.guard().addCountersTo(counters::add);
     counters.add("clients connected", connections::accepted);
     counters.add("batches of commands proposed", proposer::batches);
     counters.add("batches that waited for the window", proposer::windowFull);

@@ -3,6 +3,7 @@ package io.synod.transport;
 import io.aeron.CncFileDescriptor;
 import io.aeron.CommonContext;
 import io.aeron.exceptions.AeronException;
+import io.synod.driver.HostLimits;
 import io.synod.driver.OwnedDirectory;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -55,9 +56,9 @@ final class AeronDirectory {
 
   private static Path parent(final long neededBytes, final TransportListener listener) {
     final Path memory = OwnedDirectory.memory();
-    final Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
+    final Path temporary = HostLimits.parentWithSpace(neededBytes);
     final long freeBytes = memory.toFile().getUsableSpace();
-    if (memory.equals(temporary) || freeBytes >= neededBytes) {
+    if (memory.equals(temporary)) {
       return memory;
     }
     listener.onWarning(
@@ -68,7 +69,7 @@ final class AeronDirectory {
                 freeBytes >> 20,
                 neededBytes >> 20,
                 temporary)
-            + "enlarge it, lower termBytes, or set aeronDirectory");
+            + "enlarge it, lower term.length, or set aeron.dir");
     return temporary;
   }
 

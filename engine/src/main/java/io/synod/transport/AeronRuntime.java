@@ -5,6 +5,7 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.exceptions.AeronException;
 import io.aeron.exceptions.DriverTimeoutException;
+import io.synod.driver.DriverGuard;
 import io.synod.driver.DriverSockets;
 import io.synod.driver.EmbeddedDriverClock;
 import io.synod.driver.ExternalDriverClock;
@@ -32,6 +33,7 @@ public final class AeronRuntime implements AutoCloseable {
   private final int socketBufferBytes;
   private final OwnedDirectory directory;
   private final MediaDriver driver;
+  private final DriverGuard guard;
 
   /** Null where the driver has threads, or is another process. */
   private final InvokedDriver invoked;
@@ -52,6 +54,7 @@ public final class AeronRuntime implements AutoCloseable {
     this.socketBufferBytes = socketBufferBytes;
     this.directory = directory;
     this.driver = driver;
+    guard = sockets == null ? DriverGuard.external() : sockets.guard();
     this.aeron = aeron;
     this.errors = errors;
     this.clientInvoker = aeron.conductorAgentInvoker();
@@ -77,10 +80,14 @@ public final class AeronRuntime implements AutoCloseable {
       final Path path = settings.aeronDirectory();
       final Aeron.Context client = new ExternalDriverClock(path).configure(new Aeron.Context());
       final Aeron aeron = connect(settings, client, path, null, EXTERNAL_CONNECT_MS, errors);
+      listener.onWarning(
+          "with driver.mode=external, datagrams are not validated and any sender can crash the"
+              + " media driver or fill its directory; admit only trusted hosts to this node's UDP"
+              + " ports");
       return new AeronRuntime(settings, socketBufferBytes, null, null, null, aeron, errors);
     }
     final OwnedDirectory directory = AeronDirectory.of(settings, listener);
-    final DriverSockets sockets = new DriverSockets();
+    final DriverSockets sockets = new DriverSockets(new DriverGuard(PeerChannels.limits(settings)));
     final EmbeddedDriverClock clock = new EmbeddedDriverClock();
     MediaDriver driver = null;
     try {
@@ -172,6 +179,24 @@ public final class AeronRuntime implements AutoCloseable {
     return socketBufferBytes;
   }
 
+  /**
+   * The limits and counters of the driver's sockets.
+   *
+   * @return a guard without effect if the driver is external.
+   */
+  public DriverGuard guard() {
+    return guard;
+  }
+
+  /**
+   * The space in the driver's directory that the streams of peers have not yet taken, at most.
+   *
+   * @return bytes that the streams of clients must leave free.
+   */
+  public long peerHeadroomBytes() {
+    return PeerChannels.inboundBytes(settings);
+  }
+
   TransportSettings settings() {
     return settings;
   }
@@ -216,7 +241,7 @@ public final class AeronRuntime implements AutoCloseable {
             .errorHandler(new ErrorWords("Aeron's media driver", listener));
     clock.configure(context, TimeUnit.MILLISECONDS.toNanos(settings.clientLivenessMs()));
     try {
-      return MediaDriver.launch(sockets.configure(context));
+      return DriverGuard.launch(sockets.configure(context));
     } catch (final RuntimeException ex) {
       throw new TransportException(
           "the media driver cannot start: aeron.dir="

@@ -1,6 +1,5 @@
 package io.synod.transport;
 
-import io.aeron.Aeron;
 import io.synod.paxos.AuditHandler;
 import io.synod.paxos.ClockHandler;
 import io.synod.paxos.PeerHandler;
@@ -33,7 +32,6 @@ final class PeerAdapter implements AutoCloseable {
       final TransportCounts counts,
       final TransportListener listener) {
     final TransportSettings settings = runtime.settings();
-    final Aeron aeron = runtime.aeron();
     this.settings = settings;
     decoder =
         new PeerDecoder(
@@ -60,7 +58,7 @@ final class PeerAdapter implements AutoCloseable {
       int next = 0;
       for (int i = 0; i < members; i++) {
         if (i != self) {
-          receivers[next++] = new PeerReceiver(aeron, channels, settings, i, decoder);
+          receivers[next++] = new PeerReceiver(runtime, channels, settings, i, decoder);
         }
       }
     } catch (final RuntimeException ex) {

@@ -1,6 +1,7 @@
 package io.synod.transport;
 
 import io.aeron.ChannelUriStringBuilder;
+import io.synod.driver.StreamLimits;
 import io.synod.transport.PeerMonitor.Route;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +21,10 @@ final class PeerChannels {
   private static final long LINGER_MS = 100;
   private static final int TERMS = 3;
   private static final int MIN_BROADCAST_TERM_BYTES = 4 << 20;
+  private static final int MIN_ACCEPTED_TERM_BYTES = 64 << 20;
+  private static final int MAX_STREAMS = 256;
+  private static final int MAX_UNAUTHENTICATED_STREAMS = 16;
+  private static final int UNAUTHENTICATED_SLACK_BYTES = 64 << 10;
   private static final long OTHER_BYTES = 64L << 20;
 
   private final TransportSettings settings;
@@ -92,6 +97,30 @@ final class PeerChannels {
     return settings
         .address(receiverId)
         .memberEndpoint(settings.configuration().indexOf(settings.nodeId()));
+  }
+
+  /**
+   * The limits for the streams of a peer. The first whole message authenticates a stream, and may
+   * follow the rest of another message and padding. Nodes may differ in term.length while the
+   * setting is being changed.
+   */
+  static StreamLimits limits(final TransportSettings settings) {
+    return new StreamLimits(
+        Math.max(settings.termBytes(), MIN_ACCEPTED_TERM_BYTES),
+        MAX_STREAMS,
+        MAX_UNAUTHENTICATED_STREAMS,
+        UNAUTHENTICATED_SLACK_BYTES + 4L * settings.maxValueBytes(),
+        0);
+  }
+
+  /** The space that the streams from all peers take when their buffers have filled, in bytes. */
+  static long inboundBytes(final TransportSettings settings) {
+    final long peers = settings.configuration().members().size() - 1L;
+    return TERMS
+        * peers
+        * ((long) settings.termBytes()
+            + broadcastTermBytes(settings)
+            + settings.controlTermBytes());
   }
 
   /** Space that a node's streams take in the driver's directory, in bytes, in and out. */

@@ -3,6 +3,7 @@ package io.synod.transport;
 import io.aeron.Aeron;
 import io.aeron.Subscription;
 import io.aeron.exceptions.RegistrationException;
+import io.synod.driver.DriverGuard;
 import io.synod.wire.MessageKind;
 import io.synod.wire.PeerDecoder;
 import io.synod.wire.SignatureCheck;
@@ -12,6 +13,7 @@ import org.agrona.CloseHelper;
 /** Hears one peer: three streams on one endpoint. */
 final class PeerReceiver implements AutoCloseable {
   private final Aeron aeron;
+  private final DriverGuard guard;
   private final int senderId;
   private final String endpoint;
   private final String channel;
@@ -20,12 +22,13 @@ final class PeerReceiver implements AutoCloseable {
   private final PeerSubscription bulk;
 
   PeerReceiver(
-      final Aeron aeron,
+      final AeronRuntime runtime,
       final PeerChannels channels,
       final TransportSettings settings,
       final int senderIndex,
       final PeerDecoder decoder) {
-    this.aeron = aeron;
+    aeron = runtime.aeron();
+    guard = runtime.guard();
     senderId = settings.configuration().members().get(senderIndex).id();
     endpoint = channels.endpointOf(senderId);
     final int longest = settings.longestMessageBytes();
@@ -93,7 +96,8 @@ final class PeerReceiver implements AutoCloseable {
   }
 
   private PeerSubscription stream(final int streamId, final Reassembly reassembly) {
-    return new PeerSubscription(aeron, () -> subscribe(streamId), reassembly);
+    reassembly.guard(guard);
+    return new PeerSubscription(aeron, guard, () -> subscribe(streamId), reassembly);
   }
 
   private Subscription subscribe(final int streamId) {

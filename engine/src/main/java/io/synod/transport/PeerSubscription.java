@@ -4,6 +4,7 @@ import io.aeron.Aeron;
 import io.aeron.AeronCounters;
 import io.aeron.Image;
 import io.aeron.Subscription;
+import io.synod.driver.DriverGuard;
 import java.util.function.Supplier;
 import org.agrona.concurrent.status.CountersReader;
 
@@ -17,6 +18,7 @@ final class PeerSubscription implements AutoCloseable {
 
   private final CountersReader counters;
   private final Supplier<Subscription> subscriber;
+  private final DriverGuard guard;
   private final Reassembly reassembly;
 
   private Subscription subscription;
@@ -25,8 +27,12 @@ final class PeerSubscription implements AutoCloseable {
   private volatile boolean hasStalled;
 
   PeerSubscription(
-      final Aeron aeron, final Supplier<Subscription> subscriber, final Reassembly reassembly) {
+      final Aeron aeron,
+      final DriverGuard guard,
+      final Supplier<Subscription> subscriber,
+      final Reassembly reassembly) {
     this.counters = aeron.countersReader();
+    this.guard = guard;
     this.subscriber = subscriber;
     this.reassembly = reassembly;
     subscription = subscriber.get();
@@ -70,6 +76,7 @@ final class PeerSubscription implements AutoCloseable {
     subscription.close();
   }
 
+  /** A gap in a stranger's stream must not interrupt the peer's. The guard resets such streams. */
   private boolean isBehindSender() {
     for (int i = 0, size = subscription.imageCount(); i < size; i++) {
       final Image image = subscription.imageAtIndex(i);
@@ -77,7 +84,8 @@ final class PeerSubscription implements AutoCloseable {
           counters.findByTypeIdAndRegistrationId(
               AeronCounters.DRIVER_RECEIVER_HWM_TYPE_ID, image.correlationId());
       if (highWaterMark != CountersReader.NULL_COUNTER_ID
-          && counters.getCounterValue(highWaterMark) > image.position()) {
+          && counters.getCounterValue(highWaterMark) > image.position()
+          && !guard.isUnauthenticated(image)) {
         return true;
       }
     }

@@ -1,9 +1,12 @@
 package io.synod.transport;
 
+import io.aeron.Image;
 import io.aeron.logbuffer.FragmentHandler;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.logbuffer.Header;
 import io.aeron.protocol.DataHeaderFlyweight;
+import io.synod.driver.DriverGuard;
+import io.synod.driver.Frames;
 import io.synod.wire.DropReason;
 import io.synod.wire.PeerDecoder;
 import io.synod.wire.SignatureCheck;
@@ -27,6 +30,7 @@ final class Reassembly implements FragmentHandler {
   private final int capacity;
   private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
 
+  private DriverGuard guard = DriverGuard.external();
   private int length = NONE;
   private int sessionId;
   private long nextPosition;
@@ -54,6 +58,11 @@ final class Reassembly implements FragmentHandler {
     this.capacity = capacity;
   }
 
+  /** Sets the guard that is told about streams that carry valid messages. */
+  void guard(final DriverGuard driverGuard) {
+    guard = driverGuard;
+  }
+
   @Override
   public void onFragment(
       final DirectBuffer source, final int offset, final int fragmentLength, final Header frame) {
@@ -62,8 +71,10 @@ final class Reassembly implements FragmentHandler {
     }
     try {
       final byte flags = frame.flags();
-      if ((flags & FrameDescriptor.UNFRAGMENTED) == FrameDescriptor.UNFRAGMENTED) {
-        pass(source, offset, fragmentLength);
+      if (!Frames.isInBounds(source, offset, fragmentLength)) {
+        decoder.drop(senderIndex, DropReason.MALFORMED);
+      } else if ((flags & FrameDescriptor.UNFRAGMENTED) == FrameDescriptor.UNFRAGMENTED) {
+        pass(source, offset, fragmentLength, frame);
       } else {
         append(source, offset, fragmentLength, frame, flags);
       }
@@ -115,15 +126,18 @@ final class Reassembly implements FragmentHandler {
     if ((flags & FrameDescriptor.END_FRAG_FLAG) == FrameDescriptor.END_FRAG_FLAG) {
       final int whole = length;
       length = NONE;
-      pass(buffer, 0, whole);
+      pass(buffer, 0, whole, frame);
     }
   }
 
-  private void pass(final DirectBuffer source, final int offset, final int whole) {
-    if (signatures == null) {
-      decoder.onMessage(senderIndex, source, offset, whole);
-    } else {
-      decoder.onSignedMessage(senderIndex, signatures, stream, source, offset, whole);
+  private void pass(
+      final DirectBuffer source, final int offset, final int whole, final Header frame) {
+    final boolean isValid =
+        signatures == null
+            ? decoder.onMessage(senderIndex, source, offset, whole)
+            : decoder.onSignedMessage(senderIndex, signatures, stream, source, offset, whole);
+    if (isValid) {
+      guard.trust((Image) frame.context());
     }
   }
 }

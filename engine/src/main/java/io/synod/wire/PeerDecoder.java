@@ -175,8 +175,9 @@ public final class PeerDecoder {
    * @param offset of the signature.
    * @param length of the signature and the message in bytes.
    * @throws RuntimeException that the handler threw.
+   * @return true if the message was valid.
    */
-  public void onSignedMessage(
+  public boolean onSignedMessage(
       final int senderIndex,
       final SignatureCheck signatures,
       final long stream,
@@ -186,13 +187,14 @@ public final class PeerDecoder {
     final DropReason reason = signatures.check(stream, buffer, offset, length);
     if (reason != null) {
       drop(senderIndex, reason);
-      return;
+      return false;
     }
     final int signature = MessageSigner.LENGTH;
     final boolean isValid = onMessage(senderIndex, buffer, offset + signature, length - signature);
     if (isValid) {
       signatures.onTaken();
     }
+    return isValid;
   }
 
   /**
