@@ -6,6 +6,7 @@ import io.synod.journal.Directories;
 import io.synod.ops.FileProblem;
 import io.synod.ops.UserException;
 import io.synod.ops.process.Termination;
+import io.synod.ops.status.AdminToken;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -41,6 +43,8 @@ public final class BackupCommand implements Callable<Integer> {
   private static final long MIB = 1024 * 1024;
 
   @Spec private CommandSpec spec;
+
+  @Mixin private AdminToken token;
 
   @Parameters(
       paramLabel = "DIR",
@@ -80,7 +84,8 @@ public final class BackupCommand implements Callable<Integer> {
     final Backup backup =
         Termination.guard(
             () ->
-                new BackupRun(endpoints, directory, rate * MIB, spec.commandLine().getErr()).run());
+                new BackupRun(endpoints, token, directory, rate * MIB, spec.commandLine().getErr())
+                    .run());
     print(spec, backup, json, "backup in ");
     return 0;
   }

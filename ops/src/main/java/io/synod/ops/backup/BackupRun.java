@@ -7,6 +7,7 @@ import io.synod.ops.FileProblem;
 import io.synod.ops.Progress;
 import io.synod.ops.SnapshotCheck;
 import io.synod.ops.UserException;
+import io.synod.ops.status.AdminToken;
 import io.synod.ops.status.NodeStatus;
 import io.synod.snapshot.SnapshotException;
 import io.synod.snapshot.SnapshotHead;
@@ -36,16 +37,19 @@ final class BackupRun {
   private static final int PART_LENGTH = 64 * 1024;
 
   private final List<Endpoint> endpoints;
+  private final AdminToken token;
   private final Path directory;
   private final long bytesPerSecond;
   private final PrintWriter err;
 
   BackupRun(
       final List<Endpoint> endpoints,
+      final AdminToken token,
       final Path directory,
       final long bytesPerSecond,
       final PrintWriter err) {
     this.endpoints = endpoints;
+    this.token = token;
     this.directory = directory;
     this.bytesPerSecond = bytesPerSecond;
     this.err = err;
@@ -57,10 +61,10 @@ final class BackupRun {
     for (final NodeStatus node : candidates(problems)) {
       try {
         awaitApplied(node.endpoint(), committed);
-        long instance = NodeStatus.takeSnapshot(node.endpoint(), err);
+        long instance = NodeStatus.takeSnapshot(node.endpoint(), token, err);
         while (instance < committed) {
           // Another one was being written already, which began before this command.
-          instance = NodeStatus.takeSnapshot(node.endpoint(), err);
+          instance = NodeStatus.takeSnapshot(node.endpoint(), token, err);
         }
         return fetch(node.endpoint(), instance);
       } catch (final IOException e) {
@@ -159,7 +163,7 @@ final class BackupRun {
 
   private void download(final Endpoint node, final long instance, final Path file)
       throws IOException, InterruptedException {
-    try (NodeStatus.Download download = NodeStatus.openSnapshot(node, instance);
+    try (NodeStatus.Download download = NodeStatus.openSnapshot(node, token, instance);
         Progress progress = new Progress("backup", download.length());
         OutputStream output = output(file)) {
       final InputStream input = download.input();

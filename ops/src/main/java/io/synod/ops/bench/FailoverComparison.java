@@ -13,6 +13,7 @@ import io.synod.ops.Progress;
 import io.synod.ops.UserException;
 import io.synod.ops.process.LocalCluster;
 import io.synod.ops.process.WorkDirectory;
+import io.synod.ops.status.AdminToken;
 import io.synod.ops.status.NodeStatus;
 import io.synod.telemetry.Incident;
 import io.synod.telemetry.IncidentLog;
@@ -153,7 +154,7 @@ final class FailoverComparison {
       final int leader = connection.leaderId();
       final long replied = begin();
       try {
-        NodeStatus.handOver(endpoint(leader), StatusSource.ANY);
+        NodeStatus.handOver(endpoint(leader), new AdminToken(), StatusSource.ANY);
         record(transfers, awaitSuccessor(leader, replied));
         return;
       } catch (final IOException e) {

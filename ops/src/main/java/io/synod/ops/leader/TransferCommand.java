@@ -3,6 +3,7 @@ package io.synod.ops.leader;
 import io.synod.client.Endpoint;
 import io.synod.ops.UserException;
 import io.synod.ops.load.ClusterOptions;
+import io.synod.ops.status.AdminToken;
 import io.synod.ops.status.NodeStatus;
 import io.synod.telemetry.StatusSource;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -29,6 +31,8 @@ import picocli.CommandLine.Spec;
             + " go on there after some milliseconds. A node that is stopped does so by itself.")
 final class TransferCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
+
+  @Mixin private AdminToken token;
 
   @Parameters(
       paramLabel = "HOST:PORT",
@@ -68,7 +72,7 @@ final class TransferCommand implements Callable<Integer> {
       return 0;
     }
     try {
-      final int id = NodeStatus.handOver(leader.endpoint(), successor);
+      final int id = NodeStatus.handOver(leader.endpoint(), token, successor);
       spec.commandLine().getOut().println("node " + id + " leads");
       return 0;
     } catch (final IOException e) {

@@ -2,10 +2,12 @@ package io.synod.ops.snapshot;
 
 import io.synod.client.Endpoint;
 import io.synod.ops.UserException;
+import io.synod.ops.status.AdminToken;
 import io.synod.ops.status.NodeStatus;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -18,6 +20,8 @@ import picocli.CommandLine.Spec;
 final class TakeCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
+  @Mixin private AdminToken token;
+
   @Parameters(paramLabel = "HOST:PORT", description = "The node's status page; not the leader's.")
   private String node;
 
@@ -25,7 +29,7 @@ final class TakeCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     final Endpoint endpoint = Endpoint.parse(node);
     try {
-      final long instance = NodeStatus.takeSnapshot(endpoint, spec.commandLine().getErr());
+      final long instance = NodeStatus.takeSnapshot(endpoint, token, spec.commandLine().getErr());
       spec.commandLine().getOut().println("snapshot of instance " + instance + " is on disk");
       return 0;
     } catch (final IOException e) {

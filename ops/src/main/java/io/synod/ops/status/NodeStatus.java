@@ -143,27 +143,29 @@ public record NodeStatus(
    */
   public static long takeSnapshot(final Endpoint endpoint)
       throws IOException, InterruptedException {
-    return takeSnapshot(endpoint, new PrintWriter(Writer.nullWriter()));
+    return takeSnapshot(endpoint, new AdminToken(), new PrintWriter(Writer.nullWriter()));
   }
 
   /**
    * As {@link #takeSnapshot(Endpoint)}, and says now and then that the node is still at it.
    *
    * @param endpoint of the node's status page.
+   * @param token authorises the request.
    * @param err told so.
    * @return the instance that the snapshot stands for.
    * @throws IOException where the node takes none, with its reason.
    * @throws InterruptedException where this thread is interrupted meanwhile.
    */
-  public static long takeSnapshot(final Endpoint endpoint, final PrintWriter err)
+  public static long takeSnapshot(
+      final Endpoint endpoint, final AdminToken token, final PrintWriter err)
       throws IOException, InterruptedException {
     final long startNs = System.nanoTime();
-    JsonObject answer = post(endpoint, "/snapshot");
+    JsonObject answer = post(endpoint, token, "/snapshot");
     while (!answer.has("instance")) {
       final long waitedS = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNs);
       err.println(endpoint + " is writing its state: " + waitedS + " s");
       err.flush();
-      answer = post(endpoint, "/snapshot");
+      answer = post(endpoint, token, "/snapshot");
     }
     return answer.get("instance").getAsLong();
   }
@@ -172,30 +174,33 @@ public record NodeStatus(
    * Has a leader give the lead to another node, and waits until that one leads.
    *
    * @param endpoint of the leader's status page.
+   * @param token authorises the request.
    * @param successor id of the other node, or {@link StatusSource#ANY}.
    * @return the node that leads then.
    * @throws IOException where the leader leads on, with its reason.
    * @throws InterruptedException where this thread is interrupted meanwhile.
    */
-  public static int handOver(final Endpoint endpoint, final int successor)
+  public static int handOver(final Endpoint endpoint, final AdminToken token, final int successor)
       throws IOException, InterruptedException {
     final String path = successor == StatusSource.ANY ? "/leader" : "/leader/" + successor;
-    return post(endpoint, path).get("leader").getAsInt();
+    return post(endpoint, token, path).get("leader").getAsInt();
   }
 
   /**
    * Opens a snapshot that a node keeps.
    *
    * @param endpoint of its status page.
+   * @param token authorises the request.
    * @param instance of the snapshot.
    * @return its bytes, to be closed.
    * @throws IOException where it gives none, with its reason.
    * @throws InterruptedException where this thread is interrupted meanwhile.
    */
-  public static Download openSnapshot(final Endpoint endpoint, final long instance)
+  public static Download openSnapshot(
+      final Endpoint endpoint, final AdminToken token, final long instance)
       throws IOException, InterruptedException {
     final HttpRequest request =
-        HttpRequest.newBuilder(endpoint.httpUri("/snapshot/" + instance)).build();
+        token.authorise(HttpRequest.newBuilder(endpoint.httpUri("/snapshot/" + instance))).build();
     final HttpResponse<InputStream> response =
         HTTP.send(request, HttpResponse.BodyHandlers.ofInputStream());
     if (response.statusCode() != OK) {
@@ -258,10 +263,11 @@ public record NodeStatus(
     return parse(endpoint, response.body());
   }
 
-  private static JsonObject post(final Endpoint endpoint, final String path)
+  private static JsonObject post(final Endpoint endpoint, final AdminToken token, final String path)
       throws IOException, InterruptedException {
     final HttpRequest request =
-        HttpRequest.newBuilder(endpoint.httpUri(path))
+        token
+            .authorise(HttpRequest.newBuilder(endpoint.httpUri(path)))
             .timeout(POST_TIMEOUT)
             .POST(HttpRequest.BodyPublishers.noBody())
             .build();
