@@ -70,7 +70,7 @@
     <field name="challengeId" id="9" type="int32" description="Challenge that the credentials answer; 0 before any"/>
     <field name="generation" id="12" type="int32" description="Clients that had the session before this one: an earlier one is not let in any more"/>
     <field name="standsBy" id="11" type="uint8" description="1 where another node has let the client in: this one is to know it when it comes to lead; else 0"/>
-    <data name="responseEndpoint" id="7" type="varAsciiEncoding" description="Where the client listens, as address:port; the address is numeric, so that no node waits for a name service"/>
+    <data name="responseEndpoint" id="7" type="varAsciiEncoding" description="Over shared memory, ipc: and the id of the reply stream. Over UDP, 'bound' if the client's response subscription already has an image, else empty; a node never replies to an address named here"/>
     <data name="credentials" id="10" type="varDataEncoding" description="What says who the client is; empty where nothing does"/>
   </sbe:message>
 

@@ -8,6 +8,7 @@ import org.agrona.MutableDirectBuffer;
 /** Sends by an Aeron publication. */
 public final class AeronOutlet implements Outlet {
   private final ExclusivePublication publication;
+  private final Runnable onClose;
   private final BufferClaim claim = new BufferClaim();
 
   /**
@@ -16,7 +17,22 @@ public final class AeronOutlet implements Outlet {
    * @param publication closed with this.
    */
   public AeronOutlet(final ExclusivePublication publication) {
+    this(publication, publication::close);
+  }
+
+  /**
+   * Wraps a publication that has another owner.
+   *
+   * @param publication that sends.
+   * @param onClose called instead of closing the publication.
+   */
+  public AeronOutlet(final ExclusivePublication publication, final Runnable onClose) {
     this.publication = publication;
+    this.onClose = onClose;
+  }
+
+  int sessionId() {
+    return publication.sessionId();
   }
 
   @Override
@@ -71,6 +87,6 @@ public final class AeronOutlet implements Outlet {
 
   @Override
   public void close() {
-    publication.close();
+    onClose.run();
   }
 }

@@ -33,13 +33,10 @@ final class ClientChecks {
       problems.add("ingressEndpoints is required: host:port of at least one node");
     }
     for (final String endpoint : context.ingressEndpoints()) {
-      checkEndpoint(problems, "ingressEndpoints", endpoint, 1);
+      checkEndpoint(problems, "ingressEndpoints", endpoint);
     }
     for (final String endpoint : context.localNodes().keySet()) {
-      checkEndpoint(problems, "localNode", endpoint, 1);
-    }
-    if (!context.responseEndpoint().isEmpty()) {
-      checkEndpoint(problems, "responseEndpoint", context.responseEndpoint(), 0);
+      checkEndpoint(problems, "localNode", endpoint);
     }
     check(
         problems,
@@ -118,9 +115,9 @@ final class ClientChecks {
   }
 
   private static void checkEndpoint(
-      final List<String> problems, final String name, final String endpoint, final int minPort) {
+      final List<String> problems, final String name, final String endpoint) {
     try {
-      if (Endpoint.parse(endpoint).port() < minPort) {
+      if (Endpoint.parse(endpoint).port() == 0) {
         problems.add(name + " needs a port: endpoint=" + endpoint);
       }
     } catch (final IllegalArgumentException e) {

@@ -1,6 +1,5 @@
 package io.synod.client;
 
-import io.aeron.CommonContext;
 import io.synod.wire.MessageKeys;
 import io.synod.wire.MessageSigner;
 import java.nio.file.Path;
@@ -23,7 +22,6 @@ public final class ClientContext {
 
   private long clusterId;
   private List<String> ingressEndpoints = List.of();
-  private String responseEndpoint = "";
   private final Map<String, Path> localNodes = new LinkedHashMap<>();
   private Path aeronDirectory;
   private boolean sharedDriver;
@@ -86,24 +84,16 @@ public final class ClientContext {
   }
 
   /**
-   * Sets where this client listens.
+   * Has no effect. A node replies to the address from which the client's datagrams arrive.
    *
-   * @param endpoint address of this host as the nodes reach it, and port; port 0 lets the system
-   *     choose. Empty, the default, for the address by which this host reaches the nodes.
+   * @param ignoredEndpoint not used.
    * @return this.
+   * @deprecated remove the call; clients behind NAT need no setting.
    */
-  public ClientContext responseEndpoint(final String endpoint) {
-    responseEndpoint = endpoint;
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // The annotation is not a dependency of this library.
+  public ClientContext responseEndpoint(final String ignoredEndpoint) {
     return this;
-  }
-
-  /**
-   * Where this client listens.
-   *
-   * @return the endpoint.
-   */
-  public String responseEndpoint() {
-    return responseEndpoint;
   }
 
   /**
@@ -533,11 +523,6 @@ public final class ClientContext {
           "the client cannot run with these settings:\n  " + String.join("\n  ", problems));
     }
     return this;
-  }
-
-  /** The channel to a node. */
-  String ingressChannel(final String endpoint) {
-    return CommonContext.UDP_CHANNEL + "?endpoint=" + endpoint + "|" + channelSettings();
   }
 
   /** Of every channel to a node. */

@@ -1,25 +1,16 @@
 package io.synod.client;
 
 import io.aeron.Aeron;
-import io.aeron.ChannelUri;
-import io.aeron.CommonContext;
-import io.aeron.Subscription;
-import io.aeron.UnavailableImageHandler;
 import io.synod.driver.DriverGuard;
 import io.synod.driver.ExternalDriverClock;
 import io.synod.driver.InvokedDriver;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
-import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentInvoker;
-import org.agrona.concurrent.YieldingIdleStrategy;
 
 /** The client's Aeron, with a media driver of its own unless another process has one. */
 public final class ClientDriver implements AutoCloseable {
   private static final int LATE_TURNS = 1024;
   private static final int MOST_ANSWERS = 256;
-  private static final long RESOLVE_NS = TimeUnit.SECONDS.toNanos(5);
 
   /** Null where the driver is another process's. */
   private final EmbeddedDriver driver;
@@ -41,10 +32,7 @@ public final class ClientDriver implements AutoCloseable {
     if (context.aeronDirectory() != null) {
       driver = null;
     } else {
-      driver =
-          context.sharedDriver()
-              ? EmbeddedDriver.share()
-              : EmbeddedDriver.own(!hasAddressesOnly(context));
+      driver = context.sharedDriver() ? EmbeddedDriver.share() : EmbeddedDriver.own();
     }
     guard = driver == null ? DriverGuard.external() : driver.guard();
     final AgentInvoker driverInvoker = driver == null ? null : driver.invoker();
@@ -123,30 +111,6 @@ public final class ClientDriver implements AutoCloseable {
         : driver.search(context);
   }
 
-  /** Opens the stream on which nodes answer. */
-  Subscription subscribe(final Endpoint endpoint, final UnavailableImageHandler ended) {
-    return aeron.addSubscription(
-        CommonContext.UDP_CHANNEL + "?endpoint=" + numeric(endpoint),
-        ClientStreams.EGRESS,
-        null,
-        ended);
-  }
-
-  /** Where a subscription is heard, with the port that the system chose. */
-  String resolved(final Subscription subscription) {
-    final long deadlineNs = System.nanoTime() + RESOLVE_NS;
-    while (System.nanoTime() - deadlineNs < 0) {
-      invoke();
-      final String channel = subscription.tryResolveChannelEndpointPort();
-      if (channel != null) {
-        return ChannelUri.parse(channel).get(CommonContext.ENDPOINT_PARAM_NAME);
-      }
-      YieldingIdleStrategy.INSTANCE.idle();
-    }
-    throw new IllegalStateException(
-        "the system gave no port to listen on: channel=" + subscription.channel());
-  }
-
   @Override
   public void close() {
     CloseHelper.quietCloseAll(aeron, driver);
@@ -176,23 +140,5 @@ public final class ClientDriver implements AutoCloseable {
       throw e;
     }
     throw new IllegalStateException(error);
-  }
-
-  private static boolean hasAddressesOnly(final ClientContext context) {
-    return context.ingressEndpoints().stream().map(Endpoint::parse).allMatch(Endpoint::isNumeric);
-  }
-
-  private static Endpoint numeric(final Endpoint endpoint) {
-    if (endpoint.isNumeric()) {
-      return endpoint;
-    }
-    try {
-      final String address = InetAddress.getByName(endpoint.host()).getHostAddress();
-      return new Endpoint(
-          address.indexOf(':') < 0 ? address : "[" + address + "]", endpoint.port());
-    } catch (final UnknownHostException e) {
-      throw new IllegalArgumentException(
-          "responseEndpoint names no host that is known: host=" + endpoint.host(), e);
-    }
   }
 }

@@ -2,8 +2,6 @@ package io.synod.client;
 
 import io.aeron.FragmentAssembler;
 import io.aeron.Image;
-import io.aeron.Subscription;
-import io.aeron.UnavailableImageHandler;
 import io.aeron.logbuffer.Header;
 import io.synod.codec.client.AliveDecoder;
 import io.synod.codec.client.ChallengeDecoder;
@@ -18,11 +16,10 @@ import io.synod.wire.DropReason;
 import io.synod.wire.MessageKeys;
 import io.synod.wire.MessageSigner;
 import io.synod.wire.SignatureCheck;
-import java.util.function.Function;
 import org.agrona.DirectBuffer;
 
 /**
- * Polls what nodes send to this client, checks it and hands it on. What is damaged, malformed, or
+ * Takes what nodes send to this client, checks it and hands it on. What is damaged, malformed, or
  * for another client, is counted and dropped.
  */
 public final class EgressAdapter {
@@ -37,7 +34,6 @@ public final class EgressAdapter {
   private final PushDecoder push = new PushDecoder();
   private final ChallengeDecoder challenge = new ChallengeDecoder();
   private final FragmentAssembler assembler = new FragmentAssembler(this::onMessage);
-  private final Subscription subscription;
   private final EgressHandler handler;
   private final SignatureCheck signatures;
   private final long clusterId;
@@ -56,25 +52,11 @@ public final class EgressAdapter {
    */
   public EgressAdapter(
       final EgressHandler handler, final SessionToken session, final MessageKeys keys) {
-    this(ended -> null, handler, session, keys);
-  }
-
-  EgressAdapter(
-      final Function<UnavailableImageHandler, Subscription> subscriptions,
-      final EgressHandler handler,
-      final SessionToken session,
-      final MessageKeys keys) {
     signatures = keys == null ? null : new SignatureCheck(keys, session.clusterId());
     this.handler = handler;
     clusterId = session.clusterId();
     clientId = session.clientId();
     sessionId = session.sessionId();
-    subscription = subscriptions.apply(this::onStreamEnded);
-  }
-
-  /** What nodes send to this client. */
-  Subscription subscription() {
-    return subscription;
   }
 
   /**
@@ -86,13 +68,9 @@ public final class EgressAdapter {
     sessionId = id;
   }
 
-  int poll(final int limit) {
-    return subscription.poll(assembler, limit);
-  }
-
-  /** Takes what a node of this host sends. */
-  int poll(final LocalNode node, final int limit) {
-    return node.poll(assembler, limit);
+  /** Receives the fragments of all reply streams. */
+  FragmentAssembler assembler() {
+    return assembler;
   }
 
   /** Sets the guard that is told about streams that carry valid messages. */

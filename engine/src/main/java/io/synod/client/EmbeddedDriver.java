@@ -50,8 +50,9 @@ final class EmbeddedDriver implements AutoCloseable {
   private final OwnedDirectory directory;
   private final MediaDriver driver;
 
-  private EmbeddedDriver(final ThreadingMode mode, final boolean hasHelper) {
-    final MediaDriver.Context context = context(mode).asyncExecutorEnabled(hasHelper);
+  private EmbeddedDriver(final ThreadingMode mode) {
+    // The driver needs no helper thread, because HostLookup resolves all names for it.
+    final MediaDriver.Context context = context(mode).asyncExecutorEnabled(false);
     final long neededBytes = HostLimits.driverBytes(context) + MIN_STREAM_BYTES;
     directory = OwnedDirectory.unique(HostLimits.parentWithSpace(neededBytes), "client");
     try {
@@ -63,14 +64,9 @@ final class EmbeddedDriver implements AutoCloseable {
     }
   }
 
-  /**
-   * A driver for one client.
-   *
-   * @param asksNames whether nodes have names: then a helper asks for their addresses, as the
-   *     client must not wait for that. Without it, a stream is opened some milliseconds sooner.
-   */
-  static EmbeddedDriver own(final boolean asksNames) {
-    return new EmbeddedDriver(ThreadingMode.INVOKER, asksNames);
+  /** A driver for one client. */
+  static EmbeddedDriver own() {
+    return new EmbeddedDriver(ThreadingMode.INVOKER);
   }
 
   /**
@@ -79,7 +75,7 @@ final class EmbeddedDriver implements AutoCloseable {
   static EmbeddedDriver share() {
     synchronized (EmbeddedDriver.class) {
       if (shared == null) {
-        shared = new EmbeddedDriver(ThreadingMode.SHARED, false);
+        shared = new EmbeddedDriver(ThreadingMode.SHARED);
       }
       sharers++;
       return shared;

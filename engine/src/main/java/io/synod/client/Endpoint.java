@@ -53,6 +53,18 @@ public record Endpoint(String host, int port) {
   }
 
   /**
+   * Creates a numeric endpoint.
+   *
+   * @param address IPv4 or IPv6; the scope of an IPv6 address is dropped.
+   * @param port from 0 to 65535.
+   * @return the endpoint.
+   */
+  public static Endpoint of(final InetAddress address, final int port) {
+    final String host = address.getHostAddress().replaceFirst("%.*", "");
+    return new Endpoint(host.indexOf(':') < 0 ? host : "[" + host + "]", port);
+  }
+
+  /**
    * Whether the host is an address, so that nobody needs to ask a name service.
    *
    * @return false for a name.

@@ -84,7 +84,7 @@ public final class IngressPublisher {
    *
    * @param publication to the node.
    * @param attempt ascending number of the request.
-   * @param responseEndpoint where the client listens, as address:port.
+   * @param responseEndpoint as the Connect message in client.xml describes it.
    * @param challengeId names the challenge that the credentials answer; 0 before any.
    * @param credentials what says who the client is, up to {@link Credentials#MAX_LENGTH} bytes.
    * @param standsBy whether another node has let the client in.

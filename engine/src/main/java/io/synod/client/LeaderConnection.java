@@ -1,8 +1,10 @@
 package io.synod.client;
 
 import io.aeron.Aeron;
+import io.aeron.UnavailableImageHandler;
 import io.aeron.exceptions.AeronException;
 import io.aeron.exceptions.RegistrationException;
+import io.aeron.logbuffer.FragmentHandler;
 import io.synod.codec.client.Refusal;
 import io.synod.wire.MessageSigner;
 import java.time.Instant;
@@ -101,7 +103,7 @@ final class LeaderConnection {
       "no node has answered yet: are they up, and has this client their clusterId, and their key if there is one?";
   private boolean isUnwelcome;
   private boolean isClosed;
-  private String responseEndpoint;
+  private UnavailableImageHandler egressEnded;
   private int streamId;
   private boolean isStreamEnded;
   private long nowNs;
@@ -144,9 +146,9 @@ final class LeaderConnection {
     choice = new NodeChoice(endpoints, links, driver.search(context), suspicionNs);
   }
 
-  /** Begins to look for the leader, which is to answer to an endpoint of this client. */
-  void start(final long nowNs, final String responseEndpoint) {
-    this.responseEndpoint = responseEndpoint;
+  /** Begins to look for the leader, and names who is told when a reply stream ends. */
+  void start(final long nowNs, final UnavailableImageHandler egressEnded) {
+    this.egressEnded = egressEnded;
     this.nowNs = nowNs;
     nextStepNs = nowNs;
     refusedNs = nowNs - 2 * REFUSAL_STANDS_NS;
@@ -172,6 +174,12 @@ final class LeaderConnection {
 
   /** Why there is no connection, in words. */
   String problem() {
+    for (int i = 0; i < links.size() && !isUnwelcome; i++) {
+      final String unresolved = links.get(i).addressProblem();
+      if (!unresolved.isEmpty()) {
+        return problem + " (" + unresolved + ")";
+      }
+    }
     return problem;
   }
 
@@ -183,6 +191,15 @@ final class LeaderConnection {
   /** The publication to the leader; only while connected. */
   Outlet publication() {
     return leader.outlet();
+  }
+
+  /** Polls the messages of all linked nodes. The handler may close links. */
+  int poll(final FragmentHandler handler, final int limit) {
+    int fragments = 0;
+    for (int i = 0; i < links.size(); i++) {
+      fragments += links.get(i).poll(handler, limit);
+    }
+    return fragments;
   }
 
   int doWork(final long nowNs) {
@@ -451,7 +468,7 @@ final class LeaderConnection {
   }
 
   private int ask(final NodeLink link) {
-    if (link.isCut()) {
+    if (link.isBroken(nowNs)) {
       links.remove(link);
       link.close();
       return 1;
@@ -465,7 +482,8 @@ final class LeaderConnection {
       note(
           "the node at "
               + link.endpoint()
-              + " does not answer: is it up, is this client reached by it, and has it the key if there is one?");
+              + " does not answer: is it up, are that UDP port and the next one open, and does this"
+              + " client have the right clusterId and key?");
       return 1;
     }
     try {
@@ -486,17 +504,19 @@ final class LeaderConnection {
   }
 
   private void open(final String endpoint) {
-    final Way way = wayTo(endpoint);
-    if (way == null) {
-      return;
-    }
     try {
+      final Way way = wayTo(endpoint);
+      if (way == null) {
+        return;
+      }
       final NodeLink link = new NodeLink(endpoint, way, context.credentials(), signer);
       link.begin(attempts.next(), nowNs);
       links.add(link);
     } catch (final AeronException e) {
       // Its commands queue up where many clients share it on a busy host. It is tried again.
       note("the media driver opens no way to " + endpoint + ": " + e.getMessage());
+    } catch (final IllegalArgumentException e) {
+      note("cannot connect to " + endpoint + ": " + e.getMessage());
     }
   }
 
@@ -512,8 +532,7 @@ final class LeaderConnection {
         return way;
       }
     }
-    return new Way(
-        aeron, context.ingressChannel(endpoint), ClientStreams.INGRESS, responseEndpoint);
+    return new NetworkWay(aeron, Endpoint.parse(endpoint), context.channelSettings(), egressEnded);
   }
 
   /**

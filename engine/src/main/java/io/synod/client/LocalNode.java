@@ -72,7 +72,7 @@ final class LocalNode implements AutoCloseable {
                   .subscriberErrorHandler(ClientDriver::rethrow));
       final int stream = SharedMemory.anyEgress();
       egressId = aeron.asyncAddSubscription(CommonContext.IPC_CHANNEL, stream, null, ended);
-      return new Way(aeron, channel, SharedMemory.ingress(endpoint), SharedMemory.endpoint(stream));
+      return new LocalWay(aeron, channel, SharedMemory.ingress(endpoint), stream);
     } catch (final AeronException e) {
       // It has just ended, or just begins.
       close();

@@ -1,10 +1,9 @@
 package io.synod.client;
 
-import io.aeron.Aeron;
-import io.aeron.CommonContext;
 import io.aeron.ExclusivePublication;
 import io.aeron.exceptions.AeronException;
 import io.aeron.exceptions.RegistrationException;
+import io.aeron.logbuffer.FragmentHandler;
 import io.synod.wire.MessageSigner;
 import java.util.concurrent.TimeUnit;
 
@@ -19,7 +18,6 @@ final class NodeLink {
   /** Nodes forget within two seconds who only waits. */
   private static final long MOST_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  private static final long NONE = Aeron.NULL_VALUE;
   private static final byte[] NO_CHALLENGE = {};
   private static final int NOBODY = 0;
 
@@ -27,7 +25,8 @@ final class NodeLink {
   private final Way way;
   private final Credentials credentials;
   private final MessageSigner signer;
-  private long registrationId;
+  private boolean hasFailed;
+  private boolean isResolving;
   private ExclusivePublication publication;
   private Outlet outlet;
   private long attempt;
@@ -38,7 +37,7 @@ final class NodeLink {
   private byte[] answer;
   private long nextAskNs;
   private long intervalNs;
-  private final long startNs = System.nanoTime();
+  private long startNs = System.nanoTime();
   private long openingNs;
   private long heardNs;
   private int nodeId = NOBODY;
@@ -60,7 +59,7 @@ final class NodeLink {
     this.way = way;
     this.credentials = credentials;
     this.signer = signer;
-    registrationId = way.aeron().asyncAddExclusivePublication(way.channel(), way.streamId());
+    isResolving = way.isResolving();
   }
 
   String endpoint() {
@@ -78,7 +77,7 @@ final class NodeLink {
 
   /** Whether messages to the node stay in this host's memory. */
   boolean isLocal() {
-    return way.channel().startsWith(CommonContext.IPC_CHANNEL);
+    return way.isLocal();
   }
 
   /** The number that answers to this client's last question name. */
@@ -96,14 +95,24 @@ final class NodeLink {
     return publication != null && publication.isConnected();
   }
 
-  /** Whether the media driver has ended: it never opens again. */
-  boolean isCut() {
-    return way.aeron().isClosed();
+  /** Returns true if this link will never work again and must be replaced. */
+  boolean isBroken(final long nowNs) {
+    return way.isBroken(nowNs);
+  }
+
+  /** Returns why the node's address is not known yet, or an empty string if it is. */
+  String addressProblem() {
+    return way.addressProblem();
+  }
+
+  /** Polls the node's messages. */
+  int poll(final FragmentHandler handler, final int limit) {
+    return way.poll(handler, limit);
   }
 
   /** Whether the media driver has yet to open it. */
   boolean isOpening() {
-    return publication == null && registrationId != NONE;
+    return publication == null && !hasFailed && !isResolving;
   }
 
   /** How long the media driver took to open it; 0 before that. */
@@ -163,7 +172,7 @@ final class NodeLink {
    * @throws RegistrationException once, where nothing can be sent to the endpoint.
    */
   int ask(final IngressPublisher publisher, final boolean standsBy, final long nowNs) {
-    if (publication == null && !open()) {
+    if (publication == null && !open(nowNs)) {
       // It is not the node that is slow.
       heardNs = isOpening() ? nowNs : heardNs;
       return 0;
@@ -181,34 +190,35 @@ final class NodeLink {
 
   void close() {
     try {
-      if (publication != null) {
-        publication.close();
-      } else if (registrationId != NONE) {
-        way.aeron().asyncRemovePublication(registrationId);
-      }
+      way.close();
     } catch (final AeronException ignored) {
       // The media driver is gone, or takes no more commands now: it goes when the client closes.
     }
   }
 
-  private boolean open() {
-    if (registrationId == NONE) {
+  private boolean open(final long nowNs) {
+    if (hasFailed) {
       return false;
     }
     try {
-      publication = way.aeron().getExclusivePublication(registrationId);
+      publication = way.open(nowNs);
+      if (isResolving) {
+        // A slow name service must not be mistaken for a slow media driver.
+        isResolving = way.isResolving();
+        startNs = System.nanoTime();
+      }
       if (publication == null) {
         return false;
       }
       openingNs = System.nanoTime() - startNs;
-      outlet = SignedOutlet.of(publication, signer, ClientStreams.INGRESS);
+      outlet = SignedOutlet.of(new AeronOutlet(publication), signer, ClientStreams.INGRESS);
       return true;
     } catch (final RegistrationException e) {
-      registrationId = NONE;
+      hasFailed = true;
       throw e;
     } catch (final AeronException e) {
       // The media driver has gone, and the node is as good as silent.
-      registrationId = NONE;
+      hasFailed = true;
       return false;
     }
   }

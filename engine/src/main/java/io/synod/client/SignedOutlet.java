@@ -1,6 +1,5 @@
 package io.synod.client;
 
-import io.aeron.ExclusivePublication;
 import io.synod.wire.MessageSigner;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -30,17 +29,16 @@ public final class SignedOutlet implements Outlet {
   /**
    * Sends by an Aeron publication, and signs where there are keys.
    *
-   * @param publication closed with the outlet.
+   * @param outlet of the publication.
    * @param signer null where nothing is signed.
    * @param streamId one of {@link ClientStreams}, whatever stream it is to Aeron.
    * @return the outlet.
    */
   public static Outlet of(
-      final ExclusivePublication publication, final MessageSigner signer, final int streamId) {
-    final Outlet outlet = new AeronOutlet(publication);
+      final AeronOutlet outlet, final MessageSigner signer, final int streamId) {
     return signer == null
         ? outlet
-        : new SignedOutlet(outlet, signer, stream(streamId, publication.sessionId()));
+        : new SignedOutlet(outlet, signer, stream(streamId, outlet.sessionId()));
   }
 
   /**

@@ -88,13 +88,7 @@ public final class SynodClient implements AutoCloseable {
       commands = new CommandStream(context, connection, publisher);
       queries = new OpenQueries(context, connection, publisher, answers);
       calls = new BlockingCalls(this, connection, commands, queries);
-      final Endpoint response = ResponseEndpoint.of(context);
-      egress =
-          new EgressAdapter(
-              ended -> driver.subscribe(response, ended),
-              new Egress(),
-              session.token(),
-              context.keys());
+      egress = new EgressAdapter(new Egress(), session.token(), context.keys());
       egress.guard(driver.guard());
       context
           .localNodes()
@@ -103,7 +97,7 @@ public final class SynodClient implements AutoCloseable {
                   localNodes.add(
                       new LocalNode(
                           endpoint, directory, context.channelSettings(), egress::onStreamEnded)));
-      connection.start(System.nanoTime(), driver.resolved(egress.subscription()));
+      connection.start(System.nanoTime(), egress::onStreamEnded);
     } catch (final RuntimeException e) {
       driver.close();
       throw e;
@@ -461,9 +455,9 @@ public final class SynodClient implements AutoCloseable {
     final boolean isLate = nowNs - workedNs > LATE_NS;
     workedNs = nowNs;
     work += isLate ? driver.catchUp() : driver.invoke(nowNs, hasOffered || work > 0);
-    int fragments = egress.poll(isLate ? LATE_POLL_LIMIT : POLL_LIMIT);
+    int fragments = connection.poll(egress.assembler(), isLate ? LATE_POLL_LIMIT : POLL_LIMIT);
     for (int i = 0; i < localNodes.size(); i++) {
-      fragments += egress.poll(localNodes.get(i), POLL_LIMIT);
+      fragments += localNodes.get(i).poll(egress.assembler(), POLL_LIMIT);
     }
     work += fragments;
     if (closed) {

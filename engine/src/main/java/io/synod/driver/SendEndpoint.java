@@ -2,7 +2,9 @@ package io.synod.driver;
 
 import io.aeron.driver.DriverConductorProxy;
 import io.aeron.driver.MediaDriver;
+import io.aeron.driver.SendChannelEndpointSupplier;
 import io.aeron.driver.media.UdpChannel;
+import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.NakFlyweight;
@@ -12,7 +14,9 @@ import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 
@@ -31,9 +35,13 @@ final class SendEndpoint extends GuardedSendEndpoint {
   private final NakFlyweight request = new NakFlyweight();
   private final UnsafeBuffer datagram = new UnsafeBuffer();
   private final BooleanSupplier isHeard;
+  private final AtomicCounter shortSends;
   private DriverConductorProxy conductor;
   private boolean isPaused;
   private long resumeNs;
+
+  /** Decides which status messages are acted on. Null admits all. */
+  private BiPredicate<StatusMessageFlyweight, InetSocketAddress> filter;
 
   SendEndpoint(
       final UdpChannel channel,
@@ -43,6 +51,38 @@ final class SendEndpoint extends GuardedSendEndpoint {
       final BooleanSupplier isHeard) {
     super(channel, status, context, guard);
     this.isHeard = isHeard;
+    shortSends = context.systemCounters().get(SystemCounterDescriptor.SHORT_SENDS);
+  }
+
+  /**
+   * Installs a filter on the selected sockets of a driver that {@link DriverSockets} configured.
+   */
+  static MediaDriver.Context restrict(
+      final MediaDriver.Context context,
+      final Predicate<UdpChannel> selected,
+      final BiPredicate<StatusMessageFlyweight, InetSocketAddress> filter) {
+    final SendChannelEndpointSupplier senders = context.sendChannelEndpointSupplier();
+    return context.sendChannelEndpointSupplier(
+        (channel, status, of) -> {
+          final SendEndpoint sender = (SendEndpoint) senders.newInstance(channel, status, of);
+          sender.filter = selected.test(channel) ? filter : sender.filter;
+          return sender;
+        });
+  }
+
+  /**
+   * Sends a datagram of a response stream. All clients share this socket, so it must not pause. A
+   * send error counts as a lost datagram, which the client asks for again.
+   */
+  @Override
+  public int send(final ByteBuffer buffer, final InetSocketAddress address) {
+    final int length = buffer.remaining();
+    try {
+      return sendDatagramChannel.send(buffer, address);
+    } catch (final IOException e) {
+      shortSends.increment();
+      return length;
+    }
   }
 
   /**
@@ -54,7 +94,10 @@ final class SendEndpoint extends GuardedSendEndpoint {
     if (connectAddress == null
         || sendDatagramChannel == null
         || !sendDatagramChannel.isConnected()) {
-      return super.send(buffer);
+      final int length = buffer.remaining();
+      final int sent = super.send(buffer);
+      // After a failure for one feed subscriber, Aeron would repeat the datagram to all of them.
+      return udpChannel.isDynamicControlMode() ? length : sent;
     }
     if (isPaused && System.nanoTime() - resumeNs < 0) {
       return 0;
@@ -104,7 +147,9 @@ final class SendEndpoint extends GuardedSendEndpoint {
       final InetSocketAddress source,
       final DriverConductorProxy proxy) {
     conductor = proxy;
-    super.onStatusMessage(message, buffer, length, source, proxy);
+    if (filter == null || filter.test(message, source)) {
+      super.onStatusMessage(message, buffer, length, source, proxy);
+    }
   }
 
   /** Hands over what most datagrams are; false where the driver is to do it. */
@@ -114,7 +159,7 @@ final class SendEndpoint extends GuardedSendEndpoint {
     }
     switch (FrameDescriptor.frameType(datagram, 0)) {
       case HeaderFlyweight.HDR_TYPE_SM ->
-          super.onStatusMessage(report, datagram, length, source, conductor);
+          onStatusMessage(report, datagram, length, source, conductor);
       case HeaderFlyweight.HDR_TYPE_NAK -> onNakMessage(request, datagram, length, source);
       default -> {
         return false;

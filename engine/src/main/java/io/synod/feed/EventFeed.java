@@ -94,7 +94,7 @@ public final class EventFeed implements AutoCloseable {
             new EventRequests(settings.clusterId(), settings.others()),
             PATIENCE_NS,
             new Keeper());
-    page = new FeedPage(settings.clusterId(), settings.channel(), queue, order);
+    page = new FeedPage(settings.clusterId(), settings.advertisedChannel(), queue, order);
     thread.start();
   }
 

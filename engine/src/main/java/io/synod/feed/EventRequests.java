@@ -1,5 +1,7 @@
 package io.synod.feed;
 
+import io.synod.client.Endpoint;
+import io.synod.client.HostLookup;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -25,6 +27,9 @@ final class EventRequests {
 
   /** The client's own ends with the first bytes of an answer. */
   private static final int WHOLE_TIMEOUT_S = 10;
+
+  /** After this time the next node is asked. The look-up continues in the background. */
+  private static final long LOOKUP_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private static final int OK = 200;
   private static final int NOT_FOUND = 404;
@@ -53,9 +58,15 @@ final class EventRequests {
 
   private final long clusterId;
   private final List<String> endpoints;
+  private final List<HostLookup> lookups;
   private HttpClient client;
   private CompletableFuture<HttpResponse<byte[]>> open;
   private int node;
+
+  /** The path of a request that waits for its node's address, or null. */
+  private String waitingPath;
+
+  private long askedNs;
 
   /**
    * Prepares.
@@ -66,6 +77,7 @@ final class EventRequests {
   EventRequests(final long clusterId, final List<String> endpoints) {
     this.clusterId = clusterId;
     this.endpoints = endpoints;
+    lookups = endpoints.stream().map(Endpoint::parse).map(HostLookup::new).toList();
   }
 
   int nodes() {
@@ -83,15 +95,27 @@ final class EventRequests {
   }
 
   boolean isOpen() {
-    return open != null;
+    return open != null || waitingPath != null;
   }
 
   /** Asks for the events from a number on; 0 to be told where the feed stands. */
   void ask(final long from) {
+    waitingPath = FeedPage.PATH + "?from=" + from;
+    askedNs = System.nanoTime();
+    sendIfResolved(askedNs);
+  }
+
+  /** The URI has a numeric host, because {@link URI} rejects names with an underscore. */
+  private void sendIfResolved(final long nowNs) {
+    final Endpoint address = lookups.get(node).address(nowNs);
+    if (address == null) {
+      return;
+    }
     if (client == null) {
       client = HttpClient.newBuilder().connectTimeout(CONNECT_TIMEOUT).build();
     }
-    final URI page = URI.create("http://" + endpoints.get(node) + FeedPage.PATH + "?from=" + from);
+    final URI page = URI.create("http://" + address + waitingPath);
+    waitingPath = null;
     open =
         client
             .sendAsync(HttpRequest.newBuilder(page).timeout(TIMEOUT).build(), EventRequests::body)
@@ -129,6 +153,9 @@ final class EventRequests {
 
   /** The answer, once; null while there is none. */
   Answer poll() {
+    if (waitingPath != null) {
+      return awaitAddress(System.nanoTime());
+    }
     if (!open.isDone()) {
       return null;
     }
@@ -136,6 +163,16 @@ final class EventRequests {
     open = null;
     return done.handle((response, thrown) -> thrown == null ? read(response) : failed(thrown))
         .join();
+  }
+
+  private Answer awaitAddress(final long nowNs) {
+    sendIfResolved(nowNs);
+    final HostLookup lookup = lookups.get(node);
+    if (waitingPath == null || (!lookup.hasFailed() && nowNs - askedNs < LOOKUP_TIMEOUT_NS)) {
+      return null;
+    }
+    waitingPath = null;
+    return new Answer(0, NOTHING, "", lookup.problem(), false);
   }
 
   private Answer read(final HttpResponse<byte[]> response) {

@@ -12,6 +12,7 @@ import java.util.List;
  * @param reserveBytes left free on the disk.
  * @param maxEventLength longest event in bytes.
  * @param channel Aeron channel on which events are published; empty for none.
+ * @param advertisedChannel the same channel with the address at which subscribers reach the node.
  * @param aeronDirectory of another process' media driver; null for one of the feed's own.
  * @param others status pages of the nodes that may have what is missing here, as host:port.
  */
@@ -22,5 +23,6 @@ public record FeedSettings(
     long reserveBytes,
     int maxEventLength,
     String channel,
+    String advertisedChannel,
     Path aeronDirectory,
     List<String> others) {}

@@ -1,8 +1,6 @@
 package io.synod.feed;
 
 import io.aeron.Aeron;
-import io.aeron.ChannelUri;
-import io.aeron.CommonContext;
 import io.aeron.ControlledFragmentAssembler;
 import io.aeron.Image;
 import io.aeron.Subscription;
@@ -11,11 +9,7 @@ import io.aeron.logbuffer.Header;
 import io.synod.client.ClientContext;
 import io.synod.client.ClientDriver;
 import io.synod.client.ClientStreams;
-import io.synod.client.Endpoint;
 import io.synod.driver.StreamLimits;
-import java.io.IOException;
-import java.net.DatagramSocket;
-import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -55,6 +49,13 @@ public final class FeedSubscriber implements AutoCloseable {
   private long opening = Aeron.NULL_VALUE;
 
   private String channel = "";
+
+  /** Null if the node that is followed has no live stream. */
+  private LiveChannel liveChannel;
+
+  /** The resolved channel of the subscription, or an empty string. */
+  private String subscribed = "";
+
   private String problem = "no node has answered yet";
   private long heardNs;
   private long followedNs;
@@ -111,9 +112,8 @@ public final class FeedSubscriber implements AutoCloseable {
       onAnswer(answer, nowNs);
       work++;
     }
-    if (opening != Aeron.NULL_VALUE) {
-      live = driver.aeron().getSubscription(opening);
-      opening = live == null ? opening : Aeron.NULL_VALUE;
+    if (liveChannel != null && (live == null || !live.isConnected())) {
+      subscribe(nowNs);
     }
     if (live != null && !order.isMissing()) {
       work += live.controlledPoll(assembler, LIMIT);
@@ -184,47 +184,39 @@ public final class FeedSubscriber implements AutoCloseable {
   }
 
   private void follow(final String newChannel) {
-    CloseHelper.close(live);
-    live = null;
-    if (opening != Aeron.NULL_VALUE) {
-      driver.aeron().asyncRemoveSubscription(opening);
-      opening = Aeron.NULL_VALUE;
-    }
+    unsubscribe();
     channel = newChannel;
-    if (!channel.isEmpty()) {
+    liveChannel = channel.isEmpty() ? null : new LiveChannel(channel);
+  }
+
+  /** Subscribes when the channel's host is known, and again if its address changes. */
+  private void subscribe(final long nowNs) {
+    final String resolved = liveChannel.resolve(nowNs);
+    if (resolved != null && !resolved.equals(subscribed)) {
+      unsubscribe();
+      subscribed = resolved;
       opening =
           driver
               .aeron()
               .asyncAddSubscription(
-                  own(channel),
+                  resolved,
                   ClientStreams.FEED,
                   null,
                   image -> assembler.freeSessionBuffer(image.sessionId()));
     }
-  }
-
-  /** The channel as a subscriber has it. */
-  private String own(final String published) {
-    final ChannelUri uri = ChannelUri.parse(published);
-    if (uri.isIpc()) {
-      // So that who does not poll holds nobody up.
-      uri.put(CommonContext.TETHER_PARAM_NAME, "false");
-    } else if (!uri.containsKey(CommonContext.ENDPOINT_PARAM_NAME)) {
-      final Endpoint node = Endpoint.parse(uri.get(CommonContext.MDC_CONTROL_PARAM_NAME));
-      uri.put(CommonContext.ENDPOINT_PARAM_NAME, addressTowards(node) + ":0");
+    if (opening != Aeron.NULL_VALUE) {
+      live = driver.aeron().getSubscription(opening);
+      opening = live == null ? opening : Aeron.NULL_VALUE;
     }
-    return uri.toString();
   }
 
-  /** This host's address on the way to another. */
-  private static String addressTowards(final Endpoint other) {
-    try (DatagramSocket socket = new DatagramSocket()) {
-      // Sends nothing.
-      socket.connect(new InetSocketAddress(other.host(), other.port()));
-      final String address = socket.getLocalAddress().getHostAddress();
-      return address.indexOf(':') < 0 ? address : "[" + address + "]";
-    } catch (final IOException e) {
-      throw new IllegalStateException("there is no way to " + other + ": " + e.getMessage(), e);
+  private void unsubscribe() {
+    CloseHelper.close(live);
+    live = null;
+    subscribed = "";
+    if (opening != Aeron.NULL_VALUE) {
+      driver.aeron().asyncRemoveSubscription(opening);
+      opening = Aeron.NULL_VALUE;
     }
   }
 

@@ -3,21 +3,26 @@ package io.synod.node;
 import io.aeron.Aeron;
 import io.aeron.CommonContext;
 import io.aeron.ExclusivePublication;
+import io.synod.client.AeronOutlet;
 import io.synod.client.ClientStreams;
 import io.synod.client.Outlet;
 import io.synod.client.SharedMemory;
 import io.synod.client.SignedOutlet;
 import io.synod.wire.MessageSigner;
+import org.agrona.collections.Long2ObjectHashMap;
 
-/** Answers clients by Aeron publications. */
+/** Answers clients by Aeron publications: over shared memory, or over a {@link ResponseRoute}. */
 final class AeronOutlets implements Outlets {
   private final Aeron aeron;
-  private final String channelSettings;
+  private final ResponseRoutes routes;
+  private final String localChannel;
   private final MessageSigner signer;
+  private final Long2ObjectHashMap<ResponseRoute> requested = new Long2ObjectHashMap<>();
 
-  AeronOutlets(final NodeContext context, final Aeron aeron) {
+  AeronOutlets(final NodeContext context, final Aeron aeron, final ResponseRoutes routes) {
     this.aeron = aeron;
-    channelSettings = EgressPublisher.channelSettings(context);
+    this.routes = routes;
+    localChannel = CommonContext.IPC_CHANNEL + "?" + EgressPublisher.channelSettings(context);
     signer =
         context.keys() == null
             ? null
@@ -26,23 +31,37 @@ final class AeronOutlets implements Outlets {
 
   @Override
   public long open(final String endpoint) {
-    final int local = SharedMemory.egress(endpoint);
-    return local == 0
-        ? aeron.asyncAddExclusivePublication(
-            CommonContext.UDP_CHANNEL + "?endpoint=" + endpoint + "|" + channelSettings,
-            ClientStreams.EGRESS)
-        : aeron.asyncAddExclusivePublication(
-            CommonContext.IPC_CHANNEL + "?" + channelSettings, local);
+    final ResponseRoute route = routes.find(endpoint);
+    if (route == null) {
+      return aeron.asyncAddExclusivePublication(localChannel, SharedMemory.egress(endpoint));
+    }
+    final long id = aeron.nextCorrelationId();
+    requested.put(id, route);
+    route.connections++;
+    return id;
   }
 
   @Override
   public Outlet find(final long registrationId) {
+    final ResponseRoute route = requested.remove(registrationId);
+    if (route != null) {
+      return signed(new AeronOutlet(route.publication, () -> route.connections--));
+    }
     final ExclusivePublication publication = aeron.getExclusivePublication(registrationId);
-    return publication == null ? null : SignedOutlet.of(publication, signer, ClientStreams.EGRESS);
+    return publication == null ? null : signed(new AeronOutlet(publication));
   }
 
   @Override
   public void cancel(final long registrationId) {
-    aeron.asyncRemovePublication(registrationId);
+    final ResponseRoute route = requested.remove(registrationId);
+    if (route == null) {
+      aeron.asyncRemovePublication(registrationId);
+    } else {
+      route.connections--;
+    }
+  }
+
+  private Outlet signed(final AeronOutlet outlet) {
+    return SignedOutlet.of(outlet, signer, ClientStreams.EGRESS);
   }
 }

@@ -102,7 +102,7 @@ record BindAddress(Endpoint endpoint, String reason) {
       final Endpoint self, final List<Endpoint> peers, final HostNames names) {
     final List<Endpoint> overlapping =
         peers.stream()
-            .filter(peer -> Math.abs(peer.port() - self.port()) <= peers.size() + 1)
+            .filter(peer -> Math.abs(peer.port() - self.port()) <= peers.size() + 2)
             .toList();
     if (lookUp(overlapping, names).stream().noneMatch(BindAddress::isLocal)) {
       return wildcard(self, true, "does not resolve yet");

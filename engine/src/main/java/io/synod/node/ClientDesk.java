@@ -51,7 +51,7 @@ public final class ClientDesk {
     pushes.start(applier.sessions());
     ingress =
         new IngressAdapter(
-            context, ended -> null, connections, proposer, queries, counts, warning -> {});
+            context, ended -> null, null, connections, proposer, queries, counts, warning -> {});
   }
 
   /**

@@ -14,7 +14,7 @@ import io.synod.codec.client.Refusal;
  * @param attempt ascending number of its attempt to connect.
  * @param window most commands that it wants to have open; 0 where it only reads.
  * @param listens whether it takes what the state machine sends of its own accord.
- * @param endpoint where it listens: an address, or a stream in the node's shared memory.
+ * @param endpoint names its reply stream: in the node's shared memory, or a {@link ResponseRoute}.
  * @param challengeId names the challenge that its credentials answer; 0 before any.
  * @param credentials what says who it is.
  * @param generation clients that had the session before it.
@@ -48,6 +48,25 @@ record ConnectRequest(
     return new Stranger(clusterId, clientId, nonce, endpoint, ingressSessionId);
   }
 
+  ConnectRequest withEndpoint(final String name) {
+    return new ConnectRequest(
+        version,
+        clusterId,
+        clientId,
+        nonce,
+        sessionId,
+        attempt,
+        window,
+        listens,
+        name,
+        challengeId,
+        credentials,
+        generation,
+        standsBy,
+        ingressSessionId,
+        isLocal);
+  }
+
   /** Why nobody can be served who says so; null where somebody can. */
   Refusal refusal(final long ofCluster) {
     if (clusterId != ofCluster) {
@@ -58,8 +77,6 @@ record ConnectRequest(
 
   /** Whether a client may say so. */
   boolean isPossible() {
-    return attempt >= 1
-        && window >= 0
-        && (isLocal ? SharedMemory.egress(endpoint) > 0 : Connection.isNumericEndpoint(endpoint));
+    return attempt >= 1 && window >= 0 && (!isLocal || SharedMemory.egress(endpoint) > 0);
   }
 }

@@ -1,7 +1,6 @@
 package io.synod.node;
 
 import io.aeron.Aeron;
-import io.synod.client.Endpoint;
 import io.synod.client.Outlet;
 import io.synod.codec.client.Refusal;
 import java.util.Arrays;
@@ -270,10 +269,14 @@ final class Connection {
         || publication == null;
   }
 
-  /** Whether the client is gone, or has left what was kept unread for too long. */
+  /** Whether the client has left what was kept unread for too long, or can never read it. */
   boolean isUnread(final long nowNs, final long timeoutNs) {
-    return (!delayed.isEmpty() && nowNs - blockedSinceNs > timeoutNs)
-        || (publication != null && publication.isClosed());
+    return !delayed.isEmpty() && (nowNs - blockedSinceNs > timeoutNs || isUnreachable());
+  }
+
+  /** Returns true if the reply stream has been closed, because the client's own stream ended. */
+  boolean isUnreachable() {
+    return publication != null && publication.isClosed();
   }
 
   /** Sends nothing more. */
@@ -282,16 +285,6 @@ final class Connection {
       publication.close();
     } else if (registrationId != Aeron.NULL_VALUE) {
       outlets.cancel(registrationId);
-    }
-  }
-
-  /** Whether a client may be sent to at an address without asking a name service. */
-  static boolean isNumericEndpoint(final String text) {
-    try {
-      final Endpoint endpoint = Endpoint.parse(text);
-      return endpoint.port() > 0 && endpoint.isNumeric();
-    } catch (final IllegalArgumentException e) {
-      return false;
     }
   }
 

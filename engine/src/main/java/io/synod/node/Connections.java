@@ -404,6 +404,10 @@ final class Connections implements ReplySink, QueryApplier.Sink {
     this.leaderId = leaderId;
   }
 
+  long nowNs() {
+    return nowNs;
+  }
+
   int doWork() {
     int work = busy.serve(server);
     if (nowNs - checkedNs >= CHECK_INTERVAL_NS) {
@@ -520,7 +524,6 @@ final class Connections implements ReplySink, QueryApplier.Sink {
     final long stallNs = Math.max(0, nowNs - checkedNs - 2 * CHECK_INTERVAL_NS);
     keeper.onStall(nowNs, stallNs);
     checkedNs = nowNs;
-    doorkeeper.onInterval();
     opened = 0;
     int work = 0;
     for (int i = all.size() - 1; i >= 0; i--) {
@@ -528,6 +531,7 @@ final class Connections implements ReplySink, QueryApplier.Sink {
       connection.heardNs = Math.min(nowNs, connection.heardNs + stallNs);
       final long silentNs = nowNs - connection.heardNs;
       if (silentNs > (connection.mayAsk() ? timeoutNs : Math.min(timeoutNs, GRACE_NS))
+          || (connection.isUnreachable() && connection.delayed.isEmpty())
           || Doorkeeper.isOverdue(connection, nowNs)) {
         counts.expired++;
         remove(connection);

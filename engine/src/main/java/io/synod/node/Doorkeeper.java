@@ -13,23 +13,18 @@ import java.util.function.Consumer;
 
 /**
  * Has the authenticator say who a client is, before anything else is done for it; anew with each
- * attempt to connect. What strangers can cost is bounded: there are few at once, each for a short
- * time, and the authenticator is asked only so often.
+ * attempt to connect. {@link ResponseRoutes} bounds the number of unauthenticated clients and of
+ * their requests.
  */
 final class Doorkeeper {
   /** Clients that are not accepted, and are being told so, beyond the limit. */
-  private static final int EXTRA_SESSIONS = 64;
+  private static final int EXTRA_SESSIONS = StreamAdmission.MAX_SLOTS;
 
-  static final int MOST_STRANGERS = 64;
   static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(2);
-
-  /** Most questions to the authenticator until the next {@link #onInterval}. */
-  static final int MOST_QUESTIONS = 512;
 
   private final Authenticator authenticator;
   private final SessionCounts counts;
   private final Consumer<String> warnings;
-  private int questions = MOST_QUESTIONS;
   private boolean isFailureTold;
 
   Doorkeeper(
@@ -54,27 +49,18 @@ final class Doorkeeper {
             || request.ingressSessionId() == connection.ingressSessionId);
   }
 
-  /** Some time has passed: the authenticator may be asked again. */
-  void onInterval() {
-    questions = MOST_QUESTIONS;
-  }
-
   /**
    * Whether there is room for another connection. Those that only read have a bound of their own:
    * when this node comes to lead, they must not keep out who has a session.
    */
   static boolean hasRoom(
       final List<Connection> connections, final ConnectRequest request, final int sessionLimit) {
-    int strangers = 0;
     int alike = 0;
     for (int i = 0; i < connections.size(); i++) {
-      strangers += connections.get(i).principal == null ? 1 : 0;
       alike += (connections.get(i).wantedWindow == 0) == (request.window() == 0) ? 1 : 0;
     }
     final int most = mostConnections(sessionLimit);
-    return strangers < MOST_STRANGERS
-        && alike < (request.standsBy() ? sessionLimit / 2 : most / 2)
-        && connections.size() < most;
+    return alike < (request.standsBy() ? sessionLimit / 2 : most / 2) && connections.size() < most;
   }
 
   /** Half of them with a session, half only reading. */
@@ -107,8 +93,7 @@ final class Doorkeeper {
       } else if (connection.challengeId != 0 && request.challengeId() != connection.challengeId) {
         // It had not heard the newest challenge when it said so.
         connection.notice = Connection.Notice.CHALLENGED;
-      } else if (questions > 0) {
-        questions--;
+      } else {
         judge(connection, request.credentials());
       }
     }

@@ -1,6 +1,7 @@
 package io.synod.node;
 
 import io.aeron.CommonContext;
+import io.synod.client.ClientStreams;
 import io.synod.client.Endpoint;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
@@ -43,6 +44,7 @@ final class EndpointCheck {
     // it.
     if (context.driverMode() != DriverMode.EXTERNAL) {
       checkUdp(context, host, self);
+      checkUdp(context, host, ClientStreams.responseEndpoint(self));
       final PeerAddress address = new PeerAddress(self.host(), self.port());
       final Configuration configuration = context.configuration();
       for (final Member member : configuration.members()) {
@@ -57,7 +59,7 @@ final class EndpointCheck {
     if (NodeFeed.isOn(context)
         && context.feedChannel().equals(NodeSettings.FEED_OWN)
         && context.feedAeronDirectory().isEmpty()) {
-      checkUdp(context, host, Endpoint.parse(NodeFeed.ownPlace(context).clientEndpoint()));
+      checkUdp(context, host, Endpoint.parse(NodeFeed.ownPlace(context, self).clientEndpoint()));
     }
     if (!context.httpPort().equals(NodeSettings.HTTP_OFF)) {
       checkTcp(context, host, new Endpoint(self.host(), httpPort(context)));

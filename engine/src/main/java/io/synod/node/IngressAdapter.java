@@ -53,6 +53,11 @@ final class IngressAdapter implements ControlledFragmentHandler {
   private final LongMessages assembler;
   private final Subscription subscription;
   private final SilentStreams silent;
+
+  /** Null if the network is not Aeron's, as in the simulator. */
+  private final ResponseRoutes routes;
+
+  private final Consumer<ConnectRequest> onReachable;
   private Subscription localSubscription;
   private final Connections connections;
   private final CommandProposer proposer;
@@ -69,6 +74,10 @@ final class IngressAdapter implements ControlledFragmentHandler {
   private final long clusterId;
   private final int maxCommandLength;
   private boolean isLocal;
+
+  /** The stream of the message that is being handled. */
+  private Image currentImage;
+
   private boolean isPaused;
   private long pausedSessionId;
   private Throwable failure;
@@ -76,12 +85,15 @@ final class IngressAdapter implements ControlledFragmentHandler {
   IngressAdapter(
       final NodeContext context,
       final Function<UnavailableImageHandler, Subscription> subscriptions,
+      final ResponseRoutes routes,
       final Connections connections,
       final CommandProposer proposer,
       final QueryApplier queries,
       final SessionCounts counts,
       final Consumer<String> warnings) {
+    this.routes = routes;
     this.connections = connections;
+    onReachable = connections::onConnect;
     this.proposer = proposer;
     this.queries = queries;
     this.counts = counts;
@@ -94,6 +106,8 @@ final class IngressAdapter implements ControlledFragmentHandler {
     assembler =
         new LongMessages(
             this,
+            this::isTrusted,
+            longestMessage(0),
             longestMessage(maxCommandLength),
             Doorkeeper.mostConnections(context.sessionLimit()),
             System::nanoTime,
@@ -102,7 +116,7 @@ final class IngressAdapter implements ControlledFragmentHandler {
     silent =
         subscription == null
             ? null
-            : new SilentStreams(subscription, counts, context.sessionTimeoutMs());
+            : new SilentStreams(subscription, routes, counts, context.sessionTimeoutMs());
   }
 
   /** Returns the length of the longest valid message from a client. */
@@ -115,6 +129,7 @@ final class IngressAdapter implements ControlledFragmentHandler {
     connections.onAuthenticated(
         request -> {
           if (!request.isLocal()) {
+            routes.onAuthenticated(request.endpoint());
             guard.trust(subscription.imageBySessionId(request.ingressSessionId()));
           }
         });
@@ -145,6 +160,7 @@ final class IngressAdapter implements ControlledFragmentHandler {
     beginTurn();
     fragments += localSubscription.controlledPoll(assembler, limit);
     isLocal = false;
+    fragments += routes.doWork(connections.nowNs(), onReachable);
     connections.onBatchApplied();
     if (failure != null) {
       LangUtil.rethrowUnchecked(failure);
@@ -165,6 +181,7 @@ final class IngressAdapter implements ControlledFragmentHandler {
   public Action onFragment(
       final DirectBuffer buffer, final int offset, final int length, final Header header) {
     try {
+      currentImage = (Image) header.context();
       return onMessage(buffer, offset, length, header.sessionId());
     } catch (final RuntimeException | Error e) {
       failure = e;
@@ -177,7 +194,14 @@ final class IngressAdapter implements ControlledFragmentHandler {
     assembler.free(image.sessionId());
     waiting.forget(image.sessionId());
     silent.onStreamEnded(image.sessionId());
+    routes.onStreamEnded(image.sessionId());
     connections.onStreamEnded(image.sessionId());
+  }
+
+  /** Clients on shared memory run as the node's own user. */
+  private boolean isTrusted(final int ingressSessionId) {
+    return routes.isAuthenticated(ingressSessionId)
+        || localSubscription.imageBySessionId(ingressSessionId) != null;
   }
 
   private void onDropped(final int ingressSessionId) {
@@ -411,7 +435,7 @@ final class IngressAdapter implements ControlledFragmentHandler {
     final String endpoint = connect.responseEndpoint();
     final byte[] credentials = new byte[connect.credentialsLength()];
     connect.getCredentials(credentials, 0, credentials.length);
-    connections.onConnect(
+    final ConnectRequest request =
         new ConnectRequest(
             frame.header().version(),
             frame.clusterId(),
@@ -427,7 +451,14 @@ final class IngressAdapter implements ControlledFragmentHandler {
             connect.generation(),
             connect.standsBy() == 1,
             ingressSessionId,
-            isLocal));
+            isLocal);
+    final ConnectRequest addressed =
+        isLocal || routes == null || !request.isPossible()
+            ? request
+            : routes.onConnect(currentImage, request);
+    if (addressed != null) {
+      connections.onConnect(addressed);
+    }
   }
 
   private void onKeepAlive(

@@ -8,6 +8,7 @@ import io.synod.client.ClientContext;
 import io.synod.driver.Frames;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2IntHashMap;
 import org.agrona.collections.Long2LongHashMap;
@@ -39,6 +40,8 @@ final class LongMessages implements ControlledFragmentHandler {
   private final Long2LongHashMap activeNs = new Long2LongHashMap(Long.MIN_VALUE);
 
   private final NanoClock clock;
+  private final IntPredicate isAuthenticated;
+  private final int maxUnauthenticatedLength;
   private final int longestValid;
   private final int mostStreams;
   private final IntConsumer dropped;
@@ -50,6 +53,8 @@ final class LongMessages implements ControlledFragmentHandler {
    * Makes one.
    *
    * @param delegate takes whole messages.
+   * @param isAuthenticated tells whether the client of a stream has been authenticated.
+   * @param maxUnauthenticatedLength longest message of any other stream, in bytes.
    * @param longestValid length of the longest message that is of use, in bytes.
    * @param mostStreams that may send long messages.
    * @param clock monotonic.
@@ -57,11 +62,15 @@ final class LongMessages implements ControlledFragmentHandler {
    */
   LongMessages(
       final ControlledFragmentHandler delegate,
+      final IntPredicate isAuthenticated,
+      final int maxUnauthenticatedLength,
       final int longestValid,
       final int mostStreams,
       final NanoClock clock,
       final IntConsumer dropped) {
     assembler = new ControlledFragmentAssembler(delegate);
+    this.isAuthenticated = isAuthenticated;
+    this.maxUnauthenticatedLength = maxUnauthenticatedLength;
     this.longestValid = longestValid;
     this.mostStreams = (int) buffers(longestValid, mostStreams);
     this.clock = clock;
@@ -101,7 +110,7 @@ final class LongMessages implements ControlledFragmentHandler {
       return Action.CONTINUE;
     }
     final int whole = (isBegin ? 0 : held) + length;
-    if (held == NONE && lengths.size() >= mostStreams && !freeOne()) {
+    if (held == NONE && lengths.size() >= mostStreams && !freeOne(isAuthenticated.test(stream))) {
       hasWaiting = true;
       return Action.ABORT;
     }
@@ -140,8 +149,11 @@ final class LongMessages implements ControlledFragmentHandler {
     hasTooLong &= tooLong != stream;
   }
 
-  /** Frees the buffer of a stream that is between messages, or else that of a stalled message. */
-  private boolean freeOne() {
+  /**
+   * Frees the buffer of a stream that is between messages, or else that of a stalled message. An
+   * authenticated stream may also take the buffer of an unauthenticated one.
+   */
+  private boolean freeOne(final boolean mayDisplace) {
     final long nowNs = clock.nanoTime();
     boolean hasStalled = false;
     int stalled = 0;
@@ -152,7 +164,8 @@ final class LongMessages implements ControlledFragmentHandler {
         free(stream);
         return true;
       }
-      if (nowNs - activeNs.get(stream) > STALL_NS) {
+      if (nowNs - activeNs.get(stream) > STALL_NS
+          || (mayDisplace && !isAuthenticated.test(stream))) {
         hasStalled = true;
         stalled = stream;
       }
@@ -165,6 +178,9 @@ final class LongMessages implements ControlledFragmentHandler {
   }
 
   private boolean mayBeSoLong(final int stream, final int whole) {
+    if (whole > maxUnauthenticatedLength && !isAuthenticated.test(stream)) {
+      return false;
+    }
     if (whole > longestValid) {
       if (whole > LONGEST_OF_ALL || (hasTooLong && tooLong != stream)) {
         return false;

@@ -7,6 +7,7 @@ import io.aeron.UnavailableImageHandler;
 import io.aeron.exceptions.AeronException;
 import io.aeron.exceptions.RegistrationException;
 import io.synod.client.ClientStreams;
+import io.synod.client.Endpoint;
 import io.synod.client.SharedMemory;
 import io.synod.compaction.HelperThread;
 import io.synod.compaction.NodeSnapshots;
@@ -456,8 +457,10 @@ final class NodeAgent implements Agent, Upcalls {
     final Aeron aeron = runtime.aeron();
     final SessionCounts counts = new SessionCounts();
     final EgressPublisher egress = new EgressPublisher(context, points);
+    final ResponseRoutes routes = openResponseRoutes(aeron, counts);
     connections =
-        new Connections(context, new AeronOutlets(context, aeron), egress, counts, log::onWarning);
+        new Connections(
+            context, new AeronOutlets(context, aeron, routes), egress, counts, log::onWarning);
     clock =
         new ClusterClock(
             peerClocks,
@@ -489,6 +492,7 @@ final class NodeAgent implements Agent, Upcalls {
         new IngressAdapter(
             context,
             ended -> subscribe(aeron, ended),
+            routes,
             connections,
             proposer,
             queries,
@@ -517,6 +521,23 @@ final class NodeAgent implements Agent, Upcalls {
         HelperThread::new,
         wantedSnapshot::take,
         log);
+  }
+
+  private ResponseRoutes openResponseRoutes(final Aeron aeron, final SessionCounts counts) {
+    final Endpoint ingress = context.bindAddress();
+    try {
+      return new ResponseRoutes(context, aeron, runtime.responses(), ingress, counts);
+    } catch (final RegistrationException e) {
+      throw new IllegalStateException(
+          "node "
+              + context.nodeId()
+              + " cannot reply to clients from UDP "
+              + ClientStreams.responseEndpoint(ingress)
+              + ": "
+              + e.getMessage()
+              + "; is the port taken? See members",
+          e);
+    }
   }
 
   private Subscription subscribe(final Aeron aeron, final UnavailableImageHandler ended) {

@@ -1,6 +1,7 @@
 package io.synod.node;
 
 import io.aeron.ChannelUri;
+import io.synod.client.Endpoint;
 import io.synod.feed.EventFeed;
 import io.synod.feed.FeedSettings;
 import io.synod.session.EventSink;
@@ -38,9 +39,8 @@ final class NodeFeed implements AutoCloseable {
   }
 
   /** The node's own place among its ports, on which it hears no member, where it has one for it. */
-  static PeerAddress ownPlace(final NodeContext context) {
-    final PeerAddress address =
-        new PeerAddress(context.bindAddress().host(), context.bindAddress().port());
+  static PeerAddress ownPlace(final NodeContext context, final Endpoint base) {
+    final PeerAddress address = new PeerAddress(base.host(), base.port());
     return PeerAddress.parse(
         address.memberEndpoint(context.configuration().indexOf(context.nodeId())));
   }
@@ -105,16 +105,17 @@ final class NodeFeed implements AutoCloseable {
         context.feedMaxBytes(),
         context.diskReserveBytes(),
         context.maxReplyLength(),
-        channel(context),
+        channel(context, context.bindAddress()),
+        channel(context, context.self().endpoint()),
         context.feedAeronDirectory().isEmpty() ? null : Path.of(context.feedAeronDirectory()),
         others);
   }
 
-  private static String channel(final NodeContext context) {
+  private static String channel(final NodeContext context, final Endpoint base) {
     return switch (context.feedChannel()) {
       case NodeSettings.FEED_OFF -> "";
       case NodeSettings.FEED_OWN ->
-          "aeron:udp?control-mode=dynamic|control=" + ownPlace(context).clientEndpoint();
+          "aeron:udp?control-mode=dynamic|control=" + ownPlace(context, base).clientEndpoint();
       default -> context.feedChannel();
     };
   }

@@ -45,8 +45,9 @@ final class NodeSettings {
           "members",
           null,
           "All nodes, the same on each: id=host:port with commas between them. Of n members, each has"
-              + " n + 1 ports to itself: port for clients (UDP) and the status page (TCP), port + k to"
-              + " hear the k-th member (UDP, its own place unused). /witness after it votes only,"
+              + " n + 2 ports to itself: port for clients (UDP) and the status page (TCP), port + 1 for"
+              + " replies to clients (UDP), port + 1 + k to hear the k-th member (UDP; the node's own"
+              + " place is for the live feed). /witness after it votes only,"
               + " /observer learns only, /proposer has no vote");
 
   static final Setting<String> BIND_ADDRESS =

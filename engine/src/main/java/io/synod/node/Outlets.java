@@ -7,7 +7,7 @@ public interface Outlets {
   /**
    * Begins to open a stream.
    *
-   * @param endpoint where the client listens, as address:port.
+   * @param endpoint names the route to the client.
    * @return names the stream until it is open.
    */
   long open(String endpoint);

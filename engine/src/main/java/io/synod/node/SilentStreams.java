@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
- * Cuts off who has opened a stream to this node and never says anything: others need the place. It
- * cuts off one at a time, for the driver's answer is waited for.
+ * Rejects UDP streams that never send a valid Connect, and streams whose route has been retired. It
+ * rejects one at a time, because it waits for the driver's answer.
  */
 final class SilentStreams {
   private static final long LOOK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -16,6 +16,7 @@ final class SilentStreams {
   private static final long UNKNOWN = Long.MIN_VALUE;
 
   private final Subscription subscription;
+  private final ResponseRoutes routes;
   private final SessionCounts counts;
   private final long patienceMs;
 
@@ -26,8 +27,12 @@ final class SilentStreams {
   private long lookedNs;
 
   SilentStreams(
-      final Subscription subscription, final SessionCounts counts, final long patienceMs) {
+      final Subscription subscription,
+      final ResponseRoutes routes,
+      final SessionCounts counts,
+      final long patienceMs) {
     this.subscription = subscription;
+    this.routes = routes;
     this.counts = counts;
     this.patienceMs = patienceMs;
   }
@@ -48,7 +53,11 @@ final class SilentStreams {
   private boolean look(final long nowNs) {
     next = next + 1 < subscription.imageCount() ? next + 1 : 0;
     final Image image = subscription.imageAtIndex(next);
-    if (image.position() > image.joinPosition()) {
+    if (routes.takeRejection(image.sessionId())) {
+      reject(image, "the reply stream is closed; open a new connection");
+      return true;
+    }
+    if (routes.hasRoute(image.sessionId())) {
       silentSinceNs.remove(image.sessionId());
       return false;
     }
@@ -57,7 +66,8 @@ final class SilentStreams {
       silentSinceNs.put(image.sessionId(), nowNs);
     } else if (nowNs - sinceNs > TimeUnit.MILLISECONDS.toNanos(patienceMs)) {
       silentSinceNs.remove(image.sessionId());
-      cutOff(image);
+      counts.silent++;
+      reject(image, "this stream has not asked to connect for " + patienceMs + " ms");
       return true;
     }
     return false;
@@ -67,10 +77,9 @@ final class SilentStreams {
     silentSinceNs.remove(sessionId);
   }
 
-  private void cutOff(final Image image) {
+  private static void reject(final Image image, final String reason) {
     try {
-      image.reject("this stream has said nothing for " + patienceMs + " ms");
-      counts.silent++;
+      image.reject(reason);
     } catch (final AeronException ignored) {
       // It has ended meanwhile.
     }

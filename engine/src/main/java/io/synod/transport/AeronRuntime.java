@@ -11,6 +11,7 @@ import io.synod.driver.EmbeddedDriverClock;
 import io.synod.driver.ExternalDriverClock;
 import io.synod.driver.InvokedDriver;
 import io.synod.driver.OwnedDirectory;
+import io.synod.driver.ResponseHandshake;
 import io.synod.driver.SocketBuffers;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -41,12 +42,14 @@ public final class AeronRuntime implements AutoCloseable {
   private final Aeron aeron;
   private final ClientErrors errors;
   private final AgentInvoker clientInvoker;
+  private final ResponseHandshake responses;
 
   private AeronRuntime(
       final TransportSettings settings,
       final int socketBufferBytes,
       final OwnedDirectory directory,
       final DriverSockets sockets,
+      final ResponseHandshake responses,
       final MediaDriver driver,
       final Aeron aeron,
       final ClientErrors errors) {
@@ -57,6 +60,7 @@ public final class AeronRuntime implements AutoCloseable {
     guard = sockets == null ? DriverGuard.external() : sockets.guard();
     this.aeron = aeron;
     this.errors = errors;
+    this.responses = responses;
     this.clientInvoker = aeron.conductorAgentInvoker();
     invoked =
         settings.driverMode() == DriverMode.INVOKER
@@ -76,6 +80,7 @@ public final class AeronRuntime implements AutoCloseable {
       final TransportSettings settings, final TransportListener listener) {
     final int socketBufferBytes = grantedSocketBuffer(settings.socketBufferBytes(), listener);
     final ClientErrors errors = new ClientErrors(listener);
+    final ResponseHandshake responses = new ResponseHandshake();
     if (settings.driverMode() == DriverMode.EXTERNAL) {
       final Path path = settings.aeronDirectory();
       final Aeron.Context client = new ExternalDriverClock(path).configure(new Aeron.Context());
@@ -84,7 +89,8 @@ public final class AeronRuntime implements AutoCloseable {
           "with driver.mode=external, datagrams are not validated and any sender can crash the"
               + " media driver or fill its directory; admit only trusted hosts to this node's UDP"
               + " ports");
-      return new AeronRuntime(settings, socketBufferBytes, null, null, null, aeron, errors);
+      return new AeronRuntime(
+          settings, socketBufferBytes, null, null, responses, null, aeron, errors);
     }
     final OwnedDirectory directory = AeronDirectory.of(settings, listener);
     final DriverSockets sockets = new DriverSockets(new DriverGuard(PeerChannels.limits(settings)));
@@ -92,13 +98,14 @@ public final class AeronRuntime implements AutoCloseable {
     MediaDriver driver = null;
     try {
       driver =
-          launchDriver(settings, sockets, clock, socketBufferBytes, directory.path(), listener);
+          launchDriver(
+              settings, sockets, responses, clock, socketBufferBytes, directory.path(), listener);
       directory.restrict();
       final Aeron.Context client = clock.configure(new Aeron.Context());
       final Aeron aeron =
           connect(settings, client, directory.path(), driver, settings.clientLivenessMs(), errors);
       return new AeronRuntime(
-          settings, socketBufferBytes, directory, sockets, driver, aeron, errors);
+          settings, socketBufferBytes, directory, sockets, responses, driver, aeron, errors);
     } catch (final RuntimeException ex) {
       CloseHelper.quietClose(driver);
       directory.close();
@@ -197,6 +204,15 @@ public final class AeronRuntime implements AutoCloseable {
     return PeerChannels.inboundBytes(settings);
   }
 
+  /**
+   * The embedded driver's support for response channels.
+   *
+   * @return hooks that do nothing if the driver is external.
+   */
+  public ResponseHandshake responses() {
+    return responses;
+  }
+
   TransportSettings settings() {
     return settings;
   }
@@ -211,6 +227,7 @@ public final class AeronRuntime implements AutoCloseable {
   private static MediaDriver launchDriver(
       final TransportSettings settings,
       final DriverSockets sockets,
+      final ResponseHandshake responses,
       final EmbeddedDriverClock clock,
       final int socketBufferBytes,
       final Path directory,
@@ -241,7 +258,7 @@ public final class AeronRuntime implements AutoCloseable {
             .errorHandler(new ErrorWords("Aeron's media driver", listener));
     clock.configure(context, TimeUnit.MILLISECONDS.toNanos(settings.clientLivenessMs()));
     try {
-      return DriverGuard.launch(sockets.configure(context));
+      return DriverGuard.launch(responses.configure(sockets.configure(context)));
     } catch (final RuntimeException ex) {
       throw new TransportException(
           "the media driver cannot start: aeron.dir="

@@ -2,8 +2,8 @@ package io.synod.transport;
 
 /**
  * Where a node is heard: a host and the first of its UDP ports. Clients are heard on the port
- * itself; the member with index {@code i} is heard on port + 1 + i, each on a port of its own,
- * since a media driver reads one datagram per socket and duty cycle.
+ * itself and answered from port + 1; the member with index {@code i} is heard on port + 2 + i, each
+ * on a port of its own, since a media driver reads one datagram per socket and duty cycle.
  *
  * @param host name or IPv4 address; IPv6 in brackets.
  * @param port from 1 to 65535.
@@ -61,15 +61,15 @@ public record PeerAddress(String host, int port) {
    * @return host and port.
    */
   public String memberEndpoint(final int senderIndex) {
-    return host + ":" + (port + 1 + senderIndex);
+    return host + ":" + (port + 2 + senderIndex);
   }
 
   boolean overlaps(final PeerAddress other, final int members) {
-    return host.equalsIgnoreCase(other.host) && Math.abs(port - other.port) <= members;
+    return host.equalsIgnoreCase(other.host) && Math.abs(port - other.port) <= members + 1;
   }
 
   boolean reaches(final int members) {
-    return port + members <= MAX_PORT;
+    return port + members + 1 <= MAX_PORT;
   }
 
   @Override

@@ -79,14 +79,14 @@ final class SettingsCheck {
                   address.host(),
                   ports(other),
                   ports(address),
-                  members.size() + 1));
+                  members.size() + 2));
         }
       }
     }
   }
 
   private String ports(final PeerAddress address) {
-    return address.port() + "-" + (address.port() + settings.configuration().members().size());
+    return address.port() + "-" + (address.port() + settings.configuration().members().size() + 1);
   }
 
   private void checkLengths() {

@@ -35,7 +35,7 @@ class EmbeddedDriverTest {
   @Test
   void shouldBeAClientsOwnWhenItIsNotShared() {
     try (EmbeddedDriver shared = EmbeddedDriver.share();
-        EmbeddedDriver own = EmbeddedDriver.own(false)) {
+        EmbeddedDriver own = EmbeddedDriver.own()) {
       assertNotEquals(shared.directory(), own.directory());
     }
   }
@@ -43,7 +43,7 @@ class EmbeddedDriverTest {
   /** What is sent lies there in the clear. */
   @Test
   void shouldLetNobodyElseLookIntoItsDirectory() throws IOException {
-    try (EmbeddedDriver driver = EmbeddedDriver.own(false)) {
+    try (EmbeddedDriver driver = EmbeddedDriver.own()) {
       assertEquals(
           "rwx------",
           PosixFilePermissions.toString(

@@ -36,7 +36,7 @@ class WaitingClientTest implements EgressHandler {
   private static final long CLUSTER_ID = 9;
 
   private final List<SynodNode> nodes = new ArrayList<>();
-  private final List<ExclusivePublication> publications = new ArrayList<>();
+  private final List<RawClient> streams = new ArrayList<>();
   private final List<Integer> letIn = new ArrayList<>();
   private final List<String> redirects = new ArrayList<>();
   private final List<Integer> endedStreams = new ArrayList<>();
@@ -59,13 +59,10 @@ class WaitingClientTest implements EgressHandler {
     final int other = next % 3 + 1;
     final SessionToken token = new SessionToken(CLUSTER_ID, 5, 6, 0, 0);
     driver = new ClientDriver(new ClientContext());
-    egress =
-        new EgressAdapter(
-            ended -> driver.subscribe(Endpoint.parse("127.0.0.1:0"), ended), this, token, null);
-    final String response = driver.resolved(egress.subscription());
+    egress = new EgressAdapter(this, token, null);
     final IngressPublisher publisher = new IngressPublisher(token, 8, false);
-    ask(publisher, next, 1, response);
-    ask(publisher, other, 2, response);
+    ask(publisher, next, 1);
+    ask(publisher, other, 2);
     await(() -> redirects.size() == 2);
     assertEquals(List.of(), letIn);
     assertTrue(redirects.stream().allMatch(each -> each.endsWith(" " + old)), redirects::toString);
@@ -84,15 +81,12 @@ class WaitingClientTest implements EgressHandler {
     final int leader = leader();
     final SessionToken token = new SessionToken(CLUSTER_ID, 5, 6, 0, 0);
     driver = new ClientDriver(new ClientContext());
-    egress =
-        new EgressAdapter(
-            ended -> driver.subscribe(Endpoint.parse("127.0.0.1:0"), ended), this, token, null);
-    final String response = driver.resolved(egress.subscription());
-    ask(new IngressPublisher(token, 8, false), leader, 1, response);
+    egress = new EgressAdapter(this, token, null);
+    ask(new IngressPublisher(token, 8, false), leader, 1);
     await(() -> letIn.size() == 1);
     final UnsafeBuffer damaged = new UnsafeBuffer(new byte[64]);
 
-    await(() -> publications.get(0).offer(damaged) > 0);
+    await(() -> streams.get(0).ingress().offer(damaged) > 0);
     await(() -> redirects.contains("1 " + leader));
 
     egress.onMessage(damaged, 0, 64, 77);
@@ -109,17 +103,14 @@ class WaitingClientTest implements EgressHandler {
     final int old = leader();
     SessionToken token = new SessionToken(CLUSTER_ID, 5, 6, 0, 0);
     driver = new ClientDriver(new ClientContext());
-    egress =
-        new EgressAdapter(
-            ended -> driver.subscribe(Endpoint.parse("127.0.0.1:0"), ended), this, token, null);
-    final String response = driver.resolved(egress.subscription());
+    egress = new EgressAdapter(this, token, null);
     final IngressPublisher publisher = new IngressPublisher(token, 8, false);
     final long ahead =
         TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()) + TimeUnit.DAYS.toMicros(5);
-    ask(publisher, old, ahead, response);
+    ask(publisher, old, ahead);
     await(() -> letIn.size() == 1);
     publisher.sessionId(sessionId);
-    ask(publisher, old, ahead + 1, response);
+    ask(publisher, old, ahead + 1);
     await(() -> letIn.size() == 2);
     final int next = isHandedOver ? old % 3 + 1 : old;
     if (isHandedOver) {
@@ -162,19 +153,15 @@ class WaitingClientTest implements EgressHandler {
     }
   }
 
-  private void ask(
-      final IngressPublisher publisher, final int id, final long attempt, final String response) {
-    final ExclusivePublication publication =
-        driver
-            .aeron()
-            .addExclusivePublication(
-                new ClientContext().ingressChannel(endpoint(id)), ClientStreams.INGRESS);
-    publications.add(publication);
+  private void ask(final IngressPublisher publisher, final int id, final long attempt) {
+    final RawClient raw = RawClient.open(driver.aeron(), endpoint(id));
+    final ExclusivePublication publication = raw.ingress();
+    streams.add(raw);
     await(
         () ->
             publication.isConnected()
                 && publisher.connect(
-                        new AeronOutlet(publication), attempt, response, 0, new byte[0], false)
+                        new AeronOutlet(publication), attempt, "", 0, new byte[0], false)
                     > 0);
   }
 
@@ -214,7 +201,7 @@ class WaitingClientTest implements EgressHandler {
       nodes.forEach(SynodNode::doWork);
       if (egress != null) {
         driver.invoke();
-        egress.poll(8);
+        streams.forEach(raw -> raw.egress().poll(egress.assembler(), 8));
       }
     }
   }

@@ -111,7 +111,15 @@ class EventFeedTest {
 
   private FeedSettings settings(final String channel) {
     return new FeedSettings(
-        1, directory, 64 << 20, 0, LENGTH, channel, directory.resolve("driver"), List.of());
+        1,
+        directory,
+        64 << 20,
+        0,
+        LENGTH,
+        channel,
+        channel,
+        directory.resolve("driver"),
+        List.of());
   }
 
   private MediaDriver launchDriver() {

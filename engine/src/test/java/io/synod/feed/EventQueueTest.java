@@ -264,7 +264,7 @@ class EventQueueTest {
   }
 
   private static FeedSettings settings(final Path directory) {
-    return new FeedSettings(CLUSTER_ID, directory, MAX_BYTES, 0, 1 << 14, "", null, List.of());
+    return new FeedSettings(CLUSTER_ID, directory, MAX_BYTES, 0, 1 << 14, "", "", null, List.of());
   }
 
   private void append(final EventQueue queue, final long from, final int count, final int length) {

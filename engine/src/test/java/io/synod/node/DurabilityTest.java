@@ -9,9 +9,9 @@ import io.aeron.ExclusivePublication;
 import io.aeron.Subscription;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
-import io.synod.client.ClientStreams;
 import io.synod.client.CommandEntry;
 import io.synod.client.MessageSeal;
+import io.synod.client.RawClient;
 import io.synod.client.SynodClient;
 import io.synod.codec.client.CommandsEncoder;
 import io.synod.codec.client.ConnectEncoder;
@@ -37,7 +37,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(120)
 class DurabilityTest {
   private static final int BASE_PORT = 23200;
-  private static final String CLIENT_ENDPOINT = "127.0.0.1:23290";
 
   @TempDir private Path directory;
 
@@ -134,11 +133,9 @@ class DurabilityTest {
                     .driverAgentInvoker(driver.sharedAgentInvoker()))) {
       cluster.startAll(1);
       cluster.awaitLeader();
-      final Subscription egress =
-          aeron.addSubscription("aeron:udp?endpoint=" + CLIENT_ENDPOINT, ClientStreams.EGRESS);
-      final ExclusivePublication ingress =
-          aeron.addExclusivePublication(
-              "aeron:udp?endpoint=" + cluster.endpoint(1), ClientStreams.INGRESS);
+      final RawClient raw = RawClient.open(aeron, cluster.endpoint(1));
+      final Subscription egress = raw.egress();
+      final ExclusivePublication ingress = raw.ingress();
       final Runnable turn =
           () -> {
             driver.sharedAgentInvoker().invoke();
@@ -201,7 +198,7 @@ class DurabilityTest {
             .attempt(1)
             .window(16)
             .challengeId(0)
-            .responseEndpoint(CLIENT_ENDPOINT)
+            .responseEndpoint("")
             .putCredentials(new byte[0], 0, 0)
             .encodedLength();
   }

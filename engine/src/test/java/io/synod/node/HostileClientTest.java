@@ -7,9 +7,9 @@ import io.aeron.ExclusivePublication;
 import io.aeron.Subscription;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
-import io.synod.client.ClientStreams;
 import io.synod.client.CommandEntry;
 import io.synod.client.MessageSeal;
+import io.synod.client.RawClient;
 import io.synod.client.SynodClient;
 import io.synod.codec.client.CommandsEncoder;
 import io.synod.codec.client.ConnectEncoder;
@@ -28,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Whatever a client sends that was let in, the node goes on and serves the others. */
 class HostileClientTest {
   private static final int BASE_PORT = 27_700;
-  private static final String RESPONSE_ENDPOINT = "127.0.0.1:27790";
   private static final int MAX_COMMAND_LENGTH = 64;
   private static final int MESSAGES = 20_000;
   private static final int MESSAGES_PER_CONNECTION = 500;
@@ -68,11 +67,9 @@ class HostileClientTest {
                     .driverAgentInvoker(driver.sharedAgentInvoker()))) {
       cluster.startAll(1);
       cluster.awaitLeader();
-      final Subscription answers =
-          aeron.addSubscription("aeron:udp?endpoint=" + RESPONSE_ENDPOINT, ClientStreams.EGRESS);
-      final ExclusivePublication publication =
-          aeron.addExclusivePublication(
-              "aeron:udp?endpoint=" + cluster.endpoint(1), ClientStreams.INGRESS);
+      final RawClient raw = RawClient.open(aeron, cluster.endpoint(1));
+      final Subscription answers = raw.egress();
+      final ExclusivePublication publication = raw.ingress();
       final Runnable turn =
           () -> {
             driver.sharedAgentInvoker().invoke();
@@ -139,7 +136,7 @@ class HostileClientTest {
             .challengeId(0)
             .generation(0)
             .standsBy((short) 0)
-            .responseEndpoint(RESPONSE_ENDPOINT)
+            .responseEndpoint("")
             .putCredentials(new byte[0], 0, 0)
             .encodedLength();
   }

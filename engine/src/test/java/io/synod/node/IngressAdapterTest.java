@@ -35,7 +35,8 @@ class IngressAdapterTest {
         new Connections(
             context, null, new EgressPublisher(context, CommitPoints.UNTIMED), counts, told::add);
     final IngressAdapter ingress =
-        new IngressAdapter(context, ended -> null, connections, null, null, counts, told::add);
+        new IngressAdapter(
+            context, ended -> null, null, connections, null, null, counts, told::add);
     final UnsafeBuffer message = new UnsafeBuffer(new byte[100]);
 
     for (int i = 0; i < 1_000; i++) {

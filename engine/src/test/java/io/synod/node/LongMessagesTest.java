@@ -17,6 +17,8 @@ class LongMessagesTest {
   private static final byte BEGIN = FrameDescriptor.BEGIN_FRAG_FLAG;
   private static final byte END = FrameDescriptor.END_FRAG_FLAG;
 
+  private static final int UNAUTHENTICATED = 99;
+
   private final List<Integer> whole = new ArrayList<>();
   private final List<Integer> dropped = new ArrayList<>();
   private final UnsafeBuffer frame = new UnsafeBuffer(new byte[64]);
@@ -30,10 +32,26 @@ class LongMessagesTest {
             whole.add(length);
             return answer;
           },
+          stream -> stream != UNAUTHENTICATED,
+          2 * PART,
           VALID,
           2,
           this::nowNs,
           dropped::add);
+
+  @Test
+  void shouldHoldLittleForAnUnauthenticatedStreamAndPreferAuthenticatedOnes() {
+    send(UNAUTHENTICATED, BEGIN);
+    send(UNAUTHENTICATED, (byte) 0);
+    send(UNAUTHENTICATED, (byte) 0);
+    assertEquals(List.of(UNAUTHENTICATED), dropped);
+
+    send(UNAUTHENTICATED, BEGIN);
+    send(1, BEGIN);
+    send(2, BEGIN);
+    send(2, END);
+    assertEquals(List.of(2 * PART), whole);
+  }
 
   /** Aeron's own assembler would take all of the heap. */
   @Test
@@ -93,7 +111,7 @@ class LongMessagesTest {
   void shouldBoundTheBuffersOfAllStreamsTogether() {
     final int longest = 1 << 20;
     final LongMessages bounded =
-        new LongMessages(messages, longest, 10_000, this::nowNs, dropped::add);
+        new LongMessages(messages, stream -> true, 0, longest, 10_000, this::nowNs, dropped::add);
     int streams = 0;
     while (streams < 10_000 && send(bounded, streams, BEGIN) == Action.CONTINUE) {
       streams++;

@@ -61,8 +61,8 @@ class PathMtuTest {
   private void start(final int id, final Path directory) throws IOException {
     final int outside = OUTSIDE_PORT + 10 * id;
     final int inside = INSIDE_PORT + 10 * id;
-    clientRelays.add(new UdpRelay(outside, inside, 1));
-    peerRelays.add(new UdpRelay(outside + 1, inside + 1, 3));
+    clientRelays.add(new UdpRelay(outside, inside, 2));
+    peerRelays.add(new UdpRelay(outside + 2, inside + 2, 3));
     final NodeContext context =
         new NodeContext()
             .clusterId(9)

@@ -98,11 +98,11 @@ class AeronRuntimeTest {
   void shouldNameTheEndpointWhenItsPortIsTaken() throws IOException {
     final int port = TestCluster.ports(4);
     try (DatagramChannel taker = DatagramChannel.open()) {
-      taker.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port + 2));
+      taker.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port + 3));
       final TransportException failure =
           failureOf(s -> s.address(1, new PeerAddress("127.0.0.1", port)));
       assertContains(failure, "on which node 2 is to be heard");
-      assertContains(failure, "endpoint=127.0.0.1:" + (port + 2));
+      assertContains(failure, "endpoint=127.0.0.1:" + (port + 3));
       assertContains(failure, "is another process on that port");
     }
     try (TestCluster cluster =

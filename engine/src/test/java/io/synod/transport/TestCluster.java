@@ -32,7 +32,7 @@ final class TestCluster implements AutoCloseable {
       ids[i] = i + 1;
     }
     this.configuration = Configuration.servers(ids);
-    this.basePort = ports(size * (size + 1));
+    this.basePort = ports(size * (size + 2));
     this.tuning = tuning;
     for (int i = 0; i < size; i++) {
       nodes.add(null);
@@ -59,7 +59,7 @@ final class TestCluster implements AutoCloseable {
             .controlTermBytes(1 << 18)
             .maxValueBytes(1 << 16);
     for (final Member member : configuration.members()) {
-      final int port = basePort + (member.id() - 1) * (configuration.members().size() + 1);
+      final int port = basePort + (member.id() - 1) * (configuration.members().size() + 2);
       settings.address(member.id(), new PeerAddress("127.0.0.1", port));
     }
     tuning.accept(settings);

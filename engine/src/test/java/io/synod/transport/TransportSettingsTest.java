@@ -61,10 +61,10 @@ class TransportSettingsTest {
   void shouldRefuseWhenTwoNodesSharePorts() {
     assertEquals(
         List.of(
-            "nodes 2 and 3 share ports of host 127.0.0.1: 21004-21007 and 21007-21010; "
-                + "put them 4 apart"),
-        valid().address(3, new PeerAddress("127.0.0.1", 21_007)).problems());
-    assertEquals(List.of(), valid().address(3, new PeerAddress("other", 21_007)).problems());
+            "nodes 2 and 3 share ports of host 127.0.0.1: 21005-21009 and 21009-21013; "
+                + "put them 5 apart"),
+        valid().address(3, new PeerAddress("127.0.0.1", 21_009)).problems());
+    assertEquals(List.of(), valid().address(3, new PeerAddress("other", 21_009)).problems());
   }
 
   @Test
@@ -79,7 +79,7 @@ class TransportSettingsTest {
     assertEquals(
         List.of(
             "an address is set for node 7, which is no member",
-            "node 1 needs the ports 65534-65536, past 65535: choose a lower one",
+            "node 1 needs the ports 65534-65537, past 65535: choose a lower one",
             "node 2 has no address"),
         settings.problems());
   }
@@ -96,7 +96,7 @@ class TransportSettingsTest {
     assertEquals(new PeerAddress("host", 21_000), PeerAddress.parse("host:21000"));
     assertEquals(new PeerAddress("[::1]", 1), PeerAddress.parse("[::1]:1"));
     assertEquals("host:21000", PeerAddress.parse("host:21000").toString());
-    assertEquals("host:21003", PeerAddress.parse("host:21000").memberEndpoint(2));
+    assertEquals("host:21004", PeerAddress.parse("host:21000").memberEndpoint(2));
   }
 
   private static TransportSettings valid() {
@@ -105,7 +105,7 @@ class TransportSettingsTest {
         .incarnation(0)
         .configuration(Configuration.servers(1, 2, 3))
         .address(1, new PeerAddress("127.0.0.1", 21_000))
-        .address(2, new PeerAddress("127.0.0.1", 21_004))
-        .address(3, new PeerAddress("127.0.0.1", 21_008));
+        .address(2, new PeerAddress("127.0.0.1", 21_005))
+        .address(3, new PeerAddress("127.0.0.1", 21_010));
   }
 }

@@ -130,8 +130,8 @@ class OneWayPartitionTest implements ConnectionListener {
    */
   private LossGenerator loss(final int port, final boolean isAnswer) {
     final int node = (port - basePort) / LocalCluster.PORT_STRIDE + 1;
-    final int other = (port - basePort) % LocalCluster.PORT_STRIDE;
-    if (port < basePort || node > LocalCluster.NODES || other == 0 || other > LocalCluster.NODES) {
+    final int other = (port - basePort) % LocalCluster.PORT_STRIDE - 1;
+    if (port < basePort || node > LocalCluster.NODES || other < 1 || other > LocalCluster.NODES) {
       return (address, buffer, length) -> false;
     }
     return (address, buffer, length) -> isAnswer ? isLost[node][other] : isLost[other][node];

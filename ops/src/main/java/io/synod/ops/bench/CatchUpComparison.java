@@ -41,7 +41,7 @@ final class CatchUpComparison {
   private static final double LEAST_RATIO = 0.4;
   private static final int SERVERS = 2;
   private static final int OBSERVER = SERVERS + 1;
-  private static final int PORTS_PER_NODE = SERVERS + 2;
+  private static final int PORTS_PER_NODE = SERVERS + 3;
   private static final int PORT_STRIDE = 10;
   private static final long CLUSTER_ID = 1;
   private static final int MTU = 8 * 1024;

@@ -54,7 +54,7 @@ public final class DemoCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "9000",
       description =
-          "First port; the nodes have the four ports from N, from N + 100 and from N + 200 on"
+          "First port; the nodes have the five ports from N, from N + 100 and from N + 200 on"
               + " (default: ${DEFAULT-VALUE}).")
   private int port;
 

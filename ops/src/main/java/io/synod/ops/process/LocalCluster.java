@@ -37,7 +37,7 @@ public final class LocalCluster implements AutoCloseable {
 
   private static final long STOP_PATIENCE_NS = TimeUnit.SECONDS.toNanos(1);
   private static final long STOP_INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(100);
-  private static final int PORTS_PER_NODE = NODES + 1;
+  private static final int PORTS_PER_NODE = NODES + 2;
   private static final long NODE_BYTES = 1L << 30;
   private static final long NODE_SHARED_BYTES = 400L << 20;
 

@@ -15,7 +15,7 @@ import org.agrona.CloseHelper;
 
 /** Servers in this JVM, a thread each. */
 final class Nodes implements AutoCloseable {
-  private static final int PORTS_PER_NODE = 10;
+  private static final int PORTS_PER_NODE = 20;
   private static final int LONGEST = 1 << 16;
   private static final long START_S = 120;
   private static final int SHORT_REPLY = 256;
