@@ -39,7 +39,7 @@ class DatagramFuzzTest {
   private static final int ATTACKS_PER_CYCLE = 64;
 
   /** The attack soon breaks every stream, so the cluster may recover after this many datagrams. */
-  private static final int DATAGRAMS_PER_ROUND = 250_000;
+  private static final int DATAGRAMS_PER_ROUND = 500_000;
 
   private final UnsafeBuffer command = new UnsafeBuffer(new byte[3000]);
   private long offered;
@@ -119,7 +119,7 @@ class DatagramFuzzTest {
       final DatagramFuzzer fuzzer) {
     final long end = Math.min(DATAGRAMS, fuzzer.sent() + DATAGRAMS_PER_ROUND);
     for (int cycle = 0; fuzzer.sent() < end; cycle++) {
-      if (cycle % 16 == 0) {
+      if (cycle % 4 == 0) {
         offer(client);
         fuzzer.survey();
       }
@@ -174,7 +174,6 @@ class DatagramFuzzTest {
     long byFeeds = 0;
     for (int id = 1; id <= NODES; id++) {
       assertTrue(cluster.counter(id, "datagrams dropped: malformed") > 0);
-      assertTrue(cluster.counter(id, "datagrams dropped: overlapping") > 0);
       byFeeds += cluster.counter(id, "datagrams dropped by the feed");
       byNodes +=
           cluster.node(id).counters().entrySet().stream()

@@ -27,6 +27,7 @@ import org.agrona.concurrent.status.Position;
  * the drivers, and it spoofs source addresses by sending through the drivers' own sockets.
  */
 final class DatagramFuzzer implements AutoCloseable {
+  private static final int DATAGRAMS_PER_VICTIM = 2000;
   private static final int[] EXTREMES = {
     0,
     1,
@@ -96,9 +97,11 @@ final class DatagramFuzzer implements AutoCloseable {
   /** Sends a few datagrams. */
   void attack() {
     final Stream stream = streams.get(random.nextInt(streams.size()));
+    // Spoofed frames soon break a stream. They hit one at a time, so that others carry traffic.
+    final Stream victim = streams.get((int) (sent / DATAGRAMS_PER_VICTIM % streams.size()));
     switch (random.nextInt(8)) {
-      case 0, 1 -> send(stream.sender(), mutate(toReceiver(stream)), stream.receiver());
-      case 2, 3 -> send(stream.receiver(), mutate(toSender(stream)), stream.sender());
+      case 0, 1 -> send(victim.sender(), mutate(toReceiver(victim)), victim.receiver());
+      case 2, 3 -> send(victim.receiver(), mutate(toSender(victim)), victim.sender());
       case 4 -> send(stranger, mutate(toSender(stream)), stream.sender());
       case 5 -> send(stranger, mutate(toReceiver(stream)), stream.receiver());
       default -> attackOwnStream(stream);

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class HostResourcesTest {
   private static final int BASE_PORT = 27_960;
   private static final String CHANNEL = "aeron:udp?term-length=64k|endpoint=127.0.0.1:27969";
-  private static final int COMMANDS = 8;
+  private static final int COMMANDS = 16;
 
   @TempDir private Path directory;
 
@@ -56,7 +56,7 @@ class HostResourcesTest {
   }
 
   private static void exhaustSharedMemory(final Path directory) throws IOException {
-    final UnsafeBuffer command = new UnsafeBuffer(new byte[60_000]);
+    final UnsafeBuffer command = new UnsafeBuffer(new byte[16_000]);
     try (TestCluster cluster = TestCluster.ofServers(directory, BASE_PORT, 1);
         ClientDriver idle = new ClientDriver(new ClientContext())) {
       final SynodClient client = cluster.connect(cluster.clientContext(1));
