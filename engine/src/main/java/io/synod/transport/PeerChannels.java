@@ -25,7 +25,9 @@ final class PeerChannels {
   private static final int MAX_STREAMS = 256;
   private static final int MAX_UNAUTHENTICATED_STREAMS = 16;
   private static final int UNAUTHENTICATED_SLACK_BYTES = 64 << 10;
-  private static final long OTHER_BYTES = 64L << 20;
+
+  /** The driver's own files, and the streams of about 64 clients with default settings. */
+  private static final long OTHER_BYTES = 320L << 20;
 
   private final TransportSettings settings;
   private final int socketBufferBytes;

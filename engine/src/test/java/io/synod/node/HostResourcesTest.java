@@ -33,7 +33,7 @@ class HostResourcesTest {
 
   @Test
   void shouldApplyBackPressureWhileSharedMemoryIsFull() throws Exception {
-    final String mount = "mount -t tmpfs -o size=160m shm /dev/shm";
+    final String mount = "mount -t tmpfs -o size=400m shm /dev/shm";
     assumeTrue(succeeds(List.of("unshare", "-rm", "sh", "-c", mount)), "needs a mount namespace");
     final String output = runChild(List.of("unshare", "-rm"), mount, "memory");
     assertTrue(output.contains("can serve only about"), output);
