@@ -43,6 +43,9 @@ public final class InvokedDriver {
   /** Turns follow each other while they find work. With many streams one is as long as this. */
   private static final long MOST_TURNS_NS = TimeUnit.MICROSECONDS.toNanos(50);
 
+  /** The conductor must keep up with streams that strangers open and abandon. */
+  private static final int MAX_ANSWERS = 16;
+
   private final DriverSockets sockets;
   private final AgentInvoker driver;
   private final AgentInvoker client;
@@ -144,7 +147,10 @@ public final class InvokedDriver {
       work += hasRest ? 1 : 0;
     } while (hasRest && System.nanoTime() - startNs < MOST_TURNS_NS);
     // It takes one answer of the driver at a time, and more may wait.
-    final int answers = client.invoke();
+    int answers = 0;
+    while (answers < MAX_ANSWERS && client.invoke() > 0) {
+      answers++;
+    }
     cycles = answers > 0 ? MOST_CYCLES : 0;
     unsettledNs = answers > 0 || bytes >= 2 * FEW_BYTES ? nowNs : unsettledNs;
     bytes = 0;

@@ -1,5 +1,6 @@
 package io.synod.transport;
 
+import java.nio.file.NoSuchFileException;
 import io.aeron.exceptions.DriverTimeoutException;
 import io.aeron.exceptions.TimeoutException;
 import java.nio.file.Path;
@@ -22,9 +23,15 @@ final class ClientErrors implements ErrorHandler {
   public void onError(final Throwable throwable) {
     if (throwable instanceof TimeoutException timeout) {
       end = timeout;
-    } else if (!(throwable instanceof AgentTerminationException)) {
+    } else if (!(throwable instanceof AgentTerminationException) && !isOfEndedImage(throwable)) {
       words.onError(throwable);
     }
+  }
+
+  /** The driver may delete the file of a short-lived stream before a busy node has mapped it. */
+  private static boolean isOfEndedImage(final Throwable throwable) {
+    return throwable.getCause() instanceof NoSuchFileException missing
+        && missing.getFile().contains("images");
   }
 
   boolean hasEnded() {

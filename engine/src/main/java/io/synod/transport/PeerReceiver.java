@@ -97,7 +97,7 @@ final class PeerReceiver implements AutoCloseable {
 
   private PeerSubscription stream(final int streamId, final Reassembly reassembly) {
     reassembly.guard(guard);
-    return new PeerSubscription(aeron, guard, () -> subscribe(streamId), reassembly);
+    return new PeerSubscription(aeron, guard, subscribe(streamId), reassembly);
   }
 
   private Subscription subscribe(final int streamId) {

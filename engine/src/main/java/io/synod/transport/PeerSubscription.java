@@ -1,11 +1,12 @@
 package io.synod.transport;
 
+import io.aeron.exceptions.RegistrationException;
 import io.aeron.Aeron;
 import io.aeron.AeronCounters;
 import io.aeron.Image;
 import io.aeron.Subscription;
 import io.synod.driver.DriverGuard;
-import java.util.function.Supplier;
+import org.agrona.CloseHelper;
 import org.agrona.concurrent.status.CountersReader;
 
 /**
@@ -16,12 +17,17 @@ final class PeerSubscription implements AutoCloseable {
   /** A stream has stalled if so many checks in a row find it behind its sender and not moving. */
   static final int STALLED_CHECKS = 3;
 
+  private final Aeron aeron;
   private final CountersReader counters;
-  private final Supplier<Subscription> subscriber;
   private final DriverGuard guard;
   private final Reassembly reassembly;
+  private final String channel;
+  private final int streamId;
 
+  /** Null while the stream is being joined again. */
   private Subscription subscription;
+
+  private long registrationId;
   private long position;
   private int stalledChecks;
   private volatile boolean hasStalled;
@@ -29,23 +35,28 @@ final class PeerSubscription implements AutoCloseable {
   PeerSubscription(
       final Aeron aeron,
       final DriverGuard guard,
-      final Supplier<Subscription> subscriber,
+      final Subscription subscription,
       final Reassembly reassembly) {
+    this.aeron = aeron;
     this.counters = aeron.countersReader();
     this.guard = guard;
-    this.subscriber = subscriber;
+    this.subscription = subscription;
     this.reassembly = reassembly;
-    subscription = subscriber.get();
+    channel = subscription.channel();
+    streamId = subscription.streamId();
   }
 
   int poll(final int fragmentLimit) {
+    if (!isOpen()) {
+      return 0;
+    }
     final int fragments = subscription.poll(reassembly, fragmentLimit);
     reassembly.throwFailure();
     return fragments;
   }
 
   boolean isConnected() {
-    return subscription.isConnected();
+    return subscription != null && subscription.isConnected();
   }
 
   /** Whether the last check has found the stream stalled. Any thread may call this. */
@@ -55,6 +66,9 @@ final class PeerSubscription implements AutoCloseable {
 
   /** Joins the stream again if it has stalled, and returns true in that case. */
   boolean rejoinIfStalled() {
+    if (!isOpen()) {
+      return false;
+    }
     long sum = 0;
     for (int i = 0, size = subscription.imageCount(); i < size; i++) {
       sum += subscription.imageAtIndex(i).position();
@@ -66,14 +80,27 @@ final class PeerSubscription implements AutoCloseable {
     if (hasStalled) {
       stalledChecks = 0;
       subscription.close();
-      subscription = subscriber.get();
+      subscription = null;
+      // A blocking call would throw the errors of unrelated images, which strangers can provoke.
+      registrationId = aeron.asyncAddSubscription(channel, streamId);
     }
     return hasStalled;
   }
 
   @Override
   public void close() {
-    subscription.close();
+    CloseHelper.close(subscription);
+  }
+
+  private boolean isOpen() {
+    if (subscription == null) {
+      try {
+        subscription = aeron.getSubscription(registrationId);
+      } catch (final RegistrationException e) {
+        registrationId = aeron.asyncAddSubscription(channel, streamId);
+      }
+    }
+    return subscription != null;
   }
 
   /** A gap in a stranger's stream must not interrupt the peer's. The guard resets such streams. */
