@@ -28,7 +28,7 @@ final class EmbeddedDriver implements AutoCloseable {
 
   /** Enough for a node with the largest max.reply.length. Its first message is short. */
   private static final StreamLimits REPLY_LIMITS =
-      new StreamLimits(16 << 20, 4096, 64, 64 << 10, 0);
+      new StreamLimits(16 << 20, 4096, 256, 64 << 10, 0);
 
   /**
    * Shared memory is used only if it has this much space for streams, beside the driver's files.

@@ -158,8 +158,10 @@ class GuardedSendEndpoint extends SendChannelEndpoint {
 
   /** Aeron would echo to all destinations, and not to a source that is not one yet. */
   private void echo(final RttMeasurementFlyweight frame, final InetSocketAddress source) {
-    // A connected socket hears only its receiver, which may challenge a thousand streams at once.
-    if (connectAddress == null && !replies.tryAcquire(source, clock.nanoTime())) {
+    // One receiver may challenge a thousand streams at once. A connected socket hears no other.
+    final boolean isReceiver =
+        connectAddress != null || stream(frame.sessionId(), frame.streamId()).hasReceiverAt(source);
+    if (!isReceiver && !replies.tryAcquire(source, clock.nanoTime())) {
       guard.onDropped(DatagramDrop.OVER_LIMIT);
       return;
     }

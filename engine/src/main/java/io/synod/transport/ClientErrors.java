@@ -1,8 +1,8 @@
 package io.synod.transport;
 
-import java.nio.file.NoSuchFileException;
 import io.aeron.exceptions.DriverTimeoutException;
 import io.aeron.exceptions.TimeoutException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.AgentTerminationException;

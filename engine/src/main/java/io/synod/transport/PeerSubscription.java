@@ -1,10 +1,10 @@
 package io.synod.transport;
 
-import io.aeron.exceptions.RegistrationException;
 import io.aeron.Aeron;
 import io.aeron.AeronCounters;
 import io.aeron.Image;
 import io.aeron.Subscription;
+import io.aeron.exceptions.RegistrationException;
 import io.synod.driver.DriverGuard;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.status.CountersReader;
