@@ -111,6 +111,8 @@ record EventFile(int cycle, long first, long next) {
         if (end == FIRST) {
           return new EventFile(cycle, first, 0);
         }
+      } else if (!isValidMetadata(map, at, length)) {
+        return new EventFile(cycle, 0, 0);
       }
       at = BitUtil.align(from + length, Integer.BYTES);
     }
@@ -118,5 +120,12 @@ record EventFile(int cycle, long first, long next) {
       map.writeInt(at, Wires.END_OF_DATA);
     }
     return new EventFile(cycle, first, next);
+  }
+
+  private static boolean isValidMetadata(
+      final PointerBytesStore map, final long at, final int length) {
+    return at == 0
+        ? QueueMetadata.isValidHeader(map, Integer.BYTES, length)
+        : QueueMetadata.isValidIndex(map, at + Integer.BYTES, length);
   }
 }

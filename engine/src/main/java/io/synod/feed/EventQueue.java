@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import java.util.Comparator;
 import java.util.List;
@@ -29,6 +30,8 @@ import net.openhft.chronicle.queue.impl.table.SingleTableBuilder;
 import net.openhft.chronicle.threads.BusyTimedPauser;
 import net.openhft.chronicle.wire.DocumentContext;
 import org.agrona.MutableDirectBuffer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The events that a node keeps, in a Chronicle Queue that other processes tail by Chronicle's own
@@ -51,6 +54,7 @@ final class EventQueue implements AutoCloseable {
   /** Bytes of an answer behind which no further event is added. */
   private static final int ANSWER_LENGTH = 1 << 18;
 
+  private static final Logger LOG = LoggerFactory.getLogger(EventQueue.class);
   private static final String BOOT = "boot";
   private static final String SALT = "salt";
   private static final int TIMEOUT_MS = 300;
@@ -120,9 +124,61 @@ final class EventQueue implements AutoCloseable {
         endBefore(end);
       }
       Files.writeString(settings.directory().resolve(BOOT), Host.systemBootId());
+      buildOrDiscard();
     } catch (final IOException e) {
       throw unreadable(e);
     }
+  }
+
+  /**
+   * Chronicle's own headers have no checksum, and it fails in many ways if one is corrupt. That
+   * must not keep the node from starting, because other nodes have the same events. The files are
+   * discarded only if the queue opens without them, which rules out a fault of the environment.
+   */
+  private void buildOrDiscard() throws IOException {
+    final Throwable failure = tryBuild();
+    if (failure == null) {
+      return;
+    }
+    final List<Path> files =
+        cycles.values().stream().map(each -> EventFile.path(settings.directory(), each)).toList();
+    for (final Path file : files) {
+      Files.move(file, aside(file), StandardCopyOption.REPLACE_EXISTING);
+    }
+    Files.deleteIfExists(settings.directory().resolve(SingleChronicleQueue.QUEUE_METADATA_FILE));
+    if (tryBuild() != null) {
+      for (final Path file : files) {
+        Files.move(aside(file), file);
+      }
+      throw new IOException(failure);
+    }
+    cycles.clear();
+    for (final Path file : files) {
+      Files.delete(aside(file));
+    }
+    LOG.warn(
+        "discarded the events in {} because a file is corrupt: {}",
+        settings.directory(),
+        failure.toString());
+  }
+
+  private static Path aside(final Path file) {
+    return file.resolveSibling(file.getFileName() + ".aside");
+  }
+
+  /** Returns the failure, or null. Chronicle throws checked exceptions that it does not declare. */
+  private Throwable tryBuild() {
+    try {
+      build();
+      return null;
+    } catch (final Exception | AssertionError e) {
+      close();
+      queue = null;
+      return e;
+    }
+  }
+
+  private void build() {
     queue =
         SingleChronicleQueueBuilder.binary(settings.directory())
             .rollCycle(EventFile.CYCLE)
@@ -193,6 +249,7 @@ final class EventQueue implements AutoCloseable {
    * @param reader of the thread; tells the number of the last event.
    * @param to gets their messages.
    * @return bytes of the messages; 0 where there is none.
+   * @throws IllegalStateException if a file cannot be read.
    */
   int read(final long from, final EventDocument reader, final MutableDirectBuffer to) {
     int length = 0;
@@ -205,6 +262,8 @@ final class EventQueue implements AutoCloseable {
           length += event;
         }
       }
+    } catch (final Exception | AssertionError e) {
+      throw unreadable(e);
     }
     return length;
   }
@@ -287,7 +346,7 @@ final class EventQueue implements AutoCloseable {
     }
   }
 
-  private IllegalStateException unreadable(final IOException e) {
+  private IllegalStateException unreadable(final Throwable e) {
     return new IllegalStateException(
         "the events in " + settings.directory() + " cannot be read: " + e, e);
   }

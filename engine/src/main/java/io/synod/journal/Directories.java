@@ -73,12 +73,22 @@ public final class Directories {
     }
     for (final String name : contents(staging)) {
       if (!name.equals(last)) {
-        Files.move(staging.resolve(name), target.resolve(name));
+        movePrivately(staging.resolve(name), target);
       }
     }
     Disk.SYSTEM.force(target);
-    Files.move(staging.resolve(last), target.resolve(last));
+    movePrivately(staging.resolve(last), target);
     Disk.SYSTEM.force(target);
+  }
+
+  /** Unlike the staging directory, an existing target may be readable by others. */
+  private static void movePrivately(final Path entry, final Path target) throws IOException {
+    if (entry.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+      Files.setPosixFilePermissions(
+          entry,
+          PosixFilePermissions.fromString(Files.isDirectory(entry) ? "rwx------" : "rw-------"));
+    }
+    Files.move(entry, target.resolve(entry.getFileName()));
   }
 
   /** Names the cause of an I/O error. Some exceptions have only a path as their message. */

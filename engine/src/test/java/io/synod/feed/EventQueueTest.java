@@ -220,6 +220,47 @@ class EventQueueTest {
     }
   }
 
+  @Test
+  void shouldStartWithoutItsEventsIfChroniclesHeaderIsCorrupt() throws IOException {
+    try (EventQueue queue = open()) {
+      append(queue, 1, 10, 10);
+    }
+    overwrite(Integer.BYTES, ByteBuffer.allocate(2));
+
+    try (EventQueue queue = open()) {
+      append(queue, queue.next(), 5, 10);
+      assertEquals(numbers(11, 15), read(queue, 1));
+    }
+  }
+
+  @Test
+  void shouldDropAFileWhoseIndexPointsFarBeyondItsEnd() throws IOException {
+    try (EventQueue queue = open()) {
+      append(queue, 1, 10, 10);
+    }
+    overwrite(
+        firstEventFrame(head(directory)) - 64,
+        ByteBuffer.allocate(8).putLong(0, 0x7F00_0000_0000_007FL));
+
+    try (EventQueue queue = open()) {
+      assertEquals(List.of(), read(queue, 1));
+    }
+  }
+
+  @Test
+  void shouldKeepAFileWithSeveralIndexes() {
+    final int count =
+        2 * EventFile.CYCLE.defaultIndexCount() * EventFile.CYCLE.defaultIndexSpacing() + 1;
+    final FeedSettings large =
+        new FeedSettings(CLUSTER_ID, directory, 8 * MAX_BYTES, 0, 1 << 14, "", null, List.of());
+    try (EventQueue queue = new EventQueue(large, DiskRoom.SYSTEM)) {
+      append(queue, 1, count, 3);
+    }
+    try (EventQueue queue = new EventQueue(large, DiskRoom.SYSTEM)) {
+      assertEquals(count + 1L, queue.next());
+    }
+  }
+
   private void overwrite(final int offset, final ByteBuffer bytes) throws IOException {
     try (FileChannel channel = FileChannel.open(files().get(0), StandardOpenOption.WRITE)) {
       channel.write(bytes, offset);

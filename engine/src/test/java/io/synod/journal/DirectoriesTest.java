@@ -1,5 +1,6 @@
 package io.synod.journal;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,6 +9,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +34,21 @@ class DirectoriesTest {
         () ->
             Directories.create(
                 onForceOf(temp, () -> Files.createFile(shared)), shared.resolve("node-1")));
+  }
+
+  @Test
+  void shouldPublishIntoAnExistingDirectoryWithoutExposingTheFiles() throws IOException {
+    Files.createDirectory(temp.resolve("lost+found"));
+    final Path staging = Files.createDirectory(Directories.staging(temp));
+    Files.createFile(staging.resolve("state"));
+    Files.createFile(staging.resolve("manifest"));
+
+    Directories.publish(staging, temp, "manifest");
+
+    assertEquals(List.of("manifest", "state"), Directories.contents(temp));
+    assertEquals(
+        "rw-------",
+        PosixFilePermissions.toString(Files.getPosixFilePermissions(temp.resolve("state"))));
   }
 
   private interface Act {
