@@ -41,6 +41,7 @@
     <gson.version>2.13.2</gson.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jetty.version>12.1.15</jetty.version>
+    <jazzer.version>0.30.0</jazzer.version>
     <jmh.version>1.37</jmh.version>
     <junit.version>6.1.3</junit.version>
     <picocli.version>4.7.7</picocli.version>
@@ -169,6 +170,12 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.code-intelligence</groupId>
+        <artifactId>jazzer</artifactId>
+        <version>${jazzer.version}</version>
         <scope>test</scope>
       </dependency>
       <dependency>

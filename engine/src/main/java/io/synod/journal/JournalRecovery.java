@@ -202,6 +202,13 @@ final class JournalRecovery {
               + " recordNumber="
               + number);
     }
+    if (!isPlausible(view)) {
+      throw new JournalException(
+          "a record has valid checksums but impossible fields; report a bug: file="
+              + segment.file()
+              + " offset="
+              + view.offset());
+    }
     if (number > state.nextRecord) {
       onGap(record, number);
     }
@@ -219,6 +226,16 @@ final class JournalRecovery {
       progress.onProgress(
           readBytes + Math.min(view.offset(), settings.segmentLengthBytes()), totalBytes);
     }
+  }
+
+  private static boolean isPlausible(final RecordView view) {
+    final RecordDecoder record = view.record();
+    final boolean hasValue =
+        view.templateId() == VoteDecoder.TEMPLATE_ID
+            || view.templateId() == LearnedDecoder.TEMPLATE_ID;
+    return (hasValue ? record.instance() > 0 : record.instance() == 0)
+        && record.instance() <= record.highestInstance()
+        && record.ballot() >= 0;
   }
 
   private void onIntact(final Segment segment, final RecordView view, final RecordDecoder record) {

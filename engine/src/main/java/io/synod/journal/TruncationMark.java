@@ -68,6 +68,9 @@ record TruncationMark(long firstSegment, long firstRecord, long through, long pr
           Long.parseLong(text.group(3)),
           Long.parseLong(text.group(4)),
           Long.parseLong(text.group(5)));
+    } catch (final NumberFormatException ex) {
+      throw new JournalException(
+          "the truncation mark holds an impossible ballot: file=" + file, ex);
     } catch (final IOException ex) {
       throw new JournalException(
           "the mark of what was truncated cannot be read: file="

@@ -251,8 +251,7 @@ class EventQueueTest {
   void shouldKeepAFileWithSeveralIndexes() {
     final int count =
         2 * EventFile.CYCLE.defaultIndexCount() * EventFile.CYCLE.defaultIndexSpacing() + 1;
-    final FeedSettings large =
-        new FeedSettings(CLUSTER_ID, directory, 8 * MAX_BYTES, 0, 1 << 14, "", null, List.of());
+    final FeedSettings large = settings(directory, 8 * MAX_BYTES);
     try (EventQueue queue = new EventQueue(large, DiskRoom.SYSTEM)) {
       append(queue, 1, count, 3);
     }
@@ -305,7 +304,11 @@ class EventQueueTest {
   }
 
   private static FeedSettings settings(final Path directory) {
-    return new FeedSettings(CLUSTER_ID, directory, MAX_BYTES, 0, 1 << 14, "", "", null, List.of());
+    return settings(directory, MAX_BYTES);
+  }
+
+  private static FeedSettings settings(final Path directory, final long maxBytes) {
+    return new FeedSettings(CLUSTER_ID, directory, maxBytes, 0, 1 << 14, "", "", null, List.of());
   }
 
   private void append(final EventQueue queue, final long from, final int count, final int length) {

@@ -148,8 +148,8 @@ class ClientFuzzTest {
     return new ClientNetwork.Parcel(whole.stream(), flawed.bytes(), flawed.flaw());
   }
 
-  private static final class Calls implements EgressHandler {
-    private long count;
+  static final class Calls implements EgressHandler {
+    long count;
 
     @Override
     public void onConnected(final Welcome welcome, final int streamId) {
