@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.AccessTarget.CodeUnitAccessTarget;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -21,6 +22,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
 /** Holds the walls between the packages. */
@@ -246,6 +248,25 @@ class ArchitectureTest {
         .areAssignableTo(Format.class)
         .because("they use the default locale; pass Locale.ROOT")
         .check(CLASSES);
+  }
+
+  /** An application may keep every worker of the common pool busy. */
+  @Test
+  void shouldNotDependOnTheCommonPool() {
+    noClasses()
+        .should()
+        .callMethodWhere(
+            DescribedPredicate.describe(
+                "the target needs the common pool", call -> needsCommonPool(call.getTarget())))
+        .check(CLASSES);
+  }
+
+  private static boolean needsCommonPool(final CodeUnitAccessTarget method) {
+    final boolean takesExecutor =
+        method.getRawParameterTypes().stream().anyMatch(t -> t.isEquivalentTo(Executor.class));
+    return method.getOwner().getPackageName().startsWith("java.")
+        && method.getName().matches(".*Async|commonPool|delayedExecutor|onExit")
+        && !takesExecutor;
   }
 
   @Test

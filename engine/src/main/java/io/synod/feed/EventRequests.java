@@ -2,6 +2,7 @@ package io.synod.feed;
 
 import io.synod.client.Endpoint;
 import io.synod.client.HostLookup;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -15,8 +16,12 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Flow;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -30,6 +35,14 @@ final class EventRequests {
 
   /** After this time the next node is asked. The look-up continues in the background. */
   private static final long LOOKUP_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  private static final ExecutorService THREADS =
+      Executors.newCachedThreadPool(
+          task -> {
+            final Thread thread = new Thread(task, "synod-feed-request");
+            thread.setDaemon(true);
+            return thread;
+          });
 
   private static final int OK = 200;
   private static final int NOT_FOUND = 404;
@@ -116,10 +129,30 @@ final class EventRequests {
     }
     final URI page = URI.create("http://" + address + waitingPath);
     waitingPath = null;
-    open =
-        client
-            .sendAsync(HttpRequest.newBuilder(page).timeout(TIMEOUT).build(), EventRequests::body)
-            .orTimeout(WHOLE_TIMEOUT_S, TimeUnit.SECONDS);
+    open = send(HttpRequest.newBuilder(page).timeout(TIMEOUT).build());
+  }
+
+  /** {@link HttpClient#sendAsync} is not used, because it completes on the JVM's common pool. */
+  @SuppressWarnings("FutureReturnValueIgnored") // The cancellation has no result.
+  private CompletableFuture<HttpResponse<byte[]>> send(final HttpRequest request) {
+    final CompletableFuture<HttpResponse<byte[]>> response = new CompletableFuture<>();
+    final Future<?> task =
+        THREADS.submit(
+            () -> {
+              try {
+                response.complete(client.send(request, EventRequests::body));
+              } catch (final IOException | InterruptedException | RuntimeException e) {
+                response.completeExceptionally(new CompletionException(e));
+              }
+            });
+    response
+        .orTimeout(WHOLE_TIMEOUT_S, TimeUnit.SECONDS)
+        .exceptionally(
+            e -> {
+              task.cancel(true);
+              return null;
+            });
+    return response;
   }
 
   /** What is too long, or does not say how long it is, takes no memory. */

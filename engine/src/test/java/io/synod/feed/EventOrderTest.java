@@ -12,6 +12,9 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Semaphore;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -139,6 +142,30 @@ class EventOrderTest {
         answer(new EventRequests(CLUSTER_ID, List.of("127.0.0.1:1")), 1).problem();
 
     assertTrue(problem.contains("127.0.0.1:1") && problem.contains("does it run"), problem);
+  }
+
+  @Test
+  void shouldGetAnAnswerWhileTheCommonPoolIsBusy() throws Exception {
+    final int workers = ForkJoinPool.getCommonPoolParallelism();
+    final CountDownLatch busy = new CountDownLatch(workers);
+    final Semaphore release = new Semaphore(0);
+    try {
+      for (int i = 0; i < workers; i++) {
+        ForkJoinPool.commonPool()
+            .execute(
+                () -> {
+                  busy.countDown();
+                  release.acquireUninterruptibly();
+                });
+      }
+      busy.await();
+      final String problem =
+          answer(new EventRequests(CLUSTER_ID, List.of("127.0.0.1:1")), 1).problem();
+
+      assertTrue(problem.contains("does it run"), problem);
+    } finally {
+      release.release(workers);
+    }
   }
 
   private static EventRequests.Answer answer(final EventRequests requests, final long from) {

@@ -53,7 +53,11 @@ final class EchoProcess implements AutoCloseable {
   @Override
   public void close() throws IOException {
     process.getOutputStream().close();
-    if (process.onExit().completeOnTimeout(process, END_S, TimeUnit.SECONDS).join().isAlive()) {
+    try {
+      process.waitFor(END_S, TimeUnit.SECONDS);
+    } catch (final InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
       process.destroyForcibly();
     }
   }

@@ -1,6 +1,7 @@
 package io.synod.ops.feed;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
@@ -39,6 +40,7 @@ class FeedCommandTest {
       CommandRun load = load(nodes);
       cluster.kill(1);
       while (!live.isDone()) {
+        assertFalse(Thread.currentThread().isInterrupted(), "the subscriber did not finish");
         load = load(nodes);
       }
       assertEquals(0, load.exitCode(), load.err());
