@@ -104,6 +104,13 @@ public final class ClientDriver implements AutoCloseable {
     return turns + invoke();
   }
 
+  /** Names the channel on which the leader replies, so that its socket is read most often. */
+  void prefer(final String responseChannel) {
+    if (invoked != null) {
+      driver.prefer(responseChannel);
+    }
+  }
+
   /** What a client's fellows know of its leader; null where it has none, or wants no leader. */
   SharedSearch search(final ClientContext context) {
     return driver == null || !context.sharedDriver() || context.readOnly()

@@ -87,6 +87,11 @@ final class EmbeddedDriver implements AutoCloseable {
     return driver.sharedAgentInvoker();
   }
 
+  /** As {@link DriverSockets#prefer}, for a driver that has no thread. */
+  void prefer(final String responseChannel) {
+    sockets.prefer(responseChannel);
+  }
+
   /** Runs a driver that has no thread together with its client's conductor. */
   InvokedDriver invokedWith(final AgentInvoker client) {
     return new InvokedDriver(driver, sockets, client);

@@ -1,6 +1,5 @@
 package io.synod.client;
 
-import io.aeron.Aeron;
 import io.aeron.UnavailableImageHandler;
 import io.aeron.exceptions.AeronException;
 import io.aeron.exceptions.RegistrationException;
@@ -77,7 +76,7 @@ final class LeaderConnection {
   private static final String OTHER_CLIENT = "another client has gone on with the session";
 
   private final ClientContext context;
-  private final Aeron aeron;
+  private final ClientDriver driver;
   private final List<LocalNode> localNodes;
   private final IngressPublisher publisher;
   private final MessageSigner signer;
@@ -124,7 +123,7 @@ final class LeaderConnection {
       final IngressPublisher publisher,
       final Listener listener) {
     this.context = context;
-    aeron = driver.aeron();
+    this.driver = driver;
     this.localNodes = localNodes;
     this.publisher = publisher;
     attempts =
@@ -222,12 +221,13 @@ final class LeaderConnection {
 
   void onConnected(final Welcome welcome, final int ofStreamId) {
     final NodeLink link = of(welcome.attempt());
-    if (link != null && link != leader) {
+    if (link != null && link != leader && link.outlet() != null) {
       if (connections > 0 && isAnothers(welcome.formerAttempt())) {
         listener.onSessionEnded(OTHER_CLIENT);
         return;
       }
       leader = link;
+      driver.prefer(link.responseChannel());
       streamId = ofStreamId;
       isStreamEnded = false;
       link.onHeard(nowNs);
@@ -532,7 +532,8 @@ final class LeaderConnection {
         return way;
       }
     }
-    return new NetworkWay(aeron, Endpoint.parse(endpoint), context.channelSettings(), egressEnded);
+    return new NetworkWay(
+        driver.aeron(), Endpoint.parse(endpoint), context.channelSettings(), egressEnded);
   }
 
   /**

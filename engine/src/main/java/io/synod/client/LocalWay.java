@@ -1,6 +1,7 @@
 package io.synod.client;
 
 import io.aeron.Aeron;
+import io.aeron.CommonContext;
 import io.aeron.ExclusivePublication;
 import io.aeron.logbuffer.FragmentHandler;
 
@@ -44,6 +45,11 @@ final class LocalWay implements Way {
   @Override
   public String responseEndpoint() {
     return responseEndpoint;
+  }
+
+  @Override
+  public String responseChannel() {
+    return CommonContext.IPC_CHANNEL;
   }
 
   @Override

@@ -100,6 +100,11 @@ final class NetworkWay implements Way {
   }
 
   @Override
+  public String responseChannel() {
+    return subscription.channel();
+  }
+
+  @Override
   public int poll(final FragmentHandler handler, final int limit) {
     return subscription == null ? 0 : subscription.poll(handler, limit);
   }

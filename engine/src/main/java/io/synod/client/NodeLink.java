@@ -105,6 +105,11 @@ final class NodeLink {
     return way.addressProblem();
   }
 
+  /** Returns the channel on which the node replies. The link must be open. */
+  String responseChannel() {
+    return way.responseChannel();
+  }
+
   /** Polls the node's messages. */
   int poll(final FragmentHandler handler, final int limit) {
     return way.poll(handler, limit);

@@ -29,6 +29,9 @@ interface Way {
   /** Returns the value of the {@code responseEndpoint} field for the next Connect message. */
   String responseEndpoint();
 
+  /** Returns the channel on which the node replies. The streams must be open. */
+  String responseChannel();
+
   /** Polls the node's messages and returns the number of fragments. */
   int poll(FragmentHandler handler, int limit);
 

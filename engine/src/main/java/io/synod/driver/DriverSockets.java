@@ -57,6 +57,7 @@ public final class DriverSockets {
   private final RttMeasurementFlyweight roundTrip = new RttMeasurementFlyweight(buffer);
   private final DriverGuard guard;
   private boolean hearsReports = true;
+  private String preferredChannel = "";
 
   /** Creates sockets that validate frames but do not limit unauthenticated streams. */
   public DriverSockets() {
@@ -119,6 +120,17 @@ public final class DriverSockets {
     return guard;
   }
 
+  /**
+   * Selects the one response channel whose socket is read between the driver's whole turns. A
+   * client also has sockets for nodes that do not lead, and reading them would delay its commits.
+   *
+   * @param channel of a response subscription.
+   */
+  public void prefer(final String channel) {
+    preferredChannel = channel;
+    receivers.forEach(QuietReceiveEndpoint::updateStandby);
+  }
+
   /** Sets whether the sender looks for receivers' reports: a system call for each socket. */
   void hearReports(final boolean hears) {
     hearsReports = hears;
@@ -134,7 +146,10 @@ public final class DriverSockets {
     int length = 0;
     for (int i = 0; i < receivers.size(); i++) {
       final QuietReceiveEndpoint receiver = receivers.get(i);
-      boolean mayHaveMore = isBehindTurn ? receiver.policy.hasFound() : receiver.policy.isDue();
+      boolean mayHaveMore =
+          isBehindTurn
+              ? receiver.policy.hasFound()
+              : !receiver.isStandby && receiver.policy.isDue();
       for (int reads = 0; mayHaveMore && reads < MOST_READS && read(receiver); reads++) {
         length += bytes.position();
         mayHaveMore =
@@ -189,6 +204,7 @@ public final class DriverSockets {
   private final class QuietReceiveEndpoint extends ReceiveEndpoint {
     private final LookPolicy policy = new LookPolicy(DATA_PATIENCE, DATA_STRIDE);
     private final ErrorHandler errors;
+    private boolean isStandby;
 
     QuietReceiveEndpoint(
         final UdpChannel channel,
@@ -197,6 +213,13 @@ public final class DriverSockets {
         final MediaDriver.Context context) {
       super(channel, dispatcher, status, context, guard);
       errors = context.errorHandler();
+      updateStandby();
+    }
+
+    private void updateStandby() {
+      isStandby =
+          udpChannel.isResponseControlMode()
+              && !udpChannel.originalUriString().equals(preferredChannel);
     }
 
     @Override

@@ -176,6 +176,8 @@ class ReceiveEndpoint extends ReceiveChannelEndpoint {
       if (isVerified) {
         replies.refund(source);
       }
+      // Without this flag, each attempt to reply to the stream would fill the driver's error log.
+      setup.flags((short) (setup.flags() | SetupFlyweight.SEND_RESPONSE_SETUP_FLAG));
       super.onSetupMessage(setup, setup, SetupFlyweight.HEADER_LENGTH, source, transportIndex);
     } else {
       drop(DatagramDrop.OVER_LIMIT);

@@ -35,6 +35,7 @@ final class ResponseRoute {
 
   int unauthenticatedRequests;
   int connections;
+  boolean needsRejection;
   boolean isRejected;
   long registrationId = Aeron.NULL_VALUE;
   ExclusivePublication publication;

@@ -84,7 +84,11 @@ final class ResponseRoutes {
       add(new ResponseRoute(image, request));
       return null;
     }
-    if (route.state == State.RETIRED || !route.isOfSameClient(request) || isOverBudget(route)) {
+    if (route.state == State.RETIRED) {
+      route.needsRejection = true;
+      return null;
+    }
+    if (!route.isOfSameClient(request) || isOverBudget(route)) {
       counts.overLimit++;
       return null;
     }
@@ -112,15 +116,19 @@ final class ResponseRoutes {
     return route != null && route.state == State.AUTHENTICATED;
   }
 
-  /** Returns true if a stream has asked to connect. This class then decides when it ends. */
+  /** Returns true if a stream has asked to connect and has not been retired. */
   boolean hasRoute(final int sessionId) {
-    return bySession.containsKey(sessionId);
+    final ResponseRoute route = bySession.get(sessionId);
+    return route != null && route.state != State.RETIRED;
   }
 
-  /** Returns true once for a retired stream. Rejecting it makes its client open a new one. */
+  /**
+   * Returns true once if a client has asked to connect on a retired stream. It has missed the end
+   * of its reply stream, and a rejection makes it open new streams.
+   */
   boolean takeRejection(final int sessionId) {
     final ResponseRoute route = bySession.get(sessionId);
-    if (route == null || route.state != State.RETIRED || route.isRejected) {
+    if (route == null || !route.needsRejection || route.isRejected) {
       return false;
     }
     route.isRejected = true;
@@ -168,6 +176,7 @@ final class ResponseRoutes {
     if (route.request.endpoint().equals(ClientStreams.RESPONSE_BOUND)) {
       // The client is bound to a publication from before a restart or a timeout.
       route.state = State.RETIRED;
+      route.needsRejection = true;
     } else {
       live.add(route);
       byName.put(route.name, route);
@@ -202,7 +211,7 @@ final class ResponseRoutes {
     try {
       route.publication = aeron.getExclusivePublication(route.registrationId);
     } catch (final RegistrationException e) {
-      // The stream has ended or did not ask for a response channel, or the driver has no space.
+      // The stream has ended, or the driver has no space.
       route.registrationId = Aeron.NULL_VALUE;
       counts.overLimit++;
       retire(route);
