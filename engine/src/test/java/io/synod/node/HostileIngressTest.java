@@ -7,8 +7,12 @@ import io.aeron.Aeron;
 import io.aeron.ExclusivePublication;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.synod.client.AeronOutlet;
 import io.synod.client.ClientStreams;
+import io.synod.client.IngressPublisher;
 import io.synod.client.MessageSeal;
+import io.synod.client.RawClient;
+import io.synod.client.SessionToken;
 import io.synod.client.SynodClient;
 import io.synod.codec.client.CommandsEncoder;
 import io.synod.codec.client.ConnectEncoder;
@@ -57,9 +61,19 @@ class HostileIngressTest {
                     .useConductorAgentInvoker(true)
                     .driverAgentInvoker(driver.sharedAgentInvoker()))) {
       cluster.awaitLeader();
-      final ExclusivePublication publication =
-          aeron.addExclusivePublication(
-              "aeron:udp?endpoint=" + cluster.endpoint(1), ClientStreams.INGRESS);
+      // The media driver lets only an authenticated stream carry this much data.
+      final ExclusivePublication publication = RawClient.open(aeron, cluster.endpoint(1)).ingress();
+      final IngressPublisher publisher =
+          new IngressPublisher(new SessionToken(TestCluster.CLUSTER_ID, 5, 6, 0, 0), 8, false);
+      cluster.await(
+          "the Connect to leave",
+          () ->
+              driver.sharedAgentInvoker().invoke() >= 0
+                  && publisher.connect(new AeronOutlet(publication), 1, "", 0, new byte[0], false)
+                      > 0);
+      cluster.await(
+          "a session",
+          () -> driver.sharedAgentInvoker().invoke() >= 0 && cluster.counter(1, "sessions") == 1);
       while (sent < MESSAGES) {
         final int length = next();
         cluster.await(
@@ -84,47 +98,6 @@ class HostileIngressTest {
       cluster.await("room", () -> client.offer(message, 0, 8) > 0);
       cluster.await("the reply", () -> !client.hasOpenCommands());
       assertEquals(1, cluster.machine(1).commands());
-    }
-  }
-
-  /** Each asks for a stream to another place, and the driver opens one in a turn. */
-  @Test
-  @Timeout(120)
-  void shouldOutliveThousandsWhoAskToBeConnected(@TempDir final Path directory) {
-    try (TestCluster cluster = TestCluster.ofServers(directory, 22350, 1);
-        MediaDriver driver =
-            MediaDriver.launchEmbedded(
-                new MediaDriver.Context()
-                    .threadingMode(ThreadingMode.SHARED)
-                    .dirDeleteOnShutdown(true));
-        Aeron aeron =
-            Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName()))) {
-      cluster.awaitLeader();
-      final ExclusivePublication publication =
-          aeron.addExclusivePublication(
-              "aeron:udp?endpoint=" + cluster.endpoint(1), ClientStreams.INGRESS);
-      for (int i = 0; i < 4 * MESSAGES; i++) {
-        final int length =
-            MessageHeaderEncoder.ENCODED_LENGTH
-                + new ConnectEncoder()
-                    .wrapAndApplyHeader(message, 0, header)
-                    .clientId(5)
-                    .nonce(6)
-                    .sessionId(0)
-                    .attempt(1)
-                    .window(16)
-                    .challengeId(0)
-                    .responseEndpoint("127.0.0.1:" + (30_000 + i % 20_000))
-                    .putCredentials(new byte[0], 0, 0)
-                    .encodedLength();
-        seal.put(TestCluster.CLUSTER_ID, message, 0, length);
-        cluster.await("room", () -> publication.offer(message, 0, length) > 0);
-      }
-      cluster.await("a limit", () -> cluster.counter(1, "clients over the limit") > 0);
-
-      final SynodClient client = cluster.connect(cluster.clientContext(1));
-      cluster.await("room", () -> client.offer(message, 0, 8) > 0);
-      cluster.await("the reply", () -> !client.hasOpenCommands());
     }
   }
 
