@@ -233,7 +233,7 @@ final class ResponseRoutes {
     // Time during which this node was paused does not count against its clients.
     final long stallNs = Math.max(0, nowNs - sweptNs - 2 * SWEEP_INTERVAL_NS);
     sweptNs = nowNs;
-    final long slotNs = admission.hasWaiting() ? Doorkeeper.PATIENCE_NS : timeoutNs;
+    final long slotNs = admission.isContended() ? Doorkeeper.PATIENCE_NS : timeoutNs;
     for (int i = live.size() - 1; i >= 0; i--) {
       final ResponseRoute route = live.get(i);
       route.sinceNs += stallNs;

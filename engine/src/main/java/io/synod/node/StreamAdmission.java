@@ -37,8 +37,9 @@ final class StreamAdmission<T> {
     hasChanged = true;
   }
 
-  boolean hasWaiting() {
-    return !waiting.isEmpty();
+  /** Returns true if all slots are taken and a stream waits. One socket alone cannot cause this. */
+  boolean isContended() {
+    return admitted.size() == MAX_SLOTS && !waiting.isEmpty();
   }
 
   /** Gives a slot to the next stream. Returns null if no stream can have one now. */

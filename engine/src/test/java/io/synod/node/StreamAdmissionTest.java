@@ -1,7 +1,9 @@
 package io.synod.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -20,6 +22,7 @@ class StreamAdmissionTest {
       admission.enqueue(new Stream("10.0.0.1", 1, i));
     }
     assertEquals(StreamAdmission.MAX_SLOTS_PER_SOCKET, admitAll().size());
+    assertFalse(admission.isContended());
 
     final Stream real = new Stream("10.0.0.1", 2, 0);
     admission.enqueue(real);
@@ -37,6 +40,7 @@ class StreamAdmissionTest {
     final Stream real = new Stream("10.0.0.2", 1, 0);
     admission.enqueue(real);
     assertNull(admission.admitNext());
+    assertTrue(admission.isContended());
 
     admission.remove(flood.get(0));
     assertEquals(List.of(real), admitAll());
