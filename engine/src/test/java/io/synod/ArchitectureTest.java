@@ -33,13 +33,14 @@ class ArchitectureTest {
       Map.ofEntries(
           Map.entry("paxos", List.of()),
           Map.entry("service", List.of()),
+          Map.entry("os", List.of()),
           Map.entry("telemetry", List.of("paxos")),
           Map.entry("session", List.of("paxos", "service", "codec")),
-          Map.entry("journal", List.of("paxos", "codec")),
+          Map.entry("journal", List.of("os", "paxos", "codec")),
           Map.entry("snapshot", List.of("service", "codec")),
           Map.entry(
               "compaction", List.of("paxos", "service", "session", "journal", "snapshot", "codec")),
-          Map.entry("driver", List.of()),
+          Map.entry("driver", List.of("os")),
           Map.entry("wire", List.of("paxos", "codec")),
           Map.entry("transport", List.of("paxos", "wire", "driver", "codec")),
           Map.entry("orderbook", List.of("service", "codec")),
@@ -63,6 +64,7 @@ class ArchitectureTest {
           Map.entry(
               "node",
               List.of(
+                  "os",
                   "paxos",
                   "service",
                   "session",

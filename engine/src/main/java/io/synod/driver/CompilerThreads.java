@@ -1,5 +1,6 @@
 package io.synod.driver;
 
+import io.synod.os.NativeLibraries;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -35,12 +36,13 @@ public final class CompilerThreads {
       return;
     }
     try {
+      NativeLibraries.load(null);
       final Calls calls = LibraryLoader.create(Calls.class).failImmediately().load("c");
       final int nice = calls.getpriority(PRIO_PROCESS, 0) + NICER;
       for (final Path thread : threads) {
         calls.setpriority(PRIO_PROCESS, Integer.parseInt(thread.getFileName().toString()), nice);
       }
-    } catch (final UnsatisfiedLinkError ignored) {
+    } catch (final IllegalStateException | UnsatisfiedLinkError ignored) {
       // All works without it, only less evenly.
     }
   }

@@ -5,6 +5,7 @@ import io.synod.codec.journal.InstalledEncoder;
 import io.synod.codec.journal.LearnedEncoder;
 import io.synod.codec.journal.PromiseEncoder;
 import io.synod.codec.journal.VoteEncoder;
+import io.synod.os.NativeLibraries;
 import io.synod.paxos.Ballot;
 import io.synod.paxos.ValueView;
 import io.synod.paxos.VoteStore;

@@ -2,6 +2,7 @@ package io.synod.journal;
 
 import io.synod.codec.journal.RecordDecoder;
 import io.synod.codec.journal.SegmentHeaderDecoder;
+import io.synod.os.NativeLibraries;
 import io.synod.paxos.ValueView;
 import java.io.IOException;
 import java.io.UncheckedIOException;

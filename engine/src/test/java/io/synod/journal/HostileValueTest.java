@@ -87,20 +87,21 @@ class HostileValueTest {
 
   @Test
   void shouldDetectATornRedoBlockThatLeavesTheChecksumUnchanged() {
-    final byte[] older = redoBlock(new byte[POLYNOMIAL.length], 1);
-    final byte[] newer = redoBlock(POLYNOMIAL, 2);
+    final byte[] older = redoBlock(1);
+    final byte[] newer = redoBlock(2);
     final byte[] torn = newer.clone();
     System.arraycopy(older, 0, torn, 0, Sectors.LENGTH);
+    // A client that chooses both values can make the checksum come out right.
+    ByteBuffer.wrap(torn).putInt(0, checksum(torn, Integer.BYTES));
 
     assertTrue(new RedoBlock(ByteBuffer.wrap(older)).tryRestore());
     assertTrue(new RedoBlock(ByteBuffer.wrap(newer)).tryRestore());
     assertFalse(new RedoBlock(ByteBuffer.wrap(torn)).tryRestore());
   }
 
-  private static byte[] redoBlock(final byte[] content, final int round) {
+  private static byte[] redoBlock(final int round) {
     final ByteBuffer bytes = ByteBuffer.allocate(RedoBlock.LENGTH);
     final RedoBlock block = new RedoBlock(bytes);
-    block.bytes(RedoBlock.MOST_BYTES).put(2000, content);
     block.complete(1, 1, round * RedoBlock.MOST_BYTES, RedoBlock.MOST_BYTES, round);
     return bytes.array();
   }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.synod.driver.CompilerThreads;
 import io.synod.paxos.SafetyViolationException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -103,6 +104,8 @@ class UnusualHostTest {
 
     public static void main(final String[] arguments) {
       final Path directory = Path.of(arguments[0]);
+      // As in most programs, this is the first use of a native library.
+      CompilerThreads.giveWay();
       final Path snapshot;
       final NodeContext restored;
       try (TestCluster cluster = TestCluster.ofServers(directory, BASE_PORT, 1)) {

@@ -9,6 +9,7 @@ import io.synod.node.SynodNode;
 import io.synod.ops.Service;
 import io.synod.ops.UserException;
 import io.synod.ops.process.Termination;
+import io.synod.os.NativeLibraries;
 import io.synod.paxos.Ballot;
 import io.synod.service.StateMachine;
 import io.synod.transport.TransportException;
@@ -60,6 +61,11 @@ public class NodeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     final NodeContext context = settings.context();
+    try {
+      NativeLibraries.load(context.dataDirectory());
+    } catch (final IllegalStateException e) {
+      throw new UserException(e.getMessage(), e);
+    }
     CompilerThreads.giveWay();
     return Termination.guard(() -> run(context));
   }

@@ -1,4 +1,4 @@
-package io.synod.journal;
+package io.synod.os;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,9 +10,9 @@ import java.util.Locale;
 import jnr.ffi.LibraryLoader;
 
 /**
- * Loads JNR, through which the journal makes system calls. JNR unpacks a native stub into the
- * temporary directory, which fails if that is read-only or mounted {@code noexec}. Another
- * directory is then used. JNR gets only one attempt per process, so this must run first.
+ * Loads JNR, through which Synod makes system calls. JNR unpacks a native stub into the temporary
+ * directory, which fails if that is read-only or mounted {@code noexec}. Another directory is then
+ * used. JNR gets only one attempt per process, so this must run first.
  */
 public final class NativeLibraries {
   private static final String JNR_DIRECTORY = "jffi.extract.dir";
@@ -27,7 +27,7 @@ public final class NativeLibraries {
    *
    * @param dataDirectory is the last resort for the stub; it need not exist. Null if it must not be
    *     written to.
-   * @throws JournalException if they cannot be loaded; it names the remedy.
+   * @throws IllegalStateException if they cannot be loaded; it names the remedy.
    */
   public static synchronized void load(final Path dataDirectory) {
     if (isLoaded) {
@@ -42,7 +42,7 @@ public final class NativeLibraries {
     try {
       loadWithAsciiDigits();
     } catch (final LinkageError ex) {
-      throw new JournalException(
+      throw new IllegalStateException(
           "the native library for system calls cannot be loaded; the data is not affected. It needs"
               + " a directory that is writable and not mounted noexec: tried "
               + candidates
