@@ -6,6 +6,7 @@ import io.aeron.protocol.SetupFlyweight;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
+import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -21,11 +22,15 @@ final class AddressVerifier {
   /** A request is forgotten if a later one draws the same slot. Its sender then repeats it. */
   private static final int SLOTS = 1024;
 
+  private static final long VERIFIED_NS = TimeUnit.SECONDS.toNanos(2);
+
   private final ReplyLimiter limiter = new ReplyLimiter();
   private final ByteBuffer bytes = ByteBuffer.allocate(RttMeasurementFlyweight.HEADER_LENGTH);
   private final RttMeasurementFlyweight challenge = new RttMeasurementFlyweight(bytes);
   private Request[] requests;
   private SecureRandom random;
+  private InetSocketAddress lastVerified;
+  private long verifiedNs;
 
   /**
    * Holds a SETUP frame or a status message.
@@ -61,7 +66,8 @@ final class AddressVerifier {
   }
 
   /** Returns the request that an echo verifies, or null. */
-  Request verify(final RttMeasurementFlyweight echo, final InetSocketAddress source) {
+  Request verify(
+      final RttMeasurementFlyweight echo, final InetSocketAddress source, final long nowNs) {
     final long nonce = echo.echoTimestampNs();
     final Request request = requests == null ? null : requests[slot(nonce)];
     if (request == null || request.nonce() != nonce || !request.source().equals(source)) {
@@ -69,7 +75,14 @@ final class AddressVerifier {
     }
     requests[slot(nonce)] = null;
     limiter.refund(source);
+    lastVerified = source;
+    verifiedNs = nowNs;
     return request;
+  }
+
+  /** Spares a socket that opens many streams at once a challenge for each of them. */
+  boolean hasJustVerified(final InetSocketAddress source, final long nowNs) {
+    return source.equals(lastVerified) && nowNs - verifiedNs < VERIFIED_NS;
   }
 
   private static int slot(final long nonce) {

@@ -148,7 +148,7 @@ class GuardedSendEndpoint extends SendChannelEndpoint {
     if (stream(frame.sessionId(), frame.streamId()) == null) {
       guard.onDropped(DatagramDrop.UNKNOWN_SOURCE);
     } else if ((frame.flags() & RttMeasurementFlyweight.REPLY_FLAG) == 0) {
-      onEcho(verifier.verify(frame, source));
+      onEcho(verifier.verify(frame, source, clock.nanoTime()));
     } else if (!udpChannel.isMulticast()) {
       echo(frame, source);
     } else if (replies.tryAcquire(source, clock.nanoTime())) {

@@ -92,7 +92,8 @@ class ReceiveEndpoint extends ReceiveChannelEndpoint {
     if (!Frames.isValidSetup(setup) || setup.mtuLength() > windowLength) {
       drop(DatagramDrop.MALFORMED);
     } else {
-      onValidSetup(setup, source, false, transportIndex);
+      onValidSetup(
+          setup, source, verifier.hasJustVerified(source, clock.nanoTime()), transportIndex);
     }
   }
 
@@ -104,7 +105,7 @@ class ReceiveEndpoint extends ReceiveChannelEndpoint {
       final InetSocketAddress source,
       final int transportIndex) {
     if ((frame.flags() & RttMeasurementFlyweight.REPLY_FLAG) == 0) {
-      final AddressVerifier.Request request = verifier.verify(frame, source);
+      final AddressVerifier.Request request = verifier.verify(frame, source, clock.nanoTime());
       if (request == null) {
         drop(DatagramDrop.UNKNOWN_SOURCE);
       } else {

@@ -8,6 +8,7 @@ import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.NakFlyweight;
+import io.aeron.protocol.RttMeasurementFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -33,6 +34,7 @@ final class SendEndpoint extends GuardedSendEndpoint {
 
   private final StatusMessageFlyweight report = new StatusMessageFlyweight();
   private final NakFlyweight request = new NakFlyweight();
+  private final RttMeasurementFlyweight roundTrip = new RttMeasurementFlyweight();
   private final UnsafeBuffer datagram = new UnsafeBuffer();
   private final BooleanSupplier isHeard;
   private final AtomicCounter shortSends;
@@ -130,6 +132,7 @@ final class SendEndpoint extends GuardedSendEndpoint {
       datagram.wrap(buffer);
       report.wrap(buffer);
       request.wrap(buffer);
+      roundTrip.wrap(buffer);
       int reads = 0;
       while (reads < MOST_READS && source != null && take(buffer.position(), source)) {
         source = super.receive(buffer);
@@ -161,6 +164,7 @@ final class SendEndpoint extends GuardedSendEndpoint {
       case HeaderFlyweight.HDR_TYPE_SM ->
           onStatusMessage(report, datagram, length, source, conductor);
       case HeaderFlyweight.HDR_TYPE_NAK -> onNakMessage(request, datagram, length, source);
+      case HeaderFlyweight.HDR_TYPE_RTTM -> onRttMeasurement(roundTrip, datagram, length, source);
       default -> {
         return false;
       }
