@@ -43,6 +43,7 @@
     <jetty.version>12.1.15</jetty.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jmh.version>1.37</jmh.version>
+    <jna.version>5.5.0</jna.version>
     <junit.version>6.1.3</junit.version>
     <picocli.version>4.7.7</picocli.version>
     <sbe.version>1.38.1</sbe.version>
@@ -139,6 +140,11 @@
         <groupId>me.tongfei</groupId>
         <artifactId>progressbar</artifactId>
         <version>${progressbar.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>net.java.dev.jna</groupId>
+        <artifactId>jna</artifactId>
+        <version>${jna.version}</version>
       </dependency>
       <dependency>
         <groupId>org.knowm.xchart</groupId>

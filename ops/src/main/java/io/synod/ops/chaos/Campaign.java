@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.agrona.IoUtil;
 
 /** Runs rounds, each in a new sandbox, and reports on them. */
@@ -131,11 +132,19 @@ final class Campaign {
   }
 
   private static String repeatCommand(final RoundPlan plan) {
-    final String faults =
-        plan.faults().stream().map(Fault::toString).collect(Collectors.joining(","));
+    final List<Fault> skipped =
+        Stream.of(Fault.values()).filter(fault -> !plan.faults().contains(fault)).toList();
     return ("./ops/synod chaos --shape " + plan.shape() + " --seed " + plan.seed())
         + (" --rate " + plan.rate() + " --max-gap " + plan.maxGapMs() + "ms")
-        + (plan.faults().size() == Fault.values().length ? "" : " --fault " + faults);
+        + (skipped.size() < plan.faults().size()
+            ? option(" --skip ", skipped)
+            : option(" --fault ", plan.faults()));
+  }
+
+  private static String option(final String name, final List<Fault> faults) {
+    return faults.isEmpty()
+        ? ""
+        : faults.stream().map(Fault::toString).collect(Collectors.joining(",", name, ""));
   }
 
   private void print(final String line) {

@@ -71,6 +71,7 @@ public final class RoundCommand implements Callable<Integer> {
   private void run(final Testbed testbed) throws IOException, InterruptedException {
     testbed.start();
     monitor.awaitRecovery();
+    print("the cluster serves all clients after " + elapsedMs() / 1000 + " s");
     monitor.sleep(CALM);
     final Schedule schedule = new Schedule(plan.shape(), plan.seed());
     for (final Fault fault : schedule.order(plan.faults())) {
