@@ -1,15 +1,9 @@
 package io.synod.ops.chaos;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import io.synod.ops.UserException;
+import io.synod.ops.status.AdminToken;
 import io.synod.ops.status.NodeStatus;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.Reader;
-import java.net.URLConnection;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,13 +92,14 @@ final class Monitor {
 
   /** Waits until all learners have applied the same instances, and compares their states. */
   void checkStateHashes() throws IOException, InterruptedException {
+    final AdminToken token = AdminToken.of(testbed.adminTokenFile());
     final List<NodeStatus.Hash> hashes = new ArrayList<>();
     require(
         () -> {
           hashes.clear();
           for (final int id : shape.nodes().stream().filter(shape::isLearner).toList()) {
             try {
-              hashes.add(stateHash(id));
+              hashes.add(NodeStatus.hashOf(Testbed.endpoint(id), token));
             } catch (final IOException e) {
               return "node " + id + " gives no state hash: " + NodeStatus.inWords(e);
             }
@@ -163,19 +158,6 @@ final class Monitor {
       }
     }
     return "";
-  }
-
-  private NodeStatus.Hash stateHash(final int id) throws IOException {
-    final URLConnection request =
-        Testbed.endpoint(id).httpUri("/state-hash").toURL().openConnection();
-    request.setReadTimeout((int) RECOVERY_TIMEOUT.toMillis());
-    request.setRequestProperty(
-        "Authorization", "Bearer " + Files.readString(testbed.adminTokenFile()).strip());
-    try (Reader body = new InputStreamReader(request.getInputStream(), StandardCharsets.UTF_8)) {
-      final JsonObject answer = JsonParser.parseReader(body).getAsJsonObject();
-      return new NodeStatus.Hash(
-          answer.get("appliedThrough").getAsLong(), answer.get("stateHash").getAsString());
-    }
   }
 
   private static NodeStatus status(final int id) throws InterruptedException {

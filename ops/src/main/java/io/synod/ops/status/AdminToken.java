@@ -16,6 +16,13 @@ public final class AdminToken {
               + " without admin.token.file need none, but serve this command on loopback only.")
   private Path file;
 
+  /** Returns the token that a file contains. */
+  public static AdminToken of(final Path file) {
+    final AdminToken token = new AdminToken();
+    token.file = file;
+    return token;
+  }
+
   /** Adds the token to a request, if there is a token. */
   HttpRequest.Builder authorise(final HttpRequest.Builder request) {
     return file == null

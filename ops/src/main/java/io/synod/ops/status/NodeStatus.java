@@ -114,7 +114,13 @@ public record NodeStatus(
    * @throws InterruptedException where this thread is interrupted meanwhile.
    */
   public static Hash hashOf(final Endpoint endpoint) throws IOException, InterruptedException {
-    final JsonObject answer = get(endpoint, "/state-hash");
+    return hashOf(endpoint, new AdminToken());
+  }
+
+  /** As {@link #hashOf(Endpoint)}, for a node that requires an admin token. */
+  public static Hash hashOf(final Endpoint endpoint, final AdminToken token)
+      throws IOException, InterruptedException {
+    final JsonObject answer = get(endpoint, token, "/state-hash");
     return new Hash(
         answer.get("appliedThrough").getAsLong(), answer.get("stateHash").getAsString());
   }
@@ -254,8 +260,13 @@ public record NodeStatus(
 
   private static JsonObject get(final Endpoint endpoint, final String path)
       throws IOException, InterruptedException {
+    return get(endpoint, new AdminToken(), path);
+  }
+
+  private static JsonObject get(final Endpoint endpoint, final AdminToken token, final String path)
+      throws IOException, InterruptedException {
     final HttpRequest request =
-        HttpRequest.newBuilder(endpoint.httpUri(path)).timeout(TIMEOUT).build();
+        token.authorise(HttpRequest.newBuilder(endpoint.httpUri(path))).timeout(TIMEOUT).build();
     final HttpResponse<String> response = HTTP.send(request, HttpResponse.BodyHandlers.ofString());
     if (response.statusCode() != OK) {
       throw new IOException(endpoint + " answers " + response.statusCode() + " to " + path);
