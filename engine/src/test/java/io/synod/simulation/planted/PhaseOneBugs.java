@@ -131,8 +131,8 @@ final class PhaseOneBugs {
               .core("Leader", "!mayAdopt(voted) || propose(", "propose(")
               .core(
                   "Leader",
-                  "while ((adoption.holders() & 1 << adoptSource) == 0);",
-                  "while (adoptSource == ownIndex && size > 1);"),
+                  "adoption.holders() & ~(1 << ownIndex);",
+                  "(1 << settings.configuration().members().size()) - 1 & ~(1 << ownIndex);"),
           bug("fetched vote adopted in another instance", "a vote is adopted in its own instance")
               .core("Leader", "|| instance != next || !hasRoom(length)", "|| !hasRoom(length)"),
           bug("paged promise half used", "all pages of a promise count, or none")
