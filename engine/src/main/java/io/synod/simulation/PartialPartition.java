@@ -17,6 +17,7 @@ import java.util.Set;
 final class PartialPartition {
   private static final int RUNS = 4;
   private static final int MISSED_COMMANDS = 10;
+  private static final int MAX_MISSED_ROUNDS = 3;
   private static final int COMMANDS = 3;
   private static final double MAX_LINK_SHARE = 0.7;
 
@@ -63,8 +64,7 @@ final class PartialPartition {
       return;
     }
     if (spokes.size() >= quorum) {
-      faults.cutOff(hub);
-      commands.commit(MISSED_COMMANDS, "node " + hub + " was cut off");
+      fallBehind(cluster.node(hub));
     }
     drawLinks(hub, spokes, needed);
     final List<SimulatedNode> minority =
@@ -78,6 +78,18 @@ final class PartialPartition {
       throw new SimulationFailure("a node that reaches no quorum started an election: hub=" + hub);
     }
     faults.comeBack();
+  }
+
+  /** Cuts the hub off, if possible until it lags so far that the others refuse its pre-vote. */
+  private void fallBehind(final SimulatedNode hub) {
+    final SimulatedNode leader = cluster.leader();
+    faults.cutOff(hub.id());
+    int rounds = 0;
+    do {
+      commands.commit(MISSED_COMMANDS, "node " + hub.id() + " was cut off");
+    } while (++rounds < MAX_MISSED_ROUNDS
+        && leader != null
+        && leader.replica().chosenThrough() <= hub.replica().chosenThrough() + plan.window());
   }
 
   /** Asks the leader to transfer leadership to a node without a quorum, which it must not do. */
