@@ -1,27 +1,35 @@
 package io.synod.transport;
 
+import static io.aeron.protocol.DataHeaderFlyweight.HEADER_LENGTH;
+
 import io.aeron.Image;
 import io.aeron.logbuffer.FragmentHandler;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.logbuffer.Header;
-import io.aeron.protocol.DataHeaderFlyweight;
 import io.synod.driver.DriverGuard;
 import io.synod.driver.Frames;
 import io.synod.wire.DropReason;
 import io.synod.wire.PeerDecoder;
 import io.synod.wire.SignatureCheck;
+import java.nio.ByteOrder;
 import org.agrona.BitUtil;
 import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.Long2LongHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Joins the fragments of long messages of one stream; short ones pass through uncopied. Bounded: a
- * message that is longer than any valid one is dropped, and the buffer is made once, when first
- * needed.
+ * Joins the fragments of long messages of one stream id. Short messages pass through uncopied.
+ *
+ * <p>Anybody can open a session with that stream id, so a session must not be able to disturb the
+ * message of another. The fragments therefore stay in their term buffer until the last one has
+ * arrived. A message never spans terms, and the driver cleans only a term behind the reader.
  */
 final class Reassembly implements FragmentHandler {
   private static final int NONE = -1;
+
+  /** Bounds the entries that are left by sessions which ended inside a message. */
+  private static final int MAX_INCOMPLETE_MESSAGES = 1024;
 
   private final PeerDecoder decoder;
   private final int senderIndex;
@@ -30,10 +38,10 @@ final class Reassembly implements FragmentHandler {
   private final int capacity;
   private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
 
+  /** By session id: the position of the first fragment of an incomplete message. */
+  private final Long2LongHashMap beginPositions = new Long2LongHashMap(NONE);
+
   private DriverGuard guard = DriverGuard.external();
-  private int length = NONE;
-  private int sessionId;
-  private long nextPosition;
   private RuntimeException failure;
 
   /**
@@ -75,8 +83,10 @@ final class Reassembly implements FragmentHandler {
         decoder.drop(senderIndex, DropReason.MALFORMED);
       } else if ((flags & FrameDescriptor.UNFRAGMENTED) == FrameDescriptor.UNFRAGMENTED) {
         pass(source, offset, fragmentLength, frame);
-      } else {
-        append(source, offset, fragmentLength, frame, flags);
+      } else if ((flags & FrameDescriptor.BEGIN_FRAG_FLAG) != 0) {
+        onFirstFragment(frame);
+      } else if ((flags & FrameDescriptor.END_FRAG_FLAG) != 0) {
+        onLastFragment(source, frame);
       }
     } catch (final RuntimeException ex) {
       failure = ex;
@@ -93,41 +103,53 @@ final class Reassembly implements FragmentHandler {
     }
   }
 
-  private void append(
-      final DirectBuffer source,
-      final int offset,
-      final int fragmentLength,
-      final Header frame,
-      final byte flags) {
-    final long position = frame.position();
-    final int frameLength =
-        BitUtil.align(
-            fragmentLength + DataHeaderFlyweight.HEADER_LENGTH, FrameDescriptor.FRAME_ALIGNMENT);
-    if ((flags & FrameDescriptor.BEGIN_FRAG_FLAG) == FrameDescriptor.BEGIN_FRAG_FLAG) {
-      sessionId = frame.sessionId();
-      length = 0;
-    } else if (length == NONE
-        || frame.sessionId() != sessionId
-        || position - frameLength != nextPosition) {
-      // The rest of a message whose beginning was missed or dropped.
+  private void onFirstFragment(final Header frame) {
+    if (beginPositions.size() == MAX_INCOMPLETE_MESSAGES) {
+      beginPositions.clear();
+    }
+    beginPositions.put(frame.sessionId(), frame.position() - aligned(frame.frameLength()));
+  }
+
+  private void onLastFragment(final DirectBuffer term, final Header frame) {
+    final long beginPosition = beginPositions.remove(frame.sessionId());
+    if (beginPosition == NONE
+        || (frame.context() instanceof Image image && beginPosition < image.joinPosition())) {
+      // The stream was joined inside this message.
       return;
     }
-    if (fragmentLength > capacity - length) {
-      length = NONE;
+    final int end = frame.offset() + aligned(frame.frameLength());
+    final long begin = end - (frame.position() - beginPosition);
+    final int length = begin < 0 || begin >= end ? NONE : join(term, (int) begin, end);
+    if (length == NONE) {
       decoder.drop(senderIndex, DropReason.MALFORMED);
-      return;
+    } else {
+      pass(buffer, 0, length, frame);
     }
-    if (buffer.capacity() == 0) {
-      buffer.wrap(BufferUtil.allocateDirectAligned(capacity, BitUtil.CACHE_LINE_LENGTH));
+  }
+
+  /** Copies the payloads of consecutive frames. Returns their length, or NONE if it is invalid. */
+  private int join(final DirectBuffer term, final int begin, final int end) {
+    int length = 0;
+    int offset = begin;
+    while (offset < end) {
+      final int frameLength = term.getInt(offset, ByteOrder.LITTLE_ENDIAN);
+      if (frameLength < HEADER_LENGTH
+          || frameLength > end - offset
+          || frameLength - HEADER_LENGTH > capacity - length) {
+        return NONE;
+      }
+      if (buffer.capacity() == 0) {
+        buffer.wrap(BufferUtil.allocateDirectAligned(capacity, BitUtil.CACHE_LINE_LENGTH));
+      }
+      buffer.putBytes(length, term, offset + HEADER_LENGTH, frameLength - HEADER_LENGTH);
+      length += frameLength - HEADER_LENGTH;
+      offset += aligned(frameLength);
     }
-    buffer.putBytes(length, source, offset, fragmentLength);
-    length += fragmentLength;
-    nextPosition = position;
-    if ((flags & FrameDescriptor.END_FRAG_FLAG) == FrameDescriptor.END_FRAG_FLAG) {
-      final int whole = length;
-      length = NONE;
-      pass(buffer, 0, whole, frame);
-    }
+    return length;
+  }
+
+  private static int aligned(final int frameLength) {
+    return BitUtil.align(frameLength, FrameDescriptor.FRAME_ALIGNMENT);
   }
 
   private void pass(

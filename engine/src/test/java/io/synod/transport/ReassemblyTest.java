@@ -27,10 +27,11 @@ class ReassemblyTest {
   private final byte[] message = new Messages().acceptOf(1_000);
   private final CheckingHandler handler = new CheckingHandler();
   private final CountingListener counts = new CountingListener();
-  private final UnsafeBuffer term = new UnsafeBuffer(new byte[TERM_BYTES]);
-  private final Header header =
-      new Header(0, Integer.numberOfTrailingZeros(TERM_BYTES)).buffer(term);
-  private int position;
+  private final UnsafeBuffer[] terms = {
+    new UnsafeBuffer(new byte[TERM_BYTES]), new UnsafeBuffer(new byte[TERM_BYTES])
+  };
+  private final int[] positions = new int[terms.length];
+  private final Header header = new Header(0, Integer.numberOfTrailingZeros(TERM_BYTES));
   private Reassembly reassembly;
 
   @BeforeEach
@@ -76,20 +77,26 @@ class ReassemblyTest {
   }
 
   @Test
-  void shouldNeverMixWhenFragmentsOfTwoSessionsAlternate() {
+  void shouldJoinAMessageWhenAStrangerBeginsAnotherInBetween() {
     fragment(1, BEGIN, 0, 400);
-    fragment(2, BEGIN, 0, 400);
+    fragment(2, BEGIN, 7, 1);
     fragment(1, END, 400, message.length - 400);
-    assertEquals(0, handler.calls());
-    fragment(2, BEGIN, 0, 400);
-    fragment(2, END, 400, message.length - 400);
     assertEquals(1, handler.calls());
+  }
+
+  @Test
+  void shouldJoinBothMessagesWhenFragmentsOfTwoSessionsAlternate() {
+    fragment(1, BEGIN, 0, 400);
+    fragment(2, BEGIN, 0, 300);
+    fragment(1, END, 400, message.length - 400);
+    fragment(2, END, 300, message.length - 300);
+    assertEquals(2, handler.calls());
   }
 
   @Test
   void shouldNeverMixWhenASessionCameBackWithAGap() {
     fragment(1, BEGIN, 0, 400);
-    position += 64;
+    positions[0] += 64;
     fragment(1, END, 400, message.length - 400);
     assertEquals(0, handler.calls());
   }
@@ -115,14 +122,16 @@ class ReassemblyTest {
   }
 
   private void fragment(final int sessionId, final byte flags, final int offset, final int length) {
+    final UnsafeBuffer term = terms[sessionId - 1];
+    final int position = positions[sessionId - 1];
     final DataHeaderFlyweight frame = new DataHeaderFlyweight();
     final int frameLength = length + DataHeaderFlyweight.HEADER_LENGTH;
     frame.wrap(term, position, DataHeaderFlyweight.HEADER_LENGTH);
     frame.sessionId(sessionId).termOffset(position).termId(0);
     frame.frameLength(frameLength).flags(flags);
     term.putBytes(position + DataHeaderFlyweight.HEADER_LENGTH, message, offset, length);
-    header.offset(position);
+    header.buffer(term).offset(position);
     reassembly.onFragment(term, position + DataHeaderFlyweight.HEADER_LENGTH, length, header);
-    position += BitUtil.align(frameLength, FrameDescriptor.FRAME_ALIGNMENT);
+    positions[sessionId - 1] += BitUtil.align(frameLength, FrameDescriptor.FRAME_ALIGNMENT);
   }
 }
