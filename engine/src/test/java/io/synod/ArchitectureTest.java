@@ -46,7 +46,8 @@ class ArchitectureTest {
           Map.entry("orderbook", List.of("service", "codec")),
           Map.entry("client", List.of("driver", "wire", "codec")),
           Map.entry(
-              "feed", List.of("session", "journal", "client", "driver", "telemetry", "codec")),
+              "feed",
+              List.of("session", "journal", "client", "driver", "telemetry", "wire", "codec")),
           Map.entry(
               "simulation",
               List.of(

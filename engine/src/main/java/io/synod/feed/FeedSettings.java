@@ -1,5 +1,6 @@
 package io.synod.feed;
 
+import io.synod.wire.MessageKeys;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -15,6 +16,7 @@ import java.util.List;
  * @param advertisedChannel the same channel with the address at which subscribers reach the node.
  * @param aeronDirectory of another process' media driver; null for one of the feed's own.
  * @param others status pages of the nodes that may have what is missing here, as host:port.
+ * @param keys sign live events; null if the cluster has none.
  */
 public record FeedSettings(
     long clusterId,
@@ -25,4 +27,5 @@ public record FeedSettings(
     String channel,
     String advertisedChannel,
     Path aeronDirectory,
-    List<String> others) {}
+    List<String> others,
+    MessageKeys keys) {}

@@ -10,6 +10,8 @@ import io.synod.client.ClientContext;
 import io.synod.client.ClientDriver;
 import io.synod.client.ClientStreams;
 import io.synod.driver.StreamLimits;
+import io.synod.wire.MessageKeys;
+import io.synod.wire.SignatureCheck;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -43,6 +45,10 @@ public final class FeedSubscriber implements AutoCloseable {
   private final ClientContext context;
   private final ClientDriver driver;
   private final EventOrder order;
+
+  /** Null if the subscriber has no keys, and accepts live events from any sender. */
+  private final SignatureCheck signatures;
+
   private Subscription live;
 
   /** Of a stream that the driver is still to open. */
@@ -66,6 +72,10 @@ public final class FeedSubscriber implements AutoCloseable {
   private FeedSubscriber(
       final ClientContext context, final long from, final FeedListener listener) {
     this.context = context;
+    signatures =
+        context.keyFile() == null
+            ? null
+            : new SignatureCheck(MessageKeys.load(context.keyFile()), context.clusterId());
     driver = new ClientDriver(context);
     driver.guard().limit(ClientStreams.FEED, STREAM_LIMITS);
     order =
@@ -83,7 +93,8 @@ public final class FeedSubscriber implements AutoCloseable {
    * Begins to follow.
    *
    * @param context with the cluster's id and {@code ingressEndpoints}, the nodes' first ports, or
-   *     their http.port where that is another.
+   *     their http.port where that is another. With a {@code keyFile}, only signed live events are
+   *     accepted.
    * @param from number of the first event that is wanted, from 1; or {@link #NOW}.
    * @param listener of the events, called by {@link #poll}.
    * @return close it.
@@ -222,15 +233,29 @@ public final class FeedSubscriber implements AutoCloseable {
 
   private Action onFragment(
       final DirectBuffer buffer, final int offset, final int length, final Header header) {
-    heardNs = System.nanoTime();
+    final int skipped = LiveSignature.length(header);
+    if (signatures != null && !isSigned(buffer, offset, length, header)) {
+      return Action.CONTINUE;
+    }
     final long before = order.next();
     final long validBefore = order.validMessages();
-    final boolean isTaken = order.take(buffer, offset, length);
+    final boolean isTaken = order.take(buffer, offset + skipped, length - skipped);
     if (order.validMessages() > validBefore) {
+      heardNs = System.nanoTime();
       driver.guard().trust((Image) header.context());
+      if (isTaken && signatures != null) {
+        signatures.onTaken();
+      }
     }
     streamed += order.next() - before;
     return isTaken ? Action.CONTINUE : Action.ABORT;
+  }
+
+  private boolean isSigned(
+      final DirectBuffer buffer, final int offset, final int length, final Header header) {
+    return LiveSignature.length(header) > 0
+        && signatures.check(LiveSignature.stream(header.sessionId()), buffer, offset, length)
+            == null;
   }
 
   private record Listener(FeedListener listener) implements EventOrder.Taker {

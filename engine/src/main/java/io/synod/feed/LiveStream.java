@@ -9,6 +9,7 @@ import io.synod.client.ClientContext;
 import io.synod.client.ClientDriver;
 import io.synod.client.ClientStreams;
 import io.synod.driver.ExternalDriverClock;
+import io.synod.wire.MessageSigner;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
@@ -36,6 +37,11 @@ final class LiveStream implements AutoCloseable {
   /** Null if the feed has an embedded driver. */
   private final ExternalDriverClock externalDriver;
 
+  /** Null if the cluster has no keys. */
+  private final LiveSignature signature;
+
+  private final int signatureLength;
+
   private volatile ClientDriver driver;
   private ExclusivePublication publication;
   private boolean isSlow;
@@ -58,6 +64,12 @@ final class LiveStream implements AutoCloseable {
       final BiConsumer<String, Throwable> log) {
     this.settings = settings;
     this.log = log;
+    signature =
+        settings.keys() == null
+            ? null
+            : new LiveSignature(
+                MessageSigner.withRandomEpoch(settings.keys(), settings.clusterId()));
+    signatureLength = signature == null ? 0 : MessageSigner.LENGTH;
     externalDriver =
         settings.aeronDirectory() == null
             ? null
@@ -65,7 +77,8 @@ final class LiveStream implements AutoCloseable {
     final ChannelUri uri = ChannelUri.parse(settings.channel());
     isPublisher = uri.containsKey(CommonContext.ENDPOINT_PARAM_NAME) ? isLeader : () -> true;
     if (!uri.containsKey(CommonContext.TERM_LENGTH_PARAM_NAME)) {
-      final int longest = MESSAGES_PER_TERM * EventMessage.lengthOf(settings.maxEventLength());
+      final int longest =
+          MESSAGES_PER_TERM * (signatureLength + EventMessage.lengthOf(settings.maxEventLength()));
       uri.put(
           CommonContext.TERM_LENGTH_PARAM_NAME,
           Integer.toString(
@@ -96,7 +109,7 @@ final class LiveStream implements AutoCloseable {
     if (!publication.isConnected() || !isPublisher.getAsBoolean()) {
       return;
     }
-    if (event.length() > publication.maxMessageLength()) {
+    if (signatureLength + event.length() > publication.maxMessageLength()) {
       // A channel may have shorter terms than the feed would give it.
       leftOut.incrementAndGet();
       return;
@@ -170,7 +183,9 @@ final class LiveStream implements AutoCloseable {
   }
 
   private long offer(final EventMessage event) {
-    return publication.offer(event.buffer(), event.offset(), event.length());
+    return signature == null
+        ? publication.offer(event.buffer(), event.offset(), event.length())
+        : signature.offer(publication, event);
   }
 
   private static boolean isRefusedForNow(final long result) {

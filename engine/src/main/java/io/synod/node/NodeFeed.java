@@ -108,7 +108,8 @@ final class NodeFeed implements AutoCloseable {
         channel(context, context.bindAddress()),
         channel(context, context.self().endpoint()),
         context.feedAeronDirectory().isEmpty() ? null : Path.of(context.feedAeronDirectory()),
-        others);
+        others,
+        context.keys());
   }
 
   private static String channel(final NodeContext context, final Endpoint base) {

@@ -119,7 +119,8 @@ class EventFeedTest {
         channel,
         channel,
         directory.resolve("driver"),
-        List.of());
+        List.of(),
+        null);
   }
 
   private MediaDriver launchDriver() {

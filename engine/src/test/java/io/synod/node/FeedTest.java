@@ -4,21 +4,31 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.aeron.Aeron;
+import io.aeron.Publication;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.synod.client.ClientContext;
+import io.synod.client.ClientStreams;
+import io.synod.client.MessageSeal;
 import io.synod.client.SynodClient;
+import io.synod.codec.client.EventEncoder;
+import io.synod.codec.client.MessageHeaderEncoder;
 import io.synod.feed.FeedListener;
 import io.synod.feed.FeedSubscriber;
 import io.synod.service.CommandContext;
 import io.synod.service.SnapshotInput;
 import io.synod.service.SnapshotOutput;
 import io.synod.service.StateMachine;
+import io.synod.wire.MessageKeys;
+import io.synod.wire.MessageSigner;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -40,13 +50,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FeedTest {
   private static final int BASE_PORT = 28_100;
 
+  /** Its event takes several datagrams. */
+  private static final int LONG_COMMAND = 4096;
+
   @TempDir private Path directory;
 
-  private final UnsafeBuffer command = new UnsafeBuffer(new byte[1024]);
+  private final UnsafeBuffer command = new UnsafeBuffer(new byte[LONG_COMMAND]);
 
   /** Publishes each command, behind its number. */
   private static final class Publisher implements StateMachine {
-    private final UnsafeBuffer event = new UnsafeBuffer(new byte[Long.BYTES + 1024]);
+    private final UnsafeBuffer event = new UnsafeBuffer(new byte[Long.BYTES + LONG_COMMAND]);
 
     @Override
     public void onCommand(
@@ -153,6 +166,75 @@ class FeedTest {
               });
           assertTrue(follower.last > 100);
         }
+      }
+    }
+  }
+
+  @Test
+  void shouldStreamSignedEventsWithAndWithoutTheKey() throws IOException {
+    final Path key = writeKey();
+    try (TestCluster cluster = start(1, context -> context.keyFile(key.toString()))) {
+      final SynodClient client = cluster.connect(cluster.clientContext(1).keyFile(key));
+      try (FeedSubscriber with =
+              FeedSubscriber.connect(cluster.clientContext(1).keyFile(key), 1, new Follower());
+          FeedSubscriber without =
+              FeedSubscriber.connect(cluster.clientContext(1), 1, new Follower())) {
+        for (final int length : new int[] {8, LONG_COMMAND}) {
+          final long goal = Math.max(with.streamed(), without.streamed()) + 20;
+          cluster.await(
+              "both streams",
+              () -> {
+                publish(cluster, client, 1, length);
+                with.poll();
+                without.poll();
+                return with.streamed() > goal && without.streamed() > goal;
+              });
+        }
+      }
+    }
+  }
+
+  @Test
+  void shouldDropForgedEventsIfItHasTheKey() throws IOException {
+    final Path key = writeKey();
+    try (MediaDriver driver = launchDriver();
+        Aeron aeron =
+            Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName()));
+        TestCluster cluster =
+            start(
+                1,
+                context ->
+                    context
+                        .keyFile(key.toString())
+                        .feedChannel("aeron:ipc")
+                        .feedAeronDirectory(driver.aeronDirectoryName()))) {
+      final ClientContext subscriber =
+          cluster
+              .clientContext(1)
+              .keyFile(key)
+              .aeronDirectory(driver.context().aeronDirectory().toPath());
+      final Follower follower = new Follower();
+      try (FeedSubscriber feed = FeedSubscriber.connect(subscriber, 1, follower)) {
+        final Publication stranger = aeron.addPublication("aeron:ipc", ClientStreams.FEED);
+        for (final long reservedValue : new long[] {0, 1}) {
+          final UnsafeBuffer forged =
+              forgeFirstEvent(subscriber.clusterId(), (int) reservedValue * MessageSigner.LENGTH);
+          cluster.await(
+              "a forged event",
+              () ->
+                  feed.poll() >= 0
+                      && stranger.offer(forged, 0, forged.capacity(), (t, o, l) -> reservedValue)
+                          > 0);
+        }
+        final SynodClient client = cluster.connect(cluster.clientContext(1).keyFile(key));
+        cluster.await(
+            "real events",
+            () -> {
+              feed.poll();
+              publish(cluster, client, 1, 8);
+              return feed.streamed() > 10;
+            });
+        assertEquals(1, follower.first);
       }
     }
   }
@@ -347,6 +429,22 @@ class FeedTest {
               IllegalStateException.class, () -> cluster.await("word", () -> feed.poll() < 0));
       assertTrue(thrown.getMessage().contains("feed.max.bytes"), thrown::getMessage);
     }
+  }
+
+  private Path writeKey() throws IOException {
+    final Path key =
+        Files.writeString(directory.resolve("key"), "5a".repeat(MessageKeys.MIN_LENGTH));
+    return Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
+  }
+
+  /** Returns an event with a correct checksum and a payload that a {@link Follower} rejects. */
+  private static UnsafeBuffer forgeFirstEvent(final long clusterId, final int offset) {
+    final UnsafeBuffer buffer = new UnsafeBuffer(new byte[256]);
+    final EventEncoder event =
+        new EventEncoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderEncoder());
+    event.number(1).clusterTimeNs(1).putPayload(new byte[Long.BYTES], 0, Long.BYTES);
+    new MessageSeal().put(clusterId, buffer, offset, event.limit() - offset);
+    return new UnsafeBuffer(buffer, 0, event.limit());
   }
 
   private static MediaDriver launchDriver() {

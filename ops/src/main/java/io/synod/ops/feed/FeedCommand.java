@@ -8,6 +8,7 @@ import io.synod.ops.UserException;
 import io.synod.ops.load.ClusterOptions;
 import io.synod.ops.process.Termination;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
@@ -52,6 +53,12 @@ public final class FeedCommand implements Callable<Integer> {
       description = "Events to print at most (default: all).")
   private long limit = Long.MAX_VALUE;
 
+  @Option(
+      names = "--key",
+      paramLabel = "FILE",
+      description = "The nodes' key.file. Live events that it has not signed are dropped.")
+  private Path key;
+
   @Option(names = "--json", description = "Print an object a line.")
   private boolean json;
 
@@ -65,6 +72,7 @@ public final class FeedCommand implements Callable<Integer> {
         new ClientContext()
             .ingressEndpoints(
                 cluster.statusPages().stream().map(Endpoint::toString).toArray(String[]::new))
+            .keyFile(key)
             .clusterId(cluster.clusterId(clusterId));
     return Termination.guard(() -> follow(context));
   }
