@@ -401,7 +401,11 @@ public final class SynodNode implements AutoCloseable, StatusSource {
               host.startsWith("[") ? host.substring(1, host.length() - 1) : host,
               EndpointCheck.httpPort(context),
               this,
-              new AdminAccess(context.adminToken(), log::onAdminRequest, log::onWarning));
+              new AdminAccess(
+                  context.adminToken(),
+                  context.self().endpoint().host(),
+                  log::onAdminRequest,
+                  log::onWarning));
       agent.feed().addTo(statusServer);
     }
   }

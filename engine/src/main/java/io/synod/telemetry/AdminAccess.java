@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.List;
 import java.util.function.Consumer;
-import org.eclipse.jetty.http.HttpFields;
+import java.util.regex.Pattern;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.server.Request;
@@ -24,7 +24,10 @@ public final class AdminAccess {
   private static final List<String> INDIRECT_HEADERS =
       List.of("Origin", "Referer", "Sec-Fetch-Site", "Forwarded", "X-Forwarded-For", "Via");
 
+  private static final Pattern LITERAL_HOST = Pattern.compile("localhost|[0-9.]+|\\[.*]");
+
   private final byte[] token;
+  private final String hostName;
   private final Consumer<String> granted;
   private final Consumer<String> denied;
 
@@ -32,20 +35,25 @@ public final class AdminAccess {
    * Creates the policy.
    *
    * @param token the admin token, or null to serve loopback callers only.
+   * @param hostName the node's advertised host, by which loopback callers may address it.
    * @param granted receives a log line for each request that is served.
    * @param denied receives a log line for each request that is refused. Anybody can cause these, so
    *     the consumer must limit their rate.
    */
   public AdminAccess(
-      final String token, final Consumer<String> granted, final Consumer<String> denied) {
+      final String token,
+      final String hostName,
+      final Consumer<String> granted,
+      final Consumer<String> denied) {
     this.token = token == null ? null : token.getBytes(StandardCharsets.UTF_8);
+    this.hostName = hostName;
     this.granted = granted;
     this.denied = denied;
   }
 
   /** Creates a policy that serves loopback callers and logs nothing. */
   public static AdminAccess loopbackOnly() {
-    return new AdminAccess(null, line -> {}, line -> {});
+    return new AdminAccess(null, "localhost", line -> {}, line -> {});
   }
 
   /** Returns the response that refuses the request, or null if the request may be served. */
@@ -54,7 +62,7 @@ public final class AdminAccess {
         (InetSocketAddress) request.getConnectionMetaData().getRemoteSocketAddress();
     final HttpAnswer refusal =
         token == null
-            ? checkLoopback(caller, request.getHeaders())
+            ? checkLoopback(caller, request)
             : checkToken(request.getHeaders().get(HttpHeader.AUTHORIZATION));
     final String operation =
         request.getMethod()
@@ -70,10 +78,10 @@ public final class AdminAccess {
     return refusal;
   }
 
-  private static HttpAnswer checkLoopback(
-      final InetSocketAddress caller, final HttpFields headers) {
+  private HttpAnswer checkLoopback(final InetSocketAddress caller, final Request request) {
     if (caller.getAddress().isLoopbackAddress()
-        && INDIRECT_HEADERS.stream().noneMatch(headers::contains)) {
+        && INDIRECT_HEADERS.stream().noneMatch(request.getHeaders()::contains)
+        && isOwnName(Request.getServerName(request))) {
       return null;
     }
     return HttpAnswer.error(
@@ -81,6 +89,11 @@ public final class AdminAccess {
         "this node has no admin token, so it serves this operation only to direct requests from a"
             + " loopback address; set admin.token.file on the node and pass the same file with"
             + " --token");
+  }
+
+  /** A web page can point its own name at a loopback address (DNS rebinding). */
+  private boolean isOwnName(final String host) {
+    return LITERAL_HOST.matcher(host).matches() || host.equalsIgnoreCase(hostName);
   }
 
   private HttpAnswer checkToken(final String authorization) {

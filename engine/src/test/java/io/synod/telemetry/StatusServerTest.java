@@ -47,6 +47,7 @@ class StatusServerTest implements StatusSource {
   private final AtomicInteger operations = new AtomicInteger();
   private final List<Socket> sockets = new ArrayList<>();
   private StatusServer server;
+  private String host = "synod_1";
   private InetAddress address = InetAddress.getLoopbackAddress();
 
   @BeforeEach
@@ -86,7 +87,10 @@ class StatusServerTest implements StatusSource {
 
     assertEquals(403, status(operation, "Origin: http://example.com"));
     assertEquals(403, status(operation, "X-Forwarded-For: 192.0.2.1"));
+    host = "rebound.example.com";
+    assertEquals(403, status(operation));
     assertEquals(0, operations.get());
+    host = "synod_1";
     assertEquals(200, status(operation));
   }
 
@@ -148,7 +152,7 @@ class StatusServerTest implements StatusSource {
   }
 
   private void start(final String token) {
-    final AdminAccess access = new AdminAccess(token, granted::add, denied::add);
+    final AdminAccess access = new AdminAccess(token, "synod_1", granted::add, denied::add);
     server = new StatusServer(address.getHostAddress(), 0, this, access);
     operations.set(0);
   }
@@ -165,7 +169,7 @@ class StatusServerTest implements StatusSource {
     for (final String header : headers) {
       text.append(header).append("\r\n");
     }
-    return send(text + "Host: synod_1\r\nConnection: close\r\n\r\n");
+    return send(text + "Host: " + host + "\r\nConnection: close\r\n\r\n");
   }
 
   private Socket send(final String text) throws IOException {
