@@ -7,11 +7,6 @@ import io.aeron.driver.DataPacketDispatcher;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.driver.media.UdpChannel;
-import io.aeron.logbuffer.FrameDescriptor;
-import io.aeron.protocol.DataHeaderFlyweight;
-import io.aeron.protocol.HeaderFlyweight;
-import io.aeron.protocol.RttMeasurementFlyweight;
-import io.aeron.protocol.SetupFlyweight;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -52,9 +47,6 @@ public final class DriverSockets {
   private final ByteBuffer bytes =
       BufferUtil.allocateDirectAligned(Configuration.MAX_UDP_PAYLOAD_LENGTH, CACHE_LINE_LENGTH);
   private final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
-  private final DataHeaderFlyweight data = new DataHeaderFlyweight(buffer);
-  private final SetupFlyweight setup = new SetupFlyweight(buffer);
-  private final RttMeasurementFlyweight roundTrip = new RttMeasurementFlyweight(buffer);
   private final DriverGuard guard;
   private boolean hearsReports = true;
   private String preferredChannel = "";
@@ -108,7 +100,7 @@ public final class DriverSockets {
             (channel, status, of) -> new SendEndpoint(channel, status, of, guard, () -> true))
         .receiveChannelEndpointSupplier(
             (channel, dispatcher, status, of) ->
-                new ReceiveEndpoint(channel, dispatcher, status, of, guard));
+                new DrainingReceiveEndpoint(channel, dispatcher, status, of));
   }
 
   /**
@@ -175,20 +167,7 @@ public final class DriverSockets {
     if (source == null) {
       return false;
     }
-    final int length = bytes.position();
-    if (receiver.isValidFrame(buffer, length)) {
-      switch (FrameDescriptor.frameType(buffer, 0)) {
-        case HeaderFlyweight.HDR_TYPE_PAD, HeaderFlyweight.HDR_TYPE_DATA ->
-            receiver.onDataPacket(data, buffer, length, source, 0);
-        case HeaderFlyweight.HDR_TYPE_SETUP ->
-            receiver.onSetupMessage(setup, buffer, length, source, 0);
-        case HeaderFlyweight.HDR_TYPE_RTTM ->
-            receiver.onRttMeasurement(roundTrip, buffer, length, source, 0);
-        default -> {
-          // Nothing else is for a receiver.
-        }
-      }
-    }
+    receiver.dispatch(buffer, bytes.position(), source);
     return true;
   }
 
@@ -199,6 +178,34 @@ public final class DriverSockets {
    */
   public static IdleStrategy helperIdle() {
     return new BackoffIdleStrategy(0, 0, HELPER_LEAST_NS, HELPER_MOST_NS);
+  }
+
+  /**
+   * Reads its socket until it is empty. The driver reads one datagram in a cycle that visits every
+   * stream. With hundreds of streams a queue would build up, and replies would arrive after their
+   * clients have timed out and asked again.
+   */
+  private final class DrainingReceiveEndpoint extends ReceiveEndpoint {
+    private final UnsafeBuffer datagram = new UnsafeBuffer();
+
+    DrainingReceiveEndpoint(
+        final UdpChannel channel,
+        final DataPacketDispatcher dispatcher,
+        final AtomicCounter status,
+        final MediaDriver.Context context) {
+      super(channel, dispatcher, status, context, guard);
+    }
+
+    @Override
+    public InetSocketAddress receive(final ByteBuffer buffer) {
+      InetSocketAddress source = super.receive(buffer);
+      for (int reads = 0; source != null && reads < MOST_READS; reads++) {
+        datagram.wrap(buffer);
+        dispatch(datagram, buffer.position(), source);
+        source = super.receive(buffer);
+      }
+      return source;
+    }
   }
 
   private final class QuietReceiveEndpoint extends ReceiveEndpoint {

@@ -6,7 +6,9 @@ import io.aeron.driver.PublicationImage;
 import io.aeron.driver.media.ImageConnection;
 import io.aeron.driver.media.ReceiveChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
+import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
+import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.RttMeasurementFlyweight;
 import io.aeron.protocol.SetupFlyweight;
 import java.io.IOException;
@@ -26,6 +28,9 @@ class ReceiveEndpoint extends ReceiveChannelEndpoint {
   private final AddressVerifier verifier = new AddressVerifier();
   private final ReplyLimiter replies = new ReplyLimiter();
   private final ReplyLimiter echoes = new ReplyLimiter();
+  private final DataHeaderFlyweight dataFrame = new DataHeaderFlyweight();
+  private final SetupFlyweight setupFrame = new SetupFlyweight();
+  private final RttMeasurementFlyweight roundTripFrame = new RttMeasurementFlyweight();
 
   ReceiveEndpoint(
       final UdpChannel channel,
@@ -37,6 +42,30 @@ class ReceiveEndpoint extends ReceiveChannelEndpoint {
     this.guard = guard;
     clock = context.receiverCachedNanoClock();
     windowLength = channel.receiverWindowLengthOrDefault(context.initialWindowLength());
+  }
+
+  /** Validates and handles a datagram that was read outside the driver's receiver. */
+  final void dispatch(final UnsafeBuffer buffer, final int length, final InetSocketAddress source) {
+    if (!isValidFrame(buffer, length)) {
+      return;
+    }
+    switch (FrameDescriptor.frameType(buffer, 0)) {
+      case HeaderFlyweight.HDR_TYPE_PAD, HeaderFlyweight.HDR_TYPE_DATA -> {
+        dataFrame.wrap(buffer);
+        onDataPacket(dataFrame, buffer, length, source, 0);
+      }
+      case HeaderFlyweight.HDR_TYPE_SETUP -> {
+        setupFrame.wrap(buffer);
+        onSetupMessage(setupFrame, buffer, length, source, 0);
+      }
+      case HeaderFlyweight.HDR_TYPE_RTTM -> {
+        roundTripFrame.wrap(buffer);
+        onRttMeasurement(roundTripFrame, buffer, length, source, 0);
+      }
+      default -> {
+        // No other frame is addressed to a receiver.
+      }
+    }
   }
 
   @Override
