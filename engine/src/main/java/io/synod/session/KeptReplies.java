@@ -173,7 +173,9 @@ final class KeptReplies {
   void confirm(final long through) {
     confirmed = Math.max(confirmed, Math.min(through, next - 1));
     while (first <= confirmed) {
-      removeFirst();
+      if (!removeConfirmedPage()) {
+        removeFirst();
+      }
     }
   }
 
@@ -222,6 +224,24 @@ final class KeptReplies {
     reader.seek(sequence);
     reader.copyPayload();
     return reader;
+  }
+
+  /** Frees the first page without reading it, if all its replies are confirmed and not hashed. */
+  private boolean removeConfirmedPage() {
+    final ReplyPage second = head.next;
+    if (first < unhashed
+        || second == null
+        || second.firstSequence == 0
+        || second.firstSequence > confirmed + 1) {
+      return false;
+    }
+    charge(headOffset - ReplyPage.LENGTH - second.firstOffset);
+    cache.release(head);
+    head = second;
+    headOffset = second.firstOffset;
+    first = second.firstSequence;
+    unhashed = first;
+    return true;
   }
 
   private void removeFirst() {
