@@ -59,7 +59,7 @@
 
     <!-- A JUnit tag expression. Tests tagged "slow" run with -Pslow, or with the others with -Pall. -->
     <test.tier>!slow</test.tier>
-    <!-- JUnit interrupts a test that times out. If the test ignores that, its JVM is killed after this time. Use 0 for long fuzzing runs. -->
+    <!-- JUnit interrupts a test that times out. If the test ignores that, its JVM is killed after this time. -->
     <test.jvm.timeout.seconds>1800</test.jvm.timeout.seconds>
   </properties>
 
@@ -310,6 +310,19 @@
       <id>all</id>
       <properties>
         <test.tier>slow | !slow</test.tier>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Tests that are named with -Dtest run whatever their tier, and may be long fuzzing runs. -->
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.tier>slow | !slow</test.tier>
+        <test.jvm.timeout.seconds>0</test.jvm.timeout.seconds>
       </properties>
     </profile>
     <profile>

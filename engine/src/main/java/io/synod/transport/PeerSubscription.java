@@ -81,7 +81,8 @@ final class PeerSubscription implements AutoCloseable {
       stalledChecks = 0;
       subscription.close();
       subscription = null;
-      // A blocking call would throw the errors of unrelated images, which strangers can provoke.
+      // A blocking call would throw the errors of unrelated images, which unauthenticated senders
+      // can provoke.
       registrationId = aeron.asyncAddSubscription(channel, streamId);
     }
     return hasStalled;
@@ -103,7 +104,10 @@ final class PeerSubscription implements AutoCloseable {
     return subscription != null;
   }
 
-  /** A gap in a stranger's stream must not interrupt the peer's. The guard resets such streams. */
+  /**
+   * A gap in a unauthenticated sender's stream must not interrupt the peer's. The guard resets such
+   * streams.
+   */
   private boolean isBehindSender() {
     for (int i = 0, size = subscription.imageCount(); i < size; i++) {
       final Image image = subscription.imageAtIndex(i);
