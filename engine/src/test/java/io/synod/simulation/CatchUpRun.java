@@ -20,6 +20,10 @@ public final class CatchUpRun {
   private static final long DEADLINE_NS = 60_000 * MILLISECOND;
   private static final int HEADER_BYTES = 100;
   private static final double MAX_AMPLIFICATION = 1.3;
+
+  /** If the follower's own link fails, no source is given up, and only probes are duplicated. */
+  private static final double MAX_PROBE_AMPLIFICATION = 1.05;
+
   private static final int FOLLOWER = 3;
 
   private enum Interruption {
@@ -97,7 +101,10 @@ public final class CatchUpRun {
             valueLength);
     if (!isDone
         || resumeNs == 0
-        || amplification > MAX_AMPLIFICATION
+        || amplification
+            > (interruption == Interruption.SOURCE_STALLS
+                ? MAX_AMPLIFICATION
+                : MAX_PROBE_AMPLIFICATION)
         || tookNs > MAX_AMPLIFICATION * idealNs + 4 * INTERRUPTION_NS) {
       throw new SimulationFailure(result);
     }
