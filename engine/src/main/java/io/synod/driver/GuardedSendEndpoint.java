@@ -132,8 +132,11 @@ class GuardedSendEndpoint extends SendChannelEndpoint {
       final DriverConductorProxy proxy) {
     final OutboundStream stream = stream(error.sessionId(), error.streamId());
     if (stream != null && stream.refresh(source, error.receiverId(), clock.nanoTime())) {
-      final StatusMessageFlyweight end = stream.endOfStream(error.receiverId());
-      super.onStatusMessage(end, end, end.frameLength(), source, proxy);
+      // A restarted node has a new receiver id. Its old id would keep the publication connected.
+      for (final long receiverId : stream.receiverIdsAt(source)) {
+        final StatusMessageFlyweight end = stream.endOfStream(receiverId);
+        super.onStatusMessage(end, end, end.frameLength(), source, proxy);
+      }
     } else {
       guard.onDropped(DatagramDrop.UNKNOWN_SOURCE);
     }

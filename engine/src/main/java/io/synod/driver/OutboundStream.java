@@ -105,6 +105,13 @@ final class OutboundStream {
         && receivers.add(new Receiver(address, receiverId, nowNs));
   }
 
+  long[] receiverIdsAt(final InetSocketAddress address) {
+    return receivers.stream()
+        .filter(receiver -> receiver.address.equals(address))
+        .mapToLong(receiver -> receiver.id)
+        .toArray();
+  }
+
   boolean hasReceiverAt(final InetSocketAddress address) {
     for (int i = 0; i < receivers.size(); i++) {
       if (receivers.get(i).address.equals(address)) {

@@ -241,7 +241,9 @@ class DriverGuardTest {
     assertDropped(UNKNOWN_SOURCE, frames.error(2, 8));
     send(frames.nak(termId, 0, 1024));
     await(() -> receive().stream().anyMatch(datagram -> datagram.limit() == 128));
-    send(frames.error(1, Integer.MAX_VALUE));
+    // The receiver restarts under a new id, and then rejects the stream.
+    send(frames.status(termId, 0, 4096, 3));
+    send(frames.error(3, Integer.MAX_VALUE));
     await(() -> !publication.isConnected());
     assertEquals(List.of(), errors);
   }
@@ -274,6 +276,7 @@ class DriverGuardTest {
   private void launch(final ThreadingMode mode) {
     final MediaDriver.Context context =
         new MediaDriver.Context()
+            .publicationConnectionTimeoutNs(TimeUnit.HOURS.toNanos(1))
             .aeronDirectoryName(directory.resolve("aeron").toString())
             .threadingMode(mode)
             .nanoClock(() -> System.nanoTime() + skippedNs.get())
