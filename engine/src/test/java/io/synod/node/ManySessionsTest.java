@@ -14,6 +14,7 @@ import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Many sessions at once, each served in order and once. A thousand: -Dsynod.test.sessions=1000. One
  * thread polls them all here, which costs the square of their number.
  */
+@Tag("slow")
 class ManySessionsTest {
   private static final int BASE_PORT = 27_500;
   private static final int SESSIONS = Integer.getInteger("synod.test.sessions", 250);

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>Set {@code synod.exactlyOnce.commands} and {@code synod.exactlyOnce.killMs} for a campaign.
  */
+@Tag("slow")
 class ExactlyOnceTest {
   private static final long COMMANDS = Long.getLong("synod.exactlyOnce.commands", 20_000);
   private static final long KILL_MS = Long.getLong("synod.exactlyOnce.killMs", 1_500);

@@ -16,9 +16,11 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import org.agrona.DirectBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Breaks one rule around the real core each time: the exploration must find it. */
+@Tag("slow")
 class BrokenRulesTest {
   /** Answers a call in place of what was wrapped, or not: then it gives {@link #PASS}. */
   private interface Instead {

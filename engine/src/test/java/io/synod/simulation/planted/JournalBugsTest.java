@@ -16,6 +16,7 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.TestFactory;
  * The gate of the journal and of snapshots' files: each bug in them is found by the world whose
  * nodes have it, within a fixed number of seeds. The table and the seeds are written to target.
  */
+@Tag("slow")
 class JournalBugsTest {
   private static final int SEEDS = Integer.getInteger("synod.test.plantedJournalSeeds", 600);
   private static final int SEEDS_WITHOUT_BUG = 10;

@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.TestFactory;
  * The gate: each bug is found within a fixed number of seeds. The table and the seeds are written
  * to target.
  */
+@Tag("slow")
 class PlantedBugsTest {
   private static final int SEEDS = Integer.getInteger("synod.test.plantedSeeds", 2000);
   private static final int SEEDS_WITHOUT_BUG = 50;

@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.simulation.trace.ModelChecker.Outcome;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The specification keeps its invariants, and loses one as soon as a rule is left out. */
+@Tag("slow")
 class SpecificationTest {
   private static final long DEADLINE_SECONDS = 900;
   private static final String INVARIANTS =

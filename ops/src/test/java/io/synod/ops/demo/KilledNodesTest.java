@@ -17,6 +17,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Whole nodes are killed under load, again and again, one or all at once, with segments so short
  * that they roll all the time: nothing that was replied is lost, and the states are equal.
  */
+@Tag("slow")
 class KilledNodesTest {
   private static final int KILLS = 4;
   private static final int KILLS_PER_CLUSTER = 25;
