@@ -26,6 +26,8 @@ import org.agrona.collections.Long2ObjectHashMap;
  * holds their limits and counters. It is thread-safe. With an external driver it has no effect.
  */
 public final class DriverGuard {
+  private static final DatagramDrop[] REASONS = DatagramDrop.values();
+
   private record StreamKey(UdpChannel channel, int streamId, int sessionId) {}
 
   private final StreamLimits defaultLimits;
@@ -144,8 +146,11 @@ public final class DriverGuard {
    * @return the count since the driver was launched.
    */
   public long dropped() {
-    return dropped.values().stream().mapToLong(AtomicLong::get).sum()
-        - dropped(DatagramDrop.DUPLICATE);
+    long total = 0;
+    for (final DatagramDrop reason : REASONS) {
+      total += reason == DatagramDrop.DUPLICATE ? 0 : dropped(reason);
+    }
+    return total;
   }
 
   /**
