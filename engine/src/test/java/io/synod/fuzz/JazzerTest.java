@@ -118,6 +118,8 @@ class JazzerTest {
             "-max_total_time=" + SECONDS,
             "-seed=" + SEED,
             "-timeout=60",
+            // The peak that libFuzzer reads is inherited from this JVM. -Xmx bounds the targets.
+            "-rss_limit_mb=0",
             "-len_control=0",
             "-max_len=20000",
             corpus.toString()));

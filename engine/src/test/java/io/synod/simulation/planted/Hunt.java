@@ -102,9 +102,7 @@ final class Hunt {
   private Finding find() {
     final long startNs = System.nanoTime();
     final World world = new World(name, new PlantedLoader(PlantedSources.compile(bug)));
-    for (long seed = kept > 0 && kept <= seeds ? 0 : 1;
-        seed <= seeds && !finding.isDone();
-        seed++) {
+    for (long seed = kept > 0 ? 0 : 1; seed <= seeds && !finding.isDone(); seed++) {
       seedStartNs = System.nanoTime();
       final long drawn = seed == 0 ? kept : seed;
       final Throwable violation = world.violation(drawn);

@@ -10,10 +10,10 @@ import java.util.Properties;
 import java.util.stream.Collectors;
 
 /**
- * For each bug how many seeds, from 1, are enough: the last of them finds it. A build begins with
- * it, so that most bugs are found by the first world. A seed finds another run, and perhaps no bug,
- * once the world or the core draws otherwise; then the hunt goes on from 1. With {@code
- * -Dsynod.test.plantedFromOne=true} all do, which takes about an hour of one core.
+ * A seed that is known to catch each mutant. The gate tries it first, so most mutants are caught by
+ * one run. A seed can stop working if the simulator or the core changes, and the search then starts
+ * at seed 1. {@code -Dsynod.test.plantedFromOne=true} ignores all kept seeds, which takes more than
+ * an hour of one core.
  */
 final class KeptSeeds {
   private static final String RESOURCE = "/simulation/planted-seeds.properties";
