@@ -62,8 +62,8 @@ public class NodeCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     final NodeContext context = settings.context();
     try {
-      NativeLibraries.load(context.dataDirectory());
-    } catch (final IllegalStateException e) {
+      NativeLibraries.load(context.conclude().dataDirectory());
+    } catch (final IllegalArgumentException | IllegalStateException e) {
       throw new UserException(e.getMessage(), e);
     }
     CompilerThreads.giveWay();
