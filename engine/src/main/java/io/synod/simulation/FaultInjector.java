@@ -117,6 +117,7 @@ final class FaultInjector {
       if (node.isUp()) {
         crash(node);
       }
+      cluster.forgetRestart(node.id());
       lost.add(plan.fragile());
       node.disk().lost();
     }

@@ -452,7 +452,8 @@ public final class SimulatedCluster {
     }
   }
 
-  private void forgetRestart(final int id) {
+  /** Cancels the restart that a supervisor has scheduled for a node, if there is one. */
+  void forgetRestart(final int id) {
     if (restarted == id) {
       restartDueNs = Long.MAX_VALUE;
     }

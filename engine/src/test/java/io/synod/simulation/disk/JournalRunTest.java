@@ -52,7 +52,9 @@ class JournalRunTest {
         // The model held a file for lost that was written anew with the bytes it had lost.
         60_000_289,
         // The model counted votes before the journal did: behind a record that was not yet forced.
-        1_200_277_361
+        1_200_277_361,
+        // The simulated supervisor restarted a node whose disk was lost for good.
+        73
       })
   void shouldNotBreakAgainWhatASeedHasFound(final long seed) {
     final SimulationResult result = new JournalRun(seed).run();
