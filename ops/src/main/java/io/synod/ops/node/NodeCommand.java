@@ -61,6 +61,9 @@ public class NodeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     final NodeContext context = settings.context();
+    if (service == Service.ECHO) {
+      context.maxReplyLength(Math.max(context.maxReplyLength(), context.maxCommandLength()));
+    }
     try {
       NativeLibraries.load(context.conclude().dataDirectory());
     } catch (final IllegalArgumentException | IllegalStateException e) {
@@ -99,9 +102,6 @@ public class NodeCommand implements Callable<Integer> {
   }
 
   private SynodNode launch(final NodeContext context) {
-    if (service == Service.ECHO) {
-      context.maxReplyLength(Math.max(context.maxReplyLength(), context.maxCommandLength()));
-    }
     try {
       return SynodNode.launch(context, createStateMachine());
     } catch (final RuntimeException e) {
