@@ -1,5 +1,6 @@
 package io.synod.simulation.planted;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
@@ -55,6 +56,11 @@ class JournalBugsTest {
     final Finding finding = hunt.get();
     FINDINGS.add(finding);
     assertTrue(finding.isFound(), () -> "the world is too weak: " + bug.name() + ": " + bug.rule());
+  }
+
+  @Test
+  void shouldKeepOnlySeedsThatPassWithoutTheMutant() {
+    assertEquals(List.of(), KeptSeeds.failingWithoutMutant(ALL, World.WITH_JOURNALS));
   }
 
   @Test

@@ -6,6 +6,7 @@ import java.io.Reader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
+import java.util.List;
 import java.util.Properties;
 import java.util.stream.Collectors;
 
@@ -26,6 +27,16 @@ final class KeptSeeds {
     return Boolean.getBoolean("synod.test.plantedFromOne")
         ? 0
         : Long.parseLong(SEEDS.getProperty(key(bug), "0"));
+  }
+
+  /** Returns the kept seeds that fail even without a mutant. Such a seed would prove nothing. */
+  static List<Long> failingWithoutMutant(final Collection<PlantedBug> bugs, final String world) {
+    final World unchanged = new World(world, KeptSeeds.class.getClassLoader());
+    return bugs.stream()
+        .map(KeptSeeds::of)
+        .distinct()
+        .filter(seed -> seed > 0 && unchanged.violation(seed) != null)
+        .toList();
   }
 
   /** What to keep, as the resource has it. */

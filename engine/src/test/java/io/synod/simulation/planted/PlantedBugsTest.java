@@ -51,6 +51,11 @@ class PlantedBugsTest {
   }
 
   @Test
+  void shouldKeepOnlySeedsThatPassWithoutTheMutant() {
+    assertEquals(List.of(), KeptSeeds.failingWithoutMutant(Catalogue.all(), World.IN_MEMORY));
+  }
+
+  @Test
   void shouldFindNothingWhenNothingIsPlanted() {
     final Finding finding = Hunt.run(Catalogue.NO_BUG, World.IN_MEMORY, SEEDS_WITHOUT_BUG);
 
