@@ -19,11 +19,9 @@ import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The simulation as a user of the engine sees it, with the order book as the example. */
-@Tag("slow")
 class SimulationTest {
   private static final int SEEDS = 100;
 
