@@ -43,7 +43,7 @@ public final class InvokedDriver {
   /** Turns follow each other while they find work. With many streams one is as long as this. */
   private static final long MOST_TURNS_NS = TimeUnit.MICROSECONDS.toNanos(50);
 
-  /** The conductor must keep up with streams that strangers open and abandon. */
+  /** The conductor must keep up with streams that any sender can open and abandon. */
   private static final int MAX_ANSWERS = 16;
 
   private final DriverSockets sockets;

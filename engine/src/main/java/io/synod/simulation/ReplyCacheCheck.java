@@ -6,7 +6,7 @@ import io.synod.session.SessionTable;
 
 /**
  * Checks one node's reply cache. The cached replies, measured from the recorded executions, must
- * fit the limit that the log has set, and a client is told of an eviction only if there was one.
+ * fit the limit that the log has set, and an eviction is reported only if there was one.
  */
 final class ReplyCacheCheck {
   private static final int HEADER_LENGTH = 24;

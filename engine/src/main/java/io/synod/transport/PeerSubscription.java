@@ -105,8 +105,8 @@ final class PeerSubscription implements AutoCloseable {
   }
 
   /**
-   * A gap in a unauthenticated sender's stream must not interrupt the peer's. The guard resets such
-   * streams.
+   * A gap in an unauthenticated sender's stream must not interrupt the peer's. The guard resets
+   * such streams.
    */
   private boolean isBehindSender() {
     for (int i = 0, size = subscription.imageCount(); i < size; i++) {
