@@ -18,6 +18,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.synod</groupId>
+      <artifactId>synod-codec</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.agrona</groupId>
       <artifactId>agrona</artifactId>
     </dependency>

@@ -1,8 +1,8 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!--
-  The format of a value in the replicated log. An empty value is a no-op. Any other value is a message header and a
-  Batch, followed by its entries. Each entry is an Entry block without a message header, an optional second block, and
-  a payload that is padded to 8 bytes.
+  The format of a value in the replicated log. An empty value is a no-op, and a Change is a whole value. Any other
+  value is a message header and a Batch, followed by its entries. Each entry is an Entry block without a message
+  header, an optional second block, and a payload that is padded to 8 bytes.
 
   COMMAND and REJECTED_COMMAND have an Origin block. Their payload is the command or the reason for its rejection. In
   a run of commands from one session, all but the first are NEXT_COMMAND entries, which omit the Origin and are 24
@@ -23,13 +23,20 @@
       <type name="schemaId" primitiveType="uint16"/>
       <type name="version" primitiveType="uint16"/>
     </composite>
+    <composite name="groupSizeEncoding" description="Length of one group entry in bytes, and the number of entries">
+      <type name="blockLength" primitiveType="uint16"/>
+      <type name="numInGroup" primitiveType="uint16"/>
+    </composite>
+    <composite name="varAsciiEncoding" description="Length in bytes, followed by US-ASCII text">
+      <type name="length" primitiveType="uint16"/>
+      <type name="varData" primitiveType="uint8" length="0" characterEncoding="US-ASCII"/>
+    </composite>
     <enum name="EntryKind" encodingType="uint8">
       <validValue name="COMMAND" description="A client's command, with its Origin">1</validValue>
       <validValue name="NEXT_COMMAND" description="The next command of the same session as the previous entry">2</validValue>
       <validValue name="SESSION_OPEN" description="Opens a session, with a SessionOpen. The session id is the entry's instance and index in the batch. The payload is the principal in UTF-8">3</validValue>
       <validValue name="SESSION_CLOSE" description="The client closes its session, with a SessionEvent">4</validValue>
       <validValue name="TIME" description="Advances cluster time to the batch's time, so that a due timer fires">5</validValue>
-      <validValue name="CONFIGURATION" description="The configuration changes (reserved)">6</validValue>
       <validValue name="SESSION_KEEP_ALIVE" description="The client is alive or has reconnected, with a SessionEvent">7</validValue>
       <validValue name="SESSION_EXPIRE" description="Ends a session if it has been silent for its timeout, with a SessionEvent">8</validValue>
       <validValue name="REJECTED_COMMAND" description="An unauthorised command, with its Origin. It consumes its sequence number but is not applied. The payload is the reason as text">9</validValue>
@@ -68,5 +75,30 @@
   <sbe:message name="SessionEvent" id="5" description="Follows the Entry of SESSION_CLOSE, SESSION_KEEP_ALIVE and SESSION_EXPIRE">
     <field name="sessionId" id="1" type="int64" description="The session"/>
     <field name="epoch" id="2" type="int64" description="Epoch of the connection that caused the entry; 0 if the leader did"/>
+  </sbe:message>
+
+  <sbe:message name="Change" id="6" description="The next configuration of the cluster. It governs the instances after its own">
+    <field name="instance" id="1" type="int64" description="Instance that holds this value; 0 for the first configuration"/>
+    <field name="requestId" id="2" type="int64" description="Identifies the request that caused the change; 0 for none"/>
+    <field name="leaseNs" id="3" type="int64" description="Duration of leader leases in nanoseconds; 0 disables them"/>
+    <field name="number" id="4" type="int32" description="Number of the configuration, from 1"/>
+    <field name="maxCommandLength" id="5" type="int32" description="Longest command that a leader accepts, in bytes"/>
+    <field name="maxValueLength" id="6" type="int32" description="Longest value that the log may contain, in bytes"/>
+    <field name="applicationVersion" id="7" type="int32" description="Active version of the state machine, from 1"/>
+    <field name="formatVersion" id="8" type="int32" description="Newest version of the engine's formats that may be written, from 1"/>
+    <field name="highestId" id="9" type="uint16" description="Highest id that any member has ever had"/>
+    <field name="phase1" id="10" type="uint8" description="Number of promises that elect a leader"/>
+    <field name="phase2" id="11" type="uint8" description="Number of votes that choose a value"/>
+    <field name="leaseDriftPercent" id="12" type="uint8" description="Clock drift that leases tolerate"/>
+    <field name="durability" id="13" type="uint8" description="Durability level, numbered as in peer messages"/>
+    <group name="nodes" id="14" dimensionType="groupSizeEncoding" description="The members, followed by the members that this change removes">
+      <field name="diskId" id="15" type="int64" description="Data directory with which the node may vote and lead; 0 for one that the bootstrap created"/>
+      <field name="id" id="16" type="uint16" description="Id of the node"/>
+      <field name="upstream" id="17" type="uint16" description="Member from which the node fetches chosen values; 0 if it receives the leader's Accepts"/>
+      <field name="slot" id="18" type="uint8" description="Selects the port on which other nodes receive from this one"/>
+      <field name="roles" id="19" type="uint8" description="Sum of 1 for proposer, 2 for acceptor and 4 for learner"/>
+      <field name="removed" id="20" type="uint8" description="1 if this change removes the node, otherwise 0"/>
+      <data name="address" id="21" type="varAsciiEncoding" description="Advertised host:port"/>
+    </group>
   </sbe:message>
 </sbe:messageSchema>

@@ -1,8 +1,7 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!--
   Messages between the nodes of one cluster. Every message starts with a Sender block. A receiver verifies its
-  checksum before it trusts any other field. It can then drop messages from another cluster, configuration or
-  incarnation without decoding the body.
+  checksum before it trusts any other field. It can then drop messages from another cluster without decoding the body.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.synod.codec.internal.peer"
@@ -33,13 +32,13 @@
     </enum>
     <composite name="Sender" description="Identifies the sender">
       <type name="checksum" primitiveType="int32" description="CRC32C of all other bytes of the message; at this offset in every version"/>
-      <type name="configuration" primitiveType="int32" description="Differs if the application, members, roles, quorums or leases differ"/>
+      <type name="configuration" primitiveType="int32" description="Number of the latest configuration that the sender knows"/>
       <type name="clusterId" primitiveType="int64" description="Cluster that the sender belongs to"/>
       <type name="incarnation" primitiveType="int64" description="Incarnation of the sender, which increases with every restart"/>
       <type name="nodeId" primitiveType="uint16" description="Id of the sender"/>
       <ref name="durability" type="Durability" description="Durability level of the sender"/>
       <type name="reserved1" primitiveType="uint8" description="0"/>
-      <type name="reserved2" primitiveType="uint32" description="0"/>
+      <type name="fingerprint" primitiveType="int32" description="Checksum of the application name and of the settings with which the cluster was bootstrapped"/>
     </composite>
     <enum name="RangeState" encodingType="uint8">
       <validValue name="VOTE" description="The vote is intact">1</validValue>
@@ -173,7 +172,7 @@
     <field name="ballot" id="2" type="int64" description="Ballot of the sender, in which it never leads again"/>
     <field name="baseInstance" id="3" type="int64" description="First instance that the leader proposed in this ballot"/>
     <field name="chosenThrough" id="4" type="int64" description="Every instance up to this one is chosen"/>
-    <field name="successor" id="5" type="uint16" description="Node that should campaign now"/>
+    <field name="successor" id="5" type="uint16" description="Node that should campaign now; after a change, this may be the sender"/>
   </sbe:message>
 
   <sbe:message name="FetchSnapshot" id="20" description="Requests a part of a snapshot file">
@@ -206,5 +205,10 @@
   <sbe:message name="Hello" id="31" description="Sent periodically, so that a node can name the application of a peer whose messages it drops">
     <field name="sender" id="1" type="Sender"/>
     <field name="application" id="2" type="ApplicationName" description="The sender's application.name"/>
+  </sbe:message>
+
+  <sbe:message name="LatestConfiguration" id="32" description="Sent to a node whose latest configuration differs. The configuration and all earlier instances are chosen">
+    <field name="sender" id="1" type="Sender"/>
+    <data name="value" id="2" type="varDataEncoding" description="The configuration, as a Change of the log's schema"/>
   </sbe:message>
 </sbe:messageSchema>

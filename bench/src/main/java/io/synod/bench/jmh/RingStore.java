@@ -1,5 +1,6 @@
 package io.synod.bench.jmh;
 
+import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.ValueView;
 import io.synod.paxos.internal.VoteStore;
 import org.agrona.DirectBuffer;
@@ -17,6 +18,7 @@ public final class RingStore implements VoteStore {
   private final UnsafeBuffer values = new UnsafeBuffer(new byte[RECORDS * LENGTH]);
   private final long[] ballots = new long[RECORDS];
   private final int[] lengths = new int[RECORDS];
+  private Configuration sealed;
   private long promised;
   private long position;
 
@@ -79,6 +81,26 @@ public final class RingStore implements VoteStore {
     final int slot = (int) instance & RECORDS - 1;
     view.wrap(values, slot * LENGTH, lengths[slot]);
     return ballots[slot];
+  }
+
+  @Override
+  public Configuration sealed() {
+    return sealed;
+  }
+
+  @Override
+  public void seal(final Configuration configuration) {
+    sealed = configuration;
+  }
+
+  @Override
+  public long diskId() {
+    return 1;
+  }
+
+  @Override
+  public boolean isBootstrapped() {
+    return true;
   }
 
   @Override

@@ -136,4 +136,14 @@ public interface StateMachine {
   default int maxTimers() {
     return 1 << 16;
   }
+
+  /** TODO(version): the oldest application version that this code supports. */
+  default int minVersion() {
+    return 1;
+  }
+
+  /** TODO(version): the newest application version that this code supports. */
+  default int maxVersion() {
+    return 1;
+  }
 }

@@ -1,6 +1,7 @@
 package io.synod.paxos.internal;
 
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * Serves the values that other nodes request: retransmitted Accepts for a follower, chosen values
@@ -16,20 +17,20 @@ final class CatchUpServer {
    */
   private static final int BYTES_PER_CYCLE = 64 * 1024;
 
-  private final Configuration configuration;
   private final Log log;
   private final PeerSender peers;
   private final ReplicaListener listener;
   private final ReplicaCounts counts;
   private final ValueView view = new ValueView();
 
-  private final long[] resendNext;
-  private final long[] resendLast;
-  private final long[] chosenNext;
-  private final long[] chosenLast;
-  private final long[] votesNext;
-  private final long[] votesLast;
-  private final long[] votesBallot;
+  private List<Member> nodes;
+  private long[] resendNext;
+  private long[] resendLast;
+  private long[] chosenNext;
+  private long[] chosenLast;
+  private long[] votesNext;
+  private long[] votesLast;
+  private long[] votesBallot;
 
   CatchUpServer(
       final Configuration configuration,
@@ -37,12 +38,20 @@ final class CatchUpServer {
       final PeerSender peers,
       final ReplicaListener listener,
       final ReplicaCounts counts) {
-    this.configuration = configuration;
+
     this.log = log;
     this.peers = peers;
     this.listener = listener;
     this.counts = counts;
-    final int size = configuration.members().size();
+    serve(configuration.peers());
+  }
+
+  /**
+   * Serves the given nodes from now on, by their indexes in the list. Pending requests are lost.
+   */
+  void serve(final List<Member> nodes) {
+    this.nodes = nodes;
+    final int size = nodes.size();
     resendNext = new long[size];
     Arrays.fill(resendNext, 1);
     resendLast = new long[size];
@@ -90,7 +99,7 @@ final class CatchUpServer {
   int doWork(final Leader leader) {
     int work = 0;
     for (int i = 0; i < resendNext.length; i++) {
-      final int to = configuration.members().get(i).id();
+      final int to = nodes.get(i).id();
       if (leader.isActive() && resendNext[i] <= resendLast[i]) {
         work += resend(i, to, leader);
       }

@@ -43,6 +43,7 @@ final class Election {
 
   Election(
       final ReplicaSettings settings,
+      final Member own,
       final Log log,
       final PeerSender peers,
       final ReplicaCounts counts,
@@ -60,7 +61,7 @@ final class Election {
     this.voteRecovery = voteRecovery;
     this.leaseGrant = leaseGrant;
     this.times = times;
-    own = settings.configuration().member(settings.nodeId());
+    this.own = own;
     ownIndex = settings.configuration().indexOf(settings.nodeId());
   }
 
@@ -72,9 +73,26 @@ final class Election {
     deadlineNs = alone ? nowNs : nowNs + timeoutNs;
   }
 
-  /** Records a ballot, so that this node's next ballot is higher. */
+  /**
+   * Records a ballot, so that this node's next ballot is higher. Ballots of other configurations
+   * are ignored.
+   */
   void onSeen(final long ballot) {
-    highestSeen = Math.max(highestSeen, ballot);
+    if (isEffective(ballot)) {
+      highestSeen = Math.max(highestSeen, ballot);
+    }
+  }
+
+  /**
+   * Returns false if this node has promised a ballot of a later configuration, which it must fetch
+   * before it takes part again. That happens only if its seal was lost.
+   */
+  boolean hasEffectivePromise() {
+    return isEffective(log.promised());
+  }
+
+  private boolean isEffective(final long ballot) {
+    return Ballot.configuration(ballot) == settings.configuration().number();
   }
 
   void onLeaderHeard(final long nowNs) {
@@ -177,7 +195,7 @@ final class Election {
     if (!own.isProposer() || voteRecovery.isActive() || !log.hasCapacity()) {
       return Ballot.NONE;
     }
-    if (leaseGrant.isGranted()) {
+    if (leaseGrant.isGranted() || !hasEffectivePromise()) {
       return Ballot.NONE;
     }
     if (nowNs - deadlineNs >= 0) {
@@ -214,7 +232,10 @@ final class Election {
    * so it has never been used.
    */
   long nextBallot() {
-    return Ballot.of(Ballot.round(Math.max(log.promised(), highestSeen)) + 1, settings.nodeId());
+    return Ballot.of(
+        settings.configuration().number(),
+        Ballot.round(Math.max(log.promised(), highestSeen)) + 1,
+        settings.nodeId());
   }
 
   private void preVote(final long nowNs) {

@@ -37,6 +37,7 @@ final class Follower {
 
   Follower(
       final ReplicaSettings settings,
+      final boolean votes,
       final Log log,
       final PeerSender peers,
       final ReplicaCounts counts,
@@ -55,12 +56,20 @@ final class Follower {
     progress = new DurableProgress(settings.windowInstances());
     resends = new FetchWindow(settings);
     ownIndex = settings.configuration().indexOf(settings.nodeId());
-    votes = settings.configuration().member(settings.nodeId()).isAcceptor();
+    this.votes = votes;
   }
 
   /** Returns the ballot of the leader that this node follows, or {@link Ballot#NONE}. */
   long ballot() {
     return ballot;
+  }
+
+  /** See {@link Replica#storedThrough}. */
+  long storedThrough() {
+    final long held = log.heldThrough();
+    return ballot != Ballot.NONE && held == log.chosenThrough() && held >= firstInstanceOfBallot - 1
+        ? log.acceptedThrough(firstInstanceOfBallot, ballot)
+        : held;
   }
 
   void follow(final long ballot, final long firstInstanceOfBallot) {
@@ -109,7 +118,7 @@ final class Follower {
     leaderLastInstance = Math.max(leaderLastInstance, tail);
     leaderChosen = Math.max(leaderChosen, chosenThrough);
     this.sequence = Math.max(this.sequence, sequence);
-    if (ownIndex < incarnations.length) {
+    if (votes && ownIndex < incarnations.length) {
       log.checkStart(incarnations[ownIndex]);
       voteRecovery.onNamed(incarnations[ownIndex], ballot, chosenThrough, tail);
     }

@@ -1,7 +1,9 @@
 package io.synod.paxos.internal;
 
+import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Phase 2a of Paxos: proposes values in this node's ballot, and determines which of them are
@@ -11,6 +13,9 @@ import org.agrona.ExpandableArrayBuffer;
  * It then pipelines new values, up to a window of in-flight instances (Lamport, "Paxos Made
  * Simple", 3). An instance is chosen once a phase-2 quorum has acknowledged it. The leader also
  * sends the heartbeats that confirm reads and renew its lease.
+ *
+ * <p>A configuration change is the last value that a leader proposes in its ballot, whether the
+ * change is new or re-proposed (Lamport, Malkhi and Zhou, "Stoppable Paxos").
  */
 final class Leader {
   private static final int UNSENT_PER_CYCLE = 64;
@@ -44,6 +49,12 @@ final class Leader {
   private boolean proposedOwn;
   private long wantedThrough;
 
+  /** The instance of the change that this leader has proposed, or 0 if there is none. */
+  private long changeInstance;
+
+  /** The node that should campaign first in the next configuration. */
+  private int successor;
+
   /** A bit mask of the {@link #observers} that have not been told the latest chosen instance. */
   private int unannounced;
 
@@ -74,7 +85,7 @@ final class Leader {
     lengths = new int[settings.windowInstances()];
     ownVotes = new DurableProgress(settings.windowInstances());
     ownIndex = configuration.indexOf(settings.nodeId());
-    ownCounts = configuration.members().get(ownIndex).isAcceptor();
+    ownCounts = ownIndex >= 0 && configuration.members().get(ownIndex).isAcceptor();
     observers =
         configuration.members().stream()
             .filter(member -> member.isLearner() && !member.isAcceptor())
@@ -147,9 +158,14 @@ final class Leader {
     return active ? inFlightBytes : 0;
   }
 
+  boolean hasProposedChange() {
+    return changeInstance != 0;
+  }
+
   boolean hasCapacity(final int length) {
     final int open = inFlightInstances();
-    return open < settings.windowInstances()
+    return !hasProposedChange()
+        && open < settings.windowInstances()
         && (open == 0 || length <= settings.windowBytes() - inFlightBytes);
   }
 
@@ -160,8 +176,11 @@ final class Leader {
    */
   boolean start(final long ballot, final Promises promises, final long nowNs) {
     // Instances covered by the local snapshot are chosen, even if the acceptors that promised do
-    // not know it yet.
-    final long chosen = Math.max(promises.chosenThrough(), log.compactedThrough());
+    // not know it yet. So are the instances of earlier configurations.
+    final long chosen =
+        Math.max(
+            Math.max(promises.chosenThrough(), log.compactedThrough()),
+            settings.configuration().instance());
     if (!promises.plan(chosen + 1, reproposals)) {
       return false;
     }
@@ -175,6 +194,7 @@ final class Leader {
     isReproposing = true;
     proposedOwn = false;
     wantedThrough = chosen;
+    changeInstance = 0;
     unannounced = 0;
     heartbeatNs = nowNs;
     sequence = 0;
@@ -254,6 +274,26 @@ final class Leader {
     return instance;
   }
 
+  /** Proposes a change in the next instance, and returns false if the store refuses it. */
+  boolean proposeChange(final Configuration change, final int firstCandidate) {
+    final byte[] value = ConfigurationCodec.encode(change);
+    if (propose(new UnsafeBuffer(value), 0, value.length) == Replica.REFUSED) {
+      return false;
+    }
+    successor = firstCandidate;
+    return true;
+  }
+
+  /** Returns true if this leader's change is chosen. It has then given up its lease. */
+  boolean hasResigned() {
+    return hasProposedChange() && chosenThrough == changeInstance;
+  }
+
+  /** Returns the node to which this leader has resigned, or {@link Replica#NO_LEADER}. */
+  int successor() {
+    return hasResigned() ? successor : Replica.NO_LEADER;
+  }
+
   private boolean append(final DirectBuffer value, final int offset, final int length) {
     final long instance = next;
     if (!log.vote(instance, ballot, value, offset, length)) {
@@ -269,7 +309,18 @@ final class Leader {
     if (!isReproposing) {
       proposedOwn = true;
     }
+    if (ConfigurationCodec.isChange(value, offset, length)) {
+      changeInstance = instance;
+      successor = defaultSuccessor(ConfigurationCodec.decode(value, offset, length));
+    }
     return true;
+  }
+
+  /** Returns this node if it may lead in a configuration, and otherwise the first node that may. */
+  private int defaultSuccessor(final Configuration change) {
+    final List<Integer> proposers =
+        change.members().stream().filter(Member::isProposer).map(Member::id).toList();
+    return proposers.contains(settings.nodeId()) ? settings.nodeId() : proposers.get(0);
   }
 
   void onAccepted(
@@ -315,7 +366,9 @@ final class Leader {
       return;
     }
     reproposals.seek(next);
-    if (!mayRepropose(voted) || propose(value, offset, length) == Replica.REFUSED) {
+    if (!mayRepropose(voted)
+        || propose(value, offset, isVoid(voted, value, offset, length) ? 0 : length)
+            == Replica.REFUSED) {
       return;
     }
     counts.increment(ReplicaCounter.REPROPOSALS);
@@ -376,14 +429,16 @@ final class Leader {
 
   private int repropose(final long nowNs) {
     int work = 0;
-    while (next <= reproposals.through()) {
+    while (next <= reproposals.through() && !hasProposedChange()) {
       reproposals.seek(next);
+      final long held =
+          reproposals.ballot() == Ballot.NONE ? VoteStore.NOT_HELD : log.read(next, view);
       if (reproposals.ballot() == Ballot.NONE) {
         if (!hasCapacity(0) || !proposeNoOp()) {
           return work;
         }
-      } else if (mayRepropose(log.read(next, view))) {
-        if (!hasCapacity(view.length()) || !reproposeOwn()) {
+      } else if (mayRepropose(held)) {
+        if (!hasCapacity(view.length()) || !reproposeOwn(held)) {
           return work;
         }
         counts.increment(ReplicaCounter.REPROPOSALS);
@@ -393,6 +448,11 @@ final class Leader {
       progressNs = nowNs;
       work++;
     }
+    if (hasProposedChange()) {
+      // The change may be chosen already, and the next configuration may be far ahead. This leader
+      // therefore never becomes steady, so it serves no reads and no clients.
+      return work;
+    }
     isReproposing = false;
     return work + 1;
   }
@@ -401,8 +461,9 @@ final class Leader {
    * Re-proposes a value from the local store. The value is copied first, because the next append
    * invalidates the view.
    */
-  private boolean reproposeOwn() {
-    final int length = view.length();
+  private boolean reproposeOwn(final long held) {
+    final int length =
+        isVoid(held, view.buffer(), view.offset(), view.length()) ? 0 : view.length();
     reproposed.putBytes(0, view.buffer(), view.offset(), length);
     return append(reproposed, 0, length);
   }
@@ -419,6 +480,17 @@ final class Leader {
    */
   private boolean mayRepropose(final long held) {
     return held == reproposals.ballot() || (held > reproposals.ballot() && held < ballot);
+  }
+
+  /**
+   * Returns true if the vote to re-propose is a change that must become a no-op. That is so if a
+   * later instance has a vote in a higher ballot. The leader of that ballot completed phase 1 and
+   * went past the change, so the change was not chosen, and the later vote may have been.
+   */
+  private boolean isVoid(
+      final long voted, final DirectBuffer value, final int offset, final int length) {
+    return ConfigurationCodec.isChange(value, offset, length)
+        && reproposals.hasHigherVoteAfter(next, voted);
   }
 
   private int fetchVotes(final long nowNs) {
@@ -511,21 +583,30 @@ final class Leader {
     chosenThrough = through;
     unannounced = (1 << observers.length) - 1;
     tracer.onQuorum(through);
+    if (through == changeInstance) {
+      // Tell the other nodes before this one waits for its seal, so that their fsyncs overlap. If
+      // the message is lost, they learn of the change from the next configuration's messages.
+      peers.resign(ballot, firstInstanceOfBallot, through, successor);
+      peers.flush();
+    }
     learner.onAnnounced(ballot, firstInstanceOfBallot, chosenThrough);
     return 1;
   }
 
   /**
    * Sends a heartbeat if one is due. Heartbeats are sent under load too, because vote recovery
-   * depends on them. They list no incarnations until all values are re-proposed: before that, the
-   * tail does not cover every instance that a recovering acceptor must obtain.
+   * depends on them. They list no incarnations until all values or a change are re-proposed: before
+   * that, the tail does not cover every instance that a recovering acceptor must obtain.
    */
   private int heartbeat(final long nowNs) {
     final long silenceNs = nowNs - heartbeatNs;
     if (silenceNs < settings.heartbeatIntervalNs() && !isConfirmationDue(silenceNs)) {
       return unannounced != 0 ? announce() : 0;
     }
-    final long[] named = isReproposing ? PeerSender.NO_INCARNATIONS : progress.incarnations();
+    final long[] named =
+        isReproposing && !hasProposedChange()
+            ? PeerSender.NO_INCARNATIONS
+            : progress.incarnations();
     if (!peers.heartbeat(
         ballot, firstInstanceOfBallot, chosenThrough, tail(), sequence + 1, named)) {
       counts.increment(ReplicaCounter.BACK_PRESSURED);

@@ -1,6 +1,7 @@
 package io.synod.paxos.internal;
 
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 
 /**
@@ -22,9 +23,16 @@ final class Learner {
   private final ReplicaCounts counts;
   private final RandomGenerator random;
   private final boolean applies;
-  private final int ownIndex;
   private final ValueView view = new ValueView();
   private final FetchWindow window;
+
+  /** The ids of the nodes that can be asked for values, and of this node. */
+  private int[] ids;
+
+  private int ownIndex;
+
+  /** The instance of the latest known change. It and all earlier instances are chosen. */
+  private long latestChange;
 
   private long ballot;
   private long base;
@@ -56,10 +64,29 @@ final class Learner {
     this.listener = listener;
     this.counts = counts;
     this.random = random;
-    applies = settings.configuration().member(settings.nodeId()).isLearner();
-    ownIndex = settings.configuration().indexOf(settings.nodeId());
-    source = ownIndex;
+    applies = settings.applies();
     window = new FetchWindow(settings);
+    onLatest(settings.configuration());
+  }
+
+  /**
+   * Fetches from the peers of the latest configuration from now on, at least up to its instance.
+   */
+  void onLatest(final Configuration latest) {
+    ids =
+        IntStream.concat(
+                latest.peers().stream().mapToInt(Member::id), IntStream.of(settings.nodeId()))
+            .distinct()
+            .toArray();
+    ownIndex = indexOf(settings.nodeId());
+    source = ownIndex;
+    latestChange = latest.instance();
+    stopFetching();
+  }
+
+  /** Returns the highest instance that this node knows to be chosen, whether or not it holds it. */
+  long knownChosen() {
+    return Math.max(Math.max(announced, latestChange), log.chosenThrough());
   }
 
   long appliedThrough() {
@@ -125,7 +152,7 @@ final class Learner {
     final long chosen = log.chosenThrough();
     if (announced > chosen && chosen + 1 >= base) {
       final long through = Math.min(announced, log.records().votedThrough(chosen + 1, ballot));
-      if (through > chosen) {
+      if (through > chosen && log.isReadableIfChange(through)) {
         log.chosen(through);
       }
     }
@@ -143,9 +170,14 @@ final class Learner {
     if (instance != log.chosenThrough() + 1 && instance != log.heldThrough() + 1) {
       return;
     }
+    if (instance > log.chosenThrough()
+        && Ballot.configuration(ballot) > log.configuration().number()) {
+      // A corrupt record hides the change that precedes this value, and must be repaired first.
+      return;
+    }
     if (log.learn(instance, ballot, value, offset, length)) {
       counts.increment(ReplicaCounter.LEARNED);
-      source = settings.configuration().indexOf(from);
+      source = indexOf(from);
       trustOwnRecords();
     } else {
       counts.increment(ReplicaCounter.STORE_REFUSED);
@@ -184,7 +216,7 @@ final class Learner {
 
   private int fetch(final long nowNs) {
     final long first = firstMissing();
-    if (first == 0 || !log.hasCapacity() || settings.configuration().members().size() == 1) {
+    if (first == 0 || !log.hasCapacity() || ids.length == 1) {
       stopFetching();
       return 0;
     }
@@ -245,6 +277,9 @@ final class Learner {
       final VoteRanges records = log.records();
       return Math.min(log.chosenThrough(), records.last(records.indexOf(missing)));
     }
+    if (missing > announced) {
+      return latestChange;
+    }
     return Math.min(announced, log.firstVoteFrom(Math.max(base, missing + 1), ballot) - 1);
   }
 
@@ -252,7 +287,7 @@ final class Learner {
    * The leader surely has a short gap. A long one is asked of another node, to spare the leader.
    */
   private int firstSource(final long gap) {
-    final int size = settings.configuration().members().size();
+    final int size = ids.length;
     final int leader = leaderIndex();
     if (gap < LONG_GAP && leader != ownIndex) {
       return leader;
@@ -275,26 +310,39 @@ final class Learner {
 
   /** The index of the last leader that was heard, or this node's own if there was none. */
   private int leaderIndex() {
-    return ballot == Ballot.NONE
-        ? ownIndex
-        : settings.configuration().indexOf(Ballot.nodeId(ballot));
+    return ballot == Ballot.NONE ? ownIndex : indexOf(Ballot.nodeId(ballot));
   }
 
   private int nextMember(final int index) {
-    final int size = settings.configuration().members().size();
+    final int size = ids.length;
     final int next = (index + 1) % size;
     return next == ownIndex ? (next + 1) % size : next;
   }
 
   private int id(final int index) {
-    return settings.configuration().members().get(index).id();
+    return ids[index];
+  }
+
+  /** Returns the index of a node, or this node's own index if it is not a peer. */
+  private int indexOf(final int id) {
+    for (int i = 0; i < ids.length; i++) {
+      if (ids[i] == id) {
+        return i;
+      }
+    }
+    return ownIndex;
   }
 
   private long firstMissing() {
-    if (announced > log.chosenThrough()) {
+    if (knownChosen() > log.chosenThrough() && !isChangeHidden()) {
       return log.chosenThrough() + 1;
     }
     return log.heldThrough() < log.chosenThrough() ? log.heldThrough() + 1 : 0;
+  }
+
+  /** Returns true if a corrupt chosen record may hold a change that has not taken effect. */
+  private boolean isChangeHidden() {
+    return latestChange > log.configuration().instance() && log.heldThrough() < log.chosenThrough();
   }
 
   private int apply() {

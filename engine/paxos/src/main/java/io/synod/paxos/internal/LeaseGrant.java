@@ -6,7 +6,7 @@ package io.synod.paxos.internal;
  * so after a restart it waits a full duration.
  */
 final class LeaseGrant {
-  private final LeaseTerms terms;
+  private LeaseTerms terms;
   private boolean isAnswered;
   private boolean isGranted;
   private long fromNs;
@@ -15,6 +15,12 @@ final class LeaseGrant {
 
   LeaseGrant(final LeaseTerms terms) {
     this.terms = terms;
+  }
+
+  /** Adopts the terms of a new configuration. A lease never outlasts its configuration. */
+  void enter(final LeaseTerms next) {
+    terms = next;
+    release();
   }
 
   void start(final long nowNs) {

@@ -9,6 +9,11 @@ import org.agrona.DirectBuffer;
  *
  * <p>A corrupt record is tracked as faulty and is never treated as absent, because it may have been
  * a vote (Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage").
+ *
+ * <p>The log also determines the effective configuration, which is the newest one in the chosen
+ * prefix. When the prefix reaches a change, the log seals the previous configuration before the
+ * call returns. No promise of that configuration therefore reports the change as chosen, and no
+ * leader can skip over it.
  */
 final class Log {
   /**
@@ -26,8 +31,18 @@ final class Log {
   private long firstFaulty = Long.MAX_VALUE;
   private long highestRecorded = Ballot.NONE;
 
-  Log(final VoteStore store) {
+  private Configuration configuration;
+
+  /** The seal's implicit promise not to vote in any earlier configuration. */
+  private long sealedBallot;
+
+  /** No record above this instance holds a change, so later values need not be read to find one. */
+  private long lastPossibleChange;
+
+  Log(final VoteStore store, final Configuration first) {
     this.store = store;
+    configuration = store.sealed() == null ? first : store.sealed();
+    sealedBallot = Ballot.floor(configuration.number());
   }
 
   void recover() {
@@ -62,7 +77,63 @@ final class Log {
           }
         });
     lastPosition = store.durablePosition();
+    lastPossibleChange = records.tail();
+    dropSealedVotes();
+  }
+
+  /** Completes the seal if the node crashed after it had marked a change as chosen. */
+  void sealLastChosen() {
+    final int index = records.indexOf(chosenThrough);
+    if (chosenThrough > configuration.instance()
+        && index >= 0
+        && records.state(index) == VoteRanges.VOTE) {
+      sealIfChange(chosenThrough);
+    }
+  }
+
+  /** Returns the effective configuration. */
+  Configuration configuration() {
+    return configuration;
+  }
+
+  /** Makes a chosen configuration effective, unless it or a later one already is. */
+  void seal(final Configuration next) {
+    if (next.number() > configuration.number()) {
+      store.seal(next);
+      configuration = next;
+      sealedBallot = Ballot.floor(next.number());
+      dropSealedVotes();
+    }
+  }
+
+  /**
+   * Forgets the votes of earlier configurations above the change, which can never be chosen. They
+   * remain in the store, so every recovery drops them again.
+   */
+  private void dropSealedVotes() {
+    records.removeOlder(Math.max(chosenThrough, configuration.instance()), sealedBallot);
     firstFaulty = records.firstFaulty();
+  }
+
+  private void sealIfChange(final long instance) {
+    if (instance <= lastPossibleChange
+        && read(instance, duplicate) > VoteStore.NOT_HELD
+        && ConfigurationCodec.isChange(
+            duplicate.buffer(), duplicate.offset(), duplicate.length())) {
+      seal(ConfigurationCodec.decode(duplicate.buffer(), duplicate.offset(), duplicate.length()));
+    }
+  }
+
+  /** Returns false if the record of an instance may hold a change and proves to be corrupt. */
+  boolean isReadableIfChange(final long instance) {
+    return instance > lastPossibleChange || read(instance, duplicate) > VoteStore.NOT_HELD;
+  }
+
+  /** Returns true if this node's store is the one with which a member may vote and lead. */
+  boolean isDiskOf(final Member member) {
+    return member.diskId() == Member.BOOTSTRAP_DISK
+        ? store.isBootstrapped()
+        : member.diskId() == store.diskId();
   }
 
   /**
@@ -86,7 +157,7 @@ final class Log {
   }
 
   long promised() {
-    return store.promised();
+    return Math.max(store.promised(), sealedBallot);
   }
 
   long chosenThrough() {
@@ -207,7 +278,7 @@ final class Log {
       throw new SafetyViolationException(
           "the cluster has seen a later incarnation of this node, so its data directory was wiped or"
               + " restored from an older copy. It has forgotten promises and votes, and must not run"
-              + " under the same id: incarnation="
+              + " under the same id; run synod members replace: incarnation="
               + store.incarnation()
               + " heard="
               + named);
@@ -223,10 +294,10 @@ final class Log {
   }
 
   long promise(final long ballot) {
-    if (ballot <= store.promised()) {
+    if (ballot <= promised()) {
       throw new SafetyViolationException(
           "the promised ballot must increase: promised="
-              + Ballot.format(store.promised())
+              + Ballot.format(promised())
               + " ballot="
               + Ballot.format(ballot));
     }
@@ -253,10 +324,10 @@ final class Log {
               + " compactedThrough="
               + compactedThrough);
     }
-    if (ballot < store.promised()) {
+    if (ballot < promised()) {
       throw new SafetyViolationException(
           "a vote would break a promise: promised="
-              + Ballot.format(store.promised())
+              + Ballot.format(promised())
               + " ballot="
               + Ballot.format(ballot)
               + " instance="
@@ -275,6 +346,7 @@ final class Log {
     }
     lastPosition = position;
     record(instance, ballot, VoteRanges.VOTE);
+    noteIfChange(instance, value, offset, length);
     return true;
   }
 
@@ -304,16 +376,25 @@ final class Log {
       record(instance, ballot, VoteRanges.VOTE);
     }
     if (instance == chosenThrough + 1) {
-      chosen(instance);
+      markChosen(instance);
+    }
+    if (ConfigurationCodec.isChange(value, offset, length)) {
+      seal(ConfigurationCodec.decode(value, offset, length));
     }
     return true;
   }
 
   /**
    * Extends the chosen prefix. The newest record of every instance up to {@code through} must hold
-   * the chosen value.
+   * the chosen value, and all new instances must have one ballot. A leader proposes nothing after a
+   * change, so only the last of them can hold one.
    */
   void chosen(final long through) {
+    markChosen(through);
+    sealIfChange(through);
+  }
+
+  private void markChosen(final long through) {
     if (through < chosenThrough || through > records.tail()) {
       throw new SafetyViolationException(
           "the chosen prefix must not shrink or pass the last record: chosenThrough="
@@ -340,7 +421,7 @@ final class Log {
    * corrupt is reported as faulty in promises until a vote or a learned value replaces it.
    */
   long read(final long instance, final ValueView view) {
-    if (instance <= compactedThrough) {
+    if (instance <= compactedThrough || isDropped(instance)) {
       return VoteStore.NOT_HELD;
     }
     final long held = store.read(instance, view);
@@ -351,6 +432,17 @@ final class Log {
       }
     }
     return held;
+  }
+
+  private boolean isDropped(final long instance) {
+    return instance > chosenThrough && sealedBallot != Ballot.NONE && records.indexOf(instance) < 0;
+  }
+
+  private void noteIfChange(
+      final long instance, final DirectBuffer value, final int offset, final int length) {
+    if (ConfigurationCodec.isChange(value, offset, length)) {
+      lastPossibleChange = Math.max(lastPossibleChange, instance);
+    }
   }
 
   private void record(final long instance, final long ballot, final byte state) {

@@ -4,31 +4,98 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * A node and its roles in the {@link Configuration}.
+ * A node in a {@link Configuration}.
  *
- * @param id the node id, from 1 to 65535. It must never be reused with another data directory.
- * @param roles at least one role. A server has all three, a witness is only an acceptor, and an
- *     observer is only a learner.
+ * @param id the node id, from 1 to 65535. It is never given to another node.
+ * @param roles a server has all three roles, a witness is only an acceptor, and an observer is only
+ *     a learner. A node without a role only stores the log, as a witness does before its promotion.
+ * @param slot selects the port on which other nodes receive from this one, from 0 to 31. A member
+ *     keeps its slot for life.
+ * @param address the advertised {@code host:port} in ASCII, which the protocol does not interpret.
+ * @param diskId identifies the data directory with which the member may vote and lead, or is {@link
+ *     #BOOTSTRAP_DISK}.
+ * @param upstream the member from which this one fetches chosen values instead of receiving the
+ *     leader's Accepts, or {@link #NO_UPSTREAM}. Only a member that neither votes nor leads has
+ *     one.
  */
-public record Member(int id, Set<Role> roles) {
+public record Member(int id, Set<Role> roles, int slot, String address, long diskId, int upstream) {
+  /** Stands for any data directory that was created by the bootstrap of the cluster. */
+  public static final long BOOTSTRAP_DISK = 0;
+
+  /** The upstream of a member that receives the leader's Accepts. */
+  public static final int NO_UPSTREAM = 0;
+
+  /** The highest node id. */
+  public static final int MAX_ID = 0xFFFF;
+
+  /** The maximum length of an address: a DNS name, a colon and a port. */
+  public static final int MAX_ADDRESS_LENGTH = 259;
+
   /**
    * Validates the member and copies its roles.
    *
-   * @throws IllegalArgumentException if the id is out of range or there is no role.
+   * @throws IllegalArgumentException if a component is out of range.
    */
   public Member {
-    if (id < 1 || id > 0xFFFF) {
+    if (id < 1 || id > MAX_ID) {
       throw new IllegalArgumentException("a node id must be from 1 to 65535: id=" + id);
     }
-    if (roles.isEmpty()) {
-      throw new IllegalArgumentException("node " + id + " has no role");
+    if (slot < 0 || slot >= Configuration.MAX_MEMBERS) {
+      throw new IllegalArgumentException("a slot must be from 0 to 31: slot=" + slot);
+    }
+    if (address.length() > MAX_ADDRESS_LENGTH
+        || !address.chars().allMatch(c -> c > ' ' && c <= '~')) {
+      throw new IllegalArgumentException(
+          "the address of node "
+              + id
+              + " must be at most "
+              + MAX_ADDRESS_LENGTH
+              + " printable ASCII characters");
+    }
+    if (upstream != NO_UPSTREAM
+        && (upstream < 1
+            || upstream > MAX_ID
+            || upstream == id
+            || roles.contains(Role.ACCEPTOR)
+            || roles.contains(Role.PROPOSER))) {
+      throw new IllegalArgumentException(
+          "node "
+              + id
+              + " cannot be fed by node "
+              + upstream
+              + ": only a node that neither votes nor leads can be fed by another node");
     }
     roles = Set.copyOf(roles);
+  }
+
+  /** Creates a member in slot 0 that has no address and was created by the bootstrap. */
+  public Member(final int id, final Set<Role> roles) {
+    this(id, roles, 0, "", BOOTSTRAP_DISK, NO_UPSTREAM);
   }
 
   /** Returns a member with all three roles. */
   public static Member server(final int id) {
     return new Member(id, EnumSet.allOf(Role.class));
+  }
+
+  public Member withRoles(final Set<Role> value) {
+    return new Member(id, value, slot, address, diskId, upstream);
+  }
+
+  public Member withSlot(final int value) {
+    return new Member(id, roles, value, address, diskId, upstream);
+  }
+
+  public Member withAddress(final String value) {
+    return new Member(id, roles, slot, value, diskId, upstream);
+  }
+
+  public Member withDiskId(final long value) {
+    return new Member(id, roles, slot, address, value, upstream);
+  }
+
+  public Member withUpstream(final int value) {
+    return new Member(id, roles, slot, address, diskId, value);
   }
 
   /** Returns true if the node has all three roles. */

@@ -6,9 +6,9 @@ import org.agrona.DirectBuffer;
  * Receives the messages that another node sent through its {@link PeerSender}, which documents
  * their fields. {@code from} is the sender's node id.
  *
- * <p>The caller has verified that the message is intact, belongs to this cluster and configuration,
- * and comes from a member. Ballots are valid, instances are positive, and a range's {@code last} is
- * not below its {@code first}. Buffers and arrays are valid only during the call.
+ * <p>The caller has verified that the message is intact, belongs to this cluster, and comes from a
+ * peer. Ballots are valid, instances are positive, and a range's {@code last} is not below its
+ * {@code first}. Buffers and arrays are valid only during the call.
  */
 public interface PeerHandler {
   /** Handles {@link PeerSender#preVote}. */
@@ -65,7 +65,8 @@ public interface PeerHandler {
 
   /**
    * Handles {@link PeerSender#heartbeat} and {@link PeerSender#announce}. Sequence 0 requests no
-   * acknowledgement. {@code incarnations} is empty or has one element per member.
+   * acknowledgement. {@code incarnations} is empty or has one element per member of the ballot's
+   * configuration.
    */
   void onHeartbeat(
       int from,
@@ -103,4 +104,10 @@ public interface PeerHandler {
   /** Handles {@link PeerSender#votedValue}. */
   void onVotedValue(
       int from, long ballot, long instance, long voted, DirectBuffer value, int offset, int length);
+
+  /** Handles {@link PeerSender#configuration}. */
+  void onConfiguration(int from, Configuration latest);
+
+  /** Reports a message of any kind whose sender knows another latest configuration. */
+  default void onOtherConfiguration(final int from) {}
 }

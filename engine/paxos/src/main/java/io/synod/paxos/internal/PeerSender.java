@@ -7,8 +7,8 @@ import org.agrona.DirectBuffer;
  *
  * <p>Every send returns false if the transport is back-pressured. Nothing has then been sent, and
  * the replica retries later from its own state. A message that was sent may still be lost,
- * duplicated or delayed. The transport adds the cluster id, the configuration number and the
- * sender's incarnation, and drops messages from another cluster or configuration.
+ * duplicated or delayed. The transport adds the cluster id and the sender's incarnation, and drops
+ * messages from another cluster. A send to a node that is no longer a peer fails.
  *
  * <p>In all methods, {@code to} is a node id, {@code base} is the first instance that the leader
  * proposes in its ballot, {@code chosenThrough} is the end of the sender's chosen prefix, and
@@ -137,7 +137,8 @@ public interface PeerSender {
    *
    * @param ballot the sender's ballot, in which it never leads again.
    * @param chosenThrough the sender's last proposed instance, which is chosen.
-   * @param successor the id of the node that should campaign now.
+   * @param successor the id of the node that should campaign now. After a configuration change,
+   *     this may be the sender.
    */
   boolean resign(long ballot, long base, long chosenThrough, int successor);
 
@@ -182,4 +183,13 @@ public interface PeerSender {
    */
   boolean votedValue(
       int to, long ballot, long instance, long voted, DirectBuffer value, int offset, int length);
+
+  /**
+   * Sends the latest configuration that the sender knows, to a node that knows another one. The
+   * configuration and all instances before it are chosen.
+   */
+  boolean configuration(int to, Configuration latest);
+
+  /** Transmits any queued messages now, because the replica is about to wait for the disk. */
+  default void flush() {}
 }

@@ -18,10 +18,9 @@ final class ReadBarrier {
   private final Log log;
   private final PeerSender peers;
   private final ReplicaCounts counts;
-  private final Leader leader;
   private final Learner learner;
-
-  private final ReadIndexServer others;
+  private Leader leader;
+  private ReadIndexServer others;
 
   private long next = 1;
   private boolean isWanted;
@@ -41,15 +40,20 @@ final class ReadBarrier {
       final Log log,
       final PeerSender peers,
       final ReplicaCounts counts,
-      final Leader leader,
       final Learner learner) {
     this.settings = settings;
     this.log = log;
     this.peers = peers;
     this.counts = counts;
-    this.leader = leader;
     this.learner = learner;
-    others = new ReadIndexServer(settings.configuration(), peers, counts, leader);
+  }
+
+  /**
+   * Uses the leader role of a new configuration. The ballot changes too, which restarts the round.
+   */
+  void enter(final Configuration configuration, final Leader leader) {
+    this.leader = leader;
+    others = new ReadIndexServer(configuration, peers, counts, leader);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.synod.paxos.internal;
 
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.agrona.DirectBuffer;
 
@@ -25,8 +26,8 @@ public final class Replica implements PeerHandler {
   public static final long NOT_LEADER = -1;
 
   /**
-   * Returned by {@link #propose} if the in-flight window is full or leadership is being
-   * transferred.
+   * Returned by {@link #propose} if the in-flight window is full, or the leader is draining it for
+   * a leadership transfer or a configuration change.
    */
   public static final long WINDOW_FULL = -2;
 
@@ -40,23 +41,40 @@ public final class Replica implements PeerHandler {
    */
   private static final int STALL_DIVISOR = 4;
 
-  private final ReplicaSettings settings;
   private final ReplicaListener listener;
   private final ReplicaTracer tracer;
   private final ReplicaCounts counts = new ReplicaCounts();
   private final Log log;
   private final VoteRecovery voteRecovery;
-  private final Acceptor acceptor;
+
   private final Learner learner;
-  private final Follower follower;
-  private final Leader leader;
-  private final Election election;
-  private final RoleTransitions transitions;
+
   private final CatchUpServer values;
   private final LeaseGrant leaseGrant;
   private final ReadBarrier reads;
-  private final boolean isAcceptor;
+
+  private final PeerSender peers;
+  private final RandomGenerator random;
+  private final ElectionTimes times = new ElectionTimes();
+  private final ConfigurationGossip gossip;
   private long nowNs;
+
+  // The roles, which are rebuilt for each configuration.
+  private ReplicaSettings settings;
+  private Member own;
+  private boolean isAcceptor;
+  private Acceptor acceptor;
+  private Follower follower;
+  private Leader leader;
+  private Election election;
+  private RoleTransitions transitions;
+
+  // A Prepare of the next configuration that has overtaken the news of the change.
+  private long earlyBallot;
+  private int earlyAttempt;
+
+  /** The last instance of the last leader that named this node as its successor. */
+  private long successorAfter;
 
   /**
    * Creates a replica without a tracer.
@@ -84,35 +102,17 @@ public final class Replica implements PeerHandler {
     this.settings = settings;
     this.tracer = tracer;
     this.listener = listener;
-    log = new Log(store);
+    this.peers = peers;
+    this.random = random;
+    log = new Log(store, settings.configuration());
+    gossip = new ConfigurationGossip(settings, peers);
     voteRecovery = new VoteRecovery(log);
     leaseGrant = new LeaseGrant(settings.lease());
-    acceptor = new Acceptor(log, peers, counts, voteRecovery, leaseGrant);
     learner = new Learner(settings, log, peers, listener, counts, random);
-    follower =
-        new Follower(settings, log, peers, counts, learner, voteRecovery, leaseGrant, tracer);
-    leader = new Leader(settings, log, peers, counts, learner, tracer);
-    final ElectionTimes times = new ElectionTimes();
-    election =
-        new Election(
-            settings, log, peers, counts, learner, random, voteRecovery, leaseGrant, times);
     values = new CatchUpServer(settings.configuration(), log, peers, listener, counts);
-    reads = new ReadBarrier(settings, log, peers, counts, leader, learner);
-    transitions =
-        new RoleTransitions(
-            settings,
-            log,
-            listener,
-            counts,
-            times,
-            election,
-            leader,
-            learner,
-            follower,
-            values,
-            new Candidate(settings, log, peers, counts),
-            new LeadershipTransfer(settings, peers, counts, leader, learner));
-    isAcceptor = settings.configuration().member(settings.nodeId()).isAcceptor();
+    reads = new ReadBarrier(settings, log, peers, counts, learner);
+    buildRoles();
+    adopt(log.configuration());
   }
 
   /**
@@ -120,7 +120,7 @@ public final class Replica implements PeerHandler {
    * values, starting at instance 1.
    */
   public void start(final long nowNs) {
-    start(nowNs, 0);
+    start(nowNs, 0, null);
   }
 
   /**
@@ -128,27 +128,41 @@ public final class Replica implements PeerHandler {
    *
    * @param restoredThrough the last instance that the state machine already reflects, or 0 if there
    *     is no snapshot.
+   * @param restored the snapshot's configuration, or null if there is no snapshot or it precedes
+   *     all changes.
    */
-  public void start(final long nowNs, final long restoredThrough) {
+  public void start(final long nowNs, final long restoredThrough, final Configuration restored) {
     this.nowNs = nowNs;
     log.recover();
+    if (restored != null) {
+      log.seal(restored);
+    }
+    final boolean isRestoredNewer = hasSealed();
+    buildRoles();
     final long voted = Math.min(restoredThrough, log.records().tail());
     if (isAcceptor
         && settings.configuration().quorums().acceptors() == 1
-        && voted > log.chosenThrough()) {
+        && voted > log.chosenThrough()
+        && log.chosenThrough() >= settings.configuration().instance()) {
       // This node is the only acceptor, so its votes are chosen, and no other node could supply the
       // values.
       log.chosen(voted);
     }
     log.raiseCompactedThrough(restoredThrough);
     log.markUnheldAsFaulty();
+    log.sealLastChosen();
     learner.restored(restoredThrough);
+    voteRecovery.start(isAcceptor);
     if (isAcceptor) {
-      voteRecovery.start();
       leaseGrant.start(nowNs);
     }
     election.onSeen(log.highestRecorded());
     election.start(nowNs);
+    if (isRestoredNewer) {
+      adopt(configuration());
+      listener.onReconfigured();
+    }
+    enterIfSealed();
   }
 
   /**
@@ -170,6 +184,7 @@ public final class Replica implements PeerHandler {
     int work = isAcceptor ? acceptor.doWork() : 0;
     work += reads.areOpen() ? reads.doWork(nowNs, leaderId(), ballot()) : 0;
     work += transitions.doWork(nowNs);
+    enterIfSealed();
     work += follower.doWork(nowNs);
     work += values.doWork(leader);
     return work + learner.doWork(nowNs);
@@ -214,7 +229,7 @@ public final class Replica implements PeerHandler {
    * if this node is not the leader.
    */
   public long heldThrough(final int nodeId) {
-    return isLeader() ? leader.heldThrough(settings.configuration().indexOf(nodeId)) : 0;
+    return leads(nodeId) ? leader.heldThrough(settings.configuration().indexOf(nodeId)) : 0;
   }
 
   /**
@@ -222,7 +237,7 @@ public final class Replica implements PeerHandler {
    * values, so that it could take over and reply to clients at once.
    */
   public boolean isCaughtUp(final int nodeId) {
-    return isLeader() && leader.isCaughtUp(settings.configuration().indexOf(nodeId));
+    return leads(nodeId) && leader.isCaughtUp(settings.configuration().indexOf(nodeId));
   }
 
   /**
@@ -230,7 +245,8 @@ public final class Replica implements PeerHandler {
    * withinNs} nanoseconds. An idle follower is heard once per heartbeat.
    */
   public boolean hasHeard(final int nodeId, final long nowNs, final long withinNs) {
-    return isLeader() && leader.hasHeard(settings.configuration().indexOf(nodeId), nowNs, withinNs);
+    return leads(nodeId)
+        && leader.hasHeard(settings.configuration().indexOf(nodeId), nowNs, withinNs);
   }
 
   /**
@@ -246,7 +262,7 @@ public final class Replica implements PeerHandler {
     if (!leader.isSteady()) {
       return NOT_LEADER;
     }
-    if (transitions.isTransferringLeadership() || !leader.hasCapacity(length)) {
+    if (transitions.isDraining() || !leader.hasCapacity(length)) {
       return WINDOW_FULL;
     }
     tracer.onProposing(leader.tail() + 1);
@@ -258,9 +274,107 @@ public final class Replica implements PeerHandler {
    * bytes.
    */
   public boolean mayPropose(final int length) {
-    return leader.isSteady()
+    return leader.isSteady() && !transitions.isDraining() && leader.hasCapacity(length);
+  }
+
+  /**
+   * Stops or resumes taking new values, so that the in-flight window empties before a change. This
+   * has no effect on a follower, and ends if the leader steps down.
+   */
+  public void drain(final boolean isDraining) {
+    transitions.drain(isDraining);
+  }
+
+  /**
+   * Returns true if this node is a leader that may propose a change now: its configuration is
+   * settled, and all its proposals are chosen and applied.
+   */
+  public boolean mayProposeChange() {
+    return isLeader()
+        && isSettled()
         && !transitions.isTransferringLeadership()
-        && leader.hasCapacity(length);
+        && !leader.hasProposedChange()
+        && learner.appliedThrough() == leader.tail()
+        && leader.inFlightInstances() == 0;
+  }
+
+  /**
+   * Proposes the next configuration. This leader proposes nothing afterwards. If the change is
+   * chosen, it resigns, and the next configuration elects a leader. Any configuration is safe, but
+   * the caller must check that its quorums are available.
+   *
+   * @param next the result of {@link Configuration#next} for the instance after {@link
+   *     #appliedThrough}.
+   * @param successor the proposer of the next configuration that should campaign at once.
+   * @return false if {@link #mayProposeChange} is false or the store has no capacity.
+   * @throws IllegalArgumentException if {@code next} has another number or instance.
+   */
+  public boolean proposeChange(final Configuration next, final int successor) {
+    if (!mayProposeChange()) {
+      return false;
+    }
+    if (next.number() != configuration().number() + 1 || next.instance() != leader.tail() + 1) {
+      throw new IllegalArgumentException(
+          "a change must follow the effective configuration and the log: number="
+              + next.number()
+              + " instance="
+              + next.instance()
+              + " tail="
+              + leader.tail());
+    }
+    tracer.onProposing(next.instance());
+    return leader.proposeChange(next, successor);
+  }
+
+  /**
+   * Returns the node to which this leader resigned when its change was chosen, or {@link
+   * #NO_LEADER}. This is meant for {@link ReplicaListener#onFollowing}.
+   */
+  public int changeSuccessor() {
+    return leader.successor();
+  }
+
+  /** Returns the effective configuration, which is the newest one in this node's chosen prefix. */
+  public Configuration configuration() {
+    return settings.configuration();
+  }
+
+  /**
+   * Returns the newest configuration that this node knows to be chosen. Its peers are this node's.
+   */
+  public Configuration latestConfiguration() {
+    return gossip.latest();
+  }
+
+  /**
+   * Returns true if the latest configuration has chosen a value. From then on the cluster no longer
+   * needs the nodes that it has removed.
+   */
+  public boolean isSettled() {
+    return log.chosenThrough() > gossip.latest().instance();
+  }
+
+  /**
+   * Returns true if the effective configuration lets this node vote or lead, but only with another
+   * data directory. The node then only learns, because it lacks the member's promises and votes.
+   */
+  public boolean hasForeignDisk() {
+    final int index = configuration().indexOf(settings.nodeId());
+    final Member member = index < 0 ? own : configuration().members().get(index);
+    return (member.isAcceptor() || member.isProposer()) && !log.isDiskOf(member);
+  }
+
+  /**
+   * Returns the instance through which this node holds the log without a gap, as chosen values
+   * followed by the proposals of the leader that it follows.
+   */
+  public long storedThrough() {
+    return follower.storedThrough();
+  }
+
+  /** Returns the highest instance that this node knows to be chosen, whether or not it holds it. */
+  public long knownChosen() {
+    return learner.knownChosen();
   }
 
   /**
@@ -465,12 +579,18 @@ public final class Replica implements PeerHandler {
   /**
    * Continues after another node's snapshot through the given instance was stored durably and, if
    * the state machine lagged, loaded. Neither the applied instance nor the promise decreases.
+   *
+   * @param restored the snapshot's configuration, or null if it precedes all changes.
    */
-  public void installed(final long through) {
+  public void installed(final long through, final Configuration restored) {
     // The snapshot may cover instances that this node is proposing or re-proposing.
     stepDown();
+    if (restored != null) {
+      log.seal(restored);
+    }
     log.raiseCompactedThrough(through);
     learner.restored(Math.max(through, learner.appliedThrough()));
+    enterIfSealed();
   }
 
   /**
@@ -491,7 +611,7 @@ public final class Replica implements PeerHandler {
 
   /** Returns a live view of the times of this node's last election steps. */
   public ElectionTimes electionTimes() {
-    return transitions.times();
+    return times;
   }
 
   /** Returns a live view of the replica's counters. */
@@ -501,7 +621,9 @@ public final class Replica implements PeerHandler {
 
   @Override
   public void onPreVote(final int from, final long ballot, final long appliedThrough) {
-    election.onPreVote(from, ballot, appliedThrough, leader.isActive(), nowNs);
+    if (isEffective(from, ballot)) {
+      election.onPreVote(from, ballot, appliedThrough, leader.isActive(), nowNs);
+    }
   }
 
   @Override
@@ -515,7 +637,14 @@ public final class Replica implements PeerHandler {
   @Override
   public void onPrepare(
       final int from, final long ballot, final long firstInstance, final int attempt) {
-    if (!isAcceptor || Ballot.nodeId(ballot) != from) {
+    if (Ballot.nodeId(ballot) != from) {
+      return;
+    }
+    if (Ballot.configuration(ballot) == configuration().number() + 1) {
+      earlyBallot = ballot;
+      earlyAttempt = attempt;
+    }
+    if (!isEffective(from, ballot) || !isAcceptor) {
       return;
     }
     election.onSeen(ballot);
@@ -566,6 +695,7 @@ public final class Replica implements PeerHandler {
       follower.onAccept(instance, chosenThrough, value, offset, length, nowNs);
       learner.onAccept(instance, nowNs);
       learner.onAnnounced(ballot, base, chosenThrough);
+      enterIfSealed();
     }
   }
 
@@ -586,7 +716,7 @@ public final class Replica implements PeerHandler {
 
   @Override
   public void onResend(final int from, final long ballot, final long first, final long last) {
-    final int index = settings.configuration().indexOf(from);
+    final int index = Configuration.indexOf(gossip.peers(), from);
     if (index >= 0 && leader.isActive() && ballot == leader.ballot()) {
       values.onResend(index, first, last);
       leader.onWanted(last);
@@ -605,6 +735,7 @@ public final class Replica implements PeerHandler {
     if (hears(from, ballot, base)) {
       follower.onHeartbeat(chosenThrough, tail, sequence, incarnations);
       learner.onAnnounced(ballot, base, chosenThrough);
+      enterIfSealed();
     }
   }
 
@@ -625,9 +756,13 @@ public final class Replica implements PeerHandler {
     leaseGrant.release();
     election.onLeaderLost();
     election.postpone(nowNs);
-    if (successor == settings.nodeId() && blockingReason().isEmpty()) {
-      transitions.campaign(nowNs);
+    if (successor == settings.nodeId()) {
+      successorAfter = chosenThrough;
+      if (!hasSealed() && blockingReason().isEmpty()) {
+        transitions.campaign(nowNs);
+      }
     }
+    enterIfSealed();
   }
 
   @Override
@@ -643,7 +778,7 @@ public final class Replica implements PeerHandler {
 
   @Override
   public void onFetchChosen(final int from, final long first, final long last) {
-    final int index = settings.configuration().indexOf(from);
+    final int index = Configuration.indexOf(gossip.peers(), from);
     if (index >= 0) {
       values.onFetchChosen(index, first, last);
     }
@@ -661,12 +796,13 @@ public final class Replica implements PeerHandler {
     // A value chosen in a higher ballot means that this node has been deposed without noticing.
     transitions.stepDownFor(ballot, nowNs);
     learner.onLearn(from, instance, ballot, value, offset, length, nowNs);
+    enterIfSealed();
   }
 
   @Override
   public void onFetchVotes(final int from, final long ballot, final long first, final long last) {
-    final int index = settings.configuration().indexOf(from);
-    if (index >= 0) {
+    final int index = Configuration.indexOf(gossip.peers(), from);
+    if (index >= 0 && isEffective(from, ballot)) {
       values.onFetchVotes(index, ballot, first, last);
     }
   }
@@ -686,12 +822,115 @@ public final class Replica implements PeerHandler {
     }
   }
 
+  @Override
+  public void onConfiguration(final int from, final Configuration latest) {
+    if (adopt(latest)) {
+      listener.onReconfigured();
+    } else if (latest.number() < gossip.latest().number()) {
+      gossip.inform(from, nowNs);
+    }
+  }
+
+  @Override
+  public void onOtherConfiguration(final int from) {
+    gossip.inform(from, nowNs);
+  }
+
+  /** Records a chosen configuration, and returns true if it is the new latest one. */
+  private boolean adopt(final Configuration chosen) {
+    if (!gossip.onChosen(chosen)) {
+      return false;
+    }
+    learner.onLatest(chosen);
+    values.serve(gossip.peers());
+    return true;
+  }
+
+  /**
+   * Must follow every step that can extend the chosen prefix, before another message is handled.
+   */
+  private void enterIfSealed() {
+    if (hasSealed()) {
+      enter();
+    }
+  }
+
+  private boolean hasSealed() {
+    return log.configuration().number() != configuration().number();
+  }
+
+  /** Leaves the previous configuration, and takes this node's roles in the effective one. */
+  private void enter() {
+    if (leader.successor() == settings.nodeId()) {
+      successorAfter = leader.chosenThrough();
+    }
+    transitions.abandonLeadership(nowNs);
+    buildRoles();
+    voteRecovery.start(isAcceptor);
+    election.start(nowNs);
+    adopt(settings.configuration());
+    listener.onReconfigured();
+    if (Ballot.configuration(earlyBallot) == configuration().number()) {
+      onPrepare(
+          Ballot.nodeId(earlyBallot), earlyBallot, configuration().instance() + 1, earlyAttempt);
+    } else if (successorAfter == configuration().instance() && blockingReason().isEmpty()) {
+      transitions.campaign(nowNs);
+    }
+  }
+
+  private void buildRoles() {
+    final Configuration configuration = log.configuration();
+    final int index = configuration.indexOf(settings.nodeId());
+    settings = settings.with(configuration);
+    own =
+        index >= 0 && log.isDiskOf(configuration.members().get(index))
+            ? configuration.members().get(index)
+            : new Member(settings.nodeId(), Set.of());
+    isAcceptor = own.isAcceptor();
+    leaseGrant.enter(settings.lease());
+    acceptor = new Acceptor(log, peers, counts, voteRecovery, leaseGrant);
+    follower =
+        new Follower(
+            settings, isAcceptor, log, peers, counts, learner, voteRecovery, leaseGrant, tracer);
+    leader = new Leader(settings, log, peers, counts, learner, tracer);
+    election =
+        new Election(
+            settings, own, log, peers, counts, learner, random, voteRecovery, leaseGrant, times);
+    transitions =
+        new RoleTransitions(
+            settings,
+            log,
+            listener,
+            counts,
+            times,
+            election,
+            leader,
+            learner,
+            follower,
+            values,
+            new Candidate(settings, log, peers, counts),
+            new LeadershipTransfer(settings, peers, counts, leader, learner));
+    reads.enter(configuration, leader);
+  }
+
+  /**
+   * Returns true if a ballot belongs to the effective configuration. A node takes part in no other
+   * ballot. It tells the sender the latest configuration, unless the ballot belongs to that.
+   */
+  private boolean isEffective(final int from, final long ballot) {
+    final int number = Ballot.configuration(ballot);
+    if (number != gossip.latest().number()) {
+      gossip.inform(from, nowNs);
+    }
+    return number == configuration().number();
+  }
+
   /**
    * Checks the ballot of an Accept or heartbeat, and starts following its leader if the ballot is
    * new. Returns false if the sender does not own the ballot or a higher ballot is known.
    */
   private boolean hears(final int from, final long ballot, final long base) {
-    if (Ballot.nodeId(ballot) != from || from == settings.nodeId()) {
+    if (Ballot.nodeId(ballot) != from || from == settings.nodeId() || !isEffective(from, ballot)) {
       return false;
     }
     election.onSeen(ballot);
@@ -713,8 +952,11 @@ public final class Replica implements PeerHandler {
 
   /** Returns the reason why this node may not campaign now, or an empty string if it may. */
   private String blockingReason() {
-    if (!settings.configuration().member(settings.nodeId()).isProposer()) {
+    if (!own.isProposer()) {
       return "is not a proposer";
+    }
+    if (!election.hasEffectivePromise()) {
+      return "has promised a ballot of a later configuration";
     }
     if (isRecoveringVotes()) {
       return "is recovering its votes";
@@ -726,6 +968,10 @@ public final class Replica implements PeerHandler {
       return "has granted a lease to the leader";
     }
     return log.hasCapacity() ? "" : "has no disk space for votes";
+  }
+
+  private boolean leads(final int id) {
+    return isLeader() && configuration().indexOf(id) >= 0;
   }
 
   private int acceptorIndex(final int id) {

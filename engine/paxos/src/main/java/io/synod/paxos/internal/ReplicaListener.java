@@ -6,7 +6,8 @@ public interface ReplicaListener {
    * Delivers a chosen value. Each instance is delivered once, in order and without gaps.
    *
    * @param ballot the ballot of the local record.
-   * @param value the value, valid only during the call. A value of length 0 is a no-op.
+   * @param value the value, valid only during the call. A value of length 0 is a no-op. See also
+   *     {@link ConfigurationCodec#isChange}.
    */
   void onChosen(long instance, long ballot, ValueView value);
 
@@ -29,4 +30,10 @@ public interface ReplicaListener {
    * a snapshot. This is never called if the log is never truncated.
    */
   default void onSnapshotNeeded(final int node) {}
+
+  /**
+   * Called when {@link Replica#configuration} or {@link Replica#latestConfiguration} has changed.
+   * This may happen during a call to a message handler, and during {@link Replica#start}.
+   */
+  default void onReconfigured() {}
 }

@@ -3,8 +3,10 @@ package io.synod.paxos.internal;
 /**
  * The immutable settings of a {@link Replica}. Durations are in nanoseconds.
  *
- * @param nodeId this node's id, which must be a member of the configuration.
- * @param configuration the cluster's members and quorums.
+ * @param nodeId this node's id. A node that joins later is not a member of the configuration.
+ * @param applies whether this node has a state machine, which never changes.
+ * @param configuration the cluster's first configuration. The replica replaces it in its own copy
+ *     whenever another one takes effect.
  * @param windowInstances the maximum number of in-flight instances, a power of two from 1 to {@link
  *     #MAX_WINDOW_INSTANCES}.
  * @param windowBytes the maximum total length of in-flight values, at least 1. A single value may
@@ -14,19 +16,17 @@ package io.synod.paxos.internal;
  *     twice the heartbeat interval. Each election draws a timeout of 1 to 1.5 times this value.
  * @param retryIntervalNs the time after which an unanswered request is repeated.
  * @param applyLimit the maximum number of instances applied in one duty cycle.
- * @param lease the terms of leader leases. The duration must not exceed the election timeout,
- *     because that would delay a failover.
  */
 public record ReplicaSettings(
     int nodeId,
+    boolean applies,
     Configuration configuration,
     int windowInstances,
     int windowBytes,
     long heartbeatIntervalNs,
     long electionTimeoutNs,
     long retryIntervalNs,
-    int applyLimit,
-    LeaseTerms lease) {
+    int applyLimit) {
   /** The upper bound of {@link #windowInstances}. */
   public static final int MAX_WINDOW_INSTANCES = 1 << 16;
 
@@ -36,7 +36,7 @@ public record ReplicaSettings(
    * @throws IllegalArgumentException if a setting is out of range.
    */
   public ReplicaSettings {
-    configuration.member(nodeId);
+
     require(
         windowInstances >= 1
             && windowInstances <= MAX_WINDOW_INSTANCES
@@ -53,14 +53,9 @@ public record ReplicaSettings(
         "at least twice heartbeatIntervalNs=" + heartbeatIntervalNs);
     require(retryIntervalNs >= 1, "retryIntervalNs", retryIntervalNs, "at least 1");
     require(applyLimit >= 1, "applyLimit", applyLimit, "at least 1");
-    require(
-        lease.durationNs() <= electionTimeoutNs,
-        "lease.durationNs",
-        lease.durationNs(),
-        "at most electionTimeoutNs=" + electionTimeoutNs);
   }
 
-  /** Creates settings with leases disabled. */
+  /** Creates the settings of a member of the configuration. */
   public ReplicaSettings(
       final int nodeId,
       final Configuration configuration,
@@ -72,14 +67,38 @@ public record ReplicaSettings(
       final int applyLimit) {
     this(
         nodeId,
+        configuration.member(nodeId).isLearner(),
         configuration,
         windowInstances,
         windowBytes,
         heartbeatIntervalNs,
         electionTimeoutNs,
         retryIntervalNs,
-        applyLimit,
-        LeaseTerms.NONE);
+        applyLimit);
+  }
+
+  /** Returns these settings with another configuration. */
+  public ReplicaSettings with(final Configuration value) {
+    return new ReplicaSettings(
+        nodeId,
+        applies,
+        value,
+        windowInstances,
+        windowBytes,
+        heartbeatIntervalNs,
+        electionTimeoutNs,
+        retryIntervalNs,
+        applyLimit);
+  }
+
+  /** Returns these settings with other lease terms in the configuration. */
+  public ReplicaSettings withLease(final LeaseTerms value) {
+    return with(configuration.withTerms(configuration.terms().withLease(value)));
+  }
+
+  /** Returns the lease terms of the configuration. */
+  public LeaseTerms lease() {
+    return configuration.terms().lease();
   }
 
   /**

@@ -54,6 +54,16 @@ final class ReproposalPlan {
     return ballots[cursor];
   }
 
+  /** Returns true if phase 1 found a vote above an instance whose ballot is above the given one. */
+  boolean hasHigherVoteAfter(final long instance, final long ballot) {
+    for (int i = cursor; i < size; i++) {
+      if (lasts[i] > instance && ballots[i] > ballot) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Returns the last instance of the range at the cursor. */
   long last() {
     return lasts[cursor];

@@ -19,6 +19,7 @@ final class RoleTransitions {
   private final Candidate candidate;
   private final LeadershipTransfer transfer;
   private boolean leading;
+  private boolean isDraining;
 
   RoleTransitions(
       final ReplicaSettings settings,
@@ -60,14 +61,20 @@ final class RoleTransitions {
     return transfer.isActive();
   }
 
+  /** Returns true if the leader takes no new values, because of a transfer or a change. */
+  boolean isDraining() {
+    return isDraining || transfer.isActive();
+  }
+
+  /** See {@link Replica#drain}. */
+  void drain(final boolean value) {
+    isDraining = value && leading;
+  }
+
   /** Returns true if this node is leading or campaigning in the given ballot. */
   boolean isOwn(final long ballot) {
     return (leader.isActive() && ballot == leader.ballot())
         || (candidate.isActive() && ballot == candidate.ballot());
-  }
-
-  ElectionTimes times() {
-    return times;
   }
 
   int doWork(final long nowNs) {
@@ -173,7 +180,7 @@ final class RoleTransitions {
   private int lead(final long nowNs) {
     election.onLeading(nowNs);
     final int work = leader.doWork(nowNs);
-    if (leader.isOverdue(nowNs) || transfer.doWork(nowNs)) {
+    if (leader.hasResigned() || leader.isOverdue(nowNs) || transfer.doWork(nowNs)) {
       stepDown();
       election.postpone(nowNs);
     } else if (leader.isSteady() && !leading) {
@@ -189,6 +196,7 @@ final class RoleTransitions {
     candidate.stop();
     leader.stop();
     transfer.stop();
+    isDraining = false;
     values.dropResends();
     election.onLeaderLost();
     if (leading) {

@@ -148,6 +148,20 @@ public final class VoteRanges {
     }
   }
 
+  /** Removes the entries above an instance whose ballots are lower than the given one. */
+  void removeOlder(final long above, final long ballot) {
+    for (int i = size - 1; i >= 0 && lasts[i] > above; i--) {
+      if (ballots[i] >= ballot) {
+        continue;
+      }
+      if (firsts[i] > above) {
+        remove(i, i + 1);
+      } else {
+        lasts[i] = above;
+      }
+    }
+  }
+
   private boolean same(final int index, final long ballot, final byte state) {
     return ballots[index] == ballot && states[index] == state;
   }

@@ -37,9 +37,18 @@ final class VoteRecovery {
     this.log = log;
   }
 
-  /** Starts recovery if the store may have lost votes. */
-  void start() {
-    active = log.mayHaveLostVotes();
+  /**
+   * Starts or continues recovery in a configuration, if this node votes in it and the store may
+   * have lost votes. No recovery is needed if the seal is the node's highest promise. The node has
+   * then never voted in this configuration, and its earlier votes no longer matter.
+   */
+  void start(final boolean isAcceptor) {
+    active = isAcceptor && log.mayHaveLostVotes();
+    final int number = log.configuration().number();
+    if (active && number > 1 && log.promised() == Ballot.floor(number)) {
+      log.votesRecovered();
+      active = false;
+    }
   }
 
   boolean isActive() {

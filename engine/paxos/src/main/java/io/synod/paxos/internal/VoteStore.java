@@ -11,7 +11,7 @@ import org.agrona.DirectBuffer;
  * that depends on the record is sent only after {@link #durablePosition()} has reached it. A
  * promise is durable after an fsync. A vote or learned value is durable once it is in mapped memory
  * (REPLICATED) or after an fsync (DURABLE). The store never calls back into the replica. It never
- * blocks on a device, except that {@link #promise} may fsync at once.
+ * blocks on a device, except in {@link #promise} and {@link #seal}.
  *
  * <p>A storage failure is permanent: the failing call and all later calls throw.
  */
@@ -102,6 +102,26 @@ public interface VoteStore {
 
   /** Durably records that vote recovery is complete. */
   void votesRecovered();
+
+  /**
+   * Returns the configuration of the last {@link #seal}, or null if there was none. This may be
+   * called before {@link #recover}.
+   */
+  Configuration sealed();
+
+  /**
+   * Records that a configuration has taken effect on this node, and blocks until that is on stable
+   * storage. All earlier records and the last {@link #chosenThrough} are synced first, at every
+   * durability level, because no election can recover them afterwards. The seal is atomic, and it
+   * survives the truncation of the log.
+   */
+  void seal(Configuration configuration);
+
+  /** Returns the random number that identifies this store for life. It is not 0. */
+  long diskId();
+
+  /** Returns true if this store was created by the bootstrap of the cluster. */
+  boolean isBootstrapped();
 
   /**
    * Reads the newest record of an instance without copying it.

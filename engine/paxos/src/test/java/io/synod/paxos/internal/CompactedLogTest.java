@@ -80,7 +80,7 @@ class CompactedLogTest {
     fixture.heartbeat(BALLOT, 1, 20, 20);
     assertTrue(fixture.replica.lacks(15));
 
-    fixture.replica.installed(15);
+    fixture.replica.installed(15, null);
     fixture.learn(2, 16, BALLOT, "v16");
     fixture.run();
 
@@ -94,7 +94,7 @@ class CompactedLogTest {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     fixture.heartbeat(BALLOT, 1, 20, 20);
     fixture.learn(2, 1, BALLOT, "v1");
-    fixture.replica.installed(15);
+    fixture.replica.installed(15, null);
     fixture.learn(2, 16, BALLOT, "v16");
     fixture.run();
     fixture.events.clear();
@@ -144,7 +144,7 @@ class CompactedLogTest {
   @Test
   void shouldNotPromiseToHoldWhatOnlyALostSnapshotCovered() {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    fixture.replica.installed(15);
+    fixture.replica.installed(15, null);
     fixture.restart(0);
 
     fixture.replica.onPrepare(3, Ballot.of(9, 3), 1, 0);
@@ -159,7 +159,7 @@ class CompactedLogTest {
     final ReplicaFixture fixture = followerOfTen();
     final long promised = fixture.replica.ballot();
 
-    fixture.replica.installed(4);
+    fixture.replica.installed(4, null);
     fixture.run();
 
     assertEquals(10, fixture.replica.appliedThrough());
@@ -174,7 +174,7 @@ class CompactedLogTest {
     fixture.lead();
     assertTrue(fixture.replica.isLeader());
 
-    fixture.replica.installed(50);
+    fixture.replica.installed(50, null);
 
     assertFalse(fixture.replica.isLeader());
     assertEquals(50, fixture.replica.chosenThrough());
@@ -184,7 +184,7 @@ class CompactedLogTest {
   @Test
   void shouldProposeAfterTheSnapshotWhenThePromisesKnowLessAsChosen() {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    fixture.replica.installed(50);
+    fixture.replica.installed(50, null);
     fixture.replica.campaign();
     fixture.run();
 

@@ -160,15 +160,15 @@ class LeadershipTransferTest {
   private static ReplicaFixture leased() {
     final ReplicaSettings settings =
         new ReplicaSettings(
-            1,
-            Configuration.servers(1, 2, 3),
-            16,
-            1000,
-            ReplicaFixture.HEARTBEAT_NS,
-            ReplicaFixture.TIMEOUT_NS,
-            ReplicaFixture.RETRY_NS,
-            64,
-            new LeaseTerms(LEASE_NS, 20));
+                1,
+                Configuration.servers(1, 2, 3),
+                16,
+                1000,
+                ReplicaFixture.HEARTBEAT_NS,
+                ReplicaFixture.TIMEOUT_NS,
+                ReplicaFixture.RETRY_NS,
+                64)
+            .withLease(new LeaseTerms(LEASE_NS, 20));
     return new ReplicaFixture(settings, new MemoryVoteStore(false), 10 * LEASE_NS);
   }
 

@@ -139,14 +139,14 @@ class LeaseTest {
 
   private static ReplicaSettings settings(final int id, final LeaseTerms terms) {
     return new ReplicaSettings(
-        id,
-        Configuration.servers(1, 2, 3),
-        16,
-        1000,
-        ReplicaFixture.HEARTBEAT_NS,
-        ReplicaFixture.TIMEOUT_NS,
-        ReplicaFixture.RETRY_NS,
-        64,
-        terms);
+            id,
+            Configuration.servers(1, 2, 3),
+            16,
+            1000,
+            ReplicaFixture.HEARTBEAT_NS,
+            ReplicaFixture.TIMEOUT_NS,
+            ReplicaFixture.RETRY_NS,
+            64)
+        .withLease(terms);
   }
 }

@@ -12,7 +12,7 @@ class LogTest {
   private static final DirectBuffer VALUE = ReplicaFixture.bytes("v");
 
   private final MemoryVoteStore store = new MemoryVoteStore(false);
-  private final Log log = new Log(store);
+  private final Log log = new Log(store, Configuration.servers(1, 2, 3));
 
   @Test
   void shouldFindACorruptRecordAboveAnotherOne() {
@@ -48,7 +48,8 @@ class LogTest {
               public void recover(final Recovery recovery) {
                 recovery.onFaulty(2, 4, B12);
               }
-            });
+            },
+            Configuration.servers(1, 2, 3));
     recovered.recover();
 
     assertEquals("[2..4!1.2]", recovered.records().toString());

@@ -24,6 +24,7 @@ class MemoryVoteStore implements VoteStore {
   private final boolean needsSync;
   private final List<Entry> entries = new ArrayList<>();
   private final Set<Integer> corrupt = new HashSet<>();
+  private Configuration sealed;
   private int synced;
   private long incarnation;
   private boolean refuses;
@@ -140,6 +141,26 @@ class MemoryVoteStore implements VoteStore {
     final Entry entry = entries.get(index);
     view.wrap(entry.value(), 0, entry.value().capacity());
     return entry.ballot();
+  }
+
+  @Override
+  public Configuration sealed() {
+    return sealed;
+  }
+
+  @Override
+  public void seal(final Configuration configuration) {
+    sealed = configuration; // TODO(model): sync first
+  }
+
+  @Override
+  public long diskId() {
+    return 1;
+  }
+
+  @Override
+  public boolean isBootstrapped() {
+    return true;
   }
 
   @Override

@@ -74,7 +74,7 @@ final class ReplicaFixture implements ReplicaListener {
   void restart(final long restoredThrough) {
     replica =
         new Replica(settings, peers.peers(), store, this, new SplittableRandom(settings.nodeId()));
-    replica.start(nowNs, restoredThrough);
+    replica.start(nowNs, restoredThrough, null);
   }
 
   /** Runs duty cycles until the replica is idle, and returns the messages that it sent. */

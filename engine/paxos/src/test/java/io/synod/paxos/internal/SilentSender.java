@@ -144,4 +144,9 @@ final class SilentSender implements PeerSender {
       final int length) {
     return true;
   }
+
+  @Override
+  public boolean configuration(final int to, final Configuration latest) {
+    return true;
+  }
 }

@@ -1,6 +1,7 @@
 package io.synod.verification.disk;
 
 import io.synod.api.Durability;
+import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.ValueView;
 import io.synod.server.internal.journal.DiskQuota;
 import io.synod.server.internal.journal.Host;
@@ -286,6 +287,26 @@ final class JournalDisk implements SimulatedDisk {
     final long position = guarded(journal::durablePosition);
     ledger.saidDurable(position, files);
     return position;
+  }
+
+  @Override
+  public Configuration sealed() {
+    return journal.sealed();
+  }
+
+  @Override
+  public void seal(final Configuration configuration) {
+    journal.seal(configuration); // TODO(sim)
+  }
+
+  @Override
+  public long diskId() {
+    return journal.diskId();
+  }
+
+  @Override
+  public boolean isBootstrapped() {
+    return journal.isBootstrapped();
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.synod.verification.modelcheck;
 
 import io.synod.paxos.internal.Ballot;
+import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.ValueView;
 import io.synod.paxos.internal.VoteRanges;
 import io.synod.paxos.internal.VoteStore;
@@ -39,6 +40,7 @@ final class Disk implements VoteStore {
 
   private final List<Entry> entries = new ArrayList<>();
   private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
+  private Configuration sealed;
   private int synced;
   private long incarnation;
 
@@ -143,6 +145,26 @@ final class Disk implements VoteStore {
   @Override
   public long durablePosition() {
     return synced;
+  }
+
+  @Override
+  public Configuration sealed() {
+    return sealed;
+  }
+
+  @Override
+  public void seal(final Configuration configuration) {
+    sealed = configuration; // TODO(model): sync first
+  }
+
+  @Override
+  public long diskId() {
+    return 1;
+  }
+
+  @Override
+  public boolean isBootstrapped() {
+    return true;
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.synod.codec.internal.frame.MessageSigner;
 import io.synod.codec.internal.frame.PrivateFile;
 import io.synod.codec.internal.peer.AcceptEncoder;
 import io.synod.codec.internal.peer.MessageHeaderEncoder;
+import io.synod.paxos.internal.ClusterTerms;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.LeaseTerms;
 import io.synod.paxos.internal.Member;
@@ -184,7 +185,7 @@ public final class NodeConfig {
             acceptorCount(),
             quorum(NodeSettings.QUORUM_PHASE1),
             quorum(NodeSettings.QUORUM_PHASE2));
-    configuration = new Configuration(1, protocolMembers(), quorums);
+    configuration = new Configuration(1, protocolMembers(), quorums).withTerms(bootstrapTerms());
   }
 
   private NodeConfig(
@@ -273,10 +274,10 @@ public final class NodeConfig {
   }
 
   /**
-   * The configuration that peer messages carry. Its number is a checksum of everything on which the
-   * nodes must agree, so that nodes that count votes differently drop each other's messages.
+   * A checksum of everything on which the nodes must agree at the bootstrap. Peer messages carry
+   * it, so that nodes that would count votes differently drop each other's messages.
    */
-  public Configuration peerConfiguration() {
+  public int fingerprint() {
     final StringBuilder shared = new StringBuilder(describeQuorums());
     for (final Member member : configuration.members()) {
       shared.append(' ').append(member.id()).append(new TreeSet<>(member.roles()));
@@ -289,8 +290,17 @@ public final class NodeConfig {
     }
     final CRC32C checksum = new CRC32C();
     checksum.update(shared.toString().getBytes(StandardCharsets.UTF_8));
-    final int number = Math.max(1, (int) (checksum.getValue() >>> 1));
-    return new Configuration(number, configuration.members(), configuration.quorums());
+    return (int) checksum.getValue();
+  }
+
+  private ClusterTerms bootstrapTerms() {
+    return new ClusterTerms(
+        new LeaseTerms(TimeUnit.MILLISECONDS.toNanos(leaseMs()), leaseDriftPercent()),
+        io.synod.codec.internal.peer.Durability.valueOf(durability().name()),
+        maxCommandLength(),
+        maxValueLength(),
+        1,
+        1);
   }
 
   /** The voting members and the quorums, as a data directory records them. */
@@ -306,7 +316,9 @@ public final class NodeConfig {
   }
 
   List<Member> protocolMembers() {
-    return clusterMembers.stream().map(ClusterMember::member).toList();
+    return clusterMembers.stream()
+        .map(each -> each.member().withAddress(each.endpoint().toString()))
+        .toList();
   }
 
   int acceptorCount() {
@@ -327,8 +339,7 @@ public final class NodeConfig {
         TimeUnit.MILLISECONDS.toNanos(heartbeatIntervalMs()),
         TimeUnit.MILLISECONDS.toNanos(electionTimeoutMs()),
         defaults.retryIntervalNs(),
-        defaults.applyLimit(),
-        new LeaseTerms(TimeUnit.MILLISECONDS.toNanos(leaseMs()), leaseDriftPercent()));
+        defaults.applyLimit());
   }
 
   /** The length of the longest batch of several commands, whose Accept fits one datagram. */

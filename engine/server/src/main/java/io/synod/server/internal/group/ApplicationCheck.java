@@ -12,23 +12,24 @@ import java.util.function.Consumer;
 /**
  * Reports peers that run another application.
  *
- * <p>The application's name is part of the configuration number in every message, so the decoder
- * drops the messages of such a peer at no extra cost. That number does not reveal the name, so each
- * node also sends its name to its peers once a second.
+ * <p>The application's name is part of the fingerprint in every message, so the decoder drops the
+ * messages of such a peer at no extra cost. The fingerprint does not reveal the name, so each node
+ * also sends its name to its peers once a second.
  */
 final class ApplicationCheck {
   private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
   private static final long WARNING_TIMEOUT_NS = 10 * INTERVAL_NS;
 
   private final String application;
-  private final Configuration members;
+
   private final int nodeId;
-  private final int[] memberIds;
+  private int[] memberIds;
   private final PeerEncoder encoder;
   private final Consumer<String> log;
-  private final String[] mismatches;
-  private final long[] mismatchNs;
+  private String[] mismatches;
+  private long[] mismatchNs;
   private volatile List<String> warnings = List.of();
+  private Configuration members;
   private boolean hasSent;
   private long sentNs;
 
@@ -40,10 +41,17 @@ final class ApplicationCheck {
       final PeerEncoder encoder,
       final Consumer<String> log) {
     this.application = application;
-    this.members = members;
+
     this.nodeId = nodeId;
     this.encoder = encoder;
     this.log = log;
+    reconfigure(members);
+  }
+
+  /** Checks the members of another configuration from now on. */
+  void reconfigure(final Configuration latest) {
+    members = latest;
+    warnings = List.of();
     memberIds = members.members().stream().mapToInt(Member::id).toArray();
     mismatches = new String[memberIds.length];
     mismatchNs = new long[memberIds.length];
@@ -65,9 +73,12 @@ final class ApplicationCheck {
     }
   }
 
-  /** Handles the name of a peer whose configuration number differs from this node's. */
+  /** Handles the name of a peer whose fingerprint differs from this node's. */
   void onForeignHello(final String name, final int from) {
     final int index = members.indexOf(from);
+    if (index < 0) {
+      return;
+    }
     mismatchNs[index] = sentNs;
     if (name.equals(application)) {
       update(index, null);

@@ -74,7 +74,9 @@ public final class ReplicaGroup implements AutoCloseable {
   private final DivergenceDetector divergence;
   private final TransferCoordinator transfer;
   private final NodeHealth health;
+  private final PeerEncoder encoder;
   private final PeerDecoder decoder;
+  private final PeerSelection peerSelection;
   private final ApplicationCheck applicationCheck;
   private final ReplicaMetrics replicaMetrics;
   private long peerDivergedInstance;
@@ -97,8 +99,7 @@ public final class ReplicaGroup implements AutoCloseable {
     final Configuration members = group.replica().configuration();
     final Interceptor interceptor = env.interceptor();
     final Listener listener = new Listener();
-    final PeerEncoder encoder =
-        new PeerEncoder(group.wire(), store.incarnation(), env.signer(), peers);
+    encoder = new PeerEncoder(group.wire(), store.incarnation(), env.signer(), peers);
     replica =
         new Replica(
             group.replica(), encoder, store, interceptor.replica(listener), env.random(), tracer);
@@ -143,6 +144,7 @@ public final class ReplicaGroup implements AutoCloseable {
         new ApplicationCheck(
             config.applicationName(), members, config.nodeId(), encoder, log::onWarning);
     decoder.foreignHelloHandler(applicationCheck::onForeignHello);
+    peerSelection = new PeerSelection(config.nodeId(), replica, peers);
     frontend.start(applier, proposer, queries, clusterClock);
     replicaMetrics = new ReplicaMetrics(metrics, replica);
     registerMetrics();
@@ -150,7 +152,9 @@ public final class ReplicaGroup implements AutoCloseable {
 
   /** Recovers the replica from the store, and starts to load the newest snapshot. */
   public void start(final long nowNs) {
-    replica.start(nowNs, snapshots.restore());
+    replica.start(nowNs, snapshots.restore(), null); // TODO(snap)
+    onReconfigured();
+    peerSelection.doWork(nowNs);
     queries.start();
     snapshots.start();
     health.update();
@@ -175,6 +179,7 @@ public final class ReplicaGroup implements AutoCloseable {
     }
     work += store.doWork();
     work += replica.doWork(nowNs);
+    peerSelection.doWork(nowNs);
     work += answerQueries();
     work += snapshots.doWork(nowNs);
     work += frontend.doWork();
@@ -200,6 +205,7 @@ public final class ReplicaGroup implements AutoCloseable {
     snapshots.doSlowWork(nowNs);
     transfer.doSlowWork(nowNs);
     applicationCheck.doSlowWork(nowNs);
+    peerSelection.doSlowWork(nowNs);
     store.doSlowWork(nowNs);
   }
 
@@ -276,6 +282,15 @@ public final class ReplicaGroup implements AutoCloseable {
       request.completeExceptionally(new IllegalStateException("the node is closed"));
     }
     CloseHelper.closeAll(transfer::close, snapshots);
+  }
+
+  private void onReconfigured() {
+    final Configuration latest = replica.latestConfiguration();
+    encoder.reconfigure(latest);
+    decoder.reconfigure(latest);
+    clusterClock.reconfigure(latest);
+    applicationCheck.reconfigure(latest);
+    transfer.onReconfigured();
   }
 
   private int answerQueries() {
@@ -375,6 +390,11 @@ public final class ReplicaGroup implements AutoCloseable {
     @Override
     public void onSnapshotNeeded(final int node) {
       snapshots.onNeeded(node);
+    }
+
+    @Override
+    public void onReconfigured() {
+      ReplicaGroup.this.onReconfigured();
     }
 
     @Override

@@ -35,9 +35,10 @@ public final class TransferCoordinator {
   private final Replica replica;
   private final IntPredicate isConnected;
   private final List<Integer> preferred;
-  private final int[] peers;
+
   private final long aliveNs;
   private final AtomicReference<Request> requested = new AtomicReference<>();
+  private int[] peers;
   private Request running;
   private int transferee = ANY;
   private long deadlineNs;
@@ -66,8 +67,13 @@ public final class TransferCoordinator {
     this.isConnected = isConnected;
     this.preferred = preferred;
     aliveNs = electionTimeoutNs / 2;
+    onReconfigured();
+  }
+
+  /** Considers the servers of the effective configuration from now on. */
+  void onReconfigured() {
     peers =
-        settings.configuration().members().stream()
+        replica.configuration().members().stream()
             .filter(Member::isServer)
             .mapToInt(Member::id)
             .filter(id -> id != nodeId)
@@ -103,9 +109,11 @@ public final class TransferCoordinator {
     }
   }
 
-  /** The successor of the running transfer, or {@link #ANY} if there is none. */
+  /**
+   * The successor of the running transfer or of a chosen change, or {@link #ANY} if there is none.
+   */
   public int transferee() {
-    return running == null ? ANY : transferee;
+    return running == null ? replica.changeSuccessor() : transferee;
   }
 
   /** Fails the pending request. */
@@ -229,6 +237,9 @@ public final class TransferCoordinator {
   }
 
   private boolean isCaughtUp(final int id) {
-    return id != nodeId && replica.isCaughtUp(id) && isConnected.test(id);
+    return id != nodeId
+        && replica.isCaughtUp(id)
+        && replica.configuration().member(id).isServer()
+        && isConnected.test(id);
   }
 }

@@ -7,6 +7,7 @@ import io.synod.codec.internal.journal.LearnedEncoder;
 import io.synod.codec.internal.journal.PromiseEncoder;
 import io.synod.codec.internal.journal.VoteEncoder;
 import io.synod.paxos.internal.Ballot;
+import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.ValueView;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -111,6 +112,25 @@ public final class Journal implements LogStore, AutoCloseable {
   @Override
   public boolean mayHaveLostVotes() {
     return directory.manifest().mayHaveLostVotes();
+  }
+
+  @Override
+  public Configuration sealed() {
+    return null; // TODO(host)
+  }
+
+  @Override
+  public void seal(final Configuration configuration) { // TODO(host)
+  }
+
+  @Override
+  public long diskId() {
+    return 1; // TODO(host)
+  }
+
+  @Override
+  public boolean isBootstrapped() {
+    return true; // TODO(host)
   }
 
   @Override

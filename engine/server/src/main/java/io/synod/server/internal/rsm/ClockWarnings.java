@@ -24,12 +24,12 @@ final class ClockWarnings {
   private final Consumer<String> log;
 
   /** The arrays have a slot for each member, and this last one for the time in the log. */
-  private final int logSlot;
+  private int logSlot;
 
-  private final Problem[] observed;
-  private final Problem[] reported;
-  private final long[] observedSinceNs;
-  private final String[] messages;
+  private Problem[] observed;
+  private Problem[] reported;
+  private long[] observedSinceNs;
+  private String[] messages;
   private long ownOffsetNs = ClusterClock.UNKNOWN;
   private volatile List<String> current = List.of();
 
@@ -37,7 +37,13 @@ final class ClockWarnings {
     this.clocks = clocks;
     this.maxSkewNs = maxSkewNs;
     this.log = log;
-    logSlot = clocks.configuration().members().size();
+    reset();
+  }
+
+  /** Forgets all problems, because the members have changed. */
+  void reset() {
+    current = List.of();
+    logSlot = clocks.nodes().size();
     observed = new Problem[logSlot + 1];
     Arrays.fill(observed, Problem.NONE);
     reported = observed.clone();
@@ -156,7 +162,7 @@ final class ClockWarnings {
   }
 
   private int id(final int index) {
-    return clocks.configuration().members().get(index).id();
+    return clocks.nodes().get(index).id();
   }
 
   private static String millis(final long durationNs) {

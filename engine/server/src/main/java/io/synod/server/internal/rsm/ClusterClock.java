@@ -1,5 +1,6 @@
 package io.synod.server.internal.rsm;
 
+import io.synod.paxos.internal.Configuration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -67,6 +68,13 @@ public final class ClusterClock implements EpochNanoClock {
       offsetNs = agreedOffsetNs(logOffsetNs);
     }
     warnings.update(nowNs, logOffsetNs);
+  }
+
+  /** Uses the clocks of another configuration's acceptors. Cluster time continues meanwhile. */
+  public void reconfigure(final Configuration configuration) {
+    clocks.reconfigure(configuration);
+    warnings.reset();
+    updateDueNs = 0;
   }
 
   /** Returns one sentence for each current clock problem. Any thread may call this method. */

@@ -5,6 +5,7 @@ import io.synod.api.SessionCloseReason;
 import io.synod.api.StateMachine;
 import io.synod.api.StateMachineException;
 import io.synod.codec.internal.log.EntryKind;
+import io.synod.paxos.internal.ConfigurationCodec;
 import org.agrona.DirectBuffer;
 
 /**
@@ -89,7 +90,7 @@ public final class CommandApplier {
    */
   public void apply(
       final long instance, final DirectBuffer buffer, final int offset, final int length) {
-    if (length > 0) {
+    if (length > 0 && !ConfigurationCodec.isChange(buffer, offset, length)) {
       this.instance = instance;
       reader.read(instance, buffer, offset, length, entries);
       replies.onBatchApplied();

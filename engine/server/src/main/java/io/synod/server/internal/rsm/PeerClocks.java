@@ -3,7 +3,12 @@ package io.synod.server.internal.rsm;
 import io.synod.paxos.internal.ClockHandler;
 import io.synod.paxos.internal.ClockSender;
 import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.Quorums;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.EpochNanoClock;
 import org.agrona.concurrent.NanoClock;
@@ -28,20 +33,25 @@ public final class PeerClocks implements ClockHandler {
   /** The year 2225. Later readings are capped so that differences cannot overflow. */
   private static final long MAX_WALL_NS = Long.MAX_VALUE - (1L << 60);
 
-  private final Configuration configuration;
-  private final int ownIndex;
-  private final int majority;
   private final EpochNanoClock wallClock;
   private final NanoClock monotonicClock;
   private final long startNs;
-  private final boolean[] isSampled;
-  private final long[] originsNs;
-  private final long[] minOffsetsNs;
-  private final long[] maxOffsetsNs;
-  private final long[] sortedMinsNs;
-  private final long[] sortedMaxesNs;
 
   private final ClockSender peers;
+  private final int nodeId;
+  private final long[] sortedMinsNs = new long[Configuration.MAX_MEMBERS];
+  private final long[] sortedMaxesNs = new long[Configuration.MAX_MEMBERS];
+
+  /** The members, followed by this node if it is not one. The arrays are parallel to this list. */
+  private List<Member> nodes = List.of();
+
+  private boolean[] isSampled = {};
+  private long[] originsNs = {};
+  private long[] minOffsetsNs = {};
+  private long[] maxOffsetsNs = {};
+  private Quorums quorums;
+  private int ownIndex;
+  private int majority;
   private long probeDueNs;
   private boolean hadMajority;
   private int sampledAcceptors;
@@ -54,19 +64,35 @@ public final class PeerClocks implements ClockHandler {
       final NanoClock monotonicClock,
       final ClockSender peers) {
     this.peers = peers;
-    this.configuration = configuration;
+    this.nodeId = nodeId;
     this.wallClock = wallClock;
     this.monotonicClock = monotonicClock;
-    ownIndex = configuration.indexOf(nodeId);
-    majority = configuration.quorums().acceptors() / 2 + 1;
     startNs = monotonicClock.nanoTime();
-    final int size = configuration.members().size();
-    isSampled = new boolean[size];
-    originsNs = new long[size];
-    minOffsetsNs = new long[size];
-    maxOffsetsNs = new long[size];
-    sortedMinsNs = new long[size];
-    sortedMaxesNs = new long[size];
+    reconfigure(configuration);
+  }
+
+  /** Samples the acceptors of another configuration. The samples of remaining members are kept. */
+  void reconfigure(final Configuration configuration) {
+    final List<Member> next = new ArrayList<>(configuration.members());
+    if (configuration.indexOf(nodeId) < 0) {
+      next.add(new Member(nodeId, Set.of()));
+    }
+    final int[] previous =
+        next.stream().mapToInt(node -> Configuration.indexOf(nodes, node.id())).toArray();
+    final boolean[] wasSampled = isSampled;
+    isSampled = new boolean[previous.length];
+    for (int i = 0; i < previous.length; i++) {
+      isSampled[i] = previous[i] >= 0 && wasSampled[previous[i]];
+    }
+    originsNs = rearranged(originsNs, previous);
+    minOffsetsNs = rearranged(minOffsetsNs, previous);
+    maxOffsetsNs = rearranged(maxOffsetsNs, previous);
+    nodes = List.copyOf(next);
+    quorums = configuration.quorums();
+    ownIndex = Configuration.indexOf(nodes, nodeId);
+    majority = quorums.acceptors() / 2 + 1;
+    probeDueNs = 0;
+    hadMajority = false;
   }
 
   /**
@@ -74,7 +100,7 @@ public final class PeerClocks implements ClockHandler {
    * also true just after a start, when the answers may still be in flight.
    */
   public boolean reachesQuorum() {
-    final Quorums quorums = configuration.quorums();
+
     return sampledAcceptors >= Math.max(quorums.phase1(), quorums.phase2())
         || uptimeNs() < MAX_SAMPLE_AGE_NS;
   }
@@ -86,10 +112,10 @@ public final class PeerClocks implements ClockHandler {
       peers.clockProbe(from, true, originNs, wallNs());
       return;
     }
-    final int index = configuration.indexOf(from);
+    final int index = Configuration.indexOf(nodes, from);
     final long nowNs = uptimeNs();
     final long sentNs = originNs - startNs;
-    if (sentNs >= 0 && sentNs <= nowNs && sentNs >= originsNs[index]) {
+    if (index >= 0 && sentNs >= 0 && sentNs <= nowNs && sentNs >= originsNs[index]) {
       isSampled[index] = true;
       originsNs[index] = sentNs;
       minOffsetsNs[index] = Math.min(wallNs, MAX_WALL_NS) - nowNs;
@@ -114,7 +140,7 @@ public final class PeerClocks implements ClockHandler {
     sampledAcceptors = 0;
     for (int i = 0; i < isSampled.length; i++) {
       isSampled[i] &= nowNs - originsNs[i] < MAX_SAMPLE_AGE_NS;
-      if (isSampled[i] && configuration.members().get(i).isAcceptor()) {
+      if (isSampled[i] && nodes.get(i).isAcceptor()) {
         insert(sortedMinsNs, sampledAcceptors, minOffsetsNs[i]);
         insert(sortedMaxesNs, sampledAcceptors++, maxOffsetsNs[i]);
       }
@@ -154,8 +180,8 @@ public final class PeerClocks implements ClockHandler {
     return sortedMaxesNs[majority - 1];
   }
 
-  Configuration configuration() {
-    return configuration;
+  List<Member> nodes() {
+    return nodes;
   }
 
   int ownIndex() {
@@ -177,14 +203,18 @@ public final class PeerClocks implements ClockHandler {
   private void probe(final long nowNs, final long wallNs) {
     probeDueNs = nowNs + (hadMajority ? PROBE_INTERVAL_NS : FIRST_PROBE_INTERVAL_NS);
     for (int i = 0; i < isSampled.length; i++) {
-      if (i != ownIndex && configuration.members().get(i).isAcceptor()) {
-        peers.clockProbe(configuration.members().get(i).id(), false, startNs + nowNs, wallNs);
+      if (i != ownIndex && nodes.get(i).isAcceptor()) {
+        peers.clockProbe(nodes.get(i).id(), false, startNs + nowNs, wallNs);
       }
     }
   }
 
   private long wallNs() {
     return Math.max(0, Math.min(wallClock.nanoTime(), MAX_WALL_NS));
+  }
+
+  private static long[] rearranged(final long[] values, final int[] indexes) {
+    return Arrays.stream(indexes).mapToLong(index -> index < 0 ? 0 : values[index]).toArray();
   }
 
   private static void insert(final long[] sorted, final int count, final long value) {

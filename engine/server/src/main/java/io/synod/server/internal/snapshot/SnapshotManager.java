@@ -412,7 +412,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   private void installed(final long instance) {
     toInstall = 0;
     installed++;
-    replica.installed(instance);
+    replica.installed(instance, null); // TODO(snap)
   }
 
   private void resumeAfter(final SnapshotMetadata head) {

@@ -159,6 +159,11 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
   }
 
   @Override
+  public void connect(final List<Member> peers) {
+    // TODO(transport)
+  }
+
+  @Override
   public void flush() {
     if (takeUnflushed()) {
       runtime.send();

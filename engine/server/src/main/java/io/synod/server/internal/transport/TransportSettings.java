@@ -34,6 +34,7 @@ public record TransportSettings(
     int nodeId,
     long incarnation,
     Configuration configuration,
+    int fingerprint,
     Durability durability,
     MessageKeys keys,
     Map<Integer, Endpoint> addresses,
@@ -87,7 +88,8 @@ public record TransportSettings(
         config.clusterId(),
         config.nodeId(),
         incarnation,
-        config.peerConfiguration(),
+        config.configuration(),
+        config.fingerprint(),
         Durability.valueOf(config.durability().name()),
         config.keys(),
         Map.copyOf(addresses),
@@ -106,7 +108,8 @@ public record TransportSettings(
 
   /** The settings of the encoder and the decoder. */
   public WireConfig wireConfig() {
-    return new WireConfig(clusterId, configuration, nodeId, durability, maxValueBytes, keys);
+    return new WireConfig(
+        clusterId, configuration, fingerprint, nodeId, durability, maxValueBytes, keys);
   }
 
   Endpoint address(final int id) {

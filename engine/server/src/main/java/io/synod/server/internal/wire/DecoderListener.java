@@ -13,8 +13,8 @@ public interface DecoderListener {
   /**
    * Called if a message is dropped.
    *
-   * @param senderIndex the index of the member whose endpoint received the message.
+   * @param slot the slot of the peer whose endpoint received the message.
    * @param found the value of the offending field, or 0 if no single field is at fault.
    */
-  void onDropped(int senderIndex, DropReason reason, long found);
+  void onDropped(int slot, DropReason reason, long found);
 }

@@ -8,6 +8,7 @@ import io.synod.codec.internal.peer.FetchSnapshotDecoder;
 import io.synod.codec.internal.peer.FetchVotesDecoder;
 import io.synod.codec.internal.peer.HeartbeatDecoder;
 import io.synod.codec.internal.peer.HelloDecoder;
+import io.synod.codec.internal.peer.LatestConfigurationDecoder;
 import io.synod.codec.internal.peer.LearnDecoder;
 import io.synod.codec.internal.peer.MessageHeaderDecoder;
 import io.synod.codec.internal.peer.PreVoteDecoder;
@@ -68,7 +69,10 @@ public enum MessageKind {
   /** The hash of a node's state. */
   STATE_HASH(StateHashDecoder.TEMPLATE_ID, StateHashDecoder.BLOCK_LENGTH, Tail.NONE),
   /** The name of the sender's application. */
-  HELLO(HelloDecoder.TEMPLATE_ID, HelloDecoder.BLOCK_LENGTH, Tail.NONE);
+  HELLO(HelloDecoder.TEMPLATE_ID, HelloDecoder.BLOCK_LENGTH, Tail.NONE),
+  /** The latest configuration that the sender knows. */
+  LATEST_CONFIGURATION(
+      LatestConfigurationDecoder.TEMPLATE_ID, LatestConfigurationDecoder.BLOCK_LENGTH, Tail.VALUE);
 
   /** The variable-length part that follows a message's fixed block. */
   enum Tail {

@@ -1,6 +1,7 @@
 package io.synod.server.internal.wire;
 
 import io.synod.codec.internal.frame.DropReason;
+import io.synod.codec.internal.frame.MessageKeys;
 import io.synod.codec.internal.frame.MessageSigner;
 import io.synod.codec.internal.frame.SignatureCheck;
 import io.synod.codec.internal.frame.WireChecksum;
@@ -14,6 +15,7 @@ import io.synod.codec.internal.peer.FetchVotesDecoder;
 import io.synod.codec.internal.peer.Flag;
 import io.synod.codec.internal.peer.HeartbeatDecoder;
 import io.synod.codec.internal.peer.HelloDecoder;
+import io.synod.codec.internal.peer.LatestConfigurationDecoder;
 import io.synod.codec.internal.peer.LearnDecoder;
 import io.synod.codec.internal.peer.MessageHeaderDecoder;
 import io.synod.codec.internal.peer.PreVoteDecoder;
@@ -31,6 +33,8 @@ import io.synod.codec.internal.peer.StateHashDecoder;
 import io.synod.codec.internal.peer.VotedValueDecoder;
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.ClockHandler;
+import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.ConfigurationCodec;
 import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.PeerHandler;
 import io.synod.paxos.internal.PeerSender;
@@ -67,10 +71,14 @@ public final class PeerDecoder {
   private final ClockHandler clocks;
   private final DecoderListener listener;
   private final long clusterId;
-  private final int configuration;
+  private final int fingerprint;
   private final int nodeId;
-  private final int[] nodeIds;
-  private final SignatureCheck[] signatureChecks;
+  private final MessageKeys keys;
+
+  /** The id of the peer in each slot, or 0 if the slot is free. */
+  private final int[] nodeIds = new int[Configuration.MAX_MEMBERS];
+
+  private final SignatureCheck[] signatureChecks = new SignatureCheck[Configuration.MAX_MEMBERS];
   private final int maxValueBytes;
   private final Durability durability;
 
@@ -98,12 +106,16 @@ public final class PeerDecoder {
   private final StateHashDecoder stateHash = new StateHashDecoder();
   private final ClockProbeDecoder clockProbe = new ClockProbeDecoder();
   private final HelloDecoder hello = new HelloDecoder();
+  private final LatestConfigurationDecoder latestConfiguration = new LatestConfigurationDecoder();
   private final VoteRanges ranges = new VoteRanges();
   private ObjIntConsumer<String> foreignHelloHandler = (application, from) -> {};
   private int mismatchedHeartbeats;
   private int mismatchedLeader;
   private Durability mismatchedDurability;
-  private final long[] incarnations;
+  private int latestNumber;
+
+  /** Holds a heartbeat's incarnations. It is replaced if the number of members changes. */
+  private long[] incarnations = PeerSender.NO_INCARNATIONS;
 
   /** Creates a decoder that passes each valid message to one of the four handlers. */
   public PeerDecoder(
@@ -114,25 +126,38 @@ public final class PeerDecoder {
       final ClockHandler clocks,
       final DecoderListener listener) {
     clusterId = config.clusterId();
-    configuration = config.configuration().number();
+    fingerprint = config.fingerprint();
+    keys = config.keys();
     nodeId = config.nodeId();
-    nodeIds = config.configuration().members().stream().mapToInt(Member::id).toArray();
+
     durability = config.durability();
     maxValueBytes = config.maxValueBytes();
-    signatureChecks = new SignatureCheck[nodeIds.length];
-    if (config.keys() != null) {
-      Arrays.setAll(signatureChecks, i -> new SignatureCheck(config.keys(), clusterId));
-    }
     this.handler = handler;
     this.snapshots = snapshots;
     this.stateHashes = stateHashes;
     this.clocks = clocks;
     this.listener = listener;
-    this.incarnations = new long[nodeIds.length];
+    reconfigure(config.configuration());
   }
 
   /**
-   * Sets the handler for the application name and the id of a peer whose configuration differs. The
+   * Accepts messages from the peers of the latest configuration from now on. A handler may call
+   * this. A slot's next owner does not inherit the signature numbers of its previous one.
+   */
+  public void reconfigure(final Configuration latest) {
+    latestNumber = latest.number();
+    final int[] previous = nodeIds.clone();
+    Arrays.fill(nodeIds, 0);
+    for (final Member peer : latest.peers()) {
+      nodeIds[peer.slot()] = peer.id();
+      if (keys != null && previous[peer.slot()] != peer.id()) {
+        signatureChecks[peer.slot()] = new SignatureCheck(keys, clusterId);
+      }
+    }
+  }
+
+  /**
+   * Sets the handler for the application name and the id of a peer whose fingerprint differs. The
    * name is not validated.
    */
   public void foreignHelloHandler(final ObjIntConsumer<String> value) {
@@ -143,57 +168,60 @@ public final class PeerDecoder {
    * Decodes a message as it came from the network, and checks its signature if the cluster has
    * keys.
    *
-   * @param senderIndex the index of the member whose endpoint received the message.
+   * @param slot the slot of the peer whose endpoint received the message.
    * @return true if the message was valid and was passed to its handler.
    */
   public boolean receive(
-      final int senderIndex,
+      final int slot,
       final PeerStream stream,
       final DirectBuffer buffer,
       final int offset,
       final int length) {
-    final SignatureCheck signatures = signatureChecks[senderIndex];
+    final SignatureCheck signatures = signatureChecks[slot];
     if (signatures == null) {
-      return onMessage(senderIndex, buffer, offset, length);
+      return onMessage(slot, buffer, offset, length);
     }
-    final long name = stream.signedName(nodeIds[senderIndex], nodeId);
-    return onSignedMessage(senderIndex, signatures, name, buffer, offset, length);
+    final long name = stream.signedName(nodeIds[slot], nodeId);
+    return onSignedMessage(slot, signatures, name, buffer, offset, length);
   }
 
   /**
    * Decodes a message that has no signature. An exception from the handler propagates to the
    * caller.
    *
-   * @param senderIndex the index of the member whose endpoint received the message.
+   * @param slot the slot of the peer whose endpoint received the message.
    * @return true if the message was valid and was passed to its handler.
    */
   public boolean onMessage(
-      final int senderIndex, final DirectBuffer buffer, final int offset, final int length) {
+      final int slot, final DirectBuffer buffer, final int offset, final int length) {
     if (length < MIN_LENGTH) {
-      drop(senderIndex, DropReason.MALFORMED);
+      drop(slot, DropReason.MALFORMED);
       return false;
     }
     if (!checksum.matches(buffer, offset, length)) {
-      drop(senderIndex, DropReason.CORRUPTED);
+      drop(slot, DropReason.CORRUPTED);
       return false;
     }
     header.wrap(buffer, offset);
     final MessageKind kind = MessageKind.ofTemplate(header.templateId());
     if (header.schemaId() != MessageHeaderDecoder.SCHEMA_ID) {
-      drop(senderIndex, DropReason.MALFORMED);
+      drop(slot, DropReason.MALFORMED);
     } else if (header.version() != MessageHeaderDecoder.SCHEMA_VERSION) {
-      listener.onDropped(senderIndex, DropReason.UNSUPPORTED_VERSION, header.version());
+      listener.onDropped(slot, DropReason.UNSUPPORTED_VERSION, header.version());
     } else if (kind == null
         || header.blockLength() != kind.blockLength()
         || !isComplete(kind, buffer, offset, length)) {
-      drop(senderIndex, DropReason.MALFORMED);
-    } else if (isFromPeer(kind, senderIndex, buffer, offset + HEADER_LENGTH)) {
-      if (dispatch(kind, nodeIds[senderIndex], buffer, offset + HEADER_LENGTH)) {
+      drop(slot, DropReason.MALFORMED);
+    } else if (isFromPeer(kind, slot, buffer, offset + HEADER_LENGTH)) {
+      if (sender.configuration() != latestNumber && kind != MessageKind.LATEST_CONFIGURATION) {
+        handler.onOtherConfiguration(nodeIds[slot]);
+      }
+      if (dispatch(kind, nodeIds[slot], buffer, offset + HEADER_LENGTH)) {
         mismatchedHeartbeats = kind == MessageKind.HEARTBEAT ? 0 : mismatchedHeartbeats;
         listener.onReceived(kind, length);
         return true;
       }
-      drop(senderIndex, DropReason.MALFORMED);
+      drop(slot, DropReason.MALFORMED);
     }
     return false;
   }
@@ -203,7 +231,7 @@ public final class PeerDecoder {
    * An invalid message does not advance the replay counter, even if its signature is correct.
    */
   private boolean onSignedMessage(
-      final int senderIndex,
+      final int slot,
       final SignatureCheck signatures,
       final long stream,
       final DirectBuffer buffer,
@@ -211,11 +239,11 @@ public final class PeerDecoder {
       final int length) {
     final DropReason reason = signatures.check(stream, buffer, offset, length);
     if (reason != null) {
-      drop(senderIndex, reason);
+      drop(slot, reason);
       return false;
     }
     final int signature = MessageSigner.LENGTH;
-    final boolean isValid = onMessage(senderIndex, buffer, offset + signature, length - signature);
+    final boolean isValid = onMessage(slot, buffer, offset + signature, length - signature);
     if (isValid) {
       signatures.onTaken();
     }
@@ -241,8 +269,8 @@ public final class PeerDecoder {
   }
 
   /** Reports a message that the caller has dropped without decoding it. */
-  public void drop(final int senderIndex, final DropReason reason) {
-    listener.onDropped(senderIndex, reason, 0);
+  public void drop(final int slot, final DropReason reason) {
+    listener.onDropped(slot, reason, 0);
   }
 
   /** Returns true if the message's length matches its kind and its group count or value length. */
@@ -257,8 +285,7 @@ public final class PeerDecoder {
       case NONE -> tailLength == 0;
       case RANGES -> isGroup(buffer, tailHeader, RANGE_LENGTH, VoteRanges.MAX_PER_PAGE, tailLength);
       case INCARNATIONS ->
-          isGroup(buffer, tailHeader, INCARNATION_LENGTH, incarnations.length, tailLength)
-              && (tailLength == 0 || tailLength == incarnations.length * INCARNATION_LENGTH);
+          isGroup(buffer, tailHeader, INCARNATION_LENGTH, Configuration.MAX_MEMBERS, tailLength);
       case VALUE ->
           tailLength <= maxValueBytes
               && tailLength == buffer.getInt(tailHeader, ByteOrder.LITTLE_ENDIAN);
@@ -277,18 +304,18 @@ public final class PeerDecoder {
   }
 
   private boolean isFromPeer(
-      final MessageKind kind, final int senderIndex, final DirectBuffer buffer, final int body) {
+      final MessageKind kind, final int slot, final DirectBuffer buffer, final int body) {
     sender.wrap(buffer, body);
     if (sender.clusterId() != clusterId) {
-      listener.onDropped(senderIndex, DropReason.FOREIGN_CLUSTER, sender.clusterId());
-    } else if (sender.nodeId() != nodeIds[senderIndex]) {
-      listener.onDropped(senderIndex, DropReason.UNKNOWN_SENDER, sender.nodeId());
-    } else if (sender.configuration() != configuration) {
-      onForeignConfiguration(kind, senderIndex, buffer, body);
+      listener.onDropped(slot, DropReason.FOREIGN_CLUSTER, sender.clusterId());
+    } else if (sender.nodeId() != nodeIds[slot] || nodeIds[slot] == 0) {
+      listener.onDropped(slot, DropReason.UNKNOWN_SENDER, sender.nodeId());
+    } else if (sender.fingerprint() != fingerprint) {
+      onForeignConfiguration(kind, slot, buffer, body);
     } else if (sender.incarnation() < 0 || isInvalidDurability(sender.durabilityRaw())) {
-      drop(senderIndex, DropReason.MALFORMED);
+      drop(slot, DropReason.MALFORMED);
     } else if (sender.durability() != durability) {
-      onOtherDurability(kind, senderIndex);
+      onOtherDurability(kind, slot);
     } else {
       return true;
     }
@@ -296,11 +323,11 @@ public final class PeerDecoder {
   }
 
   private void onForeignConfiguration(
-      final MessageKind kind, final int senderIndex, final DirectBuffer buffer, final int body) {
-    listener.onDropped(senderIndex, DropReason.FOREIGN_CONFIGURATION, sender.configuration());
+      final MessageKind kind, final int slot, final DirectBuffer buffer, final int body) {
+    listener.onDropped(slot, DropReason.FOREIGN_CONFIGURATION, sender.fingerprint());
     if (kind == MessageKind.HELLO) {
       hello.wrap(buffer, body, HelloDecoder.BLOCK_LENGTH, HelloDecoder.SCHEMA_VERSION);
-      foreignHelloHandler.accept(hello.application(), nodeIds[senderIndex]);
+      foreignHelloHandler.accept(hello.application(), nodeIds[slot]);
     }
   }
 
@@ -314,11 +341,11 @@ public final class PeerDecoder {
    * level. A running cluster continues. The node that receives mismatched heartbeats is the
    * misconfigured one.
    */
-  private void onOtherDurability(final MessageKind kind, final int senderIndex) {
-    listener.onDropped(senderIndex, DropReason.OTHER_DURABILITY, sender.durabilityRaw());
+  private void onOtherDurability(final MessageKind kind, final int slot) {
+    listener.onDropped(slot, DropReason.OTHER_DURABILITY, sender.durabilityRaw());
     if (kind == MessageKind.HEARTBEAT) {
       mismatchedHeartbeats++;
-      mismatchedLeader = nodeIds[senderIndex];
+      mismatchedLeader = nodeIds[slot];
       mismatchedDurability = sender.durability();
     }
   }
@@ -346,7 +373,8 @@ public final class PeerDecoder {
       case SNAPSHOT_CHUNK -> onSnapshotChunk(from, buffer, body);
       case CLOCK_PROBE -> onClockProbe(from, buffer, body);
       case STATE_HASH -> onStateHash(from, buffer, body);
-      // An equal configuration number implies an equal application name.
+      case LATEST_CONFIGURATION -> onLatestConfiguration(from, buffer, body);
+      // An equal fingerprint implies an equal application name.
       case HELLO -> true;
     };
   }
@@ -492,6 +520,9 @@ public final class PeerDecoder {
       return false;
     }
     final HeartbeatDecoder.IncarnationsDecoder group = heartbeat.incarnations();
+    if (group.hasNext() && group.count() != incarnations.length) {
+      incarnations = new long[group.count()];
+    }
     final long[] named = group.hasNext() ? incarnations : PeerSender.NO_INCARNATIONS;
     for (int i = 0; group.hasNext(); i++) {
       named[i] = group.next().incarnation();
@@ -581,10 +612,7 @@ public final class PeerDecoder {
     final long base = resign.baseInstance();
     final long chosenThrough = resign.chosenThrough();
     final int successor = resign.successor();
-    if (!isOwnedBy(from, ballot)
-        || !isInstance(base)
-        || !isThrough(chosenThrough)
-        || successor == from) {
+    if (!isOwnedBy(from, ballot) || !isInstance(base) || !isThrough(chosenThrough)) {
       return false;
     }
     handler.onResign(from, ballot, base, chosenThrough, successor);
@@ -636,6 +664,29 @@ public final class PeerDecoder {
     }
     clocks.onClockProbe(
         from, reply == Flag.YES.value(), clockProbe.originNs(), clockProbe.wallNs());
+    return true;
+  }
+
+  private boolean onLatestConfiguration(final int from, final DirectBuffer buffer, final int body) {
+    latestConfiguration.wrap(
+        buffer,
+        body,
+        LatestConfigurationDecoder.BLOCK_LENGTH,
+        LatestConfigurationDecoder.SCHEMA_VERSION);
+    final int valueOffset =
+        body
+            + LatestConfigurationDecoder.BLOCK_LENGTH
+            + LatestConfigurationDecoder.valueHeaderLength();
+    final Configuration latest;
+    try {
+      latest = ConfigurationCodec.decode(buffer, valueOffset, latestConfiguration.valueLength());
+    } catch (final IllegalArgumentException e) {
+      return false;
+    }
+    if (!isThrough(latest.instance())) {
+      return false;
+    }
+    handler.onConfiguration(from, latest);
     return true;
   }
 

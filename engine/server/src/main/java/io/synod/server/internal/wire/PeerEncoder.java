@@ -13,6 +13,7 @@ import io.synod.codec.internal.peer.FetchVotesEncoder;
 import io.synod.codec.internal.peer.Flag;
 import io.synod.codec.internal.peer.HeartbeatEncoder;
 import io.synod.codec.internal.peer.HelloEncoder;
+import io.synod.codec.internal.peer.LatestConfigurationEncoder;
 import io.synod.codec.internal.peer.LearnEncoder;
 import io.synod.codec.internal.peer.MessageHeaderEncoder;
 import io.synod.codec.internal.peer.PreVoteEncoder;
@@ -30,6 +31,8 @@ import io.synod.codec.internal.peer.SnapshotChunkEncoder;
 import io.synod.codec.internal.peer.StateHashEncoder;
 import io.synod.codec.internal.peer.VotedValueEncoder;
 import io.synod.paxos.internal.ClockSender;
+import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.ConfigurationCodec;
 import io.synod.paxos.internal.PeerSender;
 import io.synod.paxos.internal.SnapshotSender;
 import io.synod.paxos.internal.StateHashSender;
@@ -68,13 +71,14 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
   private final StateHashEncoder stateHash = new StateHashEncoder();
   private final ClockProbeEncoder clockProbe = new ClockProbeEncoder();
   private final HelloEncoder hello = new HelloEncoder();
+  private final LatestConfigurationEncoder latestConfiguration = new LatestConfigurationEncoder();
 
   private final PeerOutput output;
   private final MessageSigner signer;
   private final int signatureLength;
   private final int nodeId;
   private final int maxValueBytes;
-  private final boolean isAlone;
+  private boolean isAlone;
 
   // The message that is being encoded.
   private MutableDirectBuffer buffer;
@@ -98,17 +102,23 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
     signatureLength = config.signatureLength();
     nodeId = config.nodeId();
     maxValueBytes = config.maxValueBytes();
-    isAlone = config.configuration().members().size() == 1;
+
     new SenderEncoder()
         .wrap(sender, 0)
         .checksum(0)
-        .configuration(config.configuration().number())
         .clusterId(config.clusterId())
         .incarnation(incarnation)
         .nodeId(nodeId)
         .durability(config.durability())
         .reserved1((short) 0)
-        .reserved2(0);
+        .fingerprint(config.fingerprint());
+    reconfigure(config.configuration());
+  }
+
+  /** Adopts the latest configuration, whose number all further messages carry. */
+  public void reconfigure(final Configuration latest) {
+    isAlone = latest.peers().stream().allMatch(peer -> peer.id() == nodeId);
+    new SenderEncoder().wrap(sender, 0).configuration(latest.number());
   }
 
   @Override
@@ -410,6 +420,21 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
         .wallNs(wallNs)
         .reply(isReply ? Flag.YES : Flag.NO);
     return commit();
+  }
+
+  @Override
+  public boolean configuration(final int to, final Configuration latest) {
+    final DirectBuffer value = new UnsafeBuffer(ConfigurationCodec.encode(latest));
+    if (!claimWithValue(to, MessageKind.LATEST_CONFIGURATION, value, 0, value.capacity())) {
+      return false;
+    }
+    latestConfiguration.wrapAndApplyHeader(buffer, offset, header);
+    return commit(value, 0, value.capacity());
+  }
+
+  @Override
+  public void flush() {
+    output.flush();
   }
 
   /** Sends the name of this node's application, which must be at most 128 ASCII characters. */

@@ -1,5 +1,8 @@
 package io.synod.server.internal.wire;
 
+import io.synod.paxos.internal.Member;
+import java.util.List;
+
 /** A node's connection to its peers. Messages may be lost, duplicated, reordered or corrupted. */
 public interface PeerNetwork extends PeerOutput {
   /**
@@ -12,8 +15,13 @@ public interface PeerNetwork extends PeerOutput {
   /** The listener for the outcome of each received message. */
   DecoderListener decoderListener();
 
-  /** Transmits the messages that were committed since the last flush, if there are any. */
-  void flush();
+  /**
+   * Sets the nodes with which this node exchanges messages. Links to other nodes are closed, and
+   * messages to them are refused. This is never called during {@link #poll}.
+   *
+   * @param peers nodes with distinct slots and addresses. The list does not include this node.
+   */
+  void connect(List<Member> peers);
 
   /**
    * Maintains the connections. Called once in each duty cycle.

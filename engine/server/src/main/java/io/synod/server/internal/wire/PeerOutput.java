@@ -45,4 +45,7 @@ public interface PeerOutput {
   default boolean canBroadcastTo(final int nodeId) {
     return true;
   }
+
+  /** Transmits the messages that were committed since the last flush, if any are still queued. */
+  default void flush() {}
 }

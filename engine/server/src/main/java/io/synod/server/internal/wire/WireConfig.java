@@ -8,16 +8,31 @@ import io.synod.paxos.internal.Configuration;
 /**
  * The identity that a node writes into its messages and expects in those of its peers.
  *
+ * @param configuration the latest configuration at the start.
+ * @param fingerprint a checksum of the bootstrap settings. Nodes whose checksums differ would count
+ *     votes differently, so they drop each other's messages.
  * @param maxValueBytes the longest value that may be sent or received.
  * @param keys the cluster's signing keys, or null if messages are not signed.
  */
 public record WireConfig(
     long clusterId,
     Configuration configuration,
+    int fingerprint,
     int nodeId,
     Durability durability,
     int maxValueBytes,
     MessageKeys keys) {
+  /** Creates the identity of a node in a cluster that has no bootstrap settings to compare. */
+  public WireConfig(
+      final long clusterId,
+      final Configuration configuration,
+      final int nodeId,
+      final Durability durability,
+      final int maxValueBytes,
+      final MessageKeys keys) {
+    this(clusterId, configuration, 0, nodeId, durability, maxValueBytes, keys);
+  }
+
   /** The number of bytes that precede each message. */
   public int signatureLength() {
     return keys == null ? 0 : MessageSigner.LENGTH;

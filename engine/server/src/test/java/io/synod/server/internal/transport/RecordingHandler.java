@@ -1,5 +1,6 @@
 package io.synod.server.internal.transport;
 
+import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.PeerHandler;
 import io.synod.paxos.internal.VoteRanges;
 import java.util.ArrayList;
@@ -162,5 +163,9 @@ class RecordingHandler implements PeerHandler {
       final int offset,
       final int length) {
     record("votedValue", from, ballot, instance, voted, value(value, offset, length));
+  }
+
+  @Override
+  public void onConfiguration(final int from, final Configuration latest) { // TODO(compat)
   }
 }

@@ -124,6 +124,7 @@ final class TestSettings {
         nodeId,
         incarnation,
         configuration,
+        0,
         Durability.REPLICATED,
         keys,
         addresses,

@@ -2,6 +2,7 @@ package io.synod.server.internal.wire;
 
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.ClockHandler;
+import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.PeerHandler;
 import io.synod.paxos.internal.PeerSender;
 import io.synod.paxos.internal.SnapshotHandler;
@@ -253,5 +254,9 @@ public final class CheckingHandler
       }
     }
     return true;
+  }
+
+  @Override
+  public void onConfiguration(final int from, final Configuration latest) { // TODO(compat)
   }
 }

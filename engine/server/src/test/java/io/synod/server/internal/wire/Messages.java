@@ -53,6 +53,7 @@ public final class Messages {
   byte[] message(final MessageKind kind) {
     final int length =
         switch (kind) {
+          case LATEST_CONFIGURATION -> throw new UnsupportedOperationException("TODO(compat)");
           case PRE_VOTE -> {
             final var message = new PreVoteEncoder().wrapAndApplyHeader(buffer, 0, header);
             message.ballot(BALLOT).appliedThrough(4);
@@ -216,7 +217,7 @@ public final class Messages {
         .nodeId(1)
         .durability(Durability.REPLICATED)
         .reserved1((short) 0)
-        .reserved2(0);
+        .fingerprint(0);
     return seal(
         Arrays.copyOf(buffer.byteArray(), MessageHeaderEncoder.ENCODED_LENGTH + bodyLength));
   }

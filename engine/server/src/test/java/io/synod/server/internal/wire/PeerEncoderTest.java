@@ -131,6 +131,7 @@ class PeerEncoderTest {
 
   private boolean encode(final MessageKind kind, final DirectBuffer zeros) {
     return switch (kind) {
+      case LATEST_CONFIGURATION -> encoder.configuration(2, CONFIG.configuration());
       case PRE_VOTE -> encoder.preVote(2, BALLOT, 4);
       case PRE_VOTE_REPLY -> encoder.preVoteReply(2, BALLOT, true);
       case PREPARE -> encoder.prepare(2, BALLOT, 5, 6);

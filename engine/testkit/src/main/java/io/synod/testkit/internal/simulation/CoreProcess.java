@@ -47,7 +47,7 @@ final class CoreProcess implements NodeProcess, ReplicaListener {
 
   @Override
   public void start(final long nowNs) {
-    replica.start(nowNs, 0);
+    replica.start(nowNs, 0, null);
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.synod.codec.internal.peer.Durability;
 import io.synod.codec.internal.peer.MessageHeaderDecoder;
 import io.synod.codec.internal.peer.SenderEncoder;
 import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.Member;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.metrics.Metrics;
 import io.synod.server.internal.wire.DecoderListener;
@@ -21,6 +22,7 @@ import io.synod.testkit.SimulationFailure;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -141,7 +143,7 @@ final class PeerEndpoint extends MessageOutput
         flaw = "from another cluster";
       }
       case 1 -> {
-        sender.configuration(config.configuration().number() + distance);
+        sender.fingerprint(config.fingerprint() + distance);
         flaw = "from another configuration";
       }
       default -> {
@@ -181,6 +183,10 @@ final class PeerEndpoint extends MessageOutput
       count++;
     }
     return count;
+  }
+
+  @Override
+  public void connect(final List<Member> peers) { // TODO(sim)
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.synod.testkit.internal.simulation;
 
 import io.synod.paxos.internal.Ballot;
+import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.ValueView;
 import io.synod.paxos.internal.VoteRanges;
 import io.synod.server.internal.runtime.Worker;
@@ -83,6 +84,7 @@ public class SimulatedStore implements SimulatedDisk {
   private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
   private final MemorySnapshotDisk snapshotFiles = new MemorySnapshotDisk();
   private final List<DelayedWorker> workers = new ArrayList<>();
+  private Configuration sealed;
   private SnapshotDirectory snapshots;
   private int syncRequested;
   private long promised = Ballot.NONE;
@@ -379,6 +381,26 @@ public class SimulatedStore implements SimulatedDisk {
   @Override
   public long durablePosition() {
     return isDurable ? synced : entries.size();
+  }
+
+  @Override
+  public Configuration sealed() {
+    return sealed;
+  }
+
+  @Override
+  public void seal(final Configuration configuration) {
+    sealed = configuration; // TODO(sim): sync first
+  }
+
+  @Override
+  public long diskId() {
+    return 1;
+  }
+
+  @Override
+  public boolean isBootstrapped() {
+    return true;
   }
 
   @Override

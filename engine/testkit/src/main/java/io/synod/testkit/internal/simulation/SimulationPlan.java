@@ -170,15 +170,8 @@ public record SimulationPlan(
   /** Returns the settings of a node's replica. */
   public ReplicaSettings replica(final int id) {
     return new ReplicaSettings(
-        id,
-        configuration,
-        window,
-        windowBytes,
-        heartbeatNs,
-        electionNs,
-        retryNs,
-        APPLY_LIMIT,
-        lease());
+            id, configuration, window, windowBytes, heartbeatNs, electionNs, retryNs, APPLY_LIMIT)
+        .withLease(lease());
   }
 
   /** Returns the lease terms. A third of the runs use no leases. */

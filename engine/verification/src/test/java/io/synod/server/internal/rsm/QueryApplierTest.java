@@ -189,15 +189,8 @@ class QueryApplierTest {
 
   private static ReplicaSettings settings(final int id) {
     return new ReplicaSettings(
-        id,
-        Configuration.servers(1, 2, 3),
-        16,
-        1 << 20,
-        25 * MS,
-        250 * MS,
-        5 * MS,
-        16,
-        new LeaseTerms(LEASE_NS, 0));
+            id, Configuration.servers(1, 2, 3), 16, 1 << 20, 25 * MS, 250 * MS, 5 * MS, 16)
+        .withLease(new LeaseTerms(LEASE_NS, 0));
   }
 
   private final class Answers implements QueryApplier.Sink {

@@ -65,8 +65,8 @@ class SessionExpiryTest implements ReplySink {
         new SimulatedCluster(
             one,
             id ->
-                new ReplicaSettings(
-                    id, one, 16, 1 << 20, 25 * MS, 250 * MS, 5 * MS, 16, new LeaseTerms(0, 0)),
+                new ReplicaSettings(id, one, 16, 1 << 20, 25 * MS, 250 * MS, 5 * MS, 16)
+                    .withLease(new LeaseTerms(0, 0)),
             false,
             1);
     cluster.startAll();

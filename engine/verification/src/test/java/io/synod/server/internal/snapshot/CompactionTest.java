@@ -201,7 +201,7 @@ class CompactionTest {
               return asked;
             },
             new Errors());
-    replica.start(nowNs, snapshots.restore());
+    replica.start(nowNs, snapshots.restore(), null);
     snapshots.start();
   }
 

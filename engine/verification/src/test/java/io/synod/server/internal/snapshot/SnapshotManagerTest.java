@@ -82,7 +82,7 @@ class SnapshotManagerTest {
             name -> name.contains("state") ? ofState : ofFiles,
             () -> null,
             new Failing())) {
-      replica.start(nowNs, snapshots.restore());
+      replica.start(nowNs, snapshots.restore(), null);
       snapshots.start();
 
       snapshots.onSnapshotChunk(2, 20, 0, newer.length, new UnsafeBuffer(newer), 0, 0);
@@ -124,7 +124,7 @@ class SnapshotManagerTest {
             name -> name.contains("state") ? ofState : ofFiles,
             () -> null,
             warnings)) {
-      replica.start(nowNs, snapshots.restore());
+      replica.start(nowNs, snapshots.restore(), null);
       snapshots.start();
       work(snapshots, ofState);
       final long ballot = Ballot.of(1, 2);
@@ -185,7 +185,7 @@ class SnapshotManagerTest {
                 errors.add(cause);
               }
             })) {
-      replica.start(nowNs, snapshots.restore());
+      replica.start(nowNs, snapshots.restore(), null);
       snapshots.start();
       work(snapshots, ofState);
       final long ballot = Ballot.of(1, 2);

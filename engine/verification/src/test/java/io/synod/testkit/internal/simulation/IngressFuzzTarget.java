@@ -136,7 +136,7 @@ public final class IngressFuzzTarget implements FuzzTarget {
               SimulationPlan.MAX_QUERY_LENGTH,
               MAX_LENGTH);
       frontend.start(applier, proposer, queries, () -> nowNs);
-      replica.start(nowNs, 0);
+      replica.start(nowNs, 0, null);
       queries.start();
       while (!replica.isLeader()) {
         nowNs += 100 * SimulationPlan.MILLISECOND;

@@ -1,0 +1,70 @@
+package io.synod.paxos.internal;
+
+import io.synod.codec.internal.peer.Durability;
+
+/**
+ * The settings on which all members must agree. They are part of the {@link Configuration}, so they
+ * change at the same instance on every node. The protocol uses only the lease.
+ *
+ * @param lease the terms of leader leases.
+ * @param durability the level that a vote must have reached before it counts.
+ * @param maxCommandLength the length of the longest command that a leader accepts, in bytes.
+ * @param maxValueLength the length of the longest value that the log may contain, in bytes. It
+ *     never decreases, because older values must remain readable.
+ * @param applicationVersion the active version of the state machine, from 1.
+ * @param formatVersion the newest version of the engine's formats that a node may write, from 1.
+ */
+public record ClusterTerms(
+    LeaseTerms lease,
+    Durability durability,
+    int maxCommandLength,
+    int maxValueLength,
+    int applicationVersion,
+    int formatVersion) {
+  /** No leases, the default lengths and the first versions. */
+  public static final ClusterTerms DEFAULT =
+      new ClusterTerms(LeaseTerms.NONE, Durability.REPLICATED, 64 << 10, 65 << 10, 1, 1);
+
+  /**
+   * Validates the terms.
+   *
+   * @throws IllegalArgumentException if a length or a version is below 1.
+   */
+  public ClusterTerms {
+    if (maxCommandLength < 1 || maxValueLength < 1 || applicationVersion < 1 || formatVersion < 1) {
+      throw new IllegalArgumentException(
+          "lengths and versions must be at least 1: maxCommandLength="
+              + maxCommandLength
+              + " maxValueLength="
+              + maxValueLength
+              + " applicationVersion="
+              + applicationVersion
+              + " formatVersion="
+              + formatVersion);
+    }
+  }
+
+  public ClusterTerms withLease(final LeaseTerms value) {
+    return new ClusterTerms(
+        value, durability, maxCommandLength, maxValueLength, applicationVersion, formatVersion);
+  }
+
+  public ClusterTerms withDurability(final Durability value) {
+    return new ClusterTerms(
+        lease, value, maxCommandLength, maxValueLength, applicationVersion, formatVersion);
+  }
+
+  public ClusterTerms withLengths(final int command, final int value) {
+    return new ClusterTerms(lease, durability, command, value, applicationVersion, formatVersion);
+  }
+
+  public ClusterTerms withApplicationVersion(final int value) {
+    return new ClusterTerms(
+        lease, durability, maxCommandLength, maxValueLength, value, formatVersion);
+  }
+
+  public ClusterTerms withFormatVersion(final int value) {
+    return new ClusterTerms(
+        lease, durability, maxCommandLength, maxValueLength, applicationVersion, value);
+  }
+}
