@@ -21,6 +21,9 @@ public record ClusterTerms(
     int maxValueLength,
     int applicationVersion,
     int formatVersion) {
+  /** The highest format version that this build reads and writes. */
+  public static final int HIGHEST_FORMAT_VERSION = 1;
+
   /** No leases, the default lengths and the first versions. */
   public static final ClusterTerms DEFAULT =
       new ClusterTerms(LeaseTerms.NONE, Durability.REPLICATED, 64 << 10, 65 << 10, 1, 1);
@@ -42,6 +45,14 @@ public record ClusterTerms(
               + " formatVersion="
               + formatVersion);
     }
+  }
+
+  /**
+   * Returns true if a vote at one level counts under an agreed level. A stronger level does, except
+   * that {@code MEMORY} mixes with no other level.
+   */
+  public static boolean satisfies(final Durability level, final Durability agreed) {
+    return level == agreed || (level == Durability.DURABLE && agreed == Durability.REPLICATED);
   }
 
   public ClusterTerms withLease(final LeaseTerms value) {

@@ -28,6 +28,11 @@ final class ConfigChecks {
     }
     checkTimeouts();
     checkLengths();
+    if (config.bootstrapFormatVersion() > config.capabilities().formatVersion()) {
+      report(
+          "format.version=%d is newer than this build supports: use at most %d, or upgrade Synod",
+          config.bootstrapFormatVersion(), config.capabilities().formatVersion());
+    }
     if (config.driverMode() == DriverMode.EXTERNAL && config.aeronDirectory().isEmpty()) {
       problems.add("driver.mode=external needs aeron.dir, the directory of that driver");
     }
@@ -123,7 +128,7 @@ final class ConfigChecks {
     }
   }
 
-  private void checkLengths() {
+  void checkLengths() {
     if (config.replyBufferLength() / 2 < ReplyBuilder.lengthOf(config.maxReplyLength())) {
       report(
           "reply.buffer.length=%d must hold two replies of max.reply.length=%d",

@@ -47,6 +47,7 @@ public final class NodeConfig {
 
   private final Map<String, Object> values;
   private final long indexableJournalBytes;
+  private final int highestFormatVersion;
   private final List<ClusterMember> clusterMembers;
   private final Configuration configuration;
   private final MessageKeys keys;
@@ -66,6 +67,7 @@ public final class NodeConfig {
     private Authoriser authoriser;
     private MessageKeys keys;
     private EpochNanoClock wallClock;
+    private int highestFormatVersion = ClusterTerms.HIGHEST_FORMAT_VERSION;
 
     /**
      * Adds the settings of a file.
@@ -138,6 +140,12 @@ public final class NodeConfig {
       return this;
     }
 
+    /** Makes the node report and accept the format versions of another build, for upgrade tests. */
+    public Builder highestFormatVersion(final int value) {
+      highestFormatVersion = value;
+      return this;
+    }
+
     public Builder authoriser(final Authoriser value) {
       authoriser = value;
       return this;
@@ -166,6 +174,7 @@ public final class NodeConfig {
     final List<String> problems = new ArrayList<>(builder.fileProblems);
     values = SettingsParser.parse(builder.texts, problems);
     indexableJournalBytes = 0;
+    highestFormatVersion = builder.highestFormatVersion;
     clusterMembers = members() == null ? List.of() : ClusterMember.parse(members(), problems);
     keys =
         builder.keys != null
@@ -191,6 +200,7 @@ public final class NodeConfig {
   private NodeConfig(
       final NodeConfig other, final String applicationName, final long indexableJournalBytes) {
     this.indexableJournalBytes = indexableJournalBytes;
+    highestFormatVersion = other.highestFormatVersion;
     values = new LinkedHashMap<>(other.values);
     values.put(NodeSettings.APPLICATION_NAME.name(), applicationName);
     clusterMembers = other.clusterMembers;
@@ -235,6 +245,55 @@ public final class NodeConfig {
   /** Returns a copy with this application name, unless application.name is set. */
   public NodeConfig withDefaultApplicationName(final String name) {
     return applicationName().isEmpty() ? new NodeConfig(this, name, indexableJournalBytes) : this;
+  }
+
+  /**
+   * Returns a copy whose durability and max.command.length are raised to the needs of a
+   * configuration. A node calls this before it allocates its buffers.
+   *
+   * @throws IllegalArgumentException if the node cannot run under the configuration, for example
+   *     because its format version is too new for this build.
+   */
+  public NodeConfig supporting(final Configuration agreed) {
+    final ClusterTerms terms = agreed.terms();
+    final NodeConfig copy = new NodeConfig(this, applicationName(), indexableJournalBytes);
+    if (durability() == Durability.REPLICATED
+        && terms.durability() == io.synod.codec.internal.peer.Durability.DURABLE) {
+      copy.values.put(NodeSettings.DURABILITY.name(), Durability.DURABLE);
+    }
+    // After a change, clients may still resend commands that an earlier limit allowed.
+    if (agreed.number() > 1 || capabilities().lengthShortfall(terms) != null) {
+      copy.values.put(
+          NodeSettings.MAX_COMMAND_LENGTH.name(),
+          (long) Math.max(maxCommandLength(), Capabilities.commandCapacityFor(terms)));
+    }
+    final List<String> problems = new ArrayList<>();
+    final String shortfall = copy.capabilities().shortfall(terms);
+    if (shortfall != null) {
+      problems.add("node " + nodeId() + " " + shortfall);
+    }
+    new ConfigChecks(copy, problems).checkLengths();
+    if (!problems.isEmpty()) {
+      throw new IllegalArgumentException(
+          "the node cannot run under the settings that its cluster has agreed on: "
+              + String.join("; ", problems));
+    }
+    return copy;
+  }
+
+  /** Returns the limits within which this node can follow its cluster without a restart. */
+  public Capabilities capabilities() {
+    return new Capabilities(
+        io.synod.codec.internal.peer.Durability.valueOf(durability().name()),
+        maxCommandLength(),
+        maxValueLength(),
+        highestFormatVersion);
+  }
+
+  /** Returns the format version with which this node would bootstrap a cluster. */
+  int bootstrapFormatVersion() {
+    final int stated = getInt(NodeSettings.FORMAT_VERSION);
+    return stated == 0 ? highestFormatVersion : stated;
   }
 
   /** Derives a valid application name from a state machine's simple class name. */
@@ -300,7 +359,7 @@ public final class NodeConfig {
         maxCommandLength(),
         maxValueLength(),
         1,
-        1);
+        bootstrapFormatVersion());
   }
 
   /** The voting members and the quorums, as a data directory records them. */

@@ -151,6 +151,19 @@ public final class NodeSettings {
               "Set this only for the first start of a new cluster. It allows the node to vote"
                   + " with an empty data directory."));
 
+  public static final Setting<Long> FORMAT_VERSION =
+      add(
+          number(
+              "format.version",
+              "",
+              0L,
+              0,
+              0xFFFF,
+              "The format version at which a new cluster starts, or 0 for the highest of this"
+                  + " build. State an older one to keep the option of a rollback to an older"
+                  + " build. Only the bootstrap uses this; later versions are activated through"
+                  + " the log."));
+
   public static final Setting<Durability> DURABILITY =
       add(
           choice(

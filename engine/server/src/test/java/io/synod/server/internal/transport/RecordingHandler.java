@@ -166,6 +166,7 @@ class RecordingHandler implements PeerHandler {
   }
 
   @Override
-  public void onConfiguration(final int from, final Configuration latest) { // TODO(compat)
+  public void onConfiguration(final int from, final Configuration latest) {
+    record("configuration", from, latest);
   }
 }

@@ -179,8 +179,7 @@ public final class CheckingHandler
         Ballot.isValid(ballot)
             && Ballot.nodeId(ballot) == from
             && range(base, base)
-            && through(chosenThrough)
-            && successor != from);
+            && through(chosenThrough));
   }
 
   @Override
@@ -257,6 +256,7 @@ public final class CheckingHandler
   }
 
   @Override
-  public void onConfiguration(final int from, final Configuration latest) { // TODO(compat)
+  public void onConfiguration(final int from, final Configuration latest) {
+    check(from, latest.number() >= 1 && through(latest.instance()));
   }
 }

@@ -10,6 +10,7 @@ import io.synod.codec.internal.peer.FetchVotesEncoder;
 import io.synod.codec.internal.peer.Flag;
 import io.synod.codec.internal.peer.HeartbeatEncoder;
 import io.synod.codec.internal.peer.HelloEncoder;
+import io.synod.codec.internal.peer.LatestConfigurationEncoder;
 import io.synod.codec.internal.peer.LearnEncoder;
 import io.synod.codec.internal.peer.MessageHeaderEncoder;
 import io.synod.codec.internal.peer.PreVoteEncoder;
@@ -27,6 +28,8 @@ import io.synod.codec.internal.peer.SnapshotChunkEncoder;
 import io.synod.codec.internal.peer.StateHashEncoder;
 import io.synod.codec.internal.peer.VotedValueEncoder;
 import io.synod.paxos.internal.Ballot;
+import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.ConfigurationCodec;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
@@ -53,7 +56,13 @@ public final class Messages {
   byte[] message(final MessageKind kind) {
     final int length =
         switch (kind) {
-          case LATEST_CONFIGURATION -> throw new UnsupportedOperationException("TODO(compat)");
+          case LATEST_CONFIGURATION -> {
+            final var message =
+                new LatestConfigurationEncoder().wrapAndApplyHeader(buffer, 0, header);
+            final byte[] value = ConfigurationCodec.encode(Configuration.servers(1, 2, 3));
+            message.putValue(value, 0, value.length);
+            yield message.encodedLength();
+          }
           case PRE_VOTE -> {
             final var message = new PreVoteEncoder().wrapAndApplyHeader(buffer, 0, header);
             message.ballot(BALLOT).appliedThrough(4);

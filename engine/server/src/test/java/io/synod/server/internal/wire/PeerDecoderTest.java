@@ -127,7 +127,7 @@ class PeerDecoderTest {
   @Test
   void shouldDropAMessageWhenItIsOfAnotherClusterOrConfigurationOrNode() {
     final int cluster = BODY + SenderEncoder.clusterIdEncodingOffset();
-    final int configuration = BODY + SenderEncoder.configurationEncodingOffset();
+    final int configuration = BODY + SenderEncoder.fingerprintEncodingOffset();
     final int nodeId = BODY + SenderEncoder.nodeIdEncodingOffset();
     for (final MessageKind kind : MessageKind.values()) {
       deliverSpoiled(kind, buffer -> buffer.putLong(cluster, 78, ByteOrder.LITTLE_ENDIAN));

@@ -57,7 +57,7 @@ class PeerEncoderTest {
     final PeerStream expected =
         switch (kind) {
           case ACCEPT, HEARTBEAT, RESIGN -> PeerStream.BROADCAST;
-          case LEARN, VOTED_VALUE, SNAPSHOT_CHUNK -> PeerStream.BULK;
+          case LEARN, VOTED_VALUE, SNAPSHOT_CHUNK, LATEST_CONFIGURATION -> PeerStream.BULK;
           default -> PeerStream.CONTROL;
         };
     assertTrue(encode(kind, zeros()));
