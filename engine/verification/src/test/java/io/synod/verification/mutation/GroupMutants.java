@@ -26,10 +26,7 @@ final class GroupMutants {
                   "a node that reaches no quorum does not lead")
               .edit("ReplicaGroup", "replica.reachesQuorum(peerClocks.reachesQuorum());", ""),
           mutant("snapshot ignored at a start", "the replica resumes after the newest snapshot")
-              .edit(
-                  "ReplicaGroup",
-                  "replica.start(nowNs, snapshots.restore());",
-                  "snapshots.restore(); replica.start(nowNs, 0);"),
+              .edit("ReplicaGroup", "replica.start(nowNs,", "replica.start(nowNs, 0 *"),
           mutant(
                   "snapshot not loaded at a start",
                   "the state machine starts from the newest snapshot")

@@ -30,21 +30,24 @@ final class PhaseOneMutants {
                   "if (!active) {"),
           mutant("ballot reused after a restart", "a node's own ballots are never used again")
               .edit("Election", "Math.max(log.promised(), highestSeen)", "highestSeen")
-              .edit("Log", "if (ballot <= store.promised()) {", "if (false) {"),
+              .edit("Log", "if (ballot <= promised()) {", "if (false) {"),
           mutant("ballot reused at the next election", "a node's own ballots are never used again")
               .edit(
                   "Election",
                   "Ballot.round(Math.max(log.promised(), highestSeen)) + 1",
                   "Math.max(1, Ballot.round(Math.max(log.promised(), highestSeen)))")
-              .edit("Log", "if (ballot <= store.promised()) {", "if (false) {"),
+              .edit("Log", "if (ballot <= promised()) {", "if (false) {"),
           mutant("promises forgotten at a restart", "a promise never goes back")
               .edit(
                   "Log",
                   "private long chosenThrough;",
                   "private long chosenThrough; private long promisedNow;")
-              .edit("Log", "return store.promised();", "return promisedNow;")
-              .edit("Log", "if (ballot <= store.promised()) {", "if (false) {")
-              .edit("Log", "if (ballot < store.promised()) {", "if (false) {")
+              .edit(
+                  "Log",
+                  "Math.max(store.promised(), sealedBallot)",
+                  "Math.max(promisedNow, sealedBallot)")
+              .edit("Log", "if (ballot <= promised()) {", "if (false) {")
+              .edit("Log", "if (ballot < promised()) {", "if (false) {")
               .edit(
                   "Log",
                   "lastPosition = store.promise(ballot);",
@@ -116,8 +119,8 @@ final class PhaseOneMutants {
                   "phase 1 covers every instance that may not be chosen")
               .edit(
                   "Leader",
-                  "Math.max(promises.chosenThrough(), log.compactedThrough());",
-                  "Math.max(promises.chosenThrough(), log.lastInstance());"),
+                  "Math.max(promises.chosenThrough(), log.compactedThrough()),",
+                  "Math.max(promises.chosenThrough(), log.lastInstance()),"),
           mutant("gap left", "empty gaps become no-ops before any new command")
               .edit(
                   "Leader",
@@ -197,9 +200,12 @@ final class PhaseOneMutants {
                   "Log",
                   "private long chosenThrough;",
                   "private long chosenThrough; private long promisedNow;")
-              .edit("Log", "return store.promised();", "return promisedNow;")
-              .edit("Log", "if (ballot <= store.promised()) {", "if (false) {")
-              .edit("Log", "if (ballot < store.promised()) {", "if (false) {")
+              .edit(
+                  "Log",
+                  "Math.max(store.promised(), sealedBallot)",
+                  "Math.max(promisedNow, sealedBallot)")
+              .edit("Log", "if (ballot <= promised()) {", "if (false) {")
+              .edit("Log", "if (ballot < promised()) {", "if (false) {")
               .edit(
                   "Log",
                   "lastPosition = store.promise(ballot);",

@@ -6,7 +6,7 @@ import java.util.List;
 
 /** Breaks the rules of votes, quorums and leading. */
 final class PhaseTwoMutants {
-  private static final String VOTE_GUARD = "if (ballot < store.promised()) {";
+  private static final String VOTE_GUARD = "if (ballot < promised()) {";
 
   static final List<Mutant> ALL =
       List.of(
@@ -67,12 +67,15 @@ final class PhaseTwoMutants {
                   "Log",
                   "private long chosenThrough;",
                   "private long chosenThrough; private long promisedNow;")
-              .edit("Log", "return store.promised();", "return promisedNow;")
+              .edit(
+                  "Log",
+                  "Math.max(store.promised(), sealedBallot)",
+                  "Math.max(promisedNow, sealedBallot)")
               .edit(
                   "Log",
                   "    lastPosition = store.durablePosition();",
                   "    lastPosition = store.durablePosition(); promisedNow = store.promised();")
-              .edit("Log", "if (ballot <= store.promised()) {", "if (false) {")
+              .edit("Log", "if (ballot <= promised()) {", "if (false) {")
               .edit("Log", VOTE_GUARD, "if (false) {")
               .edit(
                   "Log",
@@ -104,7 +107,7 @@ final class PhaseTwoMutants {
                   "final int other = (index + 1) % acceptedThrough.length; acceptedThrough[other] ="
                       + " Math.max(acceptedThrough[other], through);"),
           mutant("an observer's vote counted", "only acceptors' votes count")
-              .edit("Follower", "member(settings.nodeId()).isAcceptor();", "members().size() > 0;")
+              .edit("Follower", "this.votes = votes;", "this.votes = true;")
               .edit(
                   "Replica",
                   "&& settings.configuration().members().get(index).isAcceptor()",
@@ -134,7 +137,7 @@ final class PhaseTwoMutants {
                   "")
               .edit("Log", VOTE_GUARD, "if (false) {"),
           mutant("instance window exceeded", "in-flight proposals fit the window")
-              .edit("Leader", "return open < settings.windowInstances()", "return open < 1 << 20"),
+              .edit("Leader", "&& open < settings.windowInstances()", "&& open < 1 << 20"),
           mutant("byte window exceeded", "in-flight proposals fit the window")
               .edit(
                   "Leader",

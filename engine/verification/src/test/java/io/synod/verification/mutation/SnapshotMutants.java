@@ -83,10 +83,7 @@ final class SnapshotMutants {
           mutant(
                   "leader keeps leading after installing a snapshot",
                   "a snapshot may cover a leader's reproposals")
-              .edit(
-                  "Replica",
-                  "    stepDown();\n    log.raiseCompactedThrough(through);",
-                  "    log.raiseCompactedThrough(through);")
+              .edit("Replica", "stepDown(); if (restored != null) {", "if (restored != null) {")
               .edit("SnapshotManager", "replica.stepDown();", ""),
           mutant("snapshot without the sessions' times", "a session ends only by its silence")
               .edit("SessionTable", ".lastActiveNs(session.lastActiveNs())", ".lastActiveNs(0)"));

@@ -11,7 +11,10 @@ final class VoteRecoveryMutants {
           mutant(
                   "lost votes forgotten at a restart",
                   "a node that may have lost votes does not vote")
-              .edit("VoteRecovery", "active = log.mayHaveLostVotes();", "active = false;"),
+              .edit(
+                  "VoteRecovery",
+                  "active = isAcceptor && log.mayHaveLostVotes();",
+                  "active = false;"),
           mutant("recovering node promises", "a recovering node answers no Prepare")
               .edit(
                   "Acceptor",
@@ -31,7 +34,8 @@ final class VoteRecoveryMutants {
                   "a leader reproposes before it ends a recovery")
               .edit(
                   "Leader",
-                  "isReproposing ? PeerSender.NO_INCARNATIONS : progress.incarnations()",
+                  "isReproposing && !hasProposedChange() ? PeerSender.NO_INCARNATIONS"
+                      + " : progress.incarnations()",
                   "progress.incarnations()"),
           mutant(
                   "recovery ends before the in-flight instances are voted",
@@ -52,7 +56,8 @@ final class VoteRecoveryMutants {
                   "recovered votes are durable before voting resumes")
               .edit("VoteRecovery", "log.durablePosition() < position", "false"),
           mutant("recovery never ends", "a node that has caught up votes again")
-              .edit("VoteRecovery", "log.votesRecovered();\n    active = false;", ""));
+              .edit(
+                  "VoteRecovery", "log.votesRecovered(); active = false; return 1;", "return 1;"));
 
   private VoteRecoveryMutants() {}
 }

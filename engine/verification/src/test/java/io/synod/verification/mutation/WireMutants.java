@@ -34,11 +34,11 @@ final class WireMutants {
           mutant(
                   "message of another configuration accepted",
                   "a message of another configuration is dropped")
-              .edit("PeerDecoder", "sender.configuration() != configuration", "false"),
+              .edit("PeerDecoder", "sender.fingerprint() != fingerprint", "false"),
           mutant(
                   "message of another node accepted",
                   "a stream carries messages of its own node only")
-              .edit("PeerDecoder", "sender.nodeId() != nodeIds[senderIndex]", "false"),
+              .edit("PeerDecoder", "sender.nodeId() != nodeIds[slot]", "false"),
           mutant("long value dropped", "an intact message is accepted")
               .edit(
                   "PeerDecoder",
