@@ -62,5 +62,10 @@ public enum Fault {
    * A node restarts twice in quick succession and receives responses meant for its previous
    * incarnation.
    */
-  DOUBLE_RESTART
+  DOUBLE_RESTART,
+  /**
+   * An operator changes the members, the quorums, the addresses and the agreed settings. This fault
+   * and the following ones occur only in a plan from {@link SimulationPlan#withReconfiguration}.
+   */
+  RECONFIGURATION
 }

@@ -116,7 +116,7 @@ public record SimulationPlan(
     final Set<Fault> faults = EnumSet.noneOf(Fault.class);
     final double share = 0.15 + 0.6 * random.nextDouble();
     for (final Fault fault : Fault.values()) {
-      if (random.chance(share)) {
+      if (fault.compareTo(Fault.RECONFIGURATION) < 0 && random.chance(share)) {
         faults.add(fault);
       }
     }
@@ -165,6 +165,23 @@ public record SimulationPlan(
         (10 + random.nextInt(290)) * MILLISECOND,
         faults,
         UNLIMITED);
+  }
+
+  /**
+   * Returns a copy in which the configuration changes during the run. Each of the faults that
+   * follow {@link Fault#RECONFIGURATION} is added in half of the runs.
+   */
+  public SimulationPlan withReconfiguration() {
+    final Set<Fault> more = EnumSet.of(Fault.RECONFIGURATION);
+    more.addAll(faults);
+    for (final Fault fault : Fault.values()) {
+      // The name selects the runs, so that a new fault does not change the selection of another.
+      if (fault.compareTo(Fault.RECONFIGURATION) > 0
+          && (SeededRandom.mix(seed * 109 + fault.name().hashCode()) & 1) == 0) {
+        more.add(fault);
+      }
+    }
+    return withFaults(more);
   }
 
   /** Returns the settings of a node's replica. */

@@ -1,0 +1,36 @@
+package io.synod.verification.workload;
+
+import io.synod.testkit.SimulationResult;
+import io.synod.testkit.internal.simulation.SimulationRun;
+
+/** The simulation of one seed in which the configuration changes, with disks in memory. */
+public final class ReconfigurationRun {
+  /** One in this many seeds of a campaign changes the configuration. */
+  private static final int SHARE = 3;
+
+  private final long seed;
+
+  /** Selects the run of a seed. */
+  public ReconfigurationRun(final long seed) {
+    this.seed = seed;
+  }
+
+  /** Prepares the run of a seed. */
+  public static SimulationRun of(final long seed) {
+    return new SimulationRun(StandardWorkload.plan(seed).withReconfiguration());
+  }
+
+  /** Returns true if a campaign runs a seed with changes of the configuration. */
+  public static boolean isInCampaign(final long seed) {
+    return seed % SHARE == 0;
+  }
+
+  /**
+   * Runs the simulation and its checkers.
+   *
+   * @throws SimulationFailure if a checker finds a violation.
+   */
+  public SimulationResult run() {
+    return of(seed).run();
+  }
+}
