@@ -28,7 +28,9 @@
     </composite>
     <composite name="FrameHeader" description="Checksum and cluster id of the message">
       <type name="checksum" primitiveType="int32" description="CRC32C of all other bytes of the message; at this offset in every version, as in peer messages"/>
-      <type name="reserved" primitiveType="int32" description="0"/>
+      <type name="groupId" primitiveType="uint8" description="Paxos group within the cluster. There is only group 0; messages of other groups are dropped"/>
+      <type name="reserved1" primitiveType="uint8" description="0; readers ignore it"/>
+      <type name="reserved2" primitiveType="uint16" description="0; readers ignore it"/>
       <type name="clusterId" primitiveType="int64" description="Cluster that the message is meant for"/>
     </composite>
     <enum name="Durability" encodingType="uint8">
@@ -50,7 +52,7 @@
       <validValue name="COMMAND" description="Replies to the commands in one instance">0</validValue>
       <validValue name="QUERY" description="Query results as of the last applied instance">1</validValue>
       <validValue name="REJECTED_QUERY" description="Rejected queries; the payload is the reason as text">2</validValue>
-      <validValue name="REJECTED_COMMAND" description="Unauthorised commands, which are never applied; the payload is the reason as text">3</validValue>
+      <validValue name="REJECTED_COMMAND" description="Commands that are unauthorised or exceed a lowered limit, which are never applied; the payload is the reason as text">3</validValue>
       <validValue name="EVICTED_COMMAND" description="Commands that were processed earlier and whose replies are no longer cached; no payload">4</validValue>
     </enum>
     <enum name="QueryConsistency" encodingType="uint8">
@@ -129,7 +131,7 @@
     <field name="sessionId" id="1" type="int64" description="The client's session"/>
     <field name="instance" id="2" type="int64" description="Instance that holds the commands"/>
     <field name="replyCount" id="3" type="int32" description="Entries that follow, from 1"/>
-    <field name="durability" id="4" type="Durability" description="Level at which the instance was chosen"/>
+    <field name="durability" id="4" type="Durability" description="Agreed level of the cluster, which the instance has reached"/>
     <field name="kind" id="5" type="ReplyKind" description="Kind of the replies"/>
     <field name="reserved2" id="6" type="uint16" description="0"/>
   </sbe:message>

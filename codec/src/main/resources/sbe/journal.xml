@@ -3,6 +3,7 @@
   The records of a node's journal. Every record starts with the Record composite. It holds the checksums of the header and
   the body, and enough of the preceding state to identify a corrupt predecessor. The body of a Vote or Learned record is the
   value, and the body of a SegmentHeader is its remaining fields. A body has no length prefix: see Record.bodyLength.
+  Fields that a later version appends to a block are the start of the body, and precede the value.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.synod.codec.internal.journal"

@@ -39,7 +39,7 @@
       <validValue name="TIME" description="Advances cluster time to the batch's time, so that a due timer fires">5</validValue>
       <validValue name="SESSION_KEEP_ALIVE" description="The client is alive or has reconnected, with a SessionEvent">7</validValue>
       <validValue name="SESSION_EXPIRE" description="Ends a session if it has been silent for its timeout, with a SessionEvent">8</validValue>
-      <validValue name="REJECTED_COMMAND" description="An unauthorised command, with its Origin. It consumes its sequence number but is not applied. The payload is the reason as text">9</validValue>
+      <validValue name="REJECTED_COMMAND" description="A command that is unauthorised or exceeds a lowered limit, with its Origin. It consumes its sequence number but is not applied. The payload is the reason as text">9</validValue>
     </enum>
   </types>
 

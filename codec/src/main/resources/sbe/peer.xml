@@ -36,8 +36,8 @@
       <type name="clusterId" primitiveType="int64" description="Cluster that the sender belongs to"/>
       <type name="incarnation" primitiveType="int64" description="Incarnation of the sender, which increases with every restart"/>
       <type name="nodeId" primitiveType="uint16" description="Id of the sender"/>
-      <ref name="durability" type="Durability" description="Durability level of the sender"/>
-      <type name="reserved1" primitiveType="uint8" description="0"/>
+      <ref name="durability" type="Durability" description="Level at which the sender stores its votes, which may be stronger than the agreed one"/>
+      <type name="groupId" primitiveType="uint8" description="Paxos group within the cluster. There is only group 0; messages of other groups are dropped"/>
       <type name="fingerprint" primitiveType="int32" description="Checksum of the application name and of the settings with which the cluster was bootstrapped"/>
     </composite>
     <enum name="RangeState" encodingType="uint8">

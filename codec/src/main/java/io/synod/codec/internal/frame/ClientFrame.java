@@ -17,6 +17,8 @@ public final class ClientFrame {
   private static final int DATA_LENGTH_BYTES = 4;
   private static final int CLUSTER_OFFSET =
       MessageHeaderDecoder.ENCODED_LENGTH + FrameHeaderDecoder.clusterIdEncodingOffset();
+  private static final int GROUP_OFFSET =
+      MessageHeaderDecoder.ENCODED_LENGTH + FrameHeaderDecoder.groupIdEncodingOffset();
   private static final int MIN_LENGTH =
       MessageHeaderDecoder.ENCODED_LENGTH + FrameHeaderDecoder.ENCODED_LENGTH;
 
@@ -45,6 +47,9 @@ public final class ClientFrame {
     end = offset + length;
     if (header.schemaId() != CommandsDecoder.SCHEMA_ID) {
       return DropReason.MALFORMED;
+    }
+    if (buffer.getByte(offset + GROUP_OFFSET) != 0) {
+      return DropReason.FOREIGN_GROUP;
     }
     return header.version() < OLDEST_VERSION ? DropReason.UNSUPPORTED_VERSION : null;
   }

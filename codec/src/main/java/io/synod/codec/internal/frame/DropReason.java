@@ -12,13 +12,17 @@ public enum DropReason {
   REPLAYED,
   /** The message is truncated, is too long or has invalid field values. */
   MALFORMED,
-  /** This build does not support the message's schema version. */
+  /** The message's schema version is older than this build supports. */
   UNSUPPORTED_VERSION,
+  /** The message has a type that a later version has added. */
+  UNKNOWN_TYPE,
   /** The message belongs to another cluster. */
   FOREIGN_CLUSTER,
+  /** The message belongs to a Paxos group other than 0. */
+  FOREIGN_GROUP,
   /** The sender has a different configuration of this cluster. */
   FOREIGN_CONFIGURATION,
-  /** The sender has a different durability level. */
+  /** The sender's durability level does not satisfy the agreed one. */
   OTHER_DURABILITY,
   /** The sender is not the member that the receiving endpoint is assigned to. */
   UNKNOWN_SENDER;

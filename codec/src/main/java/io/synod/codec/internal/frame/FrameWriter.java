@@ -11,8 +11,8 @@ import org.agrona.MutableDirectBuffer;
  * ClientFrame} verifies them.
  */
 public final class FrameWriter {
-  private static final int RESERVED_OFFSET =
-      MessageHeaderDecoder.ENCODED_LENGTH + FrameHeaderEncoder.reservedEncodingOffset();
+  private static final int GROUP_OFFSET =
+      MessageHeaderDecoder.ENCODED_LENGTH + FrameHeaderEncoder.groupIdEncodingOffset();
   private static final int CLUSTER_OFFSET =
       MessageHeaderDecoder.ENCODED_LENGTH + FrameHeaderEncoder.clusterIdEncodingOffset();
 
@@ -36,7 +36,8 @@ public final class FrameWriter {
       final DirectBuffer rest,
       final int restOffset,
       final int restLength) {
-    head.putInt(offset + RESERVED_OFFSET, 0);
+    // This writes group 0 and the reserved bytes.
+    head.putInt(offset + GROUP_OFFSET, 0);
     head.putLong(offset + CLUSTER_OFFSET, clusterId, ByteOrder.LITTLE_ENDIAN);
     checksum.seal(head, offset, length, rest, restOffset, restLength);
   }

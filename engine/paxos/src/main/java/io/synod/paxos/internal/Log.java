@@ -1,5 +1,6 @@
 package io.synod.paxos.internal;
 
+import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 
 /**
@@ -32,6 +33,7 @@ final class Log {
   private long highestRecorded = Ballot.NONE;
 
   private Configuration configuration;
+  private Consumer<Configuration> sealCheck;
 
   /** The seal's implicit promise not to vote in any earlier configuration. */
   private long sealedBallot;
@@ -96,9 +98,17 @@ final class Log {
     return configuration;
   }
 
+  /** See {@link Replica#sealCheck}. */
+  void sealCheck(final Consumer<Configuration> check) {
+    sealCheck = check;
+  }
+
   /** Makes a chosen configuration effective, unless it or a later one already is. */
   void seal(final Configuration next) {
     if (next.number() > configuration.number()) {
+      if (sealCheck != null) {
+        sealCheck.accept(next);
+      }
       store.seal(next);
       configuration = next;
       sealedBallot = Ballot.floor(next.number());

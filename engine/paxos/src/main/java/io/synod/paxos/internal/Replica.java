@@ -1,6 +1,7 @@
 package io.synod.paxos.internal;
 
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.agrona.DirectBuffer;
 
@@ -332,6 +333,14 @@ public final class Replica implements PeerHandler {
    */
   public int changeSuccessor() {
     return leader.successor();
+  }
+
+  /**
+   * Sets a check that sees each chosen configuration before it is sealed. If the check throws, the
+   * node must stop, and meets the same configuration again after a restart.
+   */
+  public void sealCheck(final Consumer<Configuration> check) {
+    log.sealCheck(check);
   }
 
   /** Returns the effective configuration, which is the newest one in this node's chosen prefix. */

@@ -42,8 +42,8 @@ final class WireMutants {
           mutant("long value dropped", "an intact message is accepted")
               .edit(
                   "PeerDecoder",
-                  "tailLength <= maxValueBytes",
-                  "tailLength <= maxValueBytes / 600"),
+                  "valueLength <= maxValueBytes",
+                  "valueLength <= maxValueBytes / 600"),
           mutant("ranges of a promise left out", "phase 1 reports every vote")
               .edit(
                   "PeerDecoder",

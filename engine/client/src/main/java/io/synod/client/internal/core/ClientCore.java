@@ -365,7 +365,9 @@ public final class ClientCore {
       if (isClosed || !commands.isInFlight(sequence)) {
         return;
       }
-      final String description = reason + ": " + text;
+      // A command that exceeds a lowered limit is rejected through the log, and its text says so.
+      final String description =
+          text.startsWith(RejectCode.TOO_LONG + ": ") ? text : reason + ": " + text;
       if (reason != RejectCode.NOT_AUTHORISED) {
         // The log has no entry for this sequence, so later commands would wait at the gap for ever.
         // The outcome stays unknown, because a leader with another limit may have applied it.

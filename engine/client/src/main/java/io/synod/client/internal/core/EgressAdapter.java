@@ -156,18 +156,23 @@ public final class EgressAdapter {
         || rejected.wrapAndApplyHeader(buffer, offset, frame.header()).clientId() != clientId) {
       return false;
     }
-    final short raw = rejected.reasonRaw();
-    for (final RejectCode reason : RejectCode.values()) {
-      if (reason.value() == raw) {
-        if (rejected.sequence() == 0) {
-          handler.onRejected(streamId, rejected.epoch(), reason, rejected.text());
-        } else {
-          handler.onCommandRejected(rejected.sequence(), reason, rejected.text());
-        }
-        return true;
+    final RejectCode reason = rejectCode(rejected.reasonRaw());
+    if (rejected.sequence() == 0) {
+      handler.onRejected(streamId, rejected.epoch(), reason, rejected.text());
+    } else {
+      handler.onCommandRejected(rejected.sequence(), reason, rejected.text());
+    }
+    return true;
+  }
+
+  /** A later version may add codes. The client then reports the text and tries again. */
+  private static RejectCode rejectCode(final short raw) {
+    for (final RejectCode code : RejectCode.values()) {
+      if (code.value() == raw) {
+        return code;
       }
     }
-    return false;
+    return RejectCode.NULL_VAL;
   }
 
   private boolean onChallenge(final DirectBuffer buffer, final int offset) {

@@ -36,6 +36,9 @@ public final class ReplyReader {
     final long instance = replies.instance();
     final int count = replies.replyCount();
     final short kind = replies.kindRaw();
+    if (kind > ReplyKind.EVICTED_COMMAND.value()) {
+      return false;
+    }
     final int end = offset + length;
     int at = replies.limit();
     RuntimeException failure = null;

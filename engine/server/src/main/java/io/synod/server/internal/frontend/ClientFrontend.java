@@ -1,6 +1,8 @@
 package io.synod.server.internal.frontend;
 
+import io.synod.codec.internal.client.Durability;
 import io.synod.paxos.internal.Ballot;
+import io.synod.paxos.internal.ClusterTerms;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.latency.CommitTracer;
 import io.synod.server.internal.rsm.CommandApplier;
@@ -175,6 +177,17 @@ public final class ClientFrontend implements AutoCloseable {
       work += connections.sweep(nowNs, stallNs) + expiry.doWork(nowNs);
     }
     return work;
+  }
+
+  /**
+   * Adopts the terms of the effective configuration. A change ends the leadership, so clients with
+   * a session connect again and learn the new terms.
+   */
+  public void onTerms(final ClusterTerms terms) {
+    final Durability level = Durability.valueOf(terms.durability().name());
+    control.onTerms(terms.maxCommandLength(), level);
+    batcher.durability(level);
+    ingress.maxCommandLength(terms.maxCommandLength());
   }
 
   /** Starts to admit clients with sessions. */

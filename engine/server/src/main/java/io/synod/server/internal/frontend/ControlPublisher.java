@@ -31,8 +31,8 @@ final class ControlPublisher {
   private final Int2ObjectHashMap<String> memberEndpoints = new Int2ObjectHashMap<>();
   private final FrontendCounts counts;
   private final int nodeId;
-  private final int maxCommandLength;
-  private final Durability durability;
+  private int maxCommandLength;
+  private Durability durability;
 
   ControlPublisher(final NodeConfig config, final FrontendCounts counts) {
     this.counts = counts;
@@ -42,6 +42,12 @@ final class ControlPublisher {
     for (final ClusterMember each : config.clusterMembers()) {
       memberEndpoints.put(each.member().id(), each.endpoint().toString());
     }
+  }
+
+  /** Sets the agreed terms that a client learns when it connects. */
+  void onTerms(final int commandLength, final Durability level) {
+    maxCommandLength = commandLength;
+    durability = level;
   }
 
   /** Converts an application's text to US-ASCII and truncates it, so that it can be sent. */

@@ -21,7 +21,9 @@ public final class FrontendCounts {
   public long malformed;
   public long corrupted;
   public long forged;
+  public long unknownType;
   public long foreignCluster;
+  public long foreignGroup;
   public long unknownSession;
   public long evicted;
   public long timeouts;
@@ -54,12 +56,14 @@ public final class FrontendCounts {
     metrics.register(Metric.CLIENT_MESSAGES_DROPPED, "malformed", () -> malformed);
     metrics.register(Metric.CLIENT_MESSAGES_DROPPED, "corrupted", () -> corrupted);
     metrics.register(Metric.CLIENT_MESSAGES_DROPPED, "forged", () -> forged);
+    metrics.register(Metric.CLIENT_MESSAGES_DROPPED, "unknown_type", () -> unknownType);
     metrics.register(Metric.CLIENT_MESSAGES_DROPPED, "foreign_cluster", () -> foreignCluster);
+    metrics.register(Metric.CLIENT_MESSAGES_DROPPED, "foreign_group", () -> foreignGroup);
     metrics.register(Metric.CLIENT_MESSAGES_DROPPED, "unknown_session", () -> unknownSession);
   }
 
-  /** Returns the number of messages that were dropped because they were invalid. */
+  /** Returns the number of messages that were dropped because they were not understood. */
   public long corrupt() {
-    return malformed + corrupted + forged + foreignCluster;
+    return malformed + corrupted + forged + unknownType + foreignCluster + foreignGroup;
   }
 }

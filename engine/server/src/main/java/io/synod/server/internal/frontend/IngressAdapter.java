@@ -58,7 +58,11 @@ final class IngressAdapter {
   private final SignatureCheck signatures;
 
   private final long clusterId;
-  private final int maxCommandLength;
+
+  /** The longest command that this node's buffers hold, and that any client was ever allowed. */
+  private final int commandCapacity;
+
+  private int maxCommandLength;
   private long backPressuredSessionId;
 
   IngressAdapter(
@@ -85,7 +89,15 @@ final class IngressAdapter {
     signatures =
         config.keys() == null ? null : new SignatureCheck(config.keys(), config.clusterId());
     clusterId = config.clusterId();
-    maxCommandLength = config.maxCommandLength();
+    commandCapacity = config.maxCommandLength();
+    maxCommandLength = commandCapacity;
+  }
+
+  /** Sets the agreed limit on commands and queries, in bytes. */
+  void maxCommandLength(final int length) {
+    maxCommandLength = length;
+    authoriser.maxCommandLength(length);
+    queryApplier.maxQueryLength(length);
   }
 
   void beginPoll() {
@@ -167,6 +179,10 @@ final class IngressAdapter {
       connections.onStreamEnded(stream);
       return true;
     }
+    if (reason == DropReason.FOREIGN_GROUP) {
+      counts.foreignGroup++;
+      return true;
+    }
     if (reason != null) {
       return dropMalformed();
     }
@@ -183,7 +199,7 @@ final class IngressAdapter {
       case ConnectDecoder.TEMPLATE_ID -> onConnect(stream, buffer, offset);
       case KeepAliveDecoder.TEMPLATE_ID -> onKeepAlive(stream, buffer, offset);
       case DisconnectDecoder.TEMPLATE_ID -> onDisconnect(stream, buffer, offset);
-      default -> dropMalformed();
+      default -> dropUnknownType();
     };
   }
 
@@ -195,6 +211,11 @@ final class IngressAdapter {
     commands.wrapAndApplyHeader(buffer, offset, frame.header());
     if (!run.wrap(buffer, commands.limit(), offset + length, maxCommandLength)) {
       return dropMalformed();
+    }
+    // A client resends its in-flight commands even if the limit has been lowered meanwhile.
+    final boolean isOverLimit = run.hasOversized();
+    if (isOverLimit) {
+      run.wrap(buffer, commands.limit(), offset + length, commandCapacity);
     }
     final ClientConnection connection = connectionOf(commands.sessionId(), stream);
     if (connection == null) {
@@ -220,7 +241,10 @@ final class IngressAdapter {
           || backPressure(connection);
     }
     final long first = run.sequence();
-    final boolean isAccepted = authoriser.offerCommands(connection, run);
+    final boolean isAccepted =
+        isOverLimit
+            ? authoriser.offerEach(connection, run)
+            : authoriser.offerCommands(connection, run);
     counts.commands += run.sequence() - first;
     if (!isAccepted) {
       connection.onCommandsAccepted(run.sequence() - 1);
@@ -361,6 +385,11 @@ final class IngressAdapter {
       return null;
     }
     return connection;
+  }
+
+  private boolean dropUnknownType() {
+    counts.unknownType++;
+    return true;
   }
 
   private boolean dropMalformed() {

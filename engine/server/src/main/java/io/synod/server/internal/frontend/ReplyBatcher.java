@@ -30,7 +30,7 @@ final class ReplyBatcher implements ReplySink, QueryApplier.Sink {
   private final CachedNanoClock clock;
   private final CommitTracer tracer;
   private final FrontendCounts counts;
-  private final Durability durability;
+
   private final ReplyBuilder batch;
 
   /** The recipient of the current batch, or null if there is no batch. */
@@ -39,6 +39,7 @@ final class ReplyBatcher implements ReplySink, QueryApplier.Sink {
   private long batchInstance;
   private ReplyKind batchKind = ReplyKind.COMMAND;
   private long firstNumber;
+  private Durability durability;
 
   ReplyBatcher(
       final NodeConfig config,
@@ -116,6 +117,14 @@ final class ReplyBatcher implements ReplySink, QueryApplier.Sink {
       begin(connection, instance, kind);
     }
     append(number, buffer, 0, length);
+  }
+
+  /**
+   * Sets the agreed level, which all further replies state. After the level is raised, this is also
+   * true of earlier instances: a quorum has synced them when it sealed the change.
+   */
+  void durability(final Durability level) {
+    durability = level;
   }
 
   /** Sends the current batch, if there is one. */

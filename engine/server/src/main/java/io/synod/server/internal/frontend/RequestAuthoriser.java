@@ -6,13 +6,17 @@ import io.synod.server.internal.rsm.CommandProposer;
 import io.synod.server.internal.rsm.CommandRun;
 import java.util.function.Consumer;
 
-/** Asks the application's {@link Authoriser}, if there is one, about each command and query. */
+/**
+ * Asks the application's {@link Authoriser}, if there is one, about each command and query. It also
+ * rejects the commands that exceed a lowered limit.
+ */
 final class RequestAuthoriser {
   private final Authoriser authoriser;
   private final CommandProposer proposer;
   private final FrontendCounts counts;
   private final Consumer<String> warnings;
   private boolean isFailureLogged;
+  private int maxCommandLength = Integer.MAX_VALUE;
 
   /** Creates an instance. If {@code authoriser} is null, every request is allowed. */
   RequestAuthoriser(
@@ -36,14 +40,29 @@ final class RequestAuthoriser {
     if (authoriser == null) {
       return proposer.offer(run);
     }
+    return offerEach(connection, run);
+  }
+
+  /**
+   * Like {@link #offerCommands}, but also rejects the commands that exceed the agreed limit. If
+   * such a command was applied before the limit was lowered, its rejection is a duplicate in the
+   * log, and the client gets the first reply.
+   */
+  boolean offerEach(final ClientConnection connection, final CommandRun run) {
     while (!run.isEmpty()) {
-      final String reason = check(Authoriser.Operation.COMMAND, connection.principal(), run);
+      final boolean isTooLong = run.length() > maxCommandLength;
+      final String reason = isTooLong ? tooLong(run) : checkCommand(connection.principal(), run);
       if (!(reason == null ? proposer.offerNext(run) : proposer.rejectNext(run, reason))) {
         return false;
       }
-      counts.authorisationFailures += reason == null ? 0 : 1;
+      counts.authorisationFailures += reason == null || isTooLong ? 0 : 1;
     }
     return true;
+  }
+
+  /** Sets the agreed limit on commands, in bytes. */
+  void maxCommandLength(final int length) {
+    maxCommandLength = length;
   }
 
   /** Returns the reason why the next query of a run is forbidden, or null if it is allowed. */
@@ -55,6 +74,18 @@ final class RequestAuthoriser {
     }
     counts.authorisationFailures++;
     return RejectCode.NOT_AUTHORISED + ": " + ControlPublisher.sanitise(reason);
+  }
+
+  private String checkCommand(final String principal, final CommandRun run) {
+    return authoriser != null ? check(Authoriser.Operation.COMMAND, principal, run) : null;
+  }
+
+  private String tooLong(final CommandRun run) {
+    return RejectCode.TOO_LONG
+        + ": length="
+        + run.length()
+        + " max.command.length="
+        + maxCommandLength;
   }
 
   private String check(

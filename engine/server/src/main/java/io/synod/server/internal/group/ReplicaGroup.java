@@ -78,6 +78,7 @@ public final class ReplicaGroup implements AutoCloseable {
   private final PeerDecoder decoder;
   private final PeerSelection peerSelection;
   private final ApplicationCheck applicationCheck;
+  private final TermsCheck termsCheck;
   private final ReplicaMetrics replicaMetrics;
   private long peerDivergedInstance;
 
@@ -103,6 +104,8 @@ public final class ReplicaGroup implements AutoCloseable {
     replica =
         new Replica(
             group.replica(), encoder, store, interceptor.replica(listener), env.random(), tracer);
+    termsCheck = new TermsCheck(config.nodeId(), config.capabilities());
+    replica.sealCheck(termsCheck::checkFormat);
     frontend = new ClientFrontend(config, clients, tracer, log::onWarning);
     applier =
         new CommandApplier(
@@ -114,8 +117,9 @@ public final class ReplicaGroup implements AutoCloseable {
     peerClocks = new PeerClocks(members, config.nodeId(), env.wallClock(), env.clock(), encoder);
     final long maxSkewNs = TimeUnit.MILLISECONDS.toNanos(config.maxClockSkewMs());
     clusterClock = new ClusterClock(peerClocks, maxSkewNs, applier::clusterTimeNs, log::onWarning);
-    proposer =
-        new CommandProposer(replica, clusterClock, group.batchLength(), config.maxCommandLength());
+    // Every node holds values of the first configuration's length, whatever its own mtu is.
+    final int batchLength = Math.min(group.batchLength(), members.terms().maxValueLength());
+    proposer = new CommandProposer(replica, clusterClock, batchLength, config.maxCommandLength());
     timers = new TimerService(applier.systemState().timers(), proposer, clusterClock);
     snapshots =
         new SnapshotManager(
@@ -286,6 +290,10 @@ public final class ReplicaGroup implements AutoCloseable {
 
   private void onReconfigured() {
     final Configuration latest = replica.latestConfiguration();
+    termsCheck.checkFormat(latest);
+    termsCheck.checkEffective(replica.configuration());
+    decoder.agreedDurability(replica.configuration().terms().durability());
+    frontend.onTerms(replica.configuration().terms());
     encoder.reconfigure(latest);
     decoder.reconfigure(latest);
     clusterClock.reconfigure(latest);

@@ -157,7 +157,7 @@ public final class JournalReader implements AutoCloseable {
         || !value.isBodyIntact()) {
       return false;
     }
-    view.wrap(memory.buffer(), value.bodyOffset(), value.bodyLength());
+    view.wrap(memory.buffer(), value.valueOffset(), value.valueLength());
     return true;
   }
 

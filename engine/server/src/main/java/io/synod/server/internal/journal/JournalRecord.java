@@ -76,19 +76,19 @@ public final class JournalRecord {
     return isIntact;
   }
 
-  /** Returns the buffer that holds the body. */
+  /** Returns the buffer that holds the value. */
   public DirectBuffer buffer() {
     return memory.buffer();
   }
 
-  /** Returns the offset of the body in {@link #buffer()}. */
+  /** Returns the offset of the value in {@link #buffer()}. */
   public int offset() {
-    return view.bodyOffset();
+    return view.valueOffset();
   }
 
-  /** Returns the length of the body in bytes. A value of length 0 is a no-op. */
+  /** Returns the length of the value in bytes. A value of length 0 is a no-op. */
   public int length() {
-    return view.bodyLength();
+    return view.valueLength();
   }
 
   /** Returns the segment file that holds the record. */

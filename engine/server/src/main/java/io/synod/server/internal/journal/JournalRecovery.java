@@ -259,7 +259,7 @@ final class JournalRecovery {
     switch (view.templateId()) {
       case VoteDecoder.TEMPLATE_ID, LearnedDecoder.TEMPLATE_ID -> {
         final long instance = record.instance();
-        checkLength(segment, instance, view.bodyLength());
+        checkLength(segment, instance, view.valueLength());
         if (isBodyIntact && !isOldVote(view.templateId(), instance)) {
           state.repaired(instance);
           recent.put(instance, segmentIndex, view.offset());

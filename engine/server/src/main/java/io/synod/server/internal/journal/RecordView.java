@@ -3,7 +3,6 @@ package io.synod.server.internal.journal;
 import io.synod.codec.internal.journal.MessageHeaderDecoder;
 import io.synod.codec.internal.journal.RecordDecoder;
 import io.synod.codec.internal.journal.SegmentHeaderDecoder;
-import io.synod.codec.internal.journal.VoteDecoder;
 
 /**
  * A flyweight that validates and decodes a record in a mapped segment. Do not use the header before
@@ -36,7 +35,7 @@ final class RecordView {
    *
    * @param limit the end of the readable range.
    * @return false if there is no intact header. The view must then not be used.
-   * @throws JournalException if a newer version of Synod wrote the record.
+   * @throws JournalException if the header is intact but its block length is impossible.
    */
   boolean tryWrap(final SegmentMemory segment, final int at, final int limit) {
     return tryWrap(segment, at, limit, false);
@@ -61,13 +60,14 @@ final class RecordView {
             && record.headerChecksum() != checksum.compute(segment.bytes(), at, CHECKED_LENGTH))) {
       return false;
     }
-    if (header.version() > RecordDecoder.SCHEMA_VERSION
-        || header.blockLength() < VoteDecoder.BLOCK_LENGTH) {
+    final int blockLength = header.blockLength();
+    if (blockLength < RecordDecoder.ENCODED_LENGTH
+        || blockLength - RecordDecoder.ENCODED_LENGTH > length) {
       throw new JournalException(
-          "a newer version of Synod wrote this journal; run that version: recordVersion="
+          "a record of this journal has an unknown layout; run the version of Synod that wrote it: recordVersion="
               + header.version()
-              + " supported="
-              + RecordDecoder.SCHEMA_VERSION);
+              + " blockLength="
+              + blockLength);
     }
     memory = segment;
     offset = at;
@@ -96,8 +96,8 @@ final class RecordView {
         .wrap(
             memory.buffer(),
             offset + MESSAGE_HEADER_LENGTH,
-            SegmentHeaderDecoder.BLOCK_LENGTH,
-            SegmentHeaderDecoder.SCHEMA_VERSION);
+            header.blockLength(),
+            header.version());
   }
 
   int offset() {
@@ -110,6 +110,15 @@ final class RecordView {
 
   int bodyLength() {
     return record.bodyLength();
+  }
+
+  /** Returns the offset of the value, which follows any fields that a later version has added. */
+  int valueOffset() {
+    return offset + MESSAGE_HEADER_LENGTH + header.blockLength();
+  }
+
+  int valueLength() {
+    return limit() - valueOffset();
   }
 
   /** Returns the offset at which the record ends, exclusive. */

@@ -108,7 +108,7 @@ final class SegmentReader {
         || !record.isBodyIntact()) {
       return VoteStore.FAULTY;
     }
-    view.wrap(memory.buffer(), record.bodyOffset(), record.bodyLength());
+    view.wrap(memory.buffer(), record.valueOffset(), record.valueLength());
     return record.record().ballot();
   }
 

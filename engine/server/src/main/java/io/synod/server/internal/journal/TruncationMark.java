@@ -29,10 +29,12 @@ record TruncationMark(long firstSegment, long firstRecord, long through, long pr
 
   private static final String NEW_FILE_NAME = "truncated.new";
   private static final int MAX_LENGTH = 1024;
+
+  /** A later version may append further pairs, which are ignored. */
   private static final Pattern TEXT =
       Pattern.compile(
           "(firstSegment=(\\d{1,18}) firstRecord=(\\d{1,18}) through=(\\d{1,18})"
-              + " promised=(\\d{1,19})) crc32c=([0-9a-f]{8})\n");
+              + " promised=(\\d{1,19})(?: \\w+=\\S*)*) crc32c=([0-9a-f]{8})\n");
 
   /** Whether compaction has deleted the segment that the manifest names as synced. */
   boolean isBehind(final NodeManifest manifest) {

@@ -104,7 +104,7 @@ public enum Metric {
       NONE,
       "Messages from other nodes that failed validation.",
       "reason",
-      "corrupted forged replayed malformed unsupported_version foreign_cluster foreign_configuration other_durability unknown_sender"),
+      "corrupted forged replayed malformed unsupported_version unknown_type foreign_cluster foreign_group foreign_configuration other_durability unknown_sender"),
   PEER_SEND_FAILURES(
       COUNTER,
       NONE,
@@ -157,7 +157,7 @@ public enum Metric {
       NONE,
       "Messages from clients that failed validation. Replayed messages count as forged.",
       "reason",
-      "malformed corrupted forged foreign_cluster unknown_session"),
+      "malformed corrupted forged unknown_type foreign_cluster foreign_group unknown_session"),
   COMMANDS_RECEIVED(COUNTER, NONE, "Commands that this node accepted from clients."),
   COMMANDS_RECEIVED_BYTES(
       COUNTER, BYTES, "Size of the commands that this node accepted from clients."),

@@ -16,6 +16,9 @@ import org.agrona.DirectBuffer;
  * Every length is checked before the bytes that it describes are read.
  */
 public final class BatchReader {
+  /** The oldest supported schema version. */
+  private static final int OLDEST_VERSION = 4;
+
   private final MessageHeaderDecoder header = new MessageHeaderDecoder();
   private final BatchDecoder batch = new BatchDecoder();
   private final EntryDecoder entry = new EntryDecoder();
@@ -61,13 +64,14 @@ public final class BatchReader {
         "templateId",
         header.templateId());
     require(
-        header.version() == BatchDecoder.SCHEMA_VERSION,
+        header.version() >= OLDEST_VERSION,
         instance,
         "unknown version",
         "version",
         header.version());
     require(
-        header.blockLength() == BatchDecoder.BLOCK_LENGTH,
+        header.blockLength() >= BatchDecoder.BLOCK_LENGTH
+            && header.blockLength() <= length - MessageHeaderDecoder.ENCODED_LENGTH,
         instance,
         "unexpected block length",
         "blockLength",
@@ -83,7 +87,8 @@ public final class BatchReader {
     require(entryCount >= 1, instance, "the batch has no entries", "entryCount", entryCount);
     final long clusterTimeNs = batch.clusterTimeNs();
     final int end = offset + length;
-    int at = offset + BatchBuilder.HEADER_LENGTH;
+    // A later version may have a longer block.
+    int at = batch.limit();
     hasOrigin = false;
     for (int i = 0; i < entryCount; i++) {
       at = readEntry(instance, clusterTimeNs, i, buffer, at, end, handler);

@@ -71,9 +71,10 @@ public final class QueryApplier {
   private final Replica replica;
   private final NanoClock clock;
   private final BooleanSupplier isSnapshotInProgress;
-  private final int maxQueryLength;
+  private final int queryCapacity;
   private final QueryInvoker invoker;
   private final ControlledMessageHandler waitingHandler = this::onWaiting;
+  private int maxQueryLength;
   private OneToOneRingBuffer waiting;
 
   /** Stale queries need no leader, so they must not wait behind unconfirmed queries. */
@@ -123,7 +124,13 @@ public final class QueryApplier {
     this.clock = clock;
     this.isSnapshotInProgress = isSnapshotInProgress;
     this.maxQueryLength = maxQueryLength;
+    queryCapacity = maxQueryLength;
     invoker = new QueryInvoker(stateMachine, maxReplyLength);
+  }
+
+  /** Sets the agreed limit on queries, in bytes. It cannot exceed the constructor's limit. */
+  public void maxQueryLength(final int length) {
+    maxQueryLength = Math.min(length, queryCapacity);
   }
 
   /**
@@ -263,12 +270,12 @@ public final class QueryApplier {
   }
 
   private OneToOneRingBuffer waiting() {
-    waiting = waiting == null ? ring(PAYLOAD_OFFSET + maxQueryLength) : waiting;
+    waiting = waiting == null ? ring(PAYLOAD_OFFSET + queryCapacity) : waiting;
     return waiting;
   }
 
   private OneToOneRingBuffer waitingStale() {
-    waitingStale = waitingStale == null ? ring(PAYLOAD_OFFSET + maxQueryLength) : waitingStale;
+    waitingStale = waitingStale == null ? ring(PAYLOAD_OFFSET + queryCapacity) : waitingStale;
     return waitingStale;
   }
 

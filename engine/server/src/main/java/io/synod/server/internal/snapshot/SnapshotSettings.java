@@ -41,7 +41,8 @@ public record SnapshotSettings(
         config.snapshotIntervalEntries(),
         config.snapshotIntervalMs() * 1_000_000,
         PART_LENGTH,
-        Math.min(CHUNK_LENGTH, config.maxValueLength()),
+        // The receiver's buffers may be shorter than this node's, but not than the first terms.
+        Math.min(CHUNK_LENGTH, config.configuration().terms().maxValueLength()),
         RETRY_NS,
         config.diskReserveBytes(),
         config.applicationName());

@@ -3,7 +3,6 @@ package io.synod.server.internal.transport;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.codec.internal.frame.DropReason;
 import io.synod.codec.internal.peer.Durability;
-import io.synod.codec.internal.peer.MessageHeaderDecoder;
 import io.synod.server.internal.config.ClusterMember;
 import io.synod.server.internal.runtime.ErrorLog;
 import io.synod.server.internal.wire.DecoderListener;
@@ -62,12 +61,15 @@ final class ArrivalCounter implements DecoderListener {
           case REPLAYED -> "dropped a replayed message: identify the sender";
           case MALFORMED -> "dropped a malformed message";
           case UNSUPPORTED_VERSION ->
-              String.format(
-                  Locale.ROOT,
-                  "dropped a message of schema version %d, because this build reads version"
-                      + " %d: upgrade the older node",
-                  found,
-                  MessageHeaderDecoder.SCHEMA_VERSION);
+              "dropped a message of schema version "
+                  + found
+                  + ", which this build no longer reads: upgrade that node";
+          case UNKNOWN_TYPE ->
+              "ignored a message of type "
+                  + found
+                  + ", which only a newer build knows; this is expected during an upgrade";
+          case FOREIGN_GROUP ->
+              "dropped a message for group " + found + ", which this node does not run";
           case FOREIGN_CLUSTER ->
               String.format(
                   Locale.ROOT,
@@ -80,12 +82,9 @@ final class ArrivalCounter implements DecoderListener {
                   + " lease.drift.percent and max.command.length (and mtu, if it is larger than"
                   + " that) must be the same on every node; never lower max.command.length";
           case OTHER_DURABILITY ->
-              String.format(
-                  Locale.ROOT,
-                  "dropped a message from a node with durability=%s, this node's is %s: use"
-                      + " the same level on every node",
-                  level(found),
-                  settings.durability());
+              "dropped a message from a node with durability="
+                  + level(found)
+                  + ", which does not satisfy the agreed level: restart that node";
           case UNKNOWN_SENDER ->
               String.format(
                   Locale.ROOT,

@@ -15,10 +15,8 @@ final class PeerAdapter implements AutoCloseable {
   /** Catch-up traffic must not delay the other streams. */
   private static final int BULK_FRAGMENT_LIMIT = 16;
 
-  private static final int MISMATCHED_HEARTBEATS = 3;
-
   private final PeerReceiver[] receivers;
-  private final TransportSettings settings;
+
   private final ErrorLog listener;
   private final TransportCounts counts;
   private final long pollIntervalNs;
@@ -27,7 +25,7 @@ final class PeerAdapter implements AutoCloseable {
 
   PeerAdapter(final AeronRuntime runtime, final TransportCounts counts, final ErrorLog listener) {
     final TransportSettings settings = runtime.settings();
-    this.settings = settings;
+
     final PeerChannels channels = new PeerChannels(settings, runtime.socketBufferBytes());
     this.listener = listener;
     this.counts = counts;
@@ -53,8 +51,6 @@ final class PeerAdapter implements AutoCloseable {
   /**
    * Delivers a bounded number of received fragments to the decoder, and returns their number. An
    * exception from a message handler is rethrown.
-   *
-   * @throws TransportException if the cluster's leader has a different durability level.
    */
   int poll(final PeerDecoder decoder) {
     int fragments = 0;
@@ -67,7 +63,7 @@ final class PeerAdapter implements AutoCloseable {
     for (final PeerReceiver receiver : receivers) {
       fragments += receiver.pollBulk(decoder, BULK_FRAGMENT_LIMIT);
     }
-    checkDurability(decoder);
+
     return fragments;
   }
 
@@ -97,23 +93,5 @@ final class PeerAdapter implements AutoCloseable {
   @Override
   public void close() {
     CloseHelper.quietCloseAll(receivers);
-  }
-
-  /**
-   * Stops the node if the leader has another durability level. A single heartbeat is not enough,
-   * because it may come from a leader that has since been stopped and reconfigured.
-   */
-  private void checkDurability(final PeerDecoder decoder) {
-    if (decoder.mismatchedHeartbeats() >= MISMATCHED_HEARTBEATS) {
-      throw new TransportException(
-          "node "
-              + decoder.mismatchedLeader()
-              + " leads the cluster at durability="
-              + decoder.mismatchedDurability()
-              + ", but this node is set to durability="
-              + settings.durability()
-              + ": it stops because its votes would not count; use the same level on every"
-              + " node");
-    }
   }
 }

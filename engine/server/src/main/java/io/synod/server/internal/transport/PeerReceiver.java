@@ -30,9 +30,10 @@ final class PeerReceiver implements AutoCloseable {
     guard = runtime.guard();
     senderId = settings.configuration().members().get(senderIndex).id();
     endpoint = channels.endpointOf(senderId);
-    final int longest = settings.longestMessageBytes();
+    final int longest = settings.longestMessageBytes() + MessageKind.MAX_EXTENSION;
     // Control messages are fragmented only on a path with a very small MTU.
-    final int longestControl = MessageKind.MAX_WITHOUT_VALUE + settings.signatureLength();
+    final int longestControl =
+        MessageKind.MAX_WITHOUT_VALUE + MessageKind.MAX_EXTENSION + settings.signatureLength();
     channel = channels.subscription(senderId);
     broadcast = open(senderIndex, PeerStream.BROADCAST, longest);
     control = open(senderIndex, PeerStream.CONTROL, longestControl);

@@ -102,6 +102,12 @@ public enum MessageKind {
           SNAPSHOT_CHUNK.headLength,
           Math.max(ACCEPT.headLength, Math.max(LEARN.headLength, VOTED_VALUE.headLength)));
 
+  /**
+   * The number of bytes by which the next version may lengthen a message. Receivers leave space for
+   * them.
+   */
+  public static final int MAX_EXTENSION = 256;
+
   private static final MessageKind[] BY_TEMPLATE = byTemplate();
 
   private final int templateId;

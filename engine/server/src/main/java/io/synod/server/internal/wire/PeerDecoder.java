@@ -33,6 +33,7 @@ import io.synod.codec.internal.peer.StateHashDecoder;
 import io.synod.codec.internal.peer.VotedValueDecoder;
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.ClockHandler;
+import io.synod.paxos.internal.ClusterTerms;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.ConfigurationCodec;
 import io.synod.paxos.internal.Member;
@@ -51,6 +52,9 @@ import org.agrona.DirectBuffer;
  * verifies the checksum before it trusts any field, and the lengths before it reads the body. A
  * message reaches its handler only if all its fields are valid. Any other message is dropped and
  * reported to the listener. Buffers are valid only during the handler's call.
+ *
+ * <p>A later version may extend a message by SBE's rules. The decoder therefore skips the unknown
+ * end of a block or a group entry, and everything after the last field that it knows.
  */
 public final class PeerDecoder {
   /**
@@ -58,6 +62,9 @@ public final class PeerDecoder {
    * overflow.
    */
   public static final long MAX_INSTANCE = 1L << 56;
+
+  /** The oldest supported schema version. */
+  private static final int OLDEST_VERSION = 1;
 
   private static final int HEADER_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH;
   private static final int MIN_LENGTH = HEADER_LENGTH + SenderDecoder.ENCODED_LENGTH;
@@ -80,7 +87,6 @@ public final class PeerDecoder {
 
   private final SignatureCheck[] signatureChecks = new SignatureCheck[Configuration.MAX_MEMBERS];
   private final int maxValueBytes;
-  private final Durability durability;
 
   private final WireChecksum checksum = new WireChecksum();
   private final MessageHeaderDecoder header = new MessageHeaderDecoder();
@@ -109,10 +115,12 @@ public final class PeerDecoder {
   private final LatestConfigurationDecoder latestConfiguration = new LatestConfigurationDecoder();
   private final VoteRanges ranges = new VoteRanges();
   private ObjIntConsumer<String> foreignHelloHandler = (application, from) -> {};
-  private int mismatchedHeartbeats;
-  private int mismatchedLeader;
-  private Durability mismatchedDurability;
+  private Durability agreedDurability;
   private int latestNumber;
+
+  // The acting block length and schema version of the message that is being decoded.
+  private int blockLength;
+  private int version;
 
   /** Holds a heartbeat's incarnations. It is replaced if the number of members changes. */
   private long[] incarnations = PeerSender.NO_INCARNATIONS;
@@ -130,7 +138,7 @@ public final class PeerDecoder {
     keys = config.keys();
     nodeId = config.nodeId();
 
-    durability = config.durability();
+    agreedDurability = config.durability();
     maxValueBytes = config.maxValueBytes();
     this.handler = handler;
     this.snapshots = snapshots;
@@ -154,6 +162,11 @@ public final class PeerDecoder {
         signatureChecks[peer.slot()] = new SignatureCheck(keys, clusterId);
       }
     }
+  }
+
+  /** Sets the level of the effective configuration. Until then it is this node's own level. */
+  public void agreedDurability(final Durability level) {
+    agreedDurability = level;
   }
 
   /**
@@ -204,20 +217,19 @@ public final class PeerDecoder {
     }
     header.wrap(buffer, offset);
     final MessageKind kind = MessageKind.ofTemplate(header.templateId());
+    blockLength = header.blockLength();
+    version = header.version();
     if (header.schemaId() != MessageHeaderDecoder.SCHEMA_ID) {
       drop(slot, DropReason.MALFORMED);
-    } else if (header.version() != MessageHeaderDecoder.SCHEMA_VERSION) {
-      listener.onDropped(slot, DropReason.UNSUPPORTED_VERSION, header.version());
-    } else if (kind == null
-        || header.blockLength() != kind.blockLength()
-        || !isComplete(kind, buffer, offset, length)) {
+    } else if (version < OLDEST_VERSION) {
+      listener.onDropped(slot, DropReason.UNSUPPORTED_VERSION, version);
+    } else if (kind != null && !isComplete(kind, buffer, offset, length)) {
       drop(slot, DropReason.MALFORMED);
     } else if (isFromPeer(kind, slot, buffer, offset + HEADER_LENGTH)) {
       if (sender.configuration() != latestNumber && kind != MessageKind.LATEST_CONFIGURATION) {
         handler.onOtherConfiguration(nodeIds[slot]);
       }
       if (dispatch(kind, nodeIds[slot], buffer, offset + HEADER_LENGTH)) {
-        mismatchedHeartbeats = kind == MessageKind.HEARTBEAT ? 0 : mismatchedHeartbeats;
         listener.onReceived(kind, length);
         return true;
       }
@@ -250,72 +262,62 @@ public final class PeerDecoder {
     return isValid;
   }
 
-  /** Returns the number of consecutive heartbeats that had a different durability level. */
-  public int mismatchedHeartbeats() {
-    return mismatchedHeartbeats;
-  }
-
-  /** Returns the id of the node that sent the last of the {@link #mismatchedHeartbeats()}. */
-  public int mismatchedLeader() {
-    return mismatchedLeader;
-  }
-
-  /**
-   * Returns the durability level of the last of the {@link #mismatchedHeartbeats()}, or null if
-   * there was none.
-   */
-  public Durability mismatchedDurability() {
-    return mismatchedDurability;
-  }
-
   /** Reports a message that the caller has dropped without decoding it. */
   public void drop(final int slot, final DropReason reason) {
     listener.onDropped(slot, reason, 0);
   }
 
-  /** Returns true if the message's length matches its kind and its group count or value length. */
+  /** Returns true if the message holds its block and the group or value that this build knows. */
   private boolean isComplete(
       final MessageKind kind, final DirectBuffer buffer, final int offset, final int length) {
-    final int tailLength = length - kind.headLength();
-    if (tailLength < 0) {
+    final int extension = blockLength - kind.blockLength();
+    final int tailLength = length - kind.headLength() - extension;
+    if (extension < 0 || tailLength < 0) {
       return false;
     }
-    final int tailHeader = offset + HEADER_LENGTH + kind.blockLength();
+    final int tailHeader = offset + HEADER_LENGTH + blockLength;
     return switch (kind.tail()) {
-      case NONE -> tailLength == 0;
+      case NONE -> true;
       case RANGES -> isGroup(buffer, tailHeader, RANGE_LENGTH, VoteRanges.MAX_PER_PAGE, tailLength);
       case INCARNATIONS ->
           isGroup(buffer, tailHeader, INCARNATION_LENGTH, Configuration.MAX_MEMBERS, tailLength);
-      case VALUE ->
-          tailLength <= maxValueBytes
-              && tailLength == buffer.getInt(tailHeader, ByteOrder.LITTLE_ENDIAN);
+      case VALUE -> isValue(buffer.getInt(tailHeader, ByteOrder.LITTLE_ENDIAN), tailLength);
     };
+  }
+
+  private boolean isValue(final int valueLength, final int available) {
+    return valueLength >= 0 && valueLength <= available && valueLength <= maxValueBytes;
   }
 
   private static boolean isGroup(
       final DirectBuffer buffer,
       final int header,
-      final int entryLength,
+      final int minEntryLength,
       final int maxEntries,
-      final int length) {
-    final int blockLength = buffer.getShort(header, ByteOrder.LITTLE_ENDIAN) & 0xFFFF;
+      final int available) {
+    final int entryLength = buffer.getShort(header, ByteOrder.LITTLE_ENDIAN) & 0xFFFF;
     final int count = buffer.getShort(header + Short.BYTES, ByteOrder.LITTLE_ENDIAN) & 0xFFFF;
-    return blockLength == entryLength && count <= maxEntries && length == count * entryLength;
+    return entryLength >= minEntryLength && count <= maxEntries && count * entryLength <= available;
   }
 
+  /** Checks the sender and the type of a message. The kind is null if the type is unknown. */
   private boolean isFromPeer(
       final MessageKind kind, final int slot, final DirectBuffer buffer, final int body) {
     sender.wrap(buffer, body);
     if (sender.clusterId() != clusterId) {
       listener.onDropped(slot, DropReason.FOREIGN_CLUSTER, sender.clusterId());
+    } else if (sender.groupId() != 0) {
+      listener.onDropped(slot, DropReason.FOREIGN_GROUP, sender.groupId());
     } else if (sender.nodeId() != nodeIds[slot] || nodeIds[slot] == 0) {
       listener.onDropped(slot, DropReason.UNKNOWN_SENDER, sender.nodeId());
     } else if (sender.fingerprint() != fingerprint) {
       onForeignConfiguration(kind, slot, buffer, body);
     } else if (sender.incarnation() < 0 || isInvalidDurability(sender.durabilityRaw())) {
       drop(slot, DropReason.MALFORMED);
-    } else if (sender.durability() != durability) {
-      onOtherDurability(kind, slot);
+    } else if (sender.durability() != agreedDurability && isTooWeak(kind)) {
+      listener.onDropped(slot, DropReason.OTHER_DURABILITY, sender.durabilityRaw());
+    } else if (kind == null) {
+      listener.onDropped(slot, DropReason.UNKNOWN_TYPE, header.templateId());
     } else {
       return true;
     }
@@ -326,7 +328,7 @@ public final class PeerDecoder {
       final MessageKind kind, final int slot, final DirectBuffer buffer, final int body) {
     listener.onDropped(slot, DropReason.FOREIGN_CONFIGURATION, sender.fingerprint());
     if (kind == MessageKind.HELLO) {
-      hello.wrap(buffer, body, HelloDecoder.BLOCK_LENGTH, HelloDecoder.SCHEMA_VERSION);
+      hello.wrap(buffer, body, blockLength, version);
       foreignHelloHandler.accept(hello.application(), nodeIds[slot]);
     }
   }
@@ -336,18 +338,16 @@ public final class PeerDecoder {
   }
 
   /**
-   * Drops a message from a node with another durability level. A leader replies at its own level,
-   * so it must not count votes of another level, and no node helps to elect a leader of another
-   * level. A running cluster continues. The node that receives mismatched heartbeats is the
-   * misconfigured one.
+   * Returns true if a message must be dropped because of its sender's durability level. Replies
+   * state the agreed level, so a vote at a weaker one must not count. All other messages pass, so
+   * that a lagging node can fetch the change that raised the level. A node that syncs no promises
+   * takes no part in a cluster that does, and the reverse.
    */
-  private void onOtherDurability(final MessageKind kind, final int slot) {
-    listener.onDropped(slot, DropReason.OTHER_DURABILITY, sender.durabilityRaw());
-    if (kind == MessageKind.HEARTBEAT) {
-      mismatchedHeartbeats++;
-      mismatchedLeader = nodeIds[slot];
-      mismatchedDurability = sender.durability();
-    }
+  private boolean isTooWeak(final MessageKind kind) {
+    final Durability level = sender.durability();
+    return level == Durability.MEMORY
+        || agreedDurability == Durability.MEMORY
+        || (kind == MessageKind.ACCEPTED && !ClusterTerms.satisfies(level, agreedDurability));
   }
 
   private boolean dispatch(
@@ -380,7 +380,7 @@ public final class PeerDecoder {
   }
 
   private boolean onPreVote(final int from, final DirectBuffer buffer, final int body) {
-    preVote.wrap(buffer, body, PreVoteDecoder.BLOCK_LENGTH, PreVoteDecoder.SCHEMA_VERSION);
+    preVote.wrap(buffer, body, blockLength, version);
     final long ballot = preVote.ballot();
     final long appliedThrough = preVote.appliedThrough();
     if (!isOwnedBy(from, ballot) || !isThrough(appliedThrough)) {
@@ -391,8 +391,7 @@ public final class PeerDecoder {
   }
 
   private boolean onPreVoteReply(final int from, final DirectBuffer buffer, final int body) {
-    preVoteReply.wrap(
-        buffer, body, PreVoteReplyDecoder.BLOCK_LENGTH, PreVoteReplyDecoder.SCHEMA_VERSION);
+    preVoteReply.wrap(buffer, body, blockLength, version);
     final long ballot = preVoteReply.ballot();
     final short granted = preVoteReply.grantedRaw();
     if (!Ballot.isValid(ballot) || (granted != Flag.YES.value() && granted != Flag.NO.value())) {
@@ -403,7 +402,7 @@ public final class PeerDecoder {
   }
 
   private boolean onPrepare(final int from, final DirectBuffer buffer, final int body) {
-    prepare.wrap(buffer, body, PrepareDecoder.BLOCK_LENGTH, PrepareDecoder.SCHEMA_VERSION);
+    prepare.wrap(buffer, body, blockLength, version);
     final long ballot = prepare.ballot();
     final long fromInstance = prepare.fromInstance();
     if (!isOwnedBy(from, ballot) || !isInstance(fromInstance)) {
@@ -414,7 +413,7 @@ public final class PeerDecoder {
   }
 
   private boolean onPromise(final int from, final DirectBuffer buffer, final int body) {
-    promise.wrap(buffer, body, PromiseDecoder.BLOCK_LENGTH, PromiseDecoder.SCHEMA_VERSION);
+    promise.wrap(buffer, body, blockLength, version);
     final long incarnation = sender.incarnation();
     final long ballot = promise.ballot();
     final int attempt = promise.attempt();
@@ -451,7 +450,7 @@ public final class PeerDecoder {
   }
 
   private boolean onReject(final int from, final DirectBuffer buffer, final int body) {
-    reject.wrap(buffer, body, RejectDecoder.BLOCK_LENGTH, RejectDecoder.SCHEMA_VERSION);
+    reject.wrap(buffer, body, blockLength, version);
     final long ballot = reject.ballot();
     final long promised = reject.promised();
     if (!Ballot.isValid(ballot) || promised < ballot) {
@@ -462,7 +461,7 @@ public final class PeerDecoder {
   }
 
   private boolean onAccept(final int from, final DirectBuffer buffer, final int body) {
-    accept.wrap(buffer, body, AcceptDecoder.BLOCK_LENGTH, AcceptDecoder.SCHEMA_VERSION);
+    accept.wrap(buffer, body, blockLength, version);
     final long ballot = accept.ballot();
     final long base = accept.baseInstance();
     final long instance = accept.instance();
@@ -470,14 +469,14 @@ public final class PeerDecoder {
     if (!isOwnedBy(from, ballot) || !isRange(base, instance) || !isThrough(chosenThrough)) {
       return false;
     }
-    final int valueOffset = body + AcceptDecoder.BLOCK_LENGTH + AcceptDecoder.valueHeaderLength();
+    final int valueOffset = body + blockLength + AcceptDecoder.valueHeaderLength();
     handler.onAccept(
         from, ballot, base, instance, chosenThrough, buffer, valueOffset, accept.valueLength());
     return true;
   }
 
   private boolean onAccepted(final int from, final DirectBuffer buffer, final int body) {
-    accepted.wrap(buffer, body, AcceptedDecoder.BLOCK_LENGTH, AcceptedDecoder.SCHEMA_VERSION);
+    accepted.wrap(buffer, body, blockLength, version);
     final long ballot = accepted.ballot();
     final long acceptedThrough = accepted.acceptedThrough();
     final long appliedThrough = accepted.appliedThrough();
@@ -494,7 +493,7 @@ public final class PeerDecoder {
   }
 
   private boolean onResend(final int from, final DirectBuffer buffer, final int body) {
-    resend.wrap(buffer, body, ResendDecoder.BLOCK_LENGTH, ResendDecoder.SCHEMA_VERSION);
+    resend.wrap(buffer, body, blockLength, version);
     final long ballot = resend.ballot();
     final long first = resend.first();
     final long last = resend.last();
@@ -506,7 +505,7 @@ public final class PeerDecoder {
   }
 
   private boolean onHeartbeat(final int from, final DirectBuffer buffer, final int body) {
-    heartbeat.wrap(buffer, body, HeartbeatDecoder.BLOCK_LENGTH, HeartbeatDecoder.SCHEMA_VERSION);
+    heartbeat.wrap(buffer, body, blockLength, version);
     final long ballot = heartbeat.ballot();
     final long base = heartbeat.baseInstance();
     final long chosenThrough = heartbeat.chosenThrough();
@@ -535,8 +534,7 @@ public final class PeerDecoder {
   }
 
   private boolean onFetchChosen(final int from, final DirectBuffer buffer, final int body) {
-    fetchChosen.wrap(
-        buffer, body, FetchChosenDecoder.BLOCK_LENGTH, FetchChosenDecoder.SCHEMA_VERSION);
+    fetchChosen.wrap(buffer, body, blockLength, version);
     final long first = fetchChosen.first();
     final long last = fetchChosen.last();
     if (!isRange(first, last)) {
@@ -547,19 +545,19 @@ public final class PeerDecoder {
   }
 
   private boolean onLearn(final int from, final DirectBuffer buffer, final int body) {
-    learn.wrap(buffer, body, LearnDecoder.BLOCK_LENGTH, LearnDecoder.SCHEMA_VERSION);
+    learn.wrap(buffer, body, blockLength, version);
     final long instance = learn.instance();
     final long ballot = learn.ballot();
     if (!isInstance(instance) || !Ballot.isValid(ballot)) {
       return false;
     }
-    final int valueOffset = body + LearnDecoder.BLOCK_LENGTH + LearnDecoder.valueHeaderLength();
+    final int valueOffset = body + blockLength + LearnDecoder.valueHeaderLength();
     handler.onLearn(from, instance, ballot, buffer, valueOffset, learn.valueLength());
     return true;
   }
 
   private boolean onFetchVotes(final int from, final DirectBuffer buffer, final int body) {
-    fetchVotes.wrap(buffer, body, FetchVotesDecoder.BLOCK_LENGTH, FetchVotesDecoder.SCHEMA_VERSION);
+    fetchVotes.wrap(buffer, body, blockLength, version);
     final long ballot = fetchVotes.ballot();
     final long first = fetchVotes.first();
     final long last = fetchVotes.last();
@@ -571,23 +569,21 @@ public final class PeerDecoder {
   }
 
   private boolean onVotedValue(final int from, final DirectBuffer buffer, final int body) {
-    votedValue.wrap(buffer, body, VotedValueDecoder.BLOCK_LENGTH, VotedValueDecoder.SCHEMA_VERSION);
+    votedValue.wrap(buffer, body, blockLength, version);
     final long ballot = votedValue.ballot();
     final long instance = votedValue.instance();
     final long voted = votedValue.voted();
     if (!Ballot.isValid(ballot) || !isInstance(instance) || !Ballot.isValid(voted)) {
       return false;
     }
-    final int valueOffset =
-        body + VotedValueDecoder.BLOCK_LENGTH + VotedValueDecoder.valueHeaderLength();
+    final int valueOffset = body + blockLength + VotedValueDecoder.valueHeaderLength();
     handler.onVotedValue(
         from, ballot, instance, voted, buffer, valueOffset, votedValue.valueLength());
     return true;
   }
 
   private boolean onReadIndexRequest(final int from, final DirectBuffer buffer, final int body) {
-    readIndexRequest.wrap(
-        buffer, body, ReadIndexRequestDecoder.BLOCK_LENGTH, ReadIndexRequestDecoder.SCHEMA_VERSION);
+    readIndexRequest.wrap(buffer, body, blockLength, version);
     if (readIndexRequest.request() < 1) {
       return false;
     }
@@ -596,7 +592,7 @@ public final class PeerDecoder {
   }
 
   private boolean onReadIndex(final int from, final DirectBuffer buffer, final int body) {
-    readIndex.wrap(buffer, body, ReadIndexDecoder.BLOCK_LENGTH, ReadIndexDecoder.SCHEMA_VERSION);
+    readIndex.wrap(buffer, body, blockLength, version);
     final long request = readIndex.request();
     final long index = readIndex.index();
     if (readIndex.incarnation() < 0 || request < 1 || !isThrough(index)) {
@@ -607,7 +603,7 @@ public final class PeerDecoder {
   }
 
   private boolean onResign(final int from, final DirectBuffer buffer, final int body) {
-    resign.wrap(buffer, body, ResignDecoder.BLOCK_LENGTH, ResignDecoder.SCHEMA_VERSION);
+    resign.wrap(buffer, body, blockLength, version);
     final long ballot = resign.ballot();
     final long base = resign.baseInstance();
     final long chosenThrough = resign.chosenThrough();
@@ -620,8 +616,7 @@ public final class PeerDecoder {
   }
 
   private boolean onFetchSnapshot(final int from, final DirectBuffer buffer, final int body) {
-    fetchSnapshot.wrap(
-        buffer, body, FetchSnapshotDecoder.BLOCK_LENGTH, FetchSnapshotDecoder.SCHEMA_VERSION);
+    fetchSnapshot.wrap(buffer, body, blockLength, version);
     final long instance = fetchSnapshot.instance();
     final long position = fetchSnapshot.position();
     if (!isThrough(instance) || position < 0) {
@@ -632,13 +627,11 @@ public final class PeerDecoder {
   }
 
   private boolean onSnapshotChunk(final int from, final DirectBuffer buffer, final int body) {
-    snapshotChunk.wrap(
-        buffer, body, SnapshotChunkDecoder.BLOCK_LENGTH, SnapshotChunkDecoder.SCHEMA_VERSION);
+    snapshotChunk.wrap(buffer, body, blockLength, version);
     final long instance = snapshotChunk.instance();
     final long position = snapshotChunk.position();
     final long total = snapshotChunk.total();
-    final int bytesOffset =
-        body + SnapshotChunkDecoder.BLOCK_LENGTH + SnapshotChunkDecoder.bytesHeaderLength();
+    final int bytesOffset = body + blockLength + SnapshotChunkDecoder.bytesHeaderLength();
     final int length = snapshotChunk.bytesLength();
     if (!isInstance(instance) || position < 0 || total < 1 || length > total - position) {
       return false;
@@ -648,7 +641,7 @@ public final class PeerDecoder {
   }
 
   private boolean onStateHash(final int from, final DirectBuffer buffer, final int body) {
-    stateHash.wrap(buffer, body, StateHashDecoder.BLOCK_LENGTH, StateHashDecoder.SCHEMA_VERSION);
+    stateHash.wrap(buffer, body, blockLength, version);
     if (!isInstance(stateHash.instance())) {
       return false;
     }
@@ -657,7 +650,7 @@ public final class PeerDecoder {
   }
 
   private boolean onClockProbe(final int from, final DirectBuffer buffer, final int body) {
-    clockProbe.wrap(buffer, body, ClockProbeDecoder.BLOCK_LENGTH, ClockProbeDecoder.SCHEMA_VERSION);
+    clockProbe.wrap(buffer, body, blockLength, version);
     final short reply = clockProbe.replyRaw();
     if (clockProbe.wallNs() < 0 || (reply != Flag.YES.value() && reply != Flag.NO.value())) {
       return false;
@@ -668,15 +661,8 @@ public final class PeerDecoder {
   }
 
   private boolean onLatestConfiguration(final int from, final DirectBuffer buffer, final int body) {
-    latestConfiguration.wrap(
-        buffer,
-        body,
-        LatestConfigurationDecoder.BLOCK_LENGTH,
-        LatestConfigurationDecoder.SCHEMA_VERSION);
-    final int valueOffset =
-        body
-            + LatestConfigurationDecoder.BLOCK_LENGTH
-            + LatestConfigurationDecoder.valueHeaderLength();
+    latestConfiguration.wrap(buffer, body, blockLength, version);
+    final int valueOffset = body + blockLength + LatestConfigurationDecoder.valueHeaderLength();
     final Configuration latest;
     try {
       latest = ConfigurationCodec.decode(buffer, valueOffset, latestConfiguration.valueLength());

@@ -110,7 +110,7 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
         .incarnation(incarnation)
         .nodeId(nodeId)
         .durability(config.durability())
-        .reserved1((short) 0)
+        .groupId((short) 0)
         .fingerprint(config.fingerprint());
     reconfigure(config.configuration());
   }
@@ -425,7 +425,9 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
   @Override
   public boolean configuration(final int to, final Configuration latest) {
     final DirectBuffer value = new UnsafeBuffer(ConfigurationCodec.encode(latest));
-    if (!claimWithValue(to, MessageKind.LATEST_CONFIGURATION, value, 0, value.capacity())) {
+    // No limit applies to the length of the first configuration. Every peer already has that one.
+    if (value.capacity() > maxValueBytes
+        || !claimWithValue(to, MessageKind.LATEST_CONFIGURATION, value, 0, value.capacity())) {
       return false;
     }
     latestConfiguration.wrapAndApplyHeader(buffer, offset, header);
@@ -526,11 +528,7 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
       final int length) {
     if (length > maxValueBytes) {
       throw new IllegalArgumentException(
-          "a value is too long: length="
-              + length
-              + " maxValueBytes="
-              + maxValueBytes
-              + "; if max.command.length was lowered, set it back");
+          "a value is too long: length=" + length + " maxValueBytes=" + maxValueBytes);
     }
     value.boundsCheck(valueOffset, length);
     if (!claim(to, kind, kind.headLength(), length)) {

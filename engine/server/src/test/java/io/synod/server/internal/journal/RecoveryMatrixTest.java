@@ -225,14 +225,14 @@ class RecoveryMatrixTest {
   }
 
   @Test
-  void shouldRefuseARecordOfANewerVersion() throws IOException {
+  void shouldRefuseARecordWhoseBlockIsTooShort() throws IOException {
     crash();
     final Path newest = newest();
     final int at = offsetOf(newest, text(50)) - RecordView.HEADER_LENGTH;
     final byte[] header = new byte[RecordView.HEADER_LENGTH];
     System.arraycopy(Files.readAllBytes(newest), at, header, 0, header.length);
     final UnsafeBuffer buffer = new UnsafeBuffer(header);
-    new MessageHeaderEncoder().wrap(buffer, 0).version(RecordDecoder.SCHEMA_VERSION + 1);
+    new MessageHeaderEncoder().wrap(buffer, 0).blockLength(RecordDecoder.ENCODED_LENGTH - 1);
     final CRC32C crc = new CRC32C();
     crc.update(header, 0, RecordView.CHECKED_LENGTH);
     new RecordEncoder()
@@ -241,7 +241,7 @@ class RecoveryMatrixTest {
     write(newest, at, header);
     final String message =
         assertThrows(JournalException.class, () -> reopen(copy, new Held())).getMessage();
-    assertTrue(message.contains("newer version"), message);
+    assertTrue(message.contains("unknown layout"), message);
   }
 
   /** A restored older copy is detectable if newer segments were left in the directory. */

@@ -225,7 +225,7 @@ public final class Messages {
         .configuration(1)
         .nodeId(1)
         .durability(Durability.REPLICATED)
-        .reserved1((short) 0)
+        .groupId((short) 0)
         .fingerprint(0);
     return seal(
         Arrays.copyOf(buffer.byteArray(), MessageHeaderEncoder.ENCODED_LENGTH + bodyLength));

@@ -71,13 +71,13 @@ class PeerDecoderTest {
 
   @ParameterizedTest
   @EnumSource(MessageKind.class)
-  void shouldDropAMessageWhenItIsTruncatedOrTooLong(final MessageKind kind) {
+  void shouldDropAMessageWhenItIsTruncated(final MessageKind kind) {
     final byte[] bytes = messages.message(kind);
     for (int length = 0; length < bytes.length; length++) {
       deliver(Messages.seal(Arrays.copyOf(bytes, length)), 0);
     }
-    deliver(Messages.seal(Arrays.copyOf(bytes, bytes.length + 1)), 0);
-    assertEquals(bytes.length + 1, counts.dropped(DropReason.MALFORMED));
+
+    assertEquals(bytes.length, counts.dropped(DropReason.MALFORMED));
     assertEquals(0, handler.calls());
   }
 
@@ -134,12 +134,10 @@ class PeerDecoderTest {
       deliverSpoiled(kind, buffer -> buffer.putInt(configuration, 2, ByteOrder.LITTLE_ENDIAN));
       deliverSpoiled(kind, buffer -> buffer.putShort(nodeId, (short) 3, ByteOrder.LITTLE_ENDIAN));
       deliverSpoiled(kind, buffer -> buffer.putShort(nodeId, (short) 999, ByteOrder.LITTLE_ENDIAN));
+      deliverSpoiled(kind, buffer -> new MessageHeaderEncoder().wrap(buffer, 0).version(0));
       deliverSpoiled(
-          kind,
-          buffer ->
-              new MessageHeaderEncoder()
-                  .wrap(buffer, 0)
-                  .version(MessageHeaderEncoder.SCHEMA_VERSION + 1));
+          kind, buffer -> buffer.putByte(BODY + SenderEncoder.groupIdEncodingOffset(), (byte) 5));
+      deliverSpoiled(kind, buffer -> new MessageHeaderEncoder().wrap(buffer, 0).templateId(900));
     }
     final int kinds = MessageKind.values().length;
     assertEquals(kinds, counts.dropped(DropReason.FOREIGN_CLUSTER));
@@ -148,36 +146,38 @@ class PeerDecoderTest {
     assertEquals(kinds, counts.dropped(DropReason.UNSUPPORTED_VERSION));
     assertEquals(0, counts.dropped(DropReason.MALFORMED));
     assertEquals(0, handler.calls());
-    assertEquals(
-        List.of(78L, 2L, 3L, 999L, MessageHeaderEncoder.SCHEMA_VERSION + 1L),
-        counts.found().subList(0, 5));
+    assertEquals(kinds, counts.dropped(DropReason.FOREIGN_GROUP));
+    assertEquals(kinds, counts.dropped(DropReason.UNKNOWN_TYPE));
+    assertEquals(List.of(78L, 2L, 3L, 999L, 0L, 5L, 900L), counts.found().subList(0, 7));
   }
 
   @ParameterizedTest
   @EnumSource(MessageKind.class)
-  void shouldDropAMessageWhenItIsOfAnotherDurabilityLevel(final MessageKind kind) {
+  void shouldCountVotesOnlyAtTheAgreedLevelOrAbove(final MessageKind kind) {
     deliverSpoiled(kind, buffer -> buffer.putByte(LEVEL, (byte) Durability.DURABLE.value()));
-    assertEquals(1, counts.dropped(DropReason.OTHER_DURABILITY));
-    assertEquals(List.of((long) Durability.DURABLE.value()), counts.found());
-    assertEquals(0, handler.calls());
+    assertEquals(1, counts.received(kind));
+
+    deliverSpoiled(kind, buffer -> buffer.putByte(LEVEL, (byte) Durability.MEMORY.value()));
+    assertEquals(List.of((long) Durability.MEMORY.value()), counts.found());
+
+    decoder.agreedDurability(Durability.DURABLE);
+    deliver(messages.message(kind), 0);
+    assertEquals(kind == MessageKind.ACCEPTED ? 2 : 1, counts.dropped(DropReason.OTHER_DURABILITY));
 
     deliverSpoiled(kind, buffer -> buffer.putByte(LEVEL, (byte) 4));
     deliverSpoiled(kind, buffer -> buffer.putByte(LEVEL, (byte) 0));
     assertEquals(2, counts.dropped(DropReason.MALFORMED));
   }
 
-  @Test
-  void shouldCountHeartbeatsOfAnotherDurabilityLevelUntilOneIsOfThis() {
-    final byte memory = (byte) Durability.MEMORY.value();
-    for (int i = 1; i <= 3; i++) {
-      deliverSpoiled(MessageKind.HEARTBEAT, buffer -> buffer.putByte(LEVEL, memory));
-      deliverSpoiled(MessageKind.PRE_VOTE, buffer -> buffer.putByte(LEVEL, memory));
-      assertEquals(i, decoder.mismatchedHeartbeats());
-      assertEquals(1, decoder.mismatchedLeader());
-      assertEquals(Durability.MEMORY, decoder.mismatchedDurability());
+  @ParameterizedTest
+  @EnumSource(MessageKind.class)
+  void shouldDropAMessageWhoseBlockIsTooShortOrPassesItsEnd(final MessageKind kind) {
+    final int available = messages.message(kind).length - BODY;
+    for (final int length : new int[] {0, kind.blockLength() - 1, available + 1, 0xFFFF}) {
+      deliverSpoiled(
+          kind, buffer -> new MessageHeaderEncoder().wrap(buffer, 0).blockLength(length));
     }
-    deliver(messages.message(MessageKind.HEARTBEAT), 0);
-    assertEquals(0, decoder.mismatchedHeartbeats());
+    assertEquals(4, counts.dropped(DropReason.MALFORMED));
   }
 
   @ParameterizedTest
@@ -231,19 +231,22 @@ class PeerDecoderTest {
   }
 
   @Test
-  void shouldDropAHeartbeatWhenItsIncarnationsAreNotThoseOfTheMembers() {
+  void shouldDropAHeartbeatWhenItsIncarnationsAreImpossible() {
     final int group = HEARTBEAT_GROUP;
-    final byte[] whole = messages.message(MessageKind.HEARTBEAT);
-    for (final int count : new int[] {1, 2, 4, 0xFFFF}) {
-      final UnsafeBuffer spoiled =
-          new UnsafeBuffer(Arrays.copyOf(whole, group + 4 + 8 * (count & 7)));
-      spoiled.putShort(group + 2, (short) count, ByteOrder.LITTLE_ENDIAN);
-      deliver(Messages.seal(spoiled.byteArray()), 0);
+    for (final int count : new int[] {4, 0xFFFF}) {
+      deliverSpoiled(
+          MessageKind.HEARTBEAT,
+          buffer -> buffer.putShort(group + 2, (short) count, ByteOrder.LITTLE_ENDIAN));
+    }
+    for (final int entryLength : new int[] {0, 7, 9, 0xFFFF}) {
+      deliverSpoiled(
+          MessageKind.HEARTBEAT,
+          buffer -> buffer.putShort(group, (short) entryLength, ByteOrder.LITTLE_ENDIAN));
     }
     deliverSpoiled(
         MessageKind.HEARTBEAT, buffer -> buffer.putLong(group + 4, -1, ByteOrder.LITTLE_ENDIAN));
     assertEquals(0, handler.calls());
-    assertEquals(5, counts.dropped(DropReason.MALFORMED));
+    assertEquals(7, counts.dropped(DropReason.MALFORMED));
   }
 
   @ParameterizedTest

@@ -1,12 +1,14 @@
 package io.synod.testkit.internal.simulation;
 
 import io.synod.codec.internal.frame.MessageKeys;
+import io.synod.paxos.internal.ClusterTerms;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.LeaseTerms;
 import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.Quorums;
 import io.synod.paxos.internal.ReplicaSettings;
 import io.synod.paxos.internal.Role;
+import io.synod.server.internal.rsm.BatchBuilder;
 import io.synod.server.internal.rsm.ReplyCache;
 import io.synod.server.internal.snapshot.SnapshotSettings;
 import io.synod.testkit.Simulation;
@@ -187,7 +189,16 @@ public record SimulationPlan(
   /** Returns the settings of a node's replica. */
   public ReplicaSettings replica(final int id) {
     return new ReplicaSettings(
-            id, configuration, window, windowBytes, heartbeatNs, electionNs, retryNs, APPLY_LIMIT)
+            id,
+            configuration.withTerms(
+                ClusterTerms.DEFAULT.withLengths(
+                    MAX_COMMAND_LENGTH, BatchBuilder.lengthOf(MAX_COMMAND_LENGTH))),
+            window,
+            windowBytes,
+            heartbeatNs,
+            electionNs,
+            retryNs,
+            APPLY_LIMIT)
         .withLease(lease());
   }
 

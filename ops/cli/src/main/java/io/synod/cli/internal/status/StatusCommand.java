@@ -52,6 +52,8 @@ public final class StatusCommand implements Callable<Integer> {
           "quorum.phase2",
           "lease.ms",
           "lease.drift.percent",
+          "durability",
+          "format.version",
           "max.command.length",
           "mtu");
 
