@@ -141,9 +141,7 @@ final class Log {
 
   /** Returns true if this node's store is the one with which a member may vote and lead. */
   boolean isDiskOf(final Member member) {
-    return member.diskId() == Member.BOOTSTRAP_DISK
-        ? store.isBootstrapped()
-        : member.diskId() == store.diskId();
+    return store.isDiskOf(member);
   }
 
   /**

@@ -123,6 +123,13 @@ public interface VoteStore {
   /** Returns true if this store was created by the bootstrap of the cluster. */
   boolean isBootstrapped();
 
+  /** Returns true if this is the data directory with which a member may vote and lead. */
+  default boolean isDiskOf(final Member member) {
+    return member.diskId() == Member.BOOTSTRAP_DISK
+        ? isBootstrapped()
+        : member.diskId() == diskId();
+  }
+
   /**
    * Reads the newest record of an instance without copying it.
    *

@@ -166,6 +166,11 @@ public final class DriverGuard {
         });
   }
 
+  /** Returns the log factory, or null if the driver is external. */
+  ReservingLogFactory logs() {
+    return logs;
+  }
+
   StreamLimits limits(final int streamId) {
     return limitsByStreamId.getOrDefault(streamId, defaultLimits);
   }

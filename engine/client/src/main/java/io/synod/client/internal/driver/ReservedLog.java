@@ -20,7 +20,13 @@ final class ReservedLog implements RawLog {
 
   private static final byte[] ZEROS = new byte[4 * CHUNK_LENGTH];
 
+  /** Frees a buffer now or later, and returns false if the driver must try again. */
+  interface Deallocator {
+    boolean free(RawLog log, long allocatedBytes);
+  }
+
   private final RawLog log;
+  private final Deallocator deallocator;
   private final long termsLength;
   private final Runnable onFreed;
   private final Consumer<IOException> onFull;
@@ -33,9 +39,14 @@ final class ReservedLog implements RawLog {
   private volatile boolean isFreed;
 
   /** Wraps a sparse log buffer and reserves its metadata. */
-  ReservedLog(final RawLog log, final Runnable onFreed, final Consumer<IOException> onFull)
+  ReservedLog(
+      final RawLog log,
+      final Runnable onFreed,
+      final Consumer<IOException> onFull,
+      final Deallocator deallocator)
       throws IOException {
     this.log = log;
+    this.deallocator = deallocator;
     this.onFreed = onFreed;
     this.onFull = onFull;
     termsLength = (long) LogBufferDescriptor.PARTITION_COUNT * log.termLength();
@@ -123,7 +134,7 @@ final class ReservedLog implements RawLog {
   @Override
   public boolean free() {
     release();
-    return log.free();
+    return deallocator.free(log, termsLength - unreservedBytes);
   }
 
   @Override

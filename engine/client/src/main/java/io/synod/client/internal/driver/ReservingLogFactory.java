@@ -27,19 +27,35 @@ final class ReservingLogFactory implements LogFactory {
   /** The log buffers that streams with {@link StreamLimits#headroomBytes} leave to others. */
   private static final int HEADROOM_LOGS = 64;
 
+  /** Freeing a buffer with more allocated bytes than this takes about a millisecond. */
+  private static final long LARGE_BYTES = 8 << 20;
+
   private final MediaDriver.Context context;
   private final LongConsumer onFreed;
   private FileStoreLogFactory files;
   private ReservedLog newestImage;
   private volatile boolean hasReportedFull;
+  private volatile LogBufferWorker worker;
 
   ReservingLogFactory(final MediaDriver.Context context, final LongConsumer onFreed) {
     this.context = context;
     this.onFreed = onFreed;
   }
 
+  /** Takes prepared buffers from a worker from now on, and lets it free the large ones. */
+  void worker(final LogBufferWorker value) {
+    worker = value;
+  }
+
   @Override
   public RawLog newPublication(
+      final long correlationId, final int termLength, final boolean isSparse) {
+    final RawLog prepared = worker == null ? null : worker.take(termLength, isSparse);
+    return prepared != null ? prepared : createPublication(correlationId, termLength, isSparse);
+  }
+
+  /** Creates and reserves the buffer of a publication. The worker's thread may call this, too. */
+  ReservedLog createPublication(
       final long correlationId, final int termLength, final boolean isSparse) {
     requireDescriptors(0);
     requireSpace(HostLimits.logLength(termLength));
@@ -98,7 +114,7 @@ final class ReservingLogFactory implements LogFactory {
           onFreed.accept(correlationId);
         };
     try {
-      final ReservedLog log = new ReservedLog(sparse, release, this::reportFull);
+      final ReservedLog log = new ReservedLog(sparse, release, this::reportFull, this::free);
       OPEN_LOGS.incrementAndGet();
       return log;
     } catch (final IOException e) {
@@ -111,7 +127,7 @@ final class ReservingLogFactory implements LogFactory {
    * Creates the file factory lazily, because the driver's directory and counters do not exist
    * before it is launched.
    */
-  private FileStoreLogFactory files() throws IOException {
+  private synchronized FileStoreLogFactory files() throws IOException {
     if (files == null) {
       try (RandomAccessFile lossReport =
           new RandomAccessFile(LossReportUtil.file(context.aeronDirectoryName()), "rw")) {
@@ -127,6 +143,14 @@ final class ReservingLogFactory implements LogFactory {
               context.systemCounters().get(SystemCounterDescriptor.BYTES_CURRENTLY_MAPPED));
     }
     return files;
+  }
+
+  private boolean free(final RawLog log, final long allocatedBytes) {
+    if (worker == null || allocatedBytes < LARGE_BYTES) {
+      return log.free();
+    }
+    worker.retire(log::close);
+    return true;
   }
 
   private void touchPages(final RawLog log) {

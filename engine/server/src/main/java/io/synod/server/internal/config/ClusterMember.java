@@ -23,10 +23,10 @@ public record ClusterMember(Member member, Endpoint endpoint) {
    * are for clients.
    *
    * @param base the receiving node's host and first port.
-   * @param senderIndex the sender's index in the configuration.
+   * @param slot the sender's slot.
    */
-  public static Endpoint peerEndpoint(final Endpoint base, final int senderIndex) {
-    return new Endpoint(base.host(), base.port() + 2 + senderIndex);
+  public static Endpoint peerEndpoint(final Endpoint base, final int slot) {
+    return new Endpoint(base.host(), base.port() + 2 + slot);
   }
 
   /**

@@ -27,24 +27,18 @@ final class ClientResources {
 
   private ClientResources() {}
 
+  /** Sets the limits, and warns if the host cannot serve session.limit clients. */
   static void apply(
-      final NodeConfig config, final AeronRuntime runtime, final Consumer<String> warnings) {
+      final NodeConfig config,
+      final AeronRuntime runtime,
+      final long peerBytes,
+      final Consumer<String> warnings) {
     if (config.driverMode() == DriverMode.EXTERNAL) {
       return;
     }
-    final long replyBytes = HostLimits.logLength(AeronClientTransport.termLength(config));
-    runtime
-        .guard()
-        .limit(
-            ClientStreams.INGRESS,
-            new StreamLimits(
-                MAX_TERM_LENGTH,
-                2 * ConnectionLimits.maxConnections(config.sessionLimit()),
-                MAX_UNAUTHENTICATED_STREAMS,
-                MAX_UNAUTHENTICATED_BYTES,
-                runtime.peerHeadroomBytes() + replyBytes));
-    final long freeBytes =
-        HostLimits.usableBytes(runtime.aeronDirectory()) - runtime.peerHeadroomBytes();
+    limit(config, runtime, peerBytes);
+    final long replyBytes = replyBytes(config);
+    final long freeBytes = HostLimits.usableBytes(runtime.aeronDirectory()) - peerBytes;
     final long bySpace = freeBytes / (replyBytes + HostLimits.logLength(USUAL_TERM_LENGTH));
     final long byDescriptors = HostLimits.maxLogs() / STREAMS_PER_CLIENT;
     if (Math.min(bySpace, byDescriptors) < config.sessionLimit()) {
@@ -58,5 +52,23 @@ final class ClientResources {
                   ? HostLimits.outOfSpace(runtime.aeronDirectory())
                   : HostLimits.outOfDescriptors()));
     }
+  }
+
+  /** Limits new client streams, so that they leave {@code peerBytes} for the streams of peers. */
+  static void limit(final NodeConfig config, final AeronRuntime runtime, final long peerBytes) {
+    runtime
+        .guard()
+        .limit(
+            ClientStreams.INGRESS,
+            new StreamLimits(
+                MAX_TERM_LENGTH,
+                2 * ConnectionLimits.maxConnections(config.sessionLimit()),
+                MAX_UNAUTHENTICATED_STREAMS,
+                MAX_UNAUTHENTICATED_BYTES,
+                peerBytes + replyBytes(config)));
+  }
+
+  private static long replyBytes(final NodeConfig config) {
+    return HostLimits.logLength(AeronClientTransport.termLength(config));
   }
 }

@@ -3,7 +3,6 @@ package io.synod.server.internal.host;
 import io.aeron.CommonContext;
 import io.synod.client.internal.protocol.ClientStreams;
 import io.synod.client.internal.protocol.Endpoint;
-import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
 import io.synod.server.common.DriverMode;
 import io.synod.server.internal.config.ClusterMember;
@@ -47,11 +46,9 @@ public final class EndpointCheck {
     if (config.driverMode() != DriverMode.EXTERNAL) {
       checkUdp(config, host, self);
       checkUdp(config, host, ClientStreams.responseEndpoint(self));
-      final Configuration configuration = config.configuration();
-      for (final Member member : configuration.members()) {
+      for (final Member member : config.configuration().members()) {
         if (member.id() != config.nodeId()) {
-          final int index = configuration.indexOf(member.id());
-          checkUdp(config, host, ClusterMember.peerEndpoint(self, index));
+          checkUdp(config, host, ClusterMember.peerEndpoint(self, member.slot()));
         }
       }
     } else {

@@ -145,8 +145,8 @@ public final class MemoryBudget {
   }
 
   private List<Item> direct(final Values values) {
-    // Two rings of waiting queries, the batch, and reassembly of each peer's three streams.
-    final long buffers = 2 * 8 + 2 + 3L * config.clusterMembers().size();
+    // Two rings of waiting queries, the batch, and the reassembly of peer messages.
+    final long buffers = 2 * 8 + 2 + 1;
     final long commandLength = values.applyAsLong(NodeSettings.MAX_COMMAND_LENGTH);
     return List.of(
         new Item("the engine", BASE_DIRECT),

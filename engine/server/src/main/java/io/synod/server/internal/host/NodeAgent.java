@@ -70,6 +70,7 @@ public final class NodeAgent implements Agent {
   private PeerTransport peers;
   private AeronClientTransport clients;
   private ReplicaGroup group;
+  private int peerCount;
   private boolean isStarted;
   private boolean isFailed;
   private boolean hasWorked;
@@ -120,7 +121,8 @@ public final class NodeAgent implements Agent {
       group =
           new ReplicaGroup(
               groupConfig(transport.wireConfig()), stateMachine, environment(snapshots));
-      ClientResources.apply(config, runtime, log::onWarning);
+      peerCount = transport.configuration().members().size() - 1;
+      ClientResources.apply(config, runtime, peers.headroomBytes(peerCount), log::onWarning);
       clients.start(group.frontend());
       group.start(System.nanoTime());
       registerMetrics();
@@ -273,6 +275,10 @@ public final class NodeAgent implements Agent {
     group.doSlowWork(nowNs);
     feed.onPublished(group.publishedEvents());
     latency.doSlowWork(nowNs);
+    if (peers.peerCount() != peerCount) {
+      peerCount = peers.peerCount();
+      ClientResources.limit(config, runtime, peers.headroomBytes(peerCount));
+    }
     if (!runtime.aeron().hasActiveCommands()) {
       // Rejecting a stream waits for the driver, which takes seconds if many commands are queued.
       clients.doSlowWork(nowNs);
@@ -359,7 +365,7 @@ public final class NodeAgent implements Agent {
         config.wallClock(),
         new Random(journal.incarnation() * 31 + config.nodeId()),
         peers,
-        peers.newSigner(),
+        peers.newSigner(journal::isDiskOf),
         clients,
         journal,
         snapshots,

@@ -11,6 +11,7 @@ import io.synod.client.internal.driver.DriverGuard;
 import io.synod.client.internal.driver.EmbeddedDriverClock;
 import io.synod.client.internal.driver.ExternalDriverClock;
 import io.synod.client.internal.driver.GuardedSockets;
+import io.synod.client.internal.driver.LogBufferWorker;
 import io.synod.client.internal.driver.OwnedDirectory;
 import io.synod.client.internal.driver.ResponseHandshake;
 import io.synod.client.internal.driver.SocketBuffers;
@@ -47,6 +48,7 @@ public final class AeronRuntime implements AutoCloseable {
   private final Aeron aeron;
   private final ClientErrors errors;
   private final ResponseHandshake responses;
+  private final LogBufferWorker worker;
 
   private AeronRuntime(
       final TransportSettings settings,
@@ -66,6 +68,7 @@ public final class AeronRuntime implements AutoCloseable {
     this.aeron = aeron;
     this.errors = errors;
     this.responses = responses;
+    worker = new LogBufferWorker(guard, "synod-buffers-" + settings.nodeId());
     final AgentInvoker conductor = aeron.conductorAgentInvoker();
     dutyCycle =
         settings.driverMode() == DriverMode.INVOKER
@@ -214,19 +217,15 @@ public final class AeronRuntime implements AutoCloseable {
   }
 
   /**
-   * Returns how many bytes of the driver's directory client streams must leave free for the streams
-   * of peers.
-   */
-  public long peerHeadroomBytes() {
-    return PeerChannels.inboundBytes(settings);
-  }
-
-  /**
    * Returns the embedded driver's support for response channels. It does nothing if the driver is
    * external.
    */
   public ResponseHandshake responses() {
     return responses;
+  }
+
+  LogBufferWorker worker() {
+    return worker;
   }
 
   TransportSettings settings() {
@@ -235,6 +234,7 @@ public final class AeronRuntime implements AutoCloseable {
 
   @Override
   public void close() {
+    CloseHelper.quietClose(worker);
     CloseHelper.quietClose(aeron);
     CloseHelper.quietClose(driver);
     CloseHelper.quietClose(directory);

@@ -3,6 +3,8 @@ package io.synod.server.internal.transport;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.codec.internal.frame.DropReason;
 import io.synod.codec.internal.peer.Durability;
+import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.Member;
 import io.synod.server.internal.config.ClusterMember;
 import io.synod.server.internal.runtime.ErrorLog;
 import io.synod.server.internal.wire.DecoderListener;
@@ -10,6 +12,7 @@ import io.synod.server.internal.wire.MessageKind;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * Counts received and dropped peer messages. It logs a warning for the first drop of each sender
@@ -19,17 +22,27 @@ final class ArrivalCounter implements DecoderListener {
   private final TransportSettings settings;
   private final TransportCounts counts;
   private final ErrorLog listener;
-  private final List<EnumSet<DropReason>> told;
+  private final int[] nodeIds = new int[Configuration.MAX_MEMBERS];
+  private final List<EnumSet<DropReason>> told =
+      Stream.generate(() -> EnumSet.noneOf(DropReason.class))
+          .limit(Configuration.MAX_MEMBERS)
+          .toList();
 
   ArrivalCounter(
       final TransportSettings settings, final TransportCounts counts, final ErrorLog listener) {
     this.settings = settings;
     this.counts = counts;
     this.listener = listener;
-    this.told =
-        settings.configuration().members().stream()
-            .map(member -> EnumSet.noneOf(DropReason.class))
-            .toList();
+  }
+
+  /** Names the given peers in warnings from now on. A slot's new owner gets warnings of its own. */
+  void connect(final List<Member> peers) {
+    for (final Member peer : peers) {
+      if (nodeIds[peer.slot()] != peer.id()) {
+        nodeIds[peer.slot()] = peer.id();
+        told.get(peer.slot()).clear();
+      }
+    }
   }
 
   @Override
@@ -38,17 +51,16 @@ final class ArrivalCounter implements DecoderListener {
   }
 
   @Override
-  public void onDropped(final int senderIndex, final DropReason reason, final long found) {
+  public void onDropped(final int slot, final DropReason reason, final long found) {
     counts.onDropped(reason);
-    if (told.get(senderIndex).add(reason)) {
-      listener.onWarning(words(senderIndex, reason, found));
+    if (told.get(slot).add(reason)) {
+      listener.onWarning(words(slot, reason, found));
     }
   }
 
-  private String words(final int senderIndex, final DropReason reason, final long found) {
-    final int nodeId = settings.configuration().members().get(senderIndex).id();
-    final Endpoint endpoint =
-        ClusterMember.peerEndpoint(settings.address(settings.nodeId()), senderIndex);
+  private String words(final int slot, final DropReason reason, final long found) {
+    final int nodeId = nodeIds[slot];
+    final Endpoint endpoint = ClusterMember.peerEndpoint(settings.bindAddress(), slot);
     final String where = " (received at " + endpoint + ", the endpoint for node " + nodeId + ")";
     final String what =
         switch (reason) {
@@ -57,7 +69,8 @@ final class ArrivalCounter implements DecoderListener {
                   + " that node's version and key.file";
           case FORGED ->
               "dropped a message that no key of this cluster has signed: use the same"
-                  + " key.file and cluster.id on every node, or identify the sender";
+                  + " key.file and cluster.id on every node, or identify the sender, which may"
+                  + " be a removed node";
           case REPLAYED -> "dropped a replayed message: identify the sender";
           case MALFORMED -> "dropped a malformed message";
           case UNSUPPORTED_VERSION ->
@@ -88,8 +101,8 @@ final class ArrivalCounter implements DecoderListener {
           case UNKNOWN_SENDER ->
               String.format(
                   Locale.ROOT,
-                  "dropped a message from an unexpected node: nodeId=%d; check the order of"
-                      + " the members",
+                  "dropped a message from an unexpected node: nodeId=%d; stop it if it was"
+                      + " removed, or else use the same members on every node",
                   found);
         };
     return what + where;

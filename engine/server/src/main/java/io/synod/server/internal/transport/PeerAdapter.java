@@ -1,9 +1,14 @@
 package io.synod.server.internal.transport;
 
+import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.Member;
 import io.synod.server.internal.runtime.ErrorLog;
 import io.synod.server.internal.wire.PeerDecoder;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Polls the streams of all peers. The streams that commits depend on are polled before catch-up
@@ -15,37 +20,55 @@ final class PeerAdapter implements AutoCloseable {
   /** Catch-up traffic must not delay the other streams. */
   private static final int BULK_FRAGMENT_LIMIT = 16;
 
-  private final PeerReceiver[] receivers;
+  private static final int MISMATCHED_HEARTBEATS = 3;
 
+  private final UnsafeBuffer assembled = new UnsafeBuffer(0, 0);
+  private final List<PeerReceiver> closing = new ArrayList<>();
+  private final AeronRuntime runtime;
+  private final PeerChannels channels;
+  private final TransportSettings settings;
   private final ErrorLog listener;
   private final TransportCounts counts;
   private final long pollIntervalNs;
+  private PeerReceiver[] receivers = {};
   private long nextPollNs;
   private boolean isFirstPoll = true;
 
-  PeerAdapter(final AeronRuntime runtime, final TransportCounts counts, final ErrorLog listener) {
-    final TransportSettings settings = runtime.settings();
-
-    final PeerChannels channels = new PeerChannels(settings, runtime.socketBufferBytes());
+  PeerAdapter(
+      final AeronRuntime runtime,
+      final PeerChannels channels,
+      final TransportCounts counts,
+      final ErrorLog listener) {
+    this.runtime = runtime;
+    this.channels = channels;
+    settings = runtime.settings();
     this.listener = listener;
     this.counts = counts;
     this.pollIntervalNs =
         TimeUnit.MILLISECONDS.toNanos(settings.limits().rejoinMs())
             / PeerSubscription.STALLED_CHECKS;
-    final int members = settings.configuration().members().size();
-    final int self = settings.configuration().indexOf(settings.nodeId());
-    receivers = new PeerReceiver[members - 1];
-    try {
-      int next = 0;
-      for (int i = 0; i < members; i++) {
-        if (i != self) {
-          receivers[next++] = new PeerReceiver(runtime, channels, settings, i);
-        }
+  }
+
+  /**
+   * Receives from the given peers from now on. If a slot has a new owner, its endpoint is closed
+   * and opened again, so that no stream of the previous owner stays authenticated.
+   */
+  void connect(final List<Member> peers) {
+    final PeerReceiver[] next = new PeerReceiver[peers.size()];
+    for (final PeerReceiver receiver : receivers) {
+      final int index = Configuration.indexOf(peers, receiver.senderId());
+      if (index >= 0 && peers.get(index).slot() == receiver.slot()) {
+        next[index] = receiver;
+      } else if (!receiver.tryClose()) {
+        closing.add(receiver);
       }
-    } catch (final RuntimeException ex) {
-      close();
-      throw ex;
     }
+    for (int i = 0; i < next.length; i++) {
+      if (next[i] == null) {
+        next[i] = new PeerReceiver(runtime, channels, peers.get(i), assembled);
+      }
+    }
+    receivers = next;
   }
 
   /**
@@ -67,17 +90,21 @@ final class PeerAdapter implements AutoCloseable {
     return fragments;
   }
 
-  /** Rejoins stalled streams, and returns the work count. */
+  /** Rejoins stalled streams, completes opening and closing, and returns the work count. */
   int doWork(final long nowNs) {
     if (!isFirstPoll && nowNs - nextPollNs < 0) {
       return 0;
     }
     isFirstPoll = false;
     nextPollNs = nowNs + pollIntervalNs;
+    if (!closing.isEmpty()) {
+      closing.removeIf(PeerReceiver::tryClose);
+    }
     int workCount = 0;
     for (final PeerReceiver receiver : receivers) {
+      receiver.retry(listener);
       if (receiver.rejoinIfStalled()) {
-        listener.onWarning(receiver.problem());
+        listener.onWarning(receiver.stall());
         counts.onRejoined();
         workCount++;
       }
@@ -85,7 +112,7 @@ final class PeerAdapter implements AutoCloseable {
     return workCount;
   }
 
-  /** Returns the receiver for a peer, by its index among the other members. */
+  /** Returns the receiver for a peer, by its index in the last call of {@link #connect}. */
   PeerReceiver receiver(final int peerIndex) {
     return receivers[peerIndex];
   }

@@ -2,6 +2,8 @@ package io.synod.server.internal.transport;
 
 import io.aeron.ChannelUriStringBuilder;
 import io.synod.client.internal.driver.StreamLimits;
+import io.synod.client.internal.protocol.Endpoint;
+import io.synod.paxos.internal.Member;
 import io.synod.server.internal.config.ClusterMember;
 import io.synod.server.internal.config.HostNames;
 import io.synod.server.internal.config.NodeConfig;
@@ -24,6 +26,9 @@ final class PeerChannels {
   /** The driver's own files, and the streams of about 64 clients with default settings. */
   private static final long OTHER_BYTES = 320L << 20;
 
+  /** The URI of a publication, and the properties of its log buffer that the URI names. */
+  record Channel(String uri, int termBytes, boolean isSparse) {}
+
   private final TransportSettings settings;
   private final int socketBufferBytes;
 
@@ -32,21 +37,24 @@ final class PeerChannels {
     this.socketBufferBytes = socketBufferBytes;
   }
 
-  String broadcast(final Route route) {
-    return publication(route, broadcastTermBytes(settings)).sparse(false).build();
+  /** Returns the channel of a broadcast stream on a node that has the given number of peers. */
+  Channel broadcast(final Route route, final int peers) {
+    return publication(route, broadcastTermBytes(settings, peers), false);
   }
 
-  String control(final Route route) {
-    return publication(route, settings.limits().controlTermBytes()).sparse(false).build();
+  Channel control(final Route route) {
+    return publication(route, settings.limits().controlTermBytes(), false);
   }
 
-  String bulk(final Route route) {
-    return publication(route, settings.termBytes()).sparse(true).build();
+  Channel bulk(final Route route) {
+    return publication(route, settings.termBytes(), true);
   }
 
-  /** The peers' broadcast streams divide one term length among them, down to a minimum. */
-  static int broadcastTermBytes(final TransportSettings settings) {
-    final int peers = settings.configuration().members().size() - 1;
+  /**
+   * The peers' broadcast streams divide one term length among them, down to a minimum. A stream
+   * keeps its length if peers are added later, so the lengths on one node may differ.
+   */
+  static int broadcastTermBytes(final TransportSettings settings, final int peers) {
     final int share = settings.termBytes() / BitUtil.findNextPositivePowerOfTwo(Math.max(1, peers));
     final int needed =
         BitUtil.findNextPositivePowerOfTwo(
@@ -65,10 +73,10 @@ final class PeerChannels {
    * because touching all their pages at once takes tens of milliseconds, which would stall the
    * leader whenever a peer reconnects.
    */
-  String subscription(final int senderId) {
+  String subscription(final int senderSlot) {
     return new ChannelUriStringBuilder()
         .media("udp")
-        .endpoint(endpointOf(senderId))
+        .endpoint(endpointOf(senderSlot).toString())
         .socketRcvbufLength(socketBufferBytes)
         .receiverWindowLength(Math.min(settings.limits().receiveWindowBytes(), socketBufferBytes))
         .sparse(true)
@@ -77,17 +85,13 @@ final class PeerChannels {
   }
 
   /** Returns the endpoint on which this node receives from a sender. */
-  String endpointOf(final int senderId) {
-    return ClusterMember.peerEndpoint(
-            settings.bindAddress(), settings.configuration().indexOf(senderId))
-        .toString();
+  Endpoint endpointOf(final int senderSlot) {
+    return ClusterMember.peerEndpoint(settings.bindAddress(), senderSlot);
   }
 
   /** Returns the endpoint on which a peer receives from this node. */
-  String endpointAt(final int receiverId) {
-    return ClusterMember.peerEndpoint(
-            settings.address(receiverId), settings.configuration().indexOf(settings.nodeId()))
-        .toString();
+  Endpoint endpointAt(final Member receiver) {
+    return ClusterMember.peerEndpoint(Endpoint.parse(receiver.address()), settings.slot());
   }
 
   /**
@@ -107,12 +111,11 @@ final class PeerChannels {
   /**
    * Returns the space in bytes that the streams from all peers use once their buffers have filled.
    */
-  static long inboundBytes(final TransportSettings settings) {
-    final long peers = settings.configuration().members().size() - 1L;
-    return TERMS
+  static long inboundBytes(final TransportSettings settings, final int peers) {
+    return (long) TERMS
         * peers
         * ((long) settings.termBytes()
-            + broadcastTermBytes(settings)
+            + broadcastTermBytes(settings, peers)
             + settings.limits().controlTermBytes());
   }
 
@@ -121,26 +124,22 @@ final class PeerChannels {
    * directory.
    */
   static long neededBytes(final TransportSettings settings) {
-    final long peers = settings.configuration().members().size() - 1L;
-    final long valueTerms = 2 * peers;
-    final long broadcastTerms = 2 * peers;
-    final long controlTerms = 2 * peers;
-    return OTHER_BYTES
-        + TERMS
-            * (valueTerms * settings.termBytes()
-                + broadcastTerms * broadcastTermBytes(settings)
-                + controlTerms * settings.limits().controlTermBytes());
+    return OTHER_BYTES + 2 * inboundBytes(settings, settings.configuration().members().size() - 1);
   }
 
-  private ChannelUriStringBuilder publication(final Route route, final int termBytes) {
+  private Channel publication(final Route route, final int termBytes, final boolean isSparse) {
     final InetSocketAddress remote = route.remote();
-    return new ChannelUriStringBuilder()
-        .media("udp")
-        .endpoint(HostNames.format(remote.getAddress()) + ":" + remote.getPort())
-        .mtu(route.mtu())
-        .publicationWindowLength(windowLength(termBytes))
-        .termLength(termBytes)
-        .socketSndbufLength(socketBufferBytes)
-        .linger(TimeUnit.MILLISECONDS.toNanos(LINGER_MS));
+    final String uri =
+        new ChannelUriStringBuilder()
+            .media("udp")
+            .endpoint(HostNames.format(remote.getAddress()) + ":" + remote.getPort())
+            .mtu(route.mtu())
+            .publicationWindowLength(windowLength(termBytes))
+            .termLength(termBytes)
+            .socketSndbufLength(socketBufferBytes)
+            .linger(TimeUnit.MILLISECONDS.toNanos(LINGER_MS))
+            .sparse(isSparse)
+            .build();
+    return new Channel(uri, termBytes, isSparse);
   }
 }

@@ -1,11 +1,13 @@
 package io.synod.server.internal.transport;
 
-import io.aeron.Aeron;
+import io.synod.paxos.internal.Member;
 import io.synod.server.internal.runtime.ErrorLog;
 import io.synod.server.internal.transport.PeerMonitor.Activity;
 import io.synod.server.internal.transport.PeerMonitor.Route;
 import io.synod.server.internal.wire.PeerStream;
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 
 /**
@@ -20,6 +22,8 @@ final class PeerLink implements AutoCloseable {
   private static final long SOCKET_CLOSE_NS = TimeUnit.MILLISECONDS.toNanos(600);
 
   private final PeerChannels channels;
+  private final Member peer;
+  private final int peerCount;
   private final PeerPublication broadcast;
   private final PeerPublication control;
   private final PeerPublication bulk;
@@ -33,25 +37,41 @@ final class PeerLink implements AutoCloseable {
   private long broadcastNakNs;
   private boolean hasBroadcastGap;
 
+  /**
+   * Starts the monitor, which finds the route on which the streams are then opened.
+   *
+   * @param peerCount the number of peers among which this node divides its buffers.
+   * @throws IllegalArgumentException if the peer's address has no valid port for this node's slot.
+   */
   PeerLink(
       final AeronRuntime runtime,
       final PeerChannels channels,
-      final int peerId,
+      final Member peer,
+      final int peerCount,
       final TransportCounts counts,
       final ErrorLog listener) {
     this.channels = channels;
+    this.peer = peer;
+    this.peerCount = peerCount;
     final TransportSettings settings = runtime.settings();
-    final Aeron aeron = runtime.aeron();
+
     final long retryNs = TimeUnit.MILLISECONDS.toNanos(settings.limits().reopenMs());
-    broadcast = new PeerPublication(aeron, PeerStream.BROADCAST.id(), retryNs, counts, listener);
-    control = new PeerPublication(aeron, PeerStream.CONTROL.id(), retryNs, counts, listener);
-    bulk = new PeerPublication(aeron, PeerStream.BULK.id(), retryNs, counts, listener);
+    broadcast = new PeerPublication(runtime, PeerStream.BROADCAST.id(), retryNs, counts, listener);
+    control = new PeerPublication(runtime, PeerStream.CONTROL.id(), retryNs, counts, listener);
+    bulk = new PeerPublication(runtime, PeerStream.BULK.id(), retryNs, counts, listener);
     publications = new PeerPublication[] {broadcast, control, bulk};
-    monitor = new PeerMonitor(settings, channels, peerId, activity, listener);
+    monitor = new PeerMonitor(settings, channels, peer, activity, listener);
+    // A thread that the node's thread started would inherit its CPU affinity.
+    runtime.worker().execute(monitor::start);
   }
 
-  void start() {
-    monitor.start();
+  /** Whether this link leads to a member at its current address. */
+  boolean leadsTo(final Member member) {
+    return peer.id() == member.id() && peer.address().equals(member.address());
+  }
+
+  int peerId() {
+    return peer.id();
   }
 
   PeerPublication broadcast() {
@@ -75,9 +95,14 @@ final class PeerLink implements AutoCloseable {
     return broadcast.isHalfEmpty() && !hasBroadcastGap;
   }
 
-  /** The current fault with its remedy, or an empty string. Any thread may call this. */
-  String problem() {
-    return monitor.problem();
+  /** The current faults with their remedies, or empty strings. Any thread may call this. */
+  Stream<String> problems() {
+    return Stream.concat(
+        Stream.of(monitor.problem()),
+        Arrays.stream(publications)
+            .map(PeerPublication::problem)
+            .filter(text -> !text.isEmpty())
+            .limit(1));
   }
 
   /** Follows changes of the route and completes the opening of publications. */
@@ -87,7 +112,7 @@ final class PeerLink implements AutoCloseable {
     if (latest != route) {
       follow(latest, nowNs);
     }
-    return broadcast.doWork(nowNs) + control.doWork(nowNs) + bulk.doWork(nowNs);
+    return control.doWork(nowNs) + broadcast.doWork(nowNs) + bulk.doWork(nowNs);
   }
 
   /**
@@ -116,6 +141,22 @@ final class PeerLink implements AutoCloseable {
     }
   }
 
+  /**
+   * Takes the next step to close the link of a running node, without blocking.
+   *
+   * @return true once the driver holds nothing more for this link.
+   */
+  boolean retire(final long nowNs) {
+    monitor.close();
+    boolean isDone = true;
+    for (final PeerPublication publication : publications) {
+      publication.revoke();
+      publication.doWork(nowNs);
+      isDone &= !publication.isRegistering();
+    }
+    return isDone;
+  }
+
   @Override
   public void close() {
     CloseHelper.quietCloseAll(monitor, broadcast, control, bulk);
@@ -140,7 +181,7 @@ final class PeerLink implements AutoCloseable {
             && !next.local().equals(route.local());
     final long openNs = needsNewSocket ? nowNs + SOCKET_CLOSE_NS : nowNs;
     route = next;
-    broadcast.open(channels.broadcast(next), openNs);
+    broadcast.open(channels.broadcast(next, peerCount), openNs);
     control.open(channels.control(next), openNs);
     bulk.open(channels.bulk(next), openNs);
     for (final PeerPublication publication : publications) {

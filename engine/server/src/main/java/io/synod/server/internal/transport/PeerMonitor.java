@@ -1,6 +1,7 @@
 package io.synod.server.internal.transport;
 
 import io.synod.client.internal.protocol.Endpoint;
+import io.synod.paxos.internal.Member;
 import io.synod.server.internal.config.HostNames;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.runtime.ErrorLog;
@@ -76,15 +77,15 @@ final class PeerMonitor implements AutoCloseable {
   PeerMonitor(
       final TransportSettings settings,
       final PeerChannels channels,
-      final int peerId,
+      final Member peer,
       final Activity activity,
       final ErrorLog listener) {
     this.settings = settings;
-    this.peerId = peerId;
+    peerId = peer.id();
     this.activity = activity;
     this.listener = listener;
-    target = Endpoint.parse(channels.endpointAt(peerId));
-    listenEndpoint = channels.endpointOf(peerId);
+    target = channels.endpointAt(peer);
+    listenEndpoint = channels.endpointOf(peer.slot()).toString();
     pathMtu = settings.mtuBytes();
     worker = new ThreadWorker("synod-peer-" + settings.nodeId() + "-" + peerId);
   }
@@ -141,7 +142,7 @@ final class PeerMonitor implements AutoCloseable {
       onFault(
           String.format(
               Locale.ROOT,
-              "cannot resolve %s, the host of node %d, and keeps trying: check members and DNS",
+              "cannot resolve %s, the host of node %d, and keeps trying: check its address and DNS",
               target.host(),
               peerId),
           0);
@@ -150,7 +151,7 @@ final class PeerMonitor implements AutoCloseable {
           String.format(
               Locale.ROOT,
               "listens on the loopback address %s, which node %d at %s cannot reach: correct this"
-                  + " node's address in members or /etc/hosts, or set bind.address",
+                  + " node's advertised address or /etc/hosts, or set bind.address",
               listenEndpoint,
               peerId,
               describeTarget()),
@@ -162,8 +163,8 @@ final class PeerMonitor implements AutoCloseable {
           String.format(
               Locale.ROOT,
               "reaches node %d but receives nothing from it on UDP %s: that node may still be"
-                  + " starting; if this persists, check this node's address in that node's"
-                  + " members, bind.address, port mappings and firewalls",
+                  + " starting; if this persists, check this node's advertised"
+                  + " address, bind.address, port mappings and firewalls",
               peerId,
               listenEndpoint),
           GRACE_INTERVALS);

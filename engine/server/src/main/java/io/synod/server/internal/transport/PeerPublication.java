@@ -3,12 +3,17 @@ package io.synod.server.internal.transport;
 import io.aeron.Aeron;
 import io.aeron.AeronCounters;
 import io.aeron.DirectBufferVector;
+import io.aeron.ErrorCode;
 import io.aeron.ExclusivePublication;
 import io.aeron.Publication;
 import io.aeron.exceptions.RegistrationException;
 import io.aeron.logbuffer.BufferClaim;
+import io.synod.client.internal.driver.LogBufferWorker;
 import io.synod.server.internal.runtime.ErrorLog;
+import io.synod.server.internal.transport.PeerChannels.Channel;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.status.CountersReader;
 
@@ -18,17 +23,19 @@ import org.agrona.concurrent.status.CountersReader;
  */
 final class PeerPublication implements AutoCloseable {
   private final Aeron aeron;
+  private final LogBufferWorker buffers;
   private final int streamId;
   private final long retryNs;
   private final TransportCounts counts;
   private final ErrorLog listener;
 
-  private String channel;
+  private Channel channel;
+  private CompletableFuture<Void> buffer;
   private ExclusivePublication publication;
   private long registrationId = Aeron.NULL_VALUE;
   private boolean isRegistrationStale;
   private long openNs;
-  private boolean wasWarned;
+  private volatile String problem = "";
   private boolean isEnabled = true;
   private int maxPayloadLength;
   private int halfWindowLength;
@@ -40,12 +47,13 @@ final class PeerPublication implements AutoCloseable {
    * @param retryNs the pause after a failed attempt to open it.
    */
   PeerPublication(
-      final Aeron aeron,
+      final AeronRuntime runtime,
       final int streamId,
       final long retryNs,
       final TransportCounts counts,
       final ErrorLog listener) {
-    this.aeron = aeron;
+    aeron = runtime.aeron();
+    buffers = runtime.worker();
     this.streamId = streamId;
     this.retryNs = retryNs;
     this.counts = counts;
@@ -58,7 +66,7 @@ final class PeerPublication implements AutoCloseable {
    * @param channel has a numeric endpoint, so that the media driver looks up no name.
    * @param notBeforeNs the earliest time to open it.
    */
-  void open(final String channel, final long notBeforeNs) {
+  void open(final Channel channel, final long notBeforeNs) {
     if (publication != null) {
       publication.revokeOnClose();
       discard();
@@ -75,13 +83,11 @@ final class PeerPublication implements AutoCloseable {
 
   /** Takes the next step to open the stream, and returns the amount of work done. */
   int doWork(final long nowNs) {
-    if (publication != null || channel == null || nowNs - openNs < 0) {
+    if (publication != null) {
       return 0;
     }
     if (registrationId == Aeron.NULL_VALUE) {
-      registrationId = aeron.asyncAddExclusivePublication(channel, streamId);
-      isRegistrationStale = false;
-      return 1;
+      return channel == null || nowNs - openNs < 0 ? 0 : register(nowNs);
     }
     try {
       final ExclusivePublication opened = aeron.getExclusivePublication(registrationId);
@@ -90,7 +96,10 @@ final class PeerPublication implements AutoCloseable {
       }
       onOpened(opened);
     } catch (final RegistrationException ex) {
-      onFailed(ex, nowNs);
+      // The driver may still be closing the socket of the previous link to this address.
+      if (ex.errorCode() != ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE) {
+        onFailed(ex, nowNs);
+      }
     }
     registrationId = Aeron.NULL_VALUE;
     return 1;
@@ -156,11 +165,52 @@ final class PeerPublication implements AutoCloseable {
     return publication == null ? 0 : publication.sessionId();
   }
 
+  /** Why the stream cannot be opened, or an empty string. Any thread may call this. */
+  String problem() {
+    return problem;
+  }
+
+  /**
+   * Closes the stream and discards its unsent messages, because another node may take over the
+   * peer's address. The caller continues to call {@link #doWork} while {@link #isRegistering}.
+   */
+  void revoke() {
+    if (publication != null) {
+      publication.revokeOnClose();
+    }
+    close();
+  }
+
+  /** Whether the driver has yet to answer a request to open the stream. */
+  boolean isRegistering() {
+    return registrationId != Aeron.NULL_VALUE;
+  }
+
   @Override
   public void close() {
     CloseHelper.quietClose(publication);
     publication = null;
     channel = null;
+    isRegistrationStale = true;
+  }
+
+  /** Has the worker create the log buffer, and then asks the driver for the stream. */
+  private int register(final long nowNs) {
+    if (buffer == null) {
+      buffer = buffers.prepare(channel.termBytes(), channel.isSparse());
+    }
+    if (!buffer.isDone()) {
+      return 0;
+    }
+    try {
+      buffer.join();
+      registrationId = aeron.asyncAddExclusivePublication(channel.uri(), streamId);
+      isRegistrationStale = false;
+    } catch (final CompletionException ex) {
+      onFailed(ex.getCause(), nowNs);
+    }
+    buffer = null;
+    return 1;
   }
 
   private boolean isOpen() {
@@ -187,7 +237,7 @@ final class PeerPublication implements AutoCloseable {
       return;
     }
     publication = opened;
-    wasWarned = false;
+    problem = "";
     maxPayloadLength = opened.maxPayloadLength();
     halfWindowLength = PeerChannels.windowLength(opened.termBufferLength()) / 2;
     nakCounterId =
@@ -197,16 +247,16 @@ final class PeerPublication implements AutoCloseable {
                 AeronCounters.DRIVER_SENDER_NAKS_RECEIVED_TYPE_ID, opened.registrationId());
   }
 
-  private void onFailed(final RegistrationException ex, final long nowNs) {
+  private void onFailed(final Throwable cause, final long nowNs) {
     openNs = nowNs + retryNs;
-    if (!wasWarned) {
-      wasWarned = true;
-      listener.onWarning(
+    if (problem.isEmpty() && channel != null) {
+      problem =
           String.format(
               Locale.ROOT,
               "cannot open a stream to a peer, and keeps trying: channel=%s reason=%s",
-              channel,
-              ErrorReporter.reason(ex)));
+              channel.uri(),
+              ErrorReporter.reason(cause));
+      listener.onWarning(problem);
     }
   }
 }

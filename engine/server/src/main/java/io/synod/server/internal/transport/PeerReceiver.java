@@ -1,43 +1,57 @@
 package io.synod.server.internal.transport;
 
-import io.aeron.Aeron;
-import io.aeron.Subscription;
-import io.aeron.exceptions.RegistrationException;
-import io.synod.client.internal.driver.DriverGuard;
+import io.synod.paxos.internal.Member;
+import io.synod.server.internal.runtime.ErrorLog;
 import io.synod.server.internal.wire.MessageKind;
 import io.synod.server.internal.wire.PeerDecoder;
 import io.synod.server.internal.wire.PeerStream;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.agrona.CloseHelper;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /** Receives from one peer. The peer's three streams share one endpoint. */
 final class PeerReceiver implements AutoCloseable {
-  private final Aeron aeron;
-  private final DriverGuard guard;
   private final int senderId;
+  private final int slot;
   private final String endpoint;
-  private final String channel;
   private final PeerSubscription broadcast;
   private final PeerSubscription control;
   private final PeerSubscription bulk;
+  private final PeerSubscription[] subscriptions;
+  private boolean wasWarned;
 
+  /**
+   * Starts to open the endpoint of a peer's slot.
+   *
+   * @param assembled the buffer that all peers share for fragmented messages.
+   * @throws IllegalArgumentException if the slot's port is out of range.
+   */
   PeerReceiver(
       final AeronRuntime runtime,
       final PeerChannels channels,
-      final TransportSettings settings,
-      final int senderIndex) {
-    aeron = runtime.aeron();
-    guard = runtime.guard();
-    senderId = settings.configuration().members().get(senderIndex).id();
-    endpoint = channels.endpointOf(senderId);
-    final int longest = settings.longestMessageBytes() + MessageKind.MAX_EXTENSION;
+      final Member sender,
+      final UnsafeBuffer assembled) {
+    final TransportSettings settings = runtime.settings();
+    senderId = sender.id();
+    slot = sender.slot();
+    endpoint = channels.endpointOf(slot).toString();
+    final int longest = settings.longestMessageBytes();
     // Control messages are fragmented only on a path with a very small MTU.
-    final int longestControl =
-        MessageKind.MAX_WITHOUT_VALUE + MessageKind.MAX_EXTENSION + settings.signatureLength();
-    channel = channels.subscription(senderId);
-    broadcast = open(senderIndex, PeerStream.BROADCAST, longest);
-    control = open(senderIndex, PeerStream.CONTROL, longestControl);
-    bulk = open(senderIndex, PeerStream.BULK, longest);
+    final int longestControl = MessageKind.MAX_WITHOUT_VALUE + settings.signatureLength();
+    final String channel = channels.subscription(slot);
+    broadcast = open(runtime, channel, PeerStream.BROADCAST, longest, assembled);
+    control = open(runtime, channel, PeerStream.CONTROL, longestControl, assembled);
+    bulk = open(runtime, channel, PeerStream.BULK, longest, assembled);
+    subscriptions = new PeerSubscription[] {broadcast, control, bulk};
+  }
+
+  int senderId() {
+    return senderId;
+  }
+
+  int slot() {
+    return slot;
   }
 
   int pollControl(final PeerDecoder decoder, final int fragmentLimit) {
@@ -63,8 +77,25 @@ final class PeerReceiver implements AutoCloseable {
     return bulk.rejoinIfStalled() || hasBroadcastStalled || hasControlStalled;
   }
 
-  /** Describes a stall that the last check has found, or is empty. Any thread may call this. */
-  String problem() {
+  /** Tries again to open an endpoint that could not be opened, and warns once. */
+  void retry(final ErrorLog listener) {
+    final String failure = failure();
+    if (!failure.isEmpty() && !wasWarned) {
+      listener.onWarning(failure);
+    }
+    wasWarned = !failure.isEmpty();
+    for (final PeerSubscription subscription : subscriptions) {
+      subscription.retry();
+    }
+  }
+
+  /** The current faults with their remedies, or empty strings. Any thread may call this. */
+  Stream<String> problems() {
+    return Stream.of(failure(), stall());
+  }
+
+  /** Describes a stall that the last check has found, or is empty. */
+  String stall() {
     return broadcast.hasStalled() || control.hasStalled() || bulk.hasStalled()
         ? String.format(
             Locale.ROOT,
@@ -75,29 +106,43 @@ final class PeerReceiver implements AutoCloseable {
         : "";
   }
 
+  /** Closes the endpoint, and returns false if the caller must call again. */
+  boolean tryClose() {
+    boolean isClosed = true;
+    for (final PeerSubscription subscription : subscriptions) {
+      isClosed &= subscription.tryClose();
+    }
+    return isClosed;
+  }
+
   @Override
   public void close() {
-    CloseHelper.quietCloseAll(broadcast, control, bulk);
+    CloseHelper.quietCloseAll(subscriptions);
+  }
+
+  private String failure() {
+    for (final PeerSubscription subscription : subscriptions) {
+      final String reason = subscription.failure();
+      if (!reason.isEmpty()) {
+        return "cannot open the endpoint for messages from node "
+            + senderId
+            + ", and keeps trying: endpoint="
+            + endpoint
+            + "; check that the port is free and the address belongs to this host: reason="
+            + reason;
+      }
+    }
+    return "";
   }
 
   private PeerSubscription open(
-      final int senderIndex, final PeerStream stream, final int maxLength) {
-    final Reassembly reassembly = new Reassembly(senderIndex, stream, maxLength, guard);
-    return new PeerSubscription(aeron, guard, subscribe(stream.id()), reassembly);
-  }
-
-  private Subscription subscribe(final int streamId) {
-    try {
-      return aeron.addSubscription(channel, streamId);
-    } catch (final RegistrationException ex) {
-      throw new TransportException(
-          "cannot open the endpoint for messages from node "
-              + senderId
-              + ": endpoint="
-              + endpoint
-              + "; check that the port is free and the address belongs to this host: reason="
-              + ErrorReporter.reason(ex),
-          ex);
-    }
+      final AeronRuntime runtime,
+      final String channel,
+      final PeerStream stream,
+      final int maxLength,
+      final UnsafeBuffer assembled) {
+    final Reassembly reassembly =
+        new Reassembly(slot, stream, maxLength, assembled, runtime.guard());
+    return new PeerSubscription(runtime, channel, stream.id(), reassembly);
   }
 }

@@ -2,6 +2,7 @@ package io.synod.server.internal.transport;
 
 import io.aeron.Aeron;
 import io.aeron.AeronCounters;
+import io.aeron.ErrorCode;
 import io.aeron.Image;
 import io.aeron.Subscription;
 import io.aeron.exceptions.RegistrationException;
@@ -28,26 +29,28 @@ final class PeerSubscription implements AutoCloseable {
   private final String channel;
   private final int streamId;
 
-  /** Null while the stream is being joined again. */
+  /** Null while the stream is being opened. */
   private Subscription subscription;
 
   private long registrationId;
+  private volatile String failure = "";
   private long position;
   private int stalledChecks;
   private volatile boolean hasStalled;
 
+  /** Asks the driver for the stream, without waiting for the answer. */
   PeerSubscription(
-      final Aeron aeron,
-      final DriverGuard guard,
-      final Subscription subscription,
+      final AeronRuntime runtime,
+      final String channel,
+      final int streamId,
       final Reassembly reassembly) {
-    this.aeron = aeron;
-    this.counters = aeron.countersReader();
-    this.guard = guard;
-    this.subscription = subscription;
+    aeron = runtime.aeron();
+    counters = aeron.countersReader();
+    guard = runtime.guard();
+    this.channel = channel;
+    this.streamId = streamId;
     this.reassembly = reassembly;
-    channel = subscription.channel();
-    streamId = subscription.streamId();
+    register();
   }
 
   int poll(final PeerDecoder decoder, final int fragmentLimit) {
@@ -86,27 +89,74 @@ final class PeerSubscription implements AutoCloseable {
       stalledChecks = 0;
       subscription.close();
       subscription = null;
-      // A blocking call would throw the errors of unrelated images, which unauthenticated senders
-      // can provoke.
-      registrationId = aeron.asyncAddSubscription(channel, streamId);
+      register();
     }
     return hasStalled;
+  }
+
+  /**
+   * Why the last attempt to open the stream failed, or an empty string. Any thread may call this.
+   */
+  String failure() {
+    return failure;
+  }
+
+  /** Repeats the attempt to open the stream if it has failed. */
+  void retry() {
+    if (subscription == null && !isRegistering()) {
+      register();
+    }
+  }
+
+  /** Closes the stream, and returns false if the driver has yet to open it. */
+  boolean tryClose() {
+    if (isOpen()) {
+      close();
+    }
+    return !isRegistering();
   }
 
   @Override
   public void close() {
     CloseHelper.close(subscription);
+    subscription = null;
   }
 
   private boolean isOpen() {
-    if (subscription == null) {
+    if (subscription == null && isRegistering()) {
       try {
         subscription = aeron.getSubscription(registrationId);
+        if (subscription != null) {
+          registrationId = Aeron.NULL_VALUE;
+          failure = "";
+        }
       } catch (final RegistrationException e) {
-        registrationId = aeron.asyncAddSubscription(channel, streamId);
+        onFailed(e);
       }
     }
     return subscription != null;
+  }
+
+  private void onFailed(final RegistrationException e) {
+    if (e.errorCode() == ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE) {
+      // The driver is still closing the previous socket on this port.
+      register();
+    } else {
+      registrationId = Aeron.NULL_VALUE;
+      failure = ErrorReporter.reason(e);
+    }
+  }
+
+  /**
+   * A blocking call would stall the node, and would throw the errors of unrelated images, which
+   * unauthenticated senders can provoke.
+   */
+  private void register() {
+    registrationId = aeron.asyncAddSubscription(channel, streamId);
+  }
+
+  private boolean isRegistering() {
+    return registrationId != Aeron.NULL_VALUE;
   }
 
   /**

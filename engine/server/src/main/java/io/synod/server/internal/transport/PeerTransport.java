@@ -14,6 +14,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.agrona.BufferUtil;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -45,10 +49,17 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
   private final AeronRuntime runtime;
   private final TransportSettings settings;
   private final int signatureLength;
-  private final PeerLink[] links;
-  private final Broadcast broadcast;
+  private final PeerChannels channels;
+  private final ErrorLog listener;
+  private final List<PeerLink> retiring = new ArrayList<>();
   private final PeerAdapter adapter;
   private final ArrivalCounter arrivals;
+  private PeerLink[] links = {};
+  private Broadcast broadcast = new Broadcast(new PeerPublication[0], counts);
+
+  /** Lists the current faults for other threads. It is replaced whenever the peers change. */
+  private volatile Supplier<Stream<String>> problems = Stream::empty;
+
   private long watchedNs = System.nanoTime();
   private boolean hasUnflushed;
 
@@ -59,45 +70,40 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
   private PeerPublication gatheredFor;
 
   /**
-   * Opens the streams. The peers need not be running yet.
+   * Creates a transport that has no peers until {@link #connect} is called.
    *
    * @param runtime stays open when the transport closes.
-   * @throws TransportException if an endpoint of this node cannot be opened.
    */
   public PeerTransport(final AeronRuntime runtime, final ErrorLog listener) {
     this.runtime = runtime;
+    this.listener = listener;
     settings = runtime.settings();
     signatureLength = settings.signatureLength();
-    final PeerChannels channels = new PeerChannels(settings, runtime.socketBufferBytes());
-    final List<PeerLink> inOrder = new ArrayList<>();
-    for (final Member member : settings.configuration().members()) {
-      if (member.id() != settings.nodeId()) {
-        final PeerLink link = new PeerLink(runtime, channels, member.id(), counts, listener);
-        linksById.put(member.id(), link);
-        inOrder.add(link);
-      }
-    }
-    links = inOrder.toArray(PeerLink[]::new);
-    broadcast =
-        new Broadcast(
-            Arrays.stream(links).map(PeerLink::broadcast).toArray(PeerPublication[]::new), counts);
+    channels = new PeerChannels(settings, runtime.socketBufferBytes());
     arrivals = new ArrivalCounter(settings, counts, listener);
-    adapter = new PeerAdapter(runtime, counts, listener);
-    for (final PeerLink link : links) {
-      link.start();
-    }
+    adapter = new PeerAdapter(runtime, channels, counts, listener);
   }
 
   /**
    * Creates the signer of this incarnation, or returns null if the cluster has no keys. An acceptor
-   * numbers its messages by its incarnation. An observer may restart with an empty directory and
-   * lose that count, so it uses a random epoch.
+   * numbers its messages by its incarnation. Any other node may restart with an empty directory and
+   * lose that count, so it uses a random epoch. Receivers track the two kinds of number separately,
+   * so a node may use one kind before a restart and the other after it.
+   *
+   * @param isOwnDisk tells whether a member's disk id names this node's data directory.
    */
-  public MessageSigner newSigner() {
+  public MessageSigner newSigner(final Predicate<Member> isOwnDisk) {
     if (settings.keys() == null) {
       return null;
     }
-    return settings.configuration().member(settings.nodeId()).isAcceptor()
+    final boolean isAcceptor =
+        settings.configuration().members().stream()
+            .anyMatch(
+                member ->
+                    member.id() == settings.nodeId()
+                        && member.isAcceptor()
+                        && isOwnDisk.test(member));
+    return isAcceptor
         ? new MessageSigner(
             settings.keys(), settings.clusterId(), settings.incarnation() << MESSAGE_NUMBER_BITS)
         : MessageSigner.withRandomEpoch(settings.keys(), settings.clusterId());
@@ -112,8 +118,12 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
       isGathered = true;
       return broadcast.isReady() ? 0 : REFUSED;
     }
-    final PeerPublication publication =
-        stream == PeerStream.BULK ? link(to).bulk() : link(to).control();
+    final PeerLink link = linksById.get(to);
+    if (link == null) {
+      counts.onRefused(SendFailure.NOT_OPEN);
+      return REFUSED;
+    }
+    final PeerPublication publication = stream == PeerStream.BULK ? link.bulk() : link.control();
     isGathered = headLength + valueLength > publication.maxPayloadLength();
     if (isGathered) {
       gatheredFor = publication;
@@ -145,7 +155,8 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
 
   @Override
   public boolean canBroadcastTo(final int nodeId) {
-    return link(nodeId).canBroadcast();
+    final PeerLink link = linksById.get(nodeId);
+    return link != null && link.canBroadcast();
   }
 
   @Override
@@ -158,9 +169,52 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
     return arrivals;
   }
 
+  /**
+   * {@inheritDoc}
+   *
+   * <p>This only starts the opening and closing, which {@link #doWork} and a worker complete. The
+   * streams of unchanged peers are left alone.
+   */
   @Override
   public void connect(final List<Member> peers) {
-    // TODO(transport)
+    final List<String> invalid = new ArrayList<>();
+    final List<Member> usable = peers.stream().filter(peer -> isUsable(peer, invalid)).toList();
+    for (final PeerLink link : links) {
+      if (usable.stream().noneMatch(link::leadsTo)) {
+        linksById.remove(link.peerId());
+        retiring.add(link);
+      }
+    }
+    links = usable.stream().map(peer -> link(peer, usable.size())).toArray(PeerLink[]::new);
+    broadcast =
+        new Broadcast(
+            Arrays.stream(links).map(PeerLink::broadcast).toArray(PeerPublication[]::new), counts);
+    adapter.connect(usable);
+    arrivals.connect(usable);
+
+    final PeerLink[] linked = links;
+    final List<PeerReceiver> receivers =
+        IntStream.range(0, links.length).mapToObj(adapter::receiver).toList();
+    problems =
+        () ->
+            Stream.of(
+                    invalid.stream(),
+                    Arrays.stream(linked).flatMap(PeerLink::problems),
+                    receivers.stream().flatMap(PeerReceiver::problems))
+                .flatMap(stream -> stream);
+  }
+
+  /** Returns the number of peers to which this node has links. */
+  public int peerCount() {
+    return links.length;
+  }
+
+  /**
+   * Returns how many bytes of the driver's directory client streams must leave free for the streams
+   * of the given number of peers.
+   */
+  public long headroomBytes(final int peers) {
+    return PeerChannels.inboundBytes(settings, peers);
   }
 
   @Override
@@ -186,6 +240,9 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
     for (final PeerLink link : links) {
       workCount += link.doWork(nowNs);
     }
+    if (!retiring.isEmpty()) {
+      retire(nowNs);
+    }
     if (nowNs - watchedNs >= WATCH_INTERVAL_NS) {
       watchedNs = nowNs;
       for (int i = 0; i < links.length; i++) {
@@ -201,13 +258,7 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
    * @return one line for each fault, with its cause and remedy.
    */
   public List<String> warnings() {
-    final List<String> warnings = new ArrayList<>();
-    for (int i = 0; i < links.length; i++) {
-      warnings.add(links[i].problem());
-      warnings.add(adapter.receiver(i).problem());
-    }
-    warnings.removeIf(String::isEmpty);
-    return warnings;
+    return problems.get().filter(problem -> !problem.isEmpty()).toList();
   }
 
   @Override
@@ -224,6 +275,7 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
   @Override
   public void close() {
     CloseHelper.quietCloseAll(links);
+    CloseHelper.quietCloseAll(retiring);
     adapter.close();
   }
 
@@ -234,11 +286,39 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
     return claimedTo == ALL ? broadcast.offer(message) : gatheredFor.offer(message);
   }
 
-  private PeerLink link(final int to) {
-    final PeerLink link = linksById.get(to);
-    if (link == null) {
-      throw new IllegalArgumentException("the receiver is not a peer of this node: to=" + to);
+  /** Returns false, and records the reason, if a peer has no valid ports in both directions. */
+  private boolean isUsable(final Member peer, final List<String> reasons) {
+    if (peer.slot() == settings.slot()) {
+      // The peer has owned this node's slot before it or after it, so they are never both members.
+      return false;
     }
-    return link;
+    try {
+      channels.endpointAt(peer);
+      channels.endpointOf(peer.slot());
+      return true;
+    } catch (final IllegalArgumentException e) {
+      final String reason =
+          "cannot connect to node "
+              + peer.id()
+              + " at "
+              + peer.address()
+              + ": "
+              + e.getMessage()
+              + "; each node needs its base port + 2 + slot for every member, so change the address";
+      listener.onWarning(reason);
+      reasons.add(reason);
+      return false;
+    }
+  }
+
+  private PeerLink link(final Member peer, final int peerCount) {
+    if (!linksById.containsKey(peer.id())) {
+      linksById.put(peer.id(), new PeerLink(runtime, channels, peer, peerCount, counts, listener));
+    }
+    return linksById.get(peer.id());
+  }
+
+  private void retire(final long nowNs) {
+    retiring.removeIf(link -> link.retire(nowNs));
   }
 }

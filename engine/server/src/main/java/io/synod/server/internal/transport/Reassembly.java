@@ -31,10 +31,10 @@ final class Reassembly implements FragmentHandler {
   /** Bounds the entries that are left by sessions which ended inside a message. */
   private static final int MAX_INCOMPLETE_MESSAGES = 1024;
 
-  private final int senderIndex;
+  private final int slot;
   private final PeerStream stream;
   private final int capacity;
-  private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
+  private final UnsafeBuffer buffer;
 
   /** By session id: the position of the first fragment of an incomplete message. */
   private final Long2LongHashMap beginPositions = new Long2LongHashMap(NONE);
@@ -43,10 +43,20 @@ final class Reassembly implements FragmentHandler {
   private PeerDecoder decoder;
   private RuntimeException failure;
 
-  /** Creates an assembler for messages of up to {@code capacity} bytes. */
+  /**
+   * Creates an assembler for messages of up to {@code capacity} bytes.
+   *
+   * @param buffer holds a message only while it is decoded, so all assemblers can share it. Its
+   *     memory is allocated on first use.
+   */
   Reassembly(
-      final int senderIndex, final PeerStream stream, final int capacity, final DriverGuard guard) {
-    this.senderIndex = senderIndex;
+      final int slot,
+      final PeerStream stream,
+      final int capacity,
+      final UnsafeBuffer buffer,
+      final DriverGuard guard) {
+    this.buffer = buffer;
+    this.slot = slot;
     this.guard = guard;
     this.stream = stream;
     this.capacity = capacity;
@@ -69,7 +79,7 @@ final class Reassembly implements FragmentHandler {
     try {
       final byte flags = frame.flags();
       if (!Frames.isInBounds(source, offset, fragmentLength)) {
-        decoder.drop(senderIndex, DropReason.MALFORMED);
+        decoder.drop(slot, DropReason.MALFORMED);
       } else if ((flags & FrameDescriptor.UNFRAGMENTED) == FrameDescriptor.UNFRAGMENTED) {
         pass(source, offset, fragmentLength, frame);
       } else if ((flags & FrameDescriptor.BEGIN_FRAG_FLAG) != 0) {
@@ -110,7 +120,7 @@ final class Reassembly implements FragmentHandler {
     final long begin = end - (frame.position() - beginPosition);
     final int length = begin < 0 || begin >= end ? NONE : join(term, (int) begin, end);
     if (length == NONE) {
-      decoder.drop(senderIndex, DropReason.MALFORMED);
+      decoder.drop(slot, DropReason.MALFORMED);
     } else {
       pass(buffer, 0, length, frame);
     }
@@ -127,7 +137,7 @@ final class Reassembly implements FragmentHandler {
           || frameLength - HEADER_LENGTH > capacity - length) {
         return NONE;
       }
-      if (buffer.capacity() == 0) {
+      if (buffer.capacity() < capacity) {
         buffer.wrap(BufferUtil.allocateDirectAligned(capacity, BitUtil.CACHE_LINE_LENGTH));
       }
       buffer.putBytes(length, term, offset + HEADER_LENGTH, frameLength - HEADER_LENGTH);
@@ -143,7 +153,7 @@ final class Reassembly implements FragmentHandler {
 
   private void pass(
       final DirectBuffer source, final int offset, final int whole, final Header frame) {
-    if (decoder.receive(senderIndex, stream, source, offset, whole)) {
+    if (decoder.receive(slot, stream, source, offset, whole)) {
       guard.trust((Image) frame.context());
     }
   }

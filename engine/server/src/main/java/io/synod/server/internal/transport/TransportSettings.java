@@ -5,24 +5,22 @@ import io.synod.codec.internal.frame.MessageKeys;
 import io.synod.codec.internal.frame.MessageSigner;
 import io.synod.codec.internal.peer.Durability;
 import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.Member;
 import io.synod.server.common.DriverMode;
 import io.synod.server.common.IdleStrategyType;
-import io.synod.server.internal.config.ClusterMember;
 import io.synod.server.internal.config.HostNames;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.frontend.ConnectionLimits;
 import io.synod.server.internal.wire.MessageKind;
 import io.synod.server.internal.wire.WireConfig;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.List;
 
 /**
  * The part of a node's validated settings that the transport uses.
  *
- * @param configuration the members. Their order determines the ports on which they are received.
+ * @param configuration the latest configuration at the start, which gives this node its slot.
  * @param keys the signing keys, or null if messages are not signed.
- * @param addresses the advertised address of each member by id.
  * @param bindAddress the numeric local host and the base port.
  * @param aeronDirectory the media driver's directory, or null for a private one in shared memory.
  * @param driverIdle the idle strategy of the media driver's own threads.
@@ -37,7 +35,6 @@ public record TransportSettings(
     int fingerprint,
     Durability durability,
     MessageKeys keys,
-    Map<Integer, Endpoint> addresses,
     Endpoint bindAddress,
     HostNames hostNames,
     DriverMode driverMode,
@@ -78,10 +75,6 @@ public record TransportSettings(
 
   /** Derives the settings of one incarnation. This may block to resolve the bind address. */
   public static TransportSettings of(final NodeConfig config, final long incarnation) {
-    final Map<Integer, Endpoint> addresses = new HashMap<>();
-    for (final ClusterMember member : config.clusterMembers()) {
-      addresses.put(member.member().id(), member.endpoint());
-    }
     // The stream of a client that has left lingers beside the stream of its successor.
     final int maxSenders = 2 * ConnectionLimits.maxConnections(config.sessionLimit());
     return new TransportSettings(
@@ -92,7 +85,6 @@ public record TransportSettings(
         config.fingerprint(),
         Durability.valueOf(config.durability().name()),
         config.keys(),
-        Map.copyOf(addresses),
         config.bindAddress(),
         HostNames.SYSTEM,
         config.driverMode(),
@@ -112,8 +104,10 @@ public record TransportSettings(
         clusterId, configuration, fingerprint, nodeId, durability, maxValueBytes, keys);
   }
 
-  Endpoint address(final int id) {
-    return addresses.get(id);
+  /** Returns this node's slot, which never changes. */
+  int slot() {
+    final List<Member> peers = configuration.peers();
+    return peers.get(Configuration.indexOf(peers, nodeId)).slot();
   }
 
   /** The length of the longest message with a value, including its signature. */

@@ -85,6 +85,7 @@ public final class PeerDecoder {
   /** The id of the peer in each slot, or 0 if the slot is free. */
   private final int[] nodeIds = new int[Configuration.MAX_MEMBERS];
 
+  private final long[] diskIds = new long[Configuration.MAX_MEMBERS];
   private final SignatureCheck[] signatureChecks = new SignatureCheck[Configuration.MAX_MEMBERS];
   private final int maxValueBytes;
 
@@ -150,7 +151,8 @@ public final class PeerDecoder {
 
   /**
    * Accepts messages from the peers of the latest configuration from now on. A handler may call
-   * this. A slot's next owner does not inherit the signature numbers of its previous one.
+   * this. A slot's next owner does not inherit the signature numbers of its previous one. Neither
+   * does a member's next data directory, which counts its incarnations from the start.
    */
   public void reconfigure(final Configuration latest) {
     latestNumber = latest.number();
@@ -158,7 +160,9 @@ public final class PeerDecoder {
     Arrays.fill(nodeIds, 0);
     for (final Member peer : latest.peers()) {
       nodeIds[peer.slot()] = peer.id();
-      if (keys != null && previous[peer.slot()] != peer.id()) {
+      if (keys != null
+          && (previous[peer.slot()] != peer.id() || diskIds[peer.slot()] != peer.diskId())) {
+        diskIds[peer.slot()] = peer.diskId();
         signatureChecks[peer.slot()] = new SignatureCheck(keys, clusterId);
       }
     }

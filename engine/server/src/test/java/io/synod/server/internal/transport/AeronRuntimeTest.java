@@ -99,19 +99,22 @@ class AeronRuntimeTest {
   }
 
   @Test
-  void shouldNameTheEndpointWhenItsPortIsTaken() throws IOException {
+  void shouldWarnAndKeepTryingWhileThePortForAPeerIsTaken() throws IOException {
     final int port = TestCluster.ports(4);
-    try (DatagramChannel taker = DatagramChannel.open()) {
-      taker.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port + 3));
-      final TransportException failure =
-          failureOf(s -> s.address(1, new Endpoint("127.0.0.1", port)));
-      assertContains(failure, "the endpoint for messages from node 2");
-      assertContains(failure, "endpoint=127.0.0.1:" + (port + 3));
-      assertContains(failure, "check that the port is free");
-    }
     try (TestCluster cluster =
-        new TestCluster(2, s -> s.address(1, new Endpoint("127.0.0.1", port)))) {
-      cluster.start(1, 1, new RecordingHandler());
+        new TestCluster(2, s -> s.rejoinMs(60).address(1, new Endpoint("127.0.0.1", port)))) {
+      try (DatagramChannel taker = DatagramChannel.open()) {
+        taker.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port + 3));
+        final TestCluster.Node node = cluster.start(1, 1, new RecordingHandler());
+        final String expected = "from node 2, and keeps trying: endpoint=127.0.0.1:" + (port + 3);
+        cluster.await(
+            "the port is reported", () -> node.listener().warnings().toString().contains(expected));
+        assertTrue(node.transport().warnings().toString().contains(expected));
+      }
+      final TestCluster.Node peer = cluster.start(2, 1, new RecordingHandler());
+      cluster.await(
+          "the port is open",
+          () -> peer.isConnected() && cluster.node(1).transport().warnings().isEmpty());
     }
   }
 

@@ -24,6 +24,7 @@ class ArrivalCounterTest {
 
   @Test
   void shouldCountEveryDropAndSayOnceForEachSenderWhatIsWrong() {
+    arrivals.connect(Configuration.servers(1, 2, 3).members());
     for (final DropReason reason : DropReason.values()) {
       arrivals.onDropped(0, reason, 78);
       arrivals.onDropped(0, reason, 79);

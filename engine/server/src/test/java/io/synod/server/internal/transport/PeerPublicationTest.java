@@ -28,7 +28,7 @@ class PeerPublicationTest {
     try (TestCluster cluster = TestCluster.started(1)) {
       final Aeron aeron = cluster.node(1).runtime().aeron();
       try (Subscription subscription = aeron.addSubscription(endpoint, STREAM);
-          PeerPublication publication = publication(aeron, lastFrames)) {
+          PeerPublication publication = publication(cluster.node(1).runtime(), lastFrames)) {
         assertFalse(publication.claim(MESSAGE_BYTES, claim));
         assertEquals(1, counts.refused(SendFailure.NOT_OPEN));
         for (int i = 0; i < 12; i++) {
@@ -55,10 +55,10 @@ class PeerPublicationTest {
     return true;
   }
 
-  private PeerPublication publication(final Aeron aeron, final String channel) {
+  private PeerPublication publication(final AeronRuntime runtime, final String channel) {
     final PeerPublication publication =
-        new PeerPublication(aeron, STREAM, 1, counts, new RecordingListener());
-    publication.open(channel, System.nanoTime());
+        new PeerPublication(runtime, STREAM, 1, counts, new RecordingListener());
+    publication.open(new PeerChannels.Channel(channel, TERM_BYTES, true), System.nanoTime());
     return publication;
   }
 }

@@ -148,9 +148,9 @@ class PeerTransportTest {
       final PeerSender peers = cluster.node(1).peers();
       assertTrue(peers.accept(BALLOT, 1, 1, 0, new UnsafeBuffer(new byte[8]), 0, 8));
       assertTrue(peers.heartbeat(BALLOT, 1, 0, 0, 1, PeerSender.NO_INCARNATIONS));
-      assertThrows(IllegalArgumentException.class, () -> peers.preVote(1, BALLOT, 0));
-      assertThrows(IllegalArgumentException.class, () -> peers.preVote(2, BALLOT, 0));
-      assertThrows(IllegalArgumentException.class, () -> peers.preVote(-1, BALLOT, 0));
+      assertFalse(peers.preVote(2, BALLOT, 0));
+      assertFalse(peers.reject(1, BALLOT, BALLOT));
+      assertFalse(peers.reject(2, BALLOT, BALLOT));
       assertEquals(0, cluster.node(1).counts().bytesSent());
     }
   }

@@ -53,7 +53,9 @@ class ReassemblyTest {
             handler,
             handler,
             counts);
-    reassembly = new Reassembly(0, PeerStream.BULK, message.length, DriverGuard.external());
+    reassembly =
+        new Reassembly(
+            0, PeerStream.BULK, message.length, new UnsafeBuffer(0, 0), DriverGuard.external());
     reassembly.deliverTo(decoder);
   }
 
@@ -123,7 +125,9 @@ class ReassemblyTest {
 
   @Test
   void shouldKeepTheFailureWhenTheDecoderFails() {
-    reassembly = new Reassembly(0, PeerStream.BULK, message.length, DriverGuard.external());
+    reassembly =
+        new Reassembly(
+            0, PeerStream.BULK, message.length, new UnsafeBuffer(0, 0), DriverGuard.external());
     reassembly.deliverTo(null);
     fragment(1, (byte) (BEGIN | END), 0, message.length);
     assertThrows(NullPointerException.class, reassembly::throwFailure);

@@ -108,6 +108,20 @@ final class TestCluster implements AutoCloseable {
     return node;
   }
 
+  /** Starts a node with the slot and the address that a later configuration gives it. */
+  Node join(final int id, final long incarnation, final Configuration latest) {
+    final TestSettings settings = new TestSettings(id, latest);
+    latest
+        .members()
+        .forEach(member -> settings.address(member.id(), Endpoint.parse(member.address())));
+    tuning.accept(settings);
+    while (nodes.size() < id) {
+      nodes.add(null);
+    }
+    nodes.set(id - 1, new Node(settings.build(incarnation), new RecordingHandler()));
+    return node(id);
+  }
+
   /** Stops a node without notifying its peers, as if its process were killed. */
   void stop(final int id) {
     nodes.get(id - 1).close();
@@ -170,15 +184,13 @@ final class TestCluster implements AutoCloseable {
       this.settings = settings;
       this.handler = handler;
       runtime = AeronRuntime.launch(settings, listener);
-      try {
-        transport = new PeerTransport(runtime, listener);
-      } catch (final RuntimeException ex) {
-        runtime.close();
-        throw ex;
-      }
+      transport = new PeerTransport(runtime, listener);
       encoder =
           new PeerEncoder(
-              settings.wireConfig(), settings.incarnation(), transport.newSigner(), transport);
+              settings.wireConfig(),
+              settings.incarnation(),
+              transport.newSigner(member -> true),
+              transport);
       decoder =
           new PeerDecoder(
               settings.wireConfig(),
@@ -187,6 +199,15 @@ final class TestCluster implements AutoCloseable {
               StateHashHandler.NONE,
               ClockHandler.NONE,
               transport.decoderListener());
+      reconfigure(settings.configuration());
+    }
+
+    /** Follows a configuration, as a node's group does. */
+    void reconfigure(final Configuration latest) {
+      encoder.reconfigure(latest);
+      decoder.reconfigure(latest);
+      transport.connect(
+          latest.members().stream().filter(member -> member.id() != settings.nodeId()).toList());
     }
 
     int work() {

@@ -123,11 +123,10 @@ final class TestSettings {
         TestCluster.CLUSTER_ID,
         nodeId,
         incarnation,
-        configuration,
+        withAddresses(),
         0,
         Durability.REPLICATED,
         keys,
-        addresses,
         bindAddress == null ? address(nodeId) : bindAddress,
         hostNames,
         driverMode,
@@ -146,5 +145,19 @@ final class TestSettings {
             clientLivenessMs,
             reopenMs,
             rejoinMs));
+  }
+
+  private Configuration withAddresses() {
+    return new Configuration(
+        configuration.number(),
+        configuration.instance(),
+        configuration.members().stream()
+            .map(member -> member.withAddress(String.valueOf(address(member.id()))))
+            .toList(),
+        configuration.removed(),
+        configuration.quorums(),
+        configuration.terms(),
+        configuration.highestId(),
+        configuration.requestId());
   }
 }
