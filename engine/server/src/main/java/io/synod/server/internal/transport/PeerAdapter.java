@@ -20,13 +20,11 @@ final class PeerAdapter implements AutoCloseable {
   /** Catch-up traffic must not delay the other streams. */
   private static final int BULK_FRAGMENT_LIMIT = 16;
 
-  private static final int MISMATCHED_HEARTBEATS = 3;
-
   private final UnsafeBuffer assembled = new UnsafeBuffer(0, 0);
   private final List<PeerReceiver> closing = new ArrayList<>();
   private final AeronRuntime runtime;
   private final PeerChannels channels;
-  private final TransportSettings settings;
+
   private final ErrorLog listener;
   private final TransportCounts counts;
   private final long pollIntervalNs;
@@ -41,7 +39,7 @@ final class PeerAdapter implements AutoCloseable {
       final ErrorLog listener) {
     this.runtime = runtime;
     this.channels = channels;
-    settings = runtime.settings();
+    final TransportSettings settings = runtime.settings();
     this.listener = listener;
     this.counts = counts;
     this.pollIntervalNs =

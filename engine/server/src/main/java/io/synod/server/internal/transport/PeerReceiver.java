@@ -36,9 +36,10 @@ final class PeerReceiver implements AutoCloseable {
     senderId = sender.id();
     slot = sender.slot();
     endpoint = channels.endpointOf(slot).toString();
-    final int longest = settings.longestMessageBytes();
+    final int longest = settings.longestMessageBytes() + MessageKind.MAX_EXTENSION;
     // Control messages are fragmented only on a path with a very small MTU.
-    final int longestControl = MessageKind.MAX_WITHOUT_VALUE + settings.signatureLength();
+    final int longestControl =
+        MessageKind.MAX_WITHOUT_VALUE + MessageKind.MAX_EXTENSION + settings.signatureLength();
     final String channel = channels.subscription(slot);
     broadcast = open(runtime, channel, PeerStream.BROADCAST, longest, assembled);
     control = open(runtime, channel, PeerStream.CONTROL, longestControl, assembled);
