@@ -193,6 +193,7 @@
     <field name="sender" id="1" type="Sender"/>
     <field name="instance" id="2" type="int64" description="Last instance that was applied to the state"/>
     <field name="hash" id="3" type="int64" description="Hash of the state after that instance"/>
+    <field name="hashVersion" id="4" type="int32" description="Newest application version of the code that computed the hash, from 1. Only hashes of one version are comparable"/>
   </sbe:message>
 
   <sbe:message name="ClockProbe" id="30" description="Asks for the receiver's wall clock, or answers that request">

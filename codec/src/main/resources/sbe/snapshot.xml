@@ -1,12 +1,12 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!--
   A snapshot file: a SnapshotHeader, any number of SnapshotChunks with their payloads, and a SnapshotEnd. The file contains
-  nothing that is specific to a node, so the snapshots of all nodes at one instance are identical, byte for byte.
+  nothing that is specific to a node, so the snapshots that nodes with the same code take at one instance are identical, byte for byte.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.synod.codec.internal.snapshot"
                    id="7006"
-                   version="4"
+                   version="5"
                    semanticVersion="0.1"
                    description="Snapshot files"
                    byteOrder="littleEndian">
@@ -17,20 +17,28 @@
       <type name="schemaId" primitiveType="uint16"/>
       <type name="version" primitiveType="uint16"/>
     </composite>
+    <composite name="varDataEncoding" description="Length in bytes, followed by the bytes">
+      <type name="length" primitiveType="uint16"/>
+      <type name="varData" primitiveType="uint8" length="0"/>
+    </composite>
     <enum name="Section" encodingType="uint8" description="The section that a chunk belongs to. Sections appear in ascending order">
       <validValue name="STATE" description="The state machine">1</validValue>
       <validValue name="SESSIONS" description="The system state: a SessionTable, each Session by ascending id with its CachedReplies, a TimerTable, each Timer by ascending id, and a Feed">2</validValue>
     </enum>
   </types>
 
-  <sbe:message name="SnapshotHeader" id="1" description="The start of the file. The application's name follows in ASCII, and the blockLength of the message header includes it">
+  <sbe:message name="SnapshotHeader" id="1" description="The start of the file. A later version may append fields and data">
+    <field name="checksum" id="7" type="int32" description="CRC32C of all other bytes of this message, including its message header"/>
+    <field name="length" id="8" type="int32" description="Length of this message in bytes, including its message header and its data"/>
     <field name="clusterId" id="1" type="int64" description="Cluster that the state belongs to"/>
     <field name="instance" id="2" type="int64" description="Last instance that was applied"/>
     <field name="clusterTimeNs" id="3" type="int64" description="Cluster time at the instance, in nanoseconds since 1970-01-01T00:00:00Z"/>
     <field name="logBytes" id="4" type="int64" description="Length of the log through the instance in bytes, as the snapshot schedule counts it"/>
     <field name="stateHash" id="5" type="int64" description="Combined hash of the state machine and the system state"/>
-    <field name="configuration" id="6" type="int32" description="Number of the cluster configuration at the instance"/>
-    <field name="checksum" id="7" type="int32" description="CRC32C of the preceding bytes and the name"/>
+    <field name="hashVersion" id="9" type="int32" description="Newest application version of the code that computed stateHash"/>
+    <field name="applicationVersion" id="10" type="int32" description="Application version that is active at the instance, and whose format the state has"/>
+    <data name="application" id="11" type="varDataEncoding" description="Name of the application in US-ASCII; empty if none was recorded"/>
+    <data name="configuration" id="6" type="varDataEncoding" description="The last Change at or before the instance; empty if there is none"/>
   </sbe:message>
 
   <sbe:message name="SnapshotChunk" id="2" description="A part of a section. The payload follows">

@@ -22,6 +22,11 @@ final class NoOpCommandContext implements CommandContext {
   }
 
   @Override
+  public int applicationVersion() {
+    return 1;
+  }
+
+  @Override
   public long clusterTimeNs() {
     return sequence;
   }

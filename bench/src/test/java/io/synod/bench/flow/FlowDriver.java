@@ -82,6 +82,11 @@ final class FlowDriver implements CommandContext {
   }
 
   @Override
+  public int applicationVersion() {
+    return 1;
+  }
+
+  @Override
   public long clusterTimeNs() {
     return instance;
   }

@@ -33,6 +33,13 @@ public interface EventContext {
   long clusterTimeNs();
 
   /**
+   * Returns the application version that is active at this instance, from {@link
+   * StateMachine#minVersion()} to {@link StateMachine#maxVersion()}. The log records each
+   * activation, so a command that is replayed sees the same version as when it was first applied.
+   */
+  int applicationVersion();
+
+  /**
    * Schedules a timer that fires once, as {@link #schedule(long, long, long)} does with an interval
    * of 0.
    */

@@ -16,6 +16,9 @@ public interface QueryContext {
    */
   long clusterTimeNs();
 
+  /** Returns the application version that is active after {@link #instance()}. */
+  int applicationVersion();
+
   /**
    * Returns the name that the {@link Authenticator} gave the client that sent the query, or an
    * empty string if clients are not authenticated. Read-only clients also have a principal.

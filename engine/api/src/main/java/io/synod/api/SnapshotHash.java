@@ -15,11 +15,21 @@ final class SnapshotHash implements SnapshotOutput {
   private static final long PRIME_2 = 0xC2B2AE3D27D4EB4FL;
   private static final long PRIME_3 = 0x165667B19E3779F9L;
 
+  private final int applicationVersion;
   private long hash = PRIME_3;
   private long totalLength;
 
   /** The bytes after the last complete word, in little-endian order. */
   private long partialWord;
+
+  SnapshotHash(final int applicationVersion) {
+    this.applicationVersion = applicationVersion;
+  }
+
+  @Override
+  public int applicationVersion() {
+    return applicationVersion;
+  }
 
   @Override
   public void write(final DirectBuffer buffer, final int offset, final int length) {

@@ -15,4 +15,16 @@ public interface SnapshotInput {
    * @throws IllegalArgumentException if fewer bytes remain.
    */
   void read(MutableDirectBuffer buffer, int offset, int length);
+
+  /**
+   * Returns the application version that was active when the snapshot was taken, and whose format
+   * it has.
+   *
+   * @throws UnsupportedOperationException by default. Every input that Synod passes overrides this
+   *     method, and one that wraps another must delegate it.
+   */
+  default int applicationVersion() {
+    throw new UnsupportedOperationException(
+        "this SnapshotInput has no application version: implement applicationVersion()");
+  }
 }

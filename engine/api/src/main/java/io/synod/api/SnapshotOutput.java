@@ -13,4 +13,16 @@ public interface SnapshotOutput {
    * aborted, this method throws an unchecked exception, which the caller must let propagate.
    */
   void write(DirectBuffer buffer, int offset, int length);
+
+  /**
+   * Returns the application version whose format the state machine must write. In a node's
+   * snapshots, this is the active version.
+   *
+   * @throws UnsupportedOperationException by default. Every output that Synod passes overrides this
+   *     method, and one that wraps another must delegate it.
+   */
+  default int applicationVersion() {
+    throw new UnsupportedOperationException(
+        "this SnapshotOutput has no application version: implement applicationVersion()");
+  }
 }

@@ -73,7 +73,9 @@ public interface StateMachine {
 
   /**
    * Writes the whole state. Equal states must produce equal bytes on every node. This method must
-   * not change the state, and must not call the default {@link #stateHash()}, which calls it.
+   * not change the state, and must not call the default {@link #stateHash()}, which calls it. Write
+   * the format of {@link SnapshotOutput#applicationVersion()}, so that the previous release can
+   * load the snapshot until a new version is activated.
    *
    * <p>If the node must campaign for leadership meanwhile, it aborts the snapshot by throwing from
    * {@code output}. Let that exception propagate. Write incrementally rather than once at the end,
@@ -83,7 +85,8 @@ public interface StateMachine {
 
   /**
    * Replaces the whole state with one that {@link #saveSnapshot} wrote, possibly on another node.
-   * The current state need not be the initial one.
+   * The current state need not be the initial one. The snapshot has the format of {@link
+   * SnapshotInput#applicationVersion()}, and that version is active afterwards.
    *
    * @throws IllegalArgumentException if the bytes are not a snapshot of this state machine.
    */
@@ -95,23 +98,25 @@ public interface StateMachine {
    *
    * <p>Every node, including the leader, calls this method on the node's thread once per {@code
    * state.hash.interval} to detect divergence, and neither votes nor applies meanwhile. The hash is
-   * also stored with each snapshot and verified after the snapshot is loaded.
+   * also stored with each snapshot and verified after the snapshot is loaded. Two hashes are
+   * compared only if they were computed by code with the same {@link #maxVersion()}, so a release
+   * that raises that version may change the hash freely.
    *
-   * <p>The default hashes the bytes that {@link #saveSnapshot} writes, regardless of how they are
-   * split into writes. Each call therefore costs one full serialisation, which cannot be aborted,
-   * and allocates one small object. Override this method in these cases:
+   * <p>The default hashes the bytes that {@link #saveSnapshot} writes for {@link #maxVersion()},
+   * regardless of how they are split into writes. Each call therefore costs one full serialisation,
+   * which cannot be aborted, and allocates one small object. Override this method in these cases:
    *
    * <ul>
    *   <li>Serialising the state takes longer than the pause that you can accept. Maintain the hash
    *       incrementally instead, for example as the sum of a hash of each entry.
-   *   <li>A later version will change the snapshot format and must load existing snapshots. The
-   *       hash of a given state must stay the same, so compute it from the fields.
+   *   <li>The state cannot be written in the newest format before {@link #onVersionActivated} has
+   *       migrated it. The default asks for that format even while an older version is active.
    *   <li>This state machine wraps another one. Include the delegate's {@code stateHash()}, or its
    *       override is bypassed.
    * </ul>
    */
   default long stateHash() {
-    final SnapshotHash hash = new SnapshotHash();
+    final SnapshotHash hash = new SnapshotHash(maxVersion());
     saveSnapshot(hash);
     return hash.value();
   }
@@ -137,13 +142,39 @@ public interface StateMachine {
     return 1 << 16;
   }
 
-  /** TODO(version): the oldest application version that this code supports. */
+  /**
+   * Declares the oldest application version that this code supports. The code must behave exactly
+   * as that version did while it is active, and must read and write its snapshot format. A node
+   * stops rather than apply a command or load a snapshot of an older version.
+   *
+   * @return a constant from 1 to {@link #maxVersion()}. The default is 1.
+   */
   default int minVersion() {
     return 1;
   }
 
-  /** TODO(version): the newest application version that this code supports. */
+  /**
+   * Declares the newest application version that this code supports. Raise it in every release that
+   * changes the outcome of a command, the snapshot format or {@link #stateHash()}. The new
+   * behaviour must wait until {@link EventContext#applicationVersion()} reports the new version,
+   * which an operator activates after all nodes run the new code. A node stops if its log activates
+   * a newer version than this one.
+   *
+   * @return a constant. The default is 1.
+   */
   default int maxVersion() {
     return 1;
   }
+
+  /**
+   * Called at the instance that activates an application version, so that the state machine can
+   * migrate its state. The call is part of the log: it happens on every node and again during
+   * replay, and must be deterministic. If an operator skips versions, it happens once for each of
+   * them, in ascending order. It does not happen for the version at which a cluster starts.
+   *
+   * <p>The cluster changes its leader at this instance, so clients may miss pushes made here.
+   *
+   * @param version the new version, which {@link EventContext#applicationVersion()} also returns.
+   */
+  default void onVersionActivated(final EventContext context, final int version) {}
 }

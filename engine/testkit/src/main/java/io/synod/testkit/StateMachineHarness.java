@@ -215,7 +215,7 @@ public final class StateMachineHarness<M extends StateMachine> {
     final UnsafeBuffer query = new UnsafeBuffer(new byte[QUERY_OFFSET + length]);
     query.putBytes(QUERY_OFFSET, buffer, offset, length);
     final long hash = machine.stateHash();
-    queries.invoke(principal, instance, applier.clusterTimeNs(), query, QUERY_OFFSET, length);
+    queries.invoke(principal, instance, query, QUERY_OFFSET, length);
     if (machine.stateHash() != hash) {
       throw new AssertionError(
           "the query changed the state hash; onQuery runs on one node only, so it must not change"
@@ -369,7 +369,7 @@ public final class StateMachineHarness<M extends StateMachine> {
             capture,
             (number, timeNs, buffer, offset, length) -> events.add(copy(buffer, offset, length)),
             maxReplyLength);
-    queries = new QueryInvoker(checked, maxReplyLength);
+    queries = new QueryInvoker(checked, applier, maxReplyLength);
   }
 
   private void moveTo(final long timeNs) {

@@ -127,6 +127,11 @@ final class MachineDriver implements CommandContext {
   }
 
   @Override
+  public int applicationVersion() {
+    return 1;
+  }
+
+  @Override
   public long clusterTimeNs() {
     return instance;
   }

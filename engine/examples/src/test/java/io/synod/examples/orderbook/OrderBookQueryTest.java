@@ -66,6 +66,11 @@ class OrderBookQueryTest {
     }
 
     @Override
+    public int applicationVersion() {
+      return 1;
+    }
+
+    @Override
     public long clusterTimeNs() {
       return 1;
     }

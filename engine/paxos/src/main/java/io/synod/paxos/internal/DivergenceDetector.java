@@ -1,5 +1,6 @@
 package io.synod.paxos.internal;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
@@ -22,22 +23,30 @@ import java.util.Locale;
  *
  * <p>The leader is therefore checked like any other node, and observers cannot outvote a majority
  * of the servers. A node decides as soon as it has enough hashes, without waiting for the rest.
+ *
+ * <p>Each round is judged by the members of the configuration that was applied at its instance.
+ * During an upgrade, nodes may have different hash functions. A hash of another version than this
+ * node's counts neither for nor against it. A node stops without a majority against it only if the
+ * round could have had one: all hashes have its version, the configuration is still the latest, and
+ * the node is a member. Otherwise a later round decides.
  */
 public final class DivergenceDetector implements StateHashHandler {
   private static final int ROUNDS = 8;
 
   private final StateHashSender peers;
   private final Listener listener;
-  private final List<Member> members;
-  private final int ownIndex;
+  private final int nodeId;
+  private final int hashVersion;
   private final long interval;
   private final long resendNs;
   private final long graceNs;
-  private final int learners;
-  private final int leaders;
-  private final int allMembers;
   private final Round[] rounds = new Round[ROUNDS];
 
+  /** The latest configuration, whose members receive this node's hashes. */
+  private Configuration latest;
+
+  private List<Member> members;
+  private int allMembers;
   private long nextInstance;
   private long newest;
   private long newestHash;
@@ -60,49 +69,77 @@ public final class DivergenceDetector implements StateHashHandler {
      * correct state. The description lists every reported hash.
      */
     void onDiverged(long instance, String description);
+
+    /**
+     * Called if the hashes differ, but an upgrade or a membership change prevents a majority. The
+     * node continues.
+     */
+    void onUndecided(long instance, String description);
   }
 
-  /** The hashes that the members have reported for one instance. */
+  /**
+   * The hashes that were reported for one instance. They are kept by node id, because a hash can
+   * arrive before this node knows the instance's configuration. A set of reports is a bit mask.
+   */
   private static final class Round {
-    private final long[] hashes;
+    private final int[] ids = new int[Long.SIZE];
+    private final int[] versions = new int[Long.SIZE];
+    private final long[] hashes = new long[Long.SIZE];
     private long instance;
-    private int reported;
+    private int size;
+
+    /** The configuration at the instance, or null until this node has reported. */
+    private Configuration configuration;
+
+    private long ownHash;
     private long differsSinceNs;
     private boolean differs;
     private boolean isSettled;
 
-    Round(final int members) {
-      hashes = new long[members];
-    }
-
     void begin(final long ofInstance) {
       instance = ofInstance;
-      reported = 0;
+      size = 0;
+      configuration = null;
       differs = false;
       isSettled = false;
     }
 
-    boolean hasReported(final int index) {
-      return (reported & (1 << index)) != 0;
+    /** Returns the set that holds a node's report, which is empty if it has not reported. */
+    long reportOf(final int id) {
+      for (int i = 0; i < size; i++) {
+        if (ids[i] == id) {
+          return 1L << i;
+        }
+      }
+      return 0;
     }
 
-    /** Returns how many of the members in the bit mask {@code among} reported the hash. */
-    int count(final long hash, final int among) {
+    boolean hasReported(final int id) {
+      return reportOf(id) != 0;
+    }
+
+    long ofVersion(final int version) {
+      long reports = 0;
+      for (int i = 0; i < size; i++) {
+        reports |= versions[i] == version ? 1L << i : 0;
+      }
+      return reports;
+    }
+
+    /** Returns how many of the reports in {@code among} have the hash. */
+    int count(final long hash, final long among) {
       int count = 0;
-      for (int i = 0; i < hashes.length; i++) {
-        count += hasReported(i) && (among & (1 << i)) != 0 && hashes[i] == hash ? 1 : 0;
+      for (int i = 0; i < size; i++) {
+        count += (among & (1L << i)) != 0 && hashes[i] == hash ? 1 : 0;
       }
       return count;
     }
 
-    /**
-     * Returns the size of the largest group within {@code among} that shares a hash other than
-     * {@code own}.
-     */
-    int largestOtherGroup(final long own, final int among) {
+    /** Returns the size of the largest group in {@code among} whose hash is not this node's. */
+    int largestOtherGroup(final long among) {
       int largest = 0;
-      for (int i = 0; i < hashes.length; i++) {
-        if (hasReported(i) && hashes[i] != own) {
+      for (int i = 0; i < size; i++) {
+        if (hashes[i] != ownHash) {
           largest = Math.max(largest, count(hashes[i], among));
         }
       }
@@ -113,6 +150,8 @@ public final class DivergenceDetector implements StateHashHandler {
   /**
    * Creates the detector of a learner.
    *
+   * @param configuration the latest configuration, of which the node need not be a member.
+   * @param hashVersion identifies this node's hash function.
    * @param interval the number of instances between state hashes, or 0 to disable them. It must be
    *     the same on every node.
    * @param resendNs the interval at which the newest hash is resent, because messages may be lost.
@@ -121,6 +160,7 @@ public final class DivergenceDetector implements StateHashHandler {
   public DivergenceDetector(
       final Configuration configuration,
       final int nodeId,
+      final int hashVersion,
       final long interval,
       final long resendNs,
       final long graceNs,
@@ -131,15 +171,21 @@ public final class DivergenceDetector implements StateHashHandler {
     this.interval = interval;
     this.resendNs = resendNs;
     this.graceNs = graceNs;
-    members = configuration.members();
-    ownIndex = configuration.indexOf(nodeId);
-    learners = (int) members.stream().filter(Member::isLearner).count();
-    leaders = leaders(members);
-    allMembers = (int) ((1L << members.size()) - 1);
+    this.nodeId = nodeId;
+    this.hashVersion = hashVersion;
     nextInstance = interval == 0 ? Long.MAX_VALUE : interval;
     for (int i = 0; i < ROUNDS; i++) {
-      rounds[i] = new Round(members.size());
+      rounds[i] = new Round();
     }
+    reconfigure(configuration);
+  }
+
+  /** Sends this node's hashes to the members of a new latest configuration from now on. */
+  public void reconfigure(final Configuration configuration) {
+    latest = configuration;
+    members = configuration.members();
+    allMembers = (int) ((1L << members.size()) - 1);
+    unsent = newest > 0 ? allMembers : 0;
   }
 
   /**
@@ -157,25 +203,30 @@ public final class DivergenceDetector implements StateHashHandler {
 
   /**
    * Records the hash of this node's state at an instance for which {@link #isDue} returned true.
+   *
+   * @param applied the configuration after that instance has been applied.
    */
-  public void record(final long instance, final long hash) {
+  public void record(final long instance, final long hash, final Configuration applied) {
     comparisons++;
     newest = instance;
     newestHash = hash;
     unsent = allMembers;
-    storeHash(ownIndex, instance, hash);
+    final Round round = storeHash(nodeId, instance, hash, hashVersion);
+    if (round != null) {
+      round.configuration = applied;
+      round.ownHash = hash;
+    }
   }
 
   @Override
-  public void onStateHash(final int from, final long instance, final long hash) {
-    final int index = index(from);
-    if (index < 0 || interval == 0 || instance % interval != 0) {
+  public void onStateHash(final int from, final long instance, final long hash, final int version) {
+    if (from == nodeId || interval == 0 || instance % interval != 0) {
       return;
     }
-    final Round round = storeHash(index, instance, hash);
-    if (round != null && round.hasReported(ownIndex) && round.hashes[ownIndex] != hash) {
+    final Round round = storeHash(from, instance, hash, version);
+    if (round != null && round.configuration != null && round.ownHash != hash) {
       // The sender may need this node's hash of an older instance, which is no longer resent.
-      peers.stateHash(from, instance, round.hashes[ownIndex]);
+      peers.stateHash(from, instance, round.ownHash, hashVersion);
     }
   }
 
@@ -197,7 +248,7 @@ public final class DivergenceDetector implements StateHashHandler {
     if (needsComparison && work == 0) {
       needsComparison = false;
       for (final Round round : rounds) {
-        if (round.hasReported(ownIndex) && !round.isSettled) {
+        if (round.configuration != null && !round.isSettled) {
           compare(round, nowNs);
         }
       }
@@ -206,8 +257,8 @@ public final class DivergenceDetector implements StateHashHandler {
   }
 
   /**
-   * Returns the newest instance at which all reporting nodes agreed with this node, or 0 if there
-   * is none.
+   * Returns the newest instance at which all reporting nodes with the same hash version agreed with
+   * this node, or 0 if there is none.
    */
   public long agreedThrough() {
     return agreedThrough;
@@ -222,62 +273,79 @@ public final class DivergenceDetector implements StateHashHandler {
    * Stores a member's hash and returns its round. Returns null if the hash is a duplicate or is too
    * old.
    */
-  private Round storeHash(final int index, final long instance, final long hash) {
+  private Round storeHash(final int id, final long instance, final long hash, final int version) {
     final Round round = rounds[(int) (instance / interval % ROUNDS)];
     if (round.instance < instance) {
       round.begin(instance);
     }
-    if (round.instance != instance || round.hasReported(index)) {
+    if (round.instance != instance || round.hasReported(id) || round.size == round.ids.length) {
       return null;
     }
-    round.reported |= 1 << index;
-    round.hashes[index] = hash;
+    round.ids[round.size] = id;
+    round.versions[round.size] = version;
+    round.hashes[round.size++] = hash;
     needsComparison = true;
     return round;
   }
 
   private void compare(final Round round, final long nowNs) {
-    final long own = round.hashes[ownIndex];
-    final int reported = Integer.bitCount(round.reported);
-    if (round.count(own, allMembers) == reported) {
-      round.isSettled = reported == learners;
-      agreedThrough = reported > 1 ? Math.max(agreedThrough, round.instance) : agreedThrough;
+    final List<Member> judges = round.configuration.members();
+    long reports = round.reportOf(nodeId);
+    long ofLeaders = 0;
+    int leaders = 0;
+    boolean isComplete = true;
+    for (int i = 0; i < judges.size(); i++) {
+      final Member member = judges.get(i);
+      if (member.isLearner()) {
+        final long report = round.reportOf(member.id());
+        reports |= report;
+        isComplete &= report != 0;
+        ofLeaders |= member.isProposer() ? report : 0;
+        leaders += member.isProposer() ? 1 : 0;
+      }
+    }
+    final long comparable = reports & round.ofVersion(hashVersion);
+    final int compared = Long.bitCount(comparable);
+    final int agreeing = round.count(round.ownHash, comparable);
+    if (agreeing == compared) {
+      round.isSettled = isComplete;
+      agreedThrough = compared > 1 ? Math.max(agreedThrough, round.instance) : agreedThrough;
       return;
     }
     if (!round.differs) {
       round.differs = true;
       round.differsSinceNs = nowNs;
     }
-    final boolean isOver = reported == learners || nowNs - round.differsSinceNs >= graceNs;
-    final int half = Integer.bitCount(leaders) / 2;
-    if (round.largestOtherGroup(own, leaders) > half) {
-      round.isSettled = true;
-      listener.onDiverged(round.instance, describe(round));
-    } else if (round.count(own, leaders) > half
-        || (isOver && round.count(own, allMembers) * 2 > reported)) {
-      round.isSettled = true;
-      listener.onPeersDiverged(round.instance, describe(round));
-    } else if (isOver) {
-      round.isSettled = true;
-      listener.onDiverged(round.instance, describe(round) + "; no majority says which is right");
-    } else {
+    final boolean isOver = isComplete || nowNs - round.differsSinceNs >= graceNs;
+    round.isSettled = true;
+    if (round.largestOtherGroup(ofLeaders & comparable) > leaders / 2) {
+      listener.onDiverged(round.instance, describe(round, reports));
+    } else if (round.count(round.ownHash, ofLeaders & comparable) > leaders / 2) {
+      listener.onPeersDiverged(round.instance, describe(round, reports));
+    } else if (!isOver) {
+      round.isSettled = false;
       needsComparison = true;
+    } else if (comparable != reports || !isCurrentMember(round)) {
+      listener.onUndecided(round.instance, describe(round, reports));
+    } else if (agreeing * 2 > compared) {
+      listener.onPeersDiverged(round.instance, describe(round, reports));
+    } else {
+      listener.onDiverged(
+          round.instance, describe(round, reports) + "; no majority says which is right");
     }
   }
 
-  private static int leaders(final List<Member> members) {
-    int leaders = 0;
-    for (int i = 0; i < members.size(); i++) {
-      leaders |= members.get(i).isLearner() && members.get(i).isProposer() ? 1 << i : 0;
-    }
-    return leaders;
+  private boolean isCurrentMember(final Round round) {
+    return round.configuration.number() >= latest.number()
+        && round.configuration.indexOf(nodeId) >= 0;
   }
 
   private int send() {
     int work = 0;
     for (int i = 0; i < members.size(); i++) {
       if ((unsent & (1 << i)) != 0
-          && (!isReceiver(i) || peers.stateHash(members.get(i).id(), newest, newestHash))) {
+          && (!isReceiver(members.get(i))
+              || peers.stateHash(members.get(i).id(), newest, newestHash, hashVersion))) {
         unsent &= ~(1 << i);
         work++;
       }
@@ -285,26 +353,23 @@ public final class DivergenceDetector implements StateHashHandler {
     return work;
   }
 
-  private boolean isReceiver(final int index) {
-    return index != ownIndex && members.get(index).isLearner();
+  private boolean isReceiver(final Member member) {
+    return member.id() != nodeId && member.isLearner();
   }
 
-  private int index(final int id) {
-    for (int i = 0; i < members.size(); i++) {
-      if (members.get(i).id() == id && isReceiver(i)) {
-        return i;
-      }
-    }
-    return -1;
-  }
-
-  private String describe(final Round round) {
+  private String describe(final Round round, final long reports) {
     final StringBuilder description = new StringBuilder();
     description.append("the state differs at instance=").append(round.instance).append(':');
-    for (int i = 0; i < members.size(); i++) {
-      if (round.hasReported(i)) {
-        description.append(i == ownIndex ? " this node " : " node ").append(members.get(i).id());
-        description.append("=").append(String.format(Locale.ROOT, "%016x", round.hashes[i]));
+    final int[] ids = Arrays.copyOf(round.ids, round.size);
+    Arrays.sort(ids);
+    for (final int id : ids) {
+      if ((round.reportOf(id) & reports) != 0) {
+        final int i = Long.numberOfTrailingZeros(round.reportOf(id));
+        description.append(id == nodeId ? " this node " : " node ").append(id);
+        description.append('=').append(String.format(Locale.ROOT, "%016x", round.hashes[i]));
+        if (round.versions[i] != hashVersion) {
+          description.append(" (version ").append(round.versions[i]).append(", not compared)");
+        }
       }
     }
     return description.toString();

@@ -343,6 +343,11 @@ public final class Replica implements PeerHandler {
     log.sealCheck(check);
   }
 
+  /** Returns true if this node has a state machine, whether or not it is a member. */
+  public boolean applies() {
+    return settings.applies();
+  }
+
   /** Returns the effective configuration, which is the newest one in this node's chosen prefix. */
   public Configuration configuration() {
     return settings.configuration();

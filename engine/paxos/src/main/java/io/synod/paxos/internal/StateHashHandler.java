@@ -6,8 +6,8 @@ package io.synod.paxos.internal;
 @FunctionalInterface
 public interface StateHashHandler {
   /** Ignores state hashes. */
-  StateHashHandler NONE = (from, instance, hash) -> {};
+  StateHashHandler NONE = (from, instance, hash, hashVersion) -> {};
 
-  /** Handles {@link StateHashSender#stateHash}. The instance is at least 1. */
-  void onStateHash(int from, long instance, long hash);
+  /** Handles {@link StateHashSender#stateHash}. The instance and the version are at least 1. */
+  void onStateHash(int from, long instance, long hash, int hashVersion);
 }

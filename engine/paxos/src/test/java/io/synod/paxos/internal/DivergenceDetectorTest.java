@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** Tests detectors that exchange state hashes. A diverged node must detect its own divergence. */
@@ -26,6 +28,9 @@ class DivergenceDetectorTest {
   private final Map<Integer, String> right = new HashMap<>();
   private final Set<Integer> deaf = new HashSet<>();
   private final List<String> sent = new ArrayList<>();
+  private final Map<Integer, String> undecided = new TreeMap<>();
+  private final Map<Integer, Integer> versions = new TreeMap<>();
+  private Configuration applied;
   private boolean isRefused;
   private long nowNs = 1;
 
@@ -83,8 +88,8 @@ class DivergenceDetectorTest {
   void shouldNotStopInTheCycleInWhichItSendsItsHash() {
     start(Configuration.servers(1, 2));
     final DivergenceDetector divergence = nodes.get(1);
-    divergence.record(10, RIGHT);
-    divergence.onStateHash(2, 10, WRONG);
+    divergence.record(10, RIGHT, applied);
+    divergence.onStateHash(2, 10, WRONG, 1);
     divergence.doWork(nowNs);
     assertEquals(List.of("1>2"), sent.subList(sent.size() - 1, sent.size()));
     assertEquals(Set.of(), diverged.keySet());
@@ -96,17 +101,17 @@ class DivergenceDetectorTest {
   void shouldWaitForATieBreakerUntilTheGracePeriodEnds() {
     start(Configuration.servers(1, 2, 3));
     deaf.add(3);
-    nodes.get(1).record(10, RIGHT);
-    nodes.get(2).record(10, WRONG);
+    nodes.get(1).record(10, RIGHT, applied);
+    nodes.get(2).record(10, WRONG, applied);
     work();
     assertEquals(Set.of(), diverged.keySet());
-    nodes.get(3).record(10, RIGHT);
+    nodes.get(3).record(10, RIGHT, applied);
     work();
     assertEquals(Set.of(2), diverged.keySet());
 
     start(Configuration.servers(1, 2, 3));
-    nodes.get(1).record(10, RIGHT);
-    nodes.get(2).record(10, WRONG);
+    nodes.get(1).record(10, RIGHT, applied);
+    nodes.get(2).record(10, WRONG, applied);
     work();
     nowNs += GRACE_NS;
     work();
@@ -125,9 +130,9 @@ class DivergenceDetectorTest {
                 new Member(4, EnumSet.of(Role.LEARNER))),
             Quorums.majority(3));
     start(configuration);
-    nodes.get(1).record(10, RIGHT);
-    nodes.get(2).record(10, RIGHT);
-    nodes.get(4).record(10, WRONG);
+    nodes.get(1).record(10, RIGHT, applied);
+    nodes.get(2).record(10, RIGHT, applied);
+    nodes.get(4).record(10, WRONG, applied);
     work();
     assertEquals(Set.of(4), diverged.keySet());
     assertTrue(sent.stream().noneMatch(each -> each.endsWith(">3")), sent::toString);
@@ -167,7 +172,7 @@ class DivergenceDetectorTest {
     record(20, RIGHT, RIGHT);
     work();
     deaf.clear();
-    nodes.get(3).record(10, WRONG);
+    nodes.get(3).record(10, WRONG, applied);
     work();
     assertEquals(Set.of(3), diverged.keySet());
     assertTrue(diverged.get(3).contains("instance=10"), diverged.get(3));
@@ -196,7 +201,7 @@ class DivergenceDetectorTest {
     work();
     assertEquals(Map.of(), diverged);
     assertEquals(Map.of(), right);
-    nodes.get(4).record(10, RIGHT);
+    nodes.get(4).record(10, RIGHT, applied);
     work();
     assertEquals(Set.of(3), diverged.keySet());
     assertEquals(Set.of(1, 2, 4), right.keySet());
@@ -207,8 +212,8 @@ class DivergenceDetectorTest {
     start(Configuration.servers(1, 2, 3, 4, 5));
     record(10, WRONG, WRONG, RIGHT);
     work();
-    nodes.get(4).record(10, RIGHT);
-    nodes.get(5).record(10, RIGHT);
+    nodes.get(4).record(10, RIGHT, applied);
+    nodes.get(5).record(10, RIGHT, applied);
     work();
     assertEquals(Set.of(1, 2), diverged.keySet());
   }
@@ -218,13 +223,13 @@ class DivergenceDetectorTest {
     start(Configuration.servers(1, 2, 3));
     final DivergenceDetector divergence = nodes.get(1);
     // Instances 10 and 90 are eight intervals apart, so they map to the same slot.
-    divergence.record(90, RIGHT);
-    divergence.onStateHash(2, 10, WRONG);
+    divergence.record(90, RIGHT, applied);
+    divergence.onStateHash(2, 10, WRONG, 1);
     divergence.doWork(nowNs);
     assertEquals(Map.of(), right);
-    divergence.onStateHash(2, 90, RIGHT);
-    divergence.onStateHash(3, 10, WRONG);
-    divergence.onStateHash(3, 90, WRONG);
+    divergence.onStateHash(2, 90, RIGHT, 1);
+    divergence.onStateHash(3, 10, WRONG, 1);
+    divergence.onStateHash(3, 90, WRONG, 1);
     divergence.doWork(nowNs);
     assertEquals(Set.of(1), right.keySet());
     assertTrue(right.get(1).contains("instance=90"), right.get(1));
@@ -244,12 +249,12 @@ class DivergenceDetectorTest {
   @Test
   void shouldIgnoreHashesOfOtherInstancesOrNonMembers() {
     start(Configuration.servers(1, 2, 3));
-    nodes.get(1).onStateHash(1, 10, WRONG);
-    nodes.get(1).record(10, RIGHT);
-    nodes.get(1).onStateHash(2, 11, WRONG);
-    nodes.get(1).onStateHash(9, 10, WRONG);
-    nodes.get(1).onStateHash(2, 10, RIGHT);
-    nodes.get(1).onStateHash(3, 10, RIGHT);
+    nodes.get(1).onStateHash(1, 10, WRONG, 1);
+    nodes.get(1).record(10, RIGHT, applied);
+    nodes.get(1).onStateHash(2, 11, WRONG, 1);
+    nodes.get(1).onStateHash(9, 10, WRONG, 1);
+    nodes.get(1).onStateHash(2, 10, RIGHT, 1);
+    nodes.get(1).onStateHash(3, 10, RIGHT, 1);
     work();
     assertEquals(10, nodes.get(1).agreedThrough());
     assertEquals(Map.of(), right);
@@ -284,9 +289,9 @@ class DivergenceDetectorTest {
     start(Configuration.servers(1, 2));
     final DivergenceDetector detector = nodes.get(1);
     for (long instance = INTERVAL; instance <= 8 * INTERVAL; instance += INTERVAL) {
-      detector.record(instance, RIGHT);
+      detector.record(instance, RIGHT, applied);
     }
-    detector.onStateHash(2, INTERVAL, RIGHT);
+    detector.onStateHash(2, INTERVAL, RIGHT, 1);
     work();
     assertEquals(INTERVAL, detector.agreedThrough());
   }
@@ -303,6 +308,90 @@ class DivergenceDetectorTest {
     nowNs += GRACE_NS / 2;
     work();
     assertEquals(Set.of(1, 2), diverged.keySet());
+  }
+
+  @Test
+  void shouldCompareOnlyHashesOfOneVersion() {
+    versions.put(3, 2);
+    start(Configuration.servers(1, 2, 3));
+    record(10, RIGHT, RIGHT, WRONG);
+    outwait();
+    assertEquals(10, nodes.get(1).agreedThrough());
+    assertEquals(0, nodes.get(3).agreedThrough());
+    assertEquals(List.of(Map.of(), Map.of(), Map.of()), List.of(diverged, right, undecided));
+
+    // Node 3 cannot break the tie, even though its hash happens to equal that of node 2.
+    record(20, RIGHT, WRONG, WRONG);
+    outwait();
+    assertEquals(Map.of(), diverged);
+    assertEquals(Set.of(1, 2), undecided.keySet());
+    assertTrue(undecided.get(1).contains("(version 2, not compared)"), undecided::toString);
+  }
+
+  @Test
+  void shouldStopADivergedNodeIfItsVersionHasAMajority() {
+    versions.put(4, 2);
+    versions.put(5, 2);
+    versions.put(3, 2);
+    versions.put(2, 2);
+    start(Configuration.servers(1, 2, 3, 4, 5));
+    record(10, WRONG, RIGHT, RIGHT, RIGHT, WRONG);
+    outwait();
+    assertEquals(Set.of(5), diverged.keySet());
+  }
+
+  /** Nodes 4 and 5 have joined since, and replay the instance. They have no vote on it. */
+  @Test
+  void shouldJudgeARoundByTheConfigurationOfItsInstance() {
+    final Configuration first = Configuration.servers(1, 2, 3);
+    start(successor(first, 1, 2, 3, 4, 5));
+    applied = first;
+    record(10, RIGHT, RIGHT, WRONG, WRONG, WRONG);
+    outwait();
+    assertEquals(Set.of(3, 4, 5), diverged.keySet());
+    assertEquals(Set.of(1, 2), right.keySet());
+  }
+
+  /** Nodes 2 and 3 are gone, so nobody can tell whether node 1 or the new node is right. */
+  @Test
+  void shouldLeaveATieInAnOldConfigurationToALaterRound() {
+    final Configuration first = Configuration.servers(1, 2, 3);
+    final Configuration second = successor(first, 1, 4);
+    start(second);
+    nodes.get(1).record(10, RIGHT, first);
+    nodes.get(4).record(10, WRONG, first);
+    outwait();
+    assertEquals(Map.of(), diverged);
+    assertEquals(Set.of(4), undecided.keySet());
+
+    nodes.get(1).record(20, RIGHT, second);
+    nodes.get(4).record(20, WRONG, second);
+    outwait();
+    assertEquals(Set.of(1, 4), diverged.keySet());
+  }
+
+  @Test
+  void shouldSendTheNewestHashToANewMember() {
+    final Configuration first = Configuration.servers(1, 2);
+    start(first);
+    record(10, RIGHT, RIGHT);
+    work();
+    sent.clear();
+    nodes.get(1).reconfigure(successor(first, 1, 3));
+    work();
+    assertEquals(List.of("1>3"), sent);
+  }
+
+  private static Configuration successor(final Configuration first, final int... ids) {
+    final List<Member> members =
+        Arrays.stream(ids).mapToObj(id -> Member.server(id).withSlot(id - 1)).toList();
+    return first.next(15, members, Quorums.majority(ids.length), first.terms(), 0);
+  }
+
+  private void outwait() {
+    work();
+    nowNs += GRACE_NS;
+    work();
   }
 
   private static long of(final int odd, final int id) {
@@ -324,13 +413,15 @@ class DivergenceDetectorTest {
 
   private DivergenceDetector divergence(
       final Configuration configuration, final int id, final long interval) {
+    applied = configuration;
     return new DivergenceDetector(
         configuration,
         id,
+        versions.getOrDefault(id, 1),
         interval,
         RESEND_NS,
         GRACE_NS,
-        (to, instance, hash) -> send(id, to, instance, hash),
+        (to, instance, hash, version) -> send(id, to, instance, hash),
         new DivergenceDetector.Listener() {
           @Override
           public void onPeersDiverged(final long instance, final String description) {
@@ -341,6 +432,11 @@ class DivergenceDetectorTest {
           public void onDiverged(final long instance, final String description) {
             diverged.put(id, description);
           }
+
+          @Override
+          public void onUndecided(final long instance, final String description) {
+            undecided.put(id, description);
+          }
         });
   }
 
@@ -349,15 +445,15 @@ class DivergenceDetectorTest {
       return false;
     }
     sent.add(from + ">" + to);
-    if (!deaf.contains(to)) {
-      nodes.get(to).onStateHash(from, instance, hash);
+    if (!deaf.contains(to) && nodes.containsKey(to)) {
+      nodes.get(to).onStateHash(from, instance, hash, versions.getOrDefault(from, 1));
     }
     return true;
   }
 
   private void record(final long instance, final long... hashes) {
     for (int i = 0; i < hashes.length; i++) {
-      nodes.get(i + 1).record(instance, hashes[i]);
+      nodes.get(i + 1).record(instance, hashes[i], applied);
     }
   }
 

@@ -11,13 +11,13 @@ final class DivergenceMutants {
           mutant("states of two instances compared", "states are compared as of one instance")
               .edit(
                   "DivergenceDetector",
-                  "round.instance != instance || round.hasReported(index)",
-                  "round.hasReported(index)"),
+                  "round.instance != instance || round.hasReported(id)",
+                  "round.hasReported(id)"),
           mutant("state hash reported for a later instance", "a state hash names its instance")
               .edit(
                   "DivergenceDetector",
-                  "peers.stateHash(members.get(i).id(), newest, newestHash)",
-                  "peers.stateHash(members.get(i).id(), newest + interval, newestHash)"));
+                  "peers.stateHash(members.get(i).id(), newest, newestHash, hashVersion)",
+                  "peers.stateHash(members.get(i).id(), newest + interval, newestHash, hashVersion)"));
 
   private DivergenceMutants() {}
 }

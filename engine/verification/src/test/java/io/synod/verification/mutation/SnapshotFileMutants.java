@@ -36,7 +36,7 @@ final class SnapshotFileMutants {
                   "SnapshotReader",
                   "if (chunk.checksum() != (int) crc.getValue()) {",
                   "if (false) {")
-              .edit("SnapshotReader", "|| end.contentChecksum() != (int) content.getValue()", ""),
+              .edit("SnapshotReader", "end.contentChecksum() != (int) content.getValue()", "false"),
           mutant(
                   "no fallback to an older snapshot",
                   "an older snapshot stands in for a corrupt one")

@@ -156,11 +156,17 @@ public final class ReplicaGroup implements AutoCloseable {
 
   /** Recovers the replica from the store, and starts to load the newest snapshot. */
   public void start(final long nowNs) {
-    replica.start(nowNs, snapshots.restore(), null); // TODO(snap)
+    final long restoredThrough = snapshots.restore();
+    replica.start(nowNs, restoredThrough, applier.configuration());
     onReconfigured();
     peerSelection.doWork(nowNs);
     queries.start();
     snapshots.start();
+    final int version = replica.configuration().terms().applicationVersion();
+    if (isLearner && version > applier.supportedVersions().max()) {
+      // The node would otherwise stop only after it has replayed the log up to the activation.
+      applier.supportedVersions().check(version, "the log");
+    }
     health.update();
   }
 
@@ -298,6 +304,8 @@ public final class ReplicaGroup implements AutoCloseable {
     decoder.reconfigure(latest);
     clusterClock.reconfigure(latest);
     applicationCheck.reconfigure(latest);
+    snapshots.reconfigure(latest);
+    divergence.reconfigure(latest);
     transfer.onReconfigured();
   }
 
@@ -346,6 +354,7 @@ public final class ReplicaGroup implements AutoCloseable {
     return new DivergenceDetector(
         members,
         config.nodeId(),
+        applier.supportedVersions().max(),
         interval,
         STATE_HASH_RESEND_NS,
         STATE_HASH_GRACE_NS,
@@ -390,7 +399,7 @@ public final class ReplicaGroup implements AutoCloseable {
       applier.apply(instance, value.buffer(), value.offset(), value.length());
       tracer.onApplied();
       if (divergence.isDue(instance)) {
-        divergence.record(instance, applier.stateHash());
+        divergence.record(instance, applier.stateHash(), applier.configuration());
       }
       snapshots.onApplied(instance, value.length());
     }
@@ -424,6 +433,15 @@ public final class ReplicaGroup implements AutoCloseable {
     public void onPeersDiverged(final long instance, final String description) {
       peerDivergedInstance = instance;
       log.onWarning(description + "; this node agrees with the majority and continues");
+    }
+
+    @Override
+    public void onUndecided(final long instance, final String description) {
+      peerDivergedInstance = instance;
+      log.onWarning(
+          description
+              + "; no majority is possible during an upgrade or a membership change,"
+              + " so this node continues until a later comparison decides");
     }
 
     @Override

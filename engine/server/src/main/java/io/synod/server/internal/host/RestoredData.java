@@ -53,14 +53,7 @@ public final class RestoredData {
       IoUtil.delete(part.toFile(), false);
       createJournal(JournalSettings.of(named, part, true));
       final SnapshotMetadata head =
-          new SnapshotMetadata(
-              config.clusterId(),
-              config.configuration().number(),
-              origin.instance(),
-              origin.clusterTimeNs(),
-              origin.logBytes(),
-              origin.stateHash(),
-              named.applicationName());
+          origin.inNewCluster(config.clusterId(), named.applicationName());
       try (SnapshotReader reader = SnapshotReader.open(snapshot, origin.clusterId())) {
         new SnapshotDirectory(
                 part.resolve(SnapshotManager.DIRECTORY),

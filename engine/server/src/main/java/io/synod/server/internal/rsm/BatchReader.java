@@ -7,6 +7,8 @@ import io.synod.codec.internal.log.MessageHeaderDecoder;
 import io.synod.codec.internal.log.OriginDecoder;
 import io.synod.codec.internal.log.SessionEventDecoder;
 import io.synod.codec.internal.log.SessionOpenDecoder;
+import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.ConfigurationCodec;
 import java.nio.charset.StandardCharsets;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
@@ -95,6 +97,20 @@ public final class BatchReader {
     }
     require(at == end, instance, "bytes follow the last entry", "bytes", end - at);
     return entryCount;
+  }
+
+  /**
+   * Decodes a value for which {@link ConfigurationCodec#isChange} is true.
+   *
+   * @throws MalformedBatchException if it is not a valid configuration.
+   */
+  public static Configuration readChange(
+      final long instance, final DirectBuffer buffer, final int offset, final int length) {
+    try {
+      return ConfigurationCodec.decode(buffer, offset, length);
+    } catch (final IllegalArgumentException e) {
+      throw new MalformedBatchException(instance, e.getMessage());
+    }
   }
 
   private int readEntry(

@@ -5,6 +5,7 @@ import io.synod.api.SessionCloseReason;
 import io.synod.api.StateMachine;
 import io.synod.api.StateMachineException;
 import io.synod.codec.internal.log.EntryKind;
+import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.ConfigurationCodec;
 import org.agrona.DirectBuffer;
 
@@ -27,10 +28,16 @@ import org.agrona.DirectBuffer;
  * <p>Cluster time comes only from the leaders' timestamps, so it is the same on every node. A batch
  * is applied at the highest timestamp so far, so time never goes back even if a new leader's clock
  * is behind.
+ *
+ * <p>The applier also tracks the applied configuration, which is the last change that it has
+ * passed. Its terms name the active application version.
  */
 public final class CommandApplier {
   /** A time in the year 2225. After it, the next deadline of a repeating timer could overflow. */
   private static final long MAX_CLUSTER_TIME_NS = Long.MAX_VALUE - EventContext.MAX_INTERVAL_NS - 1;
+
+  /** Stands in for the first configuration until {@link #restore(Configuration)} is called. */
+  private static final Configuration UNCONFIGURED = Configuration.servers(1);
 
   private final StateMachine stateMachine;
   private final ReplySink replies;
@@ -39,7 +46,13 @@ public final class CommandApplier {
   private final StateMachineInvoker invoker;
   private final BatchReader reader = new BatchReader();
   private final EntryHandler entries = new Entries();
+  private final SupportedVersions versions;
   private SessionListener sessionListener = SessionListener.NONE;
+  private Configuration configuration;
+
+  /** Whether the state machine supports the active version. */
+  private boolean isSupported;
+
   private long instance;
   private long clusterTimeNs;
   private long commands;
@@ -57,7 +70,7 @@ public final class CommandApplier {
   }
 
   /**
-   * Creates an applier with no sessions and no timers.
+   * Creates an applier with no sessions and no timers, at application version 1.
    *
    * @param replies receives exactly one reply for each applied command.
    * @param pushes receives the unsolicited messages that the state machine sends to clients.
@@ -74,6 +87,8 @@ public final class CommandApplier {
     this.replies = replies;
     invoker =
         new StateMachineInvoker(stateMachine, replies, pushes, events, systemState, maxReplyLength);
+    versions = SupportedVersions.of(stateMachine);
+    restore(UNCONFIGURED);
   }
 
   /** Sets the listener for session events. By default they are ignored. */
@@ -85,16 +100,52 @@ public final class CommandApplier {
    * Applies the value that was chosen in an instance.
    *
    * @param length the length of the value in bytes, or 0 for a no-op.
-   * @throws MalformedBatchException if the value is not a valid batch.
+   * @throws MalformedBatchException if the value is neither a valid batch nor a valid change.
+   * @throws UnsupportedVersionException if the state machine does not support the active version or
+   *     the one that the value activates. The state is then unchanged.
    * @throws StateMachineException if the state machine throws.
    */
   public void apply(
       final long instance, final DirectBuffer buffer, final int offset, final int length) {
-    if (length > 0 && !ConfigurationCodec.isChange(buffer, offset, length)) {
-      this.instance = instance;
-      reader.read(instance, buffer, offset, length, entries);
-      replies.onBatchApplied();
+    if (!isSupported) {
+      versions.check(applicationVersion(), "instance " + instance + " of the log");
     }
+    if (length == 0) {
+      return;
+    }
+    this.instance = instance;
+    if (ConfigurationCodec.isChange(buffer, offset, length)) {
+      applyChange(BatchReader.readChange(instance, buffer, offset, length));
+    } else {
+      reader.read(instance, buffer, offset, length, entries);
+    }
+    replies.onBatchApplied();
+  }
+
+  /**
+   * Sets the configuration of the initial state, or of a snapshot that is being restored. The state
+   * machine is not told, and its support is checked only when a value is applied: a node may skip
+   * the versions that it no longer supports by loading a snapshot.
+   */
+  public void restore(final Configuration applied) {
+    configuration = applied;
+    isSupported = versions.contains(applicationVersion());
+    invoker.applicationVersion(applicationVersion());
+  }
+
+  /** Returns the last change that was applied or restored, or else the first configuration. */
+  public Configuration configuration() {
+    return configuration;
+  }
+
+  /** Returns the active application version, as of the last applied instance. */
+  public int applicationVersion() {
+    return configuration.terms().applicationVersion();
+  }
+
+  /** Returns the application versions that the state machine supports. */
+  public SupportedVersions supportedVersions() {
+    return versions;
   }
 
   /**
@@ -206,6 +257,17 @@ public final class CommandApplier {
   /** Returns the number of unconfirmed replies evicted from the cache since the process started. */
   public long evicted() {
     return evicted;
+  }
+
+  private void applyChange(final Configuration next) {
+    final int target = next.terms().applicationVersion();
+    versions.check(target, "instance " + instance + " of the log");
+    invoker.advanceTo(instance, clusterTimeNs);
+    int version = applicationVersion();
+    while (version < target) {
+      invoker.onVersionActivated(++version);
+    }
+    restore(next);
   }
 
   private void enforceReplyLimit() {

@@ -31,6 +31,7 @@ public final class DeterminismChecker implements StateMachine {
    * Wraps a state machine.
    *
    * @param interval one in this many commands, timers and session events is checked; 1 checks all.
+   *     Every activation of a version is checked.
    */
   public DeterminismChecker(final StateMachine machine, final long interval) {
     this.machine = machine;
@@ -77,6 +78,11 @@ public final class DeterminismChecker implements StateMachine {
   }
 
   @Override
+  public void onVersionActivated(final EventContext context, final int version) {
+    check(context, version - 1, recorder -> machine.onVersionActivated(recorder, version));
+  }
+
+  @Override
   public void onQuery(
       final QueryContext context, final DirectBuffer buffer, final int offset, final int length) {
     final long before = machine.stateHash();
@@ -104,6 +110,21 @@ public final class DeterminismChecker implements StateMachine {
   }
 
   @Override
+  public long maxHeapBytes() {
+    return machine.maxHeapBytes();
+  }
+
+  @Override
+  public int minVersion() {
+    return machine.minVersion();
+  }
+
+  @Override
+  public int maxVersion() {
+    return machine.maxVersion();
+  }
+
+  @Override
   public long stateHash() {
     return machine.stateHash();
   }
@@ -113,17 +134,23 @@ public final class DeterminismChecker implements StateMachine {
   }
 
   private void check(final EventContext context, final Consumer<RecordedCalls> call) {
+    check(context, context.applicationVersion(), call);
+  }
+
+  private void check(
+      final EventContext context, final int versionBefore, final Consumer<RecordedCalls> call) {
+    final int version = context.applicationVersion();
     final long hashBefore = machine.stateHash();
-    final byte[] before = SnapshotBytes.save(machine::saveSnapshot);
+    final byte[] before = SnapshotBytes.save(machine, versionBefore);
     final RecordedCalls first = new RecordedCalls(context);
     call.accept(first);
     final long hash = machine.stateHash();
-    final byte[] after = SnapshotBytes.save(machine::saveSnapshot);
+    final byte[] after = SnapshotBytes.save(machine, version);
 
-    SnapshotBytes.load(machine::loadSnapshot, before);
+    SnapshotBytes.load(machine, versionBefore, before);
     require(
         machine.stateHash() == hashBefore
-            && Arrays.equals(SnapshotBytes.save(machine::saveSnapshot), before),
+            && Arrays.equals(SnapshotBytes.save(machine, versionBefore), before),
         "loading a snapshot does not restore the state that was saved; saveSnapshot and"
             + " loadSnapshot must cover every field");
     final RecordedCalls second = new RecordedCalls(context, first);
@@ -135,8 +162,7 @@ public final class DeterminismChecker implements StateMachine {
             + " twice to the same state, it "
             + difference);
     require(
-        machine.stateHash() == hash
-            && Arrays.equals(SnapshotBytes.save(machine::saveSnapshot), after),
+        machine.stateHash() == hash && Arrays.equals(SnapshotBytes.save(machine, version), after),
         "the state machine is not deterministic, or its snapshot is incomplete: applied"
             + " twice to the same state, it ends in two different states");
   }

@@ -19,6 +19,11 @@ public abstract class ForwardingContext implements CommandContext {
   }
 
   @Override
+  public int applicationVersion() {
+    return context.applicationVersion();
+  }
+
+  @Override
   public long clusterTimeNs() {
     return context.clusterTimeNs();
   }

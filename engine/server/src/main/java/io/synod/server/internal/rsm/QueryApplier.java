@@ -125,7 +125,7 @@ public final class QueryApplier {
     this.isSnapshotInProgress = isSnapshotInProgress;
     this.maxQueryLength = maxQueryLength;
     queryCapacity = maxQueryLength;
-    invoker = new QueryInvoker(stateMachine, maxReplyLength);
+    invoker = new QueryInvoker(stateMachine, applier, maxReplyLength);
   }
 
   /** Sets the agreed limit on queries, in bytes. It cannot exceed the constructor's limit. */
@@ -306,8 +306,7 @@ public final class QueryApplier {
 
   private void execute(
       final String principal, final DirectBuffer buffer, final int offset, final int length) {
-    invoker.invoke(
-        principal, replica.appliedThrough(), applier.clusterTimeNs(), buffer, offset, length);
+    invoker.invoke(principal, replica.appliedThrough(), buffer, offset, length);
   }
 
   private void send(final long sessionId, final long number) {

@@ -14,16 +14,20 @@ import org.agrona.ExpandableArrayBuffer;
 public final class QueryInvoker implements QueryContext {
   private final ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
   private final StateMachine stateMachine;
+  private final CommandApplier applier;
   private final int maxReplyLength;
 
   private String principal;
   private long instance;
-  private long clusterTimeNs;
+
   private boolean isRejected;
   private boolean hasReplied;
   private int length;
 
-  public QueryInvoker(final StateMachine stateMachine, final int maxReplyLength) {
+  /** Creates an invoker that takes the cluster time and the active version from an applier. */
+  public QueryInvoker(
+      final StateMachine stateMachine, final CommandApplier applier, final int maxReplyLength) {
+    this.applier = applier;
     this.stateMachine = stateMachine;
     this.maxReplyLength = maxReplyLength;
   }
@@ -32,17 +36,21 @@ public final class QueryInvoker implements QueryContext {
   public void invoke(
       final String sender,
       final long appliedThrough,
-      final long timeNs,
       final DirectBuffer buffer,
       final int offset,
       final int queryLength) {
     principal = sender;
     instance = appliedThrough;
-    clusterTimeNs = timeNs;
+
     isRejected = false;
     hasReplied = false;
     length = 0;
     try {
+      if (!applier.supportedVersions().contains(applier.applicationVersion())) {
+        // The node is blank, and has to load a snapshot of a later version first.
+        reject("this node has not caught up yet");
+        return;
+      }
       stateMachine.onQuery(this, buffer, offset, queryLength);
     } catch (final RuntimeException e) {
       reject(String.valueOf(e.getMessage()));
@@ -77,8 +85,13 @@ public final class QueryInvoker implements QueryContext {
   }
 
   @Override
+  public int applicationVersion() {
+    return applier.applicationVersion();
+  }
+
+  @Override
   public long clusterTimeNs() {
-    return clusterTimeNs;
+    return applier.clusterTimeNs();
   }
 
   @Override

@@ -2,13 +2,55 @@ package io.synod.server.internal.rsm;
 
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
+import io.synod.api.StateMachine;
 import java.io.ByteArrayOutputStream;
 import java.util.function.Consumer;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Saves and loads in-memory snapshots of a state machine or of the {@link SystemState}. */
 public final class SnapshotBytes {
   private SnapshotBytes() {}
+
+  /** Returns the snapshot of a state machine in the format of an application version. */
+  public static byte[] save(final StateMachine machine, final int version) {
+    return save(output -> machine.saveSnapshot(versioned(output, version)));
+  }
+
+  /** Loads a snapshot of an application version, as {@link #load(Consumer, byte[])} does. */
+  public static void load(final StateMachine machine, final int version, final byte[] snapshot) {
+    load(input -> machine.loadSnapshot(versioned(input, version)), snapshot);
+  }
+
+  /** Returns an output that writes to another one and reports an application version. */
+  public static SnapshotOutput versioned(final SnapshotOutput output, final int version) {
+    return new SnapshotOutput() {
+      @Override
+      public void write(final DirectBuffer buffer, final int offset, final int length) {
+        output.write(buffer, offset, length);
+      }
+
+      @Override
+      public int applicationVersion() {
+        return version;
+      }
+    };
+  }
+
+  private static SnapshotInput versioned(final SnapshotInput input, final int version) {
+    return new SnapshotInput() {
+      @Override
+      public void read(final MutableDirectBuffer buffer, final int offset, final int length) {
+        input.read(buffer, offset, length);
+      }
+
+      @Override
+      public int applicationVersion() {
+        return version;
+      }
+    };
+  }
 
   /** Returns all bytes that a source writes. */
   public static byte[] save(final Consumer<SnapshotOutput> source) {

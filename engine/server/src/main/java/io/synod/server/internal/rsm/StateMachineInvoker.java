@@ -25,6 +25,7 @@ final class StateMachineInvoker implements CommandContext {
   private final int maxReplyLength;
   private long instance;
   private long clusterTimeNs;
+  private int applicationVersion;
 
   /** The session whose command is being applied, or null during any other callback. */
   private ClientSession sender;
@@ -101,6 +102,25 @@ final class StateMachineInvoker implements CommandContext {
     } catch (final RuntimeException | Error e) {
       throw withContext(e, "the end of session=" + sessionId);
     }
+  }
+
+  void onVersionActivated(final int version) {
+    applicationVersion = version;
+    try {
+      machine.onVersionActivated(this, version);
+    } catch (final RuntimeException | Error e) {
+      throw withContext(e, "the activation of version=" + version);
+    }
+  }
+
+  /** Sets the active version without calling the state machine. */
+  void applicationVersion(final int version) {
+    applicationVersion = version;
+  }
+
+  @Override
+  public int applicationVersion() {
+    return applicationVersion;
   }
 
   @Override

@@ -213,11 +213,12 @@ public final class SnapshotDirectory {
    *
    * @param part either {@link #outgoing} or {@link #incoming}.
    * @param instance the instance that the snapshot must have.
+   * @return the metadata of the snapshot.
    * @throws SnapshotException if the snapshot is corrupt or has another instance, or if the disk
    *     fails. After a disk failure the file is deleted, because the page cache would keep showing
    *     data that the disk has lost.
    */
-  public void admit(final Path part, final long instance) {
+  public SnapshotMetadata admit(final Path part, final long instance) {
     try {
       disk.sync(part);
       final SnapshotMetadata head = SnapshotReader.verify(disk, part, clusterId);
@@ -234,6 +235,7 @@ public final class SnapshotDirectory {
       verified.add(head);
       verified.sort(Comparator.comparingLong(SnapshotMetadata::instance));
       deleteOldest();
+      return head;
     } catch (final IOException ex) {
       CloseHelper.quietClose(() -> disk.delete(part));
       throw failed(part, ex);

@@ -1,6 +1,7 @@
 package io.synod.server.internal.snapshot;
 
 import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.SnapshotSender;
 import io.synod.server.internal.journal.FreeSpaceProbe;
 import io.synod.server.internal.runtime.Worker;
@@ -11,6 +12,7 @@ import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -20,9 +22,9 @@ import org.agrona.DirectBuffer;
  * InstallSnapshot. Requests are pipelined, but limited by the bytes that are not yet written, so
  * the transfer cannot outrun the disk.
  *
- * <p>The file is identical on all nodes, so the transfer continues from the next node if its source
- * stops responding. It also resumes after the intact part that an earlier attempt or incarnation
- * has left.
+ * <p>The file is identical on all nodes with the same code, so the transfer continues from the next
+ * node if its source stops responding. It also resumes after the intact part that an earlier
+ * attempt or incarnation has left.
  */
 final class SnapshotFetcher implements AutoCloseable {
   private static final int NO_NODE = -1;
@@ -39,8 +41,7 @@ final class SnapshotFetcher implements AutoCloseable {
   /** Consecutive timeouts double the timeout, up to this multiple of the retry interval. */
   private static final int MAX_BACKOFF = 4;
 
-  private final Configuration configuration;
-  private final int ownIndex;
+  private final int nodeId;
   private final SnapshotDisk disk;
   private final SnapshotSender peers;
   private final Worker worker;
@@ -50,6 +51,9 @@ final class SnapshotFetcher implements AutoCloseable {
   private final long retryNs;
   private final long reserveBytes;
   private final Queue<ByteBuffer> free = new ArrayDeque<>();
+
+  /** The peers of the latest configuration. This node is not among them before it has joined. */
+  private List<Member> nodes;
 
   private State state = State.IDLE;
   private long instance;
@@ -121,11 +125,22 @@ final class SnapshotFetcher implements AutoCloseable {
     this.worker = worker;
     this.file = file;
     this.owner = owner;
-    configuration = settings.configuration();
+    nodes = settings.configuration().peers();
     partLength = settings.partLength();
     retryNs = settings.retryNs();
     reserveBytes = settings.reserveBytes();
-    ownIndex = configuration.indexOf(settings.nodeId());
+    nodeId = settings.nodeId();
+  }
+
+  /** Fetches from the peers of a new latest configuration. A transfer in progress continues. */
+  void reconfigure(final Configuration latest) {
+    final int sourceId = source == NO_NODE ? NO_NODE : id(source);
+    nodes = latest.peers();
+    source = Configuration.indexOf(nodes, sourceId);
+    if (source == NO_NODE && state != State.IDLE && !nextSource() && state != State.FINISHING) {
+      state = State.IDLE;
+      transfer++;
+    }
   }
 
   /** Returns the bytes received of the snapshot in transfer, or 0 if there is no transfer. */
@@ -161,7 +176,7 @@ final class SnapshotFetcher implements AutoCloseable {
       final int length,
       final long nowNs) {
     if (length == 0) {
-      onOffer(configuration.indexOf(from), ofInstance, ofTotal, nowNs);
+      onOffer(Configuration.indexOf(nodes, from), ofInstance, ofTotal, nowNs);
     } else if (state == State.FETCHING
         && ofInstance == instance
         && ofTotal == total
@@ -234,7 +249,7 @@ final class SnapshotFetcher implements AutoCloseable {
       // The source does not have this snapshot, or no longer has it. Try the next node.
       refusals++;
       requestedNs = nowNs - retryNs * backoff;
-      if (refusals >= configuration.members().size()) {
+      if (refusals >= nodes.size()) {
         state = State.IDLE;
         transfer++;
       }
@@ -278,8 +293,8 @@ final class SnapshotFetcher implements AutoCloseable {
    * there is another source.
    */
   private boolean nextSource() {
-    final int size = configuration.members().size();
-    if (size == 1) {
+    final int size = nodes.size();
+    if (size == 1 && id(0) == nodeId) {
       return false;
     }
     hasAnswered = false;
@@ -291,7 +306,7 @@ final class SnapshotFetcher implements AutoCloseable {
           source = (source + 1) % size;
         }
       }
-    } while (source == ownIndex);
+    } while (id(source) == nodeId);
     return true;
   }
 
@@ -389,6 +404,6 @@ final class SnapshotFetcher implements AutoCloseable {
   }
 
   private int id(final int index) {
-    return configuration.members().get(index).id();
+    return nodes.get(index).id();
   }
 }

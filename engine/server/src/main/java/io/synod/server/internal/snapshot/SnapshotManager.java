@@ -1,6 +1,7 @@
 package io.synod.server.internal.snapshot;
 
 import io.synod.api.StateMachine;
+import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.Replica;
 import io.synod.paxos.internal.SnapshotHandler;
@@ -44,7 +45,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   private final SnapshotTask task;
   private final ErrorLog log;
   private final boolean isLearner;
-  private final boolean isAlone;
+
   private final SnapshotDirectory directory;
   private final SnapshotSchedule schedule;
   private final Worker worker;
@@ -56,9 +57,22 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   private final CommandApplier applier;
   private final SnapshotServer server;
   private final SnapshotFetcher fetcher;
+
+  /** The applied configuration by which the turns are divided. */
+  private Configuration scheduled;
+
+  /** Whether no other member of that configuration has a state machine. */
+  private boolean isAlone;
+
   private CompletableFuture<Long> waiting;
   private boolean isSaving;
-  private long toInstall;
+
+  /** The header of the last snapshot that was fetched, or null. */
+  private SnapshotMetadata lastFetched;
+
+  /** The header of the fetched snapshot that is being installed or waits for that, or null. */
+  private SnapshotMetadata toInstall;
+
   private boolean wantsCopy;
   private String fetchProblem = "";
   private long newest;
@@ -106,20 +120,12 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     this.journalBytes = journalBytes;
     task =
         new SnapshotTask(stateMachine, replica, workers.create("synod-state-" + settings.nodeId()));
-    isLearner = settings.configuration().member(settings.nodeId()).isLearner();
-    final List<Integer> learners =
-        settings.configuration().members().stream()
-            .filter(Member::isLearner)
-            .map(Member::id)
-            .toList();
-    isAlone = learners.size() == 1;
+    isLearner = replica.applies();
     schedule =
         new SnapshotSchedule(
-            settings.intervalBytes(),
-            settings.intervalEntries(),
-            settings.intervalNs(),
-            Math.max(1, learners.size()),
-            isLearner ? learners.indexOf(settings.nodeId()) : learners.size());
+            settings.intervalBytes(), settings.intervalEntries(), settings.intervalNs(), 1, 0);
+    applier.restore(settings.configuration());
+    reschedule(0, 0);
     worker = workers.create("synod-snapshots-" + settings.nodeId());
     compactor =
         new LogCompactor(
@@ -144,6 +150,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
 
   /**
    * Returns the instance of the newest snapshot, after which applying resumes; 0 if there is none.
+   * The applier then has the configuration of that instance.
    */
   public long restore() {
     if (directory.newestInstance() == 0) {
@@ -176,6 +183,15 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     if (schedule.onApplied(instance, length, applier.clusterTimeNs())) {
       onTurn(instance);
     }
+    if (applier.configuration().number() != scheduled.number()) {
+      reschedule(instance, schedule.logBytes());
+    }
+  }
+
+  /** Exchanges snapshots with the peers of a new latest configuration from now on. */
+  public void reconfigure(final Configuration latest) {
+    server.reconfigure(latest);
+    fetcher.reconfigure(latest);
   }
 
   /** Offers the newest snapshot to a node that has asked for compacted instances. */
@@ -192,7 +208,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     this.nowNs = nowNs;
     final int work = task.doWork() + worker.doWork() + server.doWork(nowNs) + fetcher.doWork(nowNs);
     final long incoming = fetcher.advancingInstance();
-    replica.suspendFetching(toInstall != 0 || (incoming != 0 && replica.lacks(incoming)));
+    replica.suspendFetching(toInstall != null || (incoming != 0 && replica.lacks(incoming)));
     return work;
   }
 
@@ -300,7 +316,8 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   }
 
   /**
-   * The system state changes only when a value is applied, so it is frozen with the state machine.
+   * The system state and the applied configuration change only when a value is applied, so they are
+   * frozen with the state machine.
    */
   private void save(
       final StateMachine machine,
@@ -319,14 +336,17 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
       final long instance,
       final long clusterTimeNs,
       final long logBytes) {
+    final Configuration applied = applier.configuration();
     return new SnapshotMetadata(
         settings.clusterId(),
-        settings.configuration().number(),
+        applied.instance() == 0 ? null : applied,
         instance,
         clusterTimeNs,
         logBytes,
         CommandApplier.stateHash(machine.stateHash(), applier.systemState().hash()),
-        settings.application());
+        applier.supportedVersions().max(),
+        settings.application(),
+        applier.applicationVersion());
   }
 
   private void onWritten(final long instance, final Throwable thrown) {
@@ -392,32 +412,43 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
 
   /** Installs a fetched snapshot, if one is waiting. No save or load may be in progress. */
   private void installWaiting() {
-    final long instance = toInstall;
-    if (instance == 0) {
+    if (toInstall == null) {
       return;
     }
+    final long instance = toInstall.instance();
     replica.stepDown();
     if (isLearner && instance > replica.appliedThrough()) {
       load(
           instance,
           head -> {
             resumeAfter(head);
-            installed(instance);
+            installed(head);
           });
     } else {
-      installed(instance);
+      installed(toInstall);
     }
   }
 
-  private void installed(final long instance) {
-    toInstall = 0;
+  private void installed(final SnapshotMetadata head) {
+    toInstall = null;
     installed++;
-    replica.installed(instance, null); // TODO(snap)
+    replica.installed(head.instance(), head.change());
   }
 
   private void resumeAfter(final SnapshotMetadata head) {
     applier.restore(head.clusterTimeNs());
-    schedule.start(head.instance(), head.logBytes(), head.clusterTimeNs());
+    applier.restore(head.configuration(settings.configuration()));
+    reschedule(head.instance(), head.logBytes());
+  }
+
+  /** Gives one turn to each learner of the applied configuration. Any other node has none. */
+  private void reschedule(final long instance, final long logBytes) {
+    scheduled = applier.configuration();
+    final List<Member> learners = scheduled.members().stream().filter(Member::isLearner).toList();
+    final int index = Configuration.indexOf(learners, settings.nodeId());
+    isAlone = learners.size() == 1 && index == 0;
+    schedule.divide(Math.max(1, learners.size()), index < 0 ? Integer.MAX_VALUE : index);
+    schedule.start(instance, logBytes, applier.clusterTimeNs());
   }
 
   /**
@@ -437,16 +468,11 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   private void load(final long instance, final Consumer<SnapshotMetadata> loaded) {
     final SnapshotReader snapshot =
         SnapshotReader.open(directory.disk(), directory.file(instance), settings.clusterId());
-    if (!snapshot.head().isUsableBy(settings.application())) {
+    try {
+      checkUsable(snapshot.head());
+    } catch (final RuntimeException e) {
       snapshot.close();
-      throw new SnapshotException(
-          String.format(
-              Locale.ROOT,
-              "the snapshot %s belongs to application %s, but this node runs %s: run %2$s, or remove"
-                  + " the file if it was copied here",
-              directory.file(instance),
-              snapshot.head().application(),
-              settings.application()));
+      throw e;
     }
     final SystemState systemState = new SystemState();
     task.submit(
@@ -455,6 +481,21 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
           onLoaded(systemState, thrown);
           loaded.accept(snapshot.head());
         });
+  }
+
+  private void checkUsable(final SnapshotMetadata head) {
+    final Path file = directory.file(head.instance());
+    if (!head.isUsableBy(settings.application())) {
+      throw new SnapshotException(
+          String.format(
+              Locale.ROOT,
+              "the snapshot %s belongs to application %s, but this node runs %s: run %2$s, or remove"
+                  + " the file if it was copied here",
+              file,
+              head.application(),
+              settings.application()));
+    }
+    applier.supportedVersions().check(head.applicationVersion(), "the snapshot " + file);
   }
 
   private void load(
@@ -476,13 +517,18 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
               + " took the snapshot",
           e);
     }
+    if (head.hashVersion() != applier.supportedVersions().max()) {
+      // Code of another version has computed the hash, possibly from other fields.
+      return;
+    }
     final long hash = CommandApplier.stateHash(machine.stateHash(), systemState.hash());
     if (hash != head.stateHash()) {
       throw new SnapshotException(
           String.format(
               Locale.ROOT,
               "the state loaded from a snapshot differs from the state that was saved;"
-                  + " check that saveSnapshot, loadSnapshot and stateHash cover the same fields:"
+                  + " check that saveSnapshot, loadSnapshot and stateHash cover the same fields,"
+                  + " and that a release that changes stateHash raises maxVersion():"
                   + " file=%s hash=%016x expected=%016x",
               file,
               hash,
@@ -545,7 +591,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     @Override
     public boolean wants(final long instance) {
       return instance > newest
-          && toInstall == 0
+          && toInstall == null
           && (wantsCopy || compactor.needsSnapshot() || replica.lacks(instance));
     }
 
@@ -561,9 +607,13 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
 
     @Override
     public void admit(final Path file, final long instance) {
-      directory.admit(file, instance);
+      final SnapshotMetadata head = directory.admit(file, instance);
       final Stored stored = stored();
-      worker.complete(() -> onNewest(stored));
+      worker.complete(
+          () -> {
+            lastFetched = head;
+            onNewest(stored);
+          });
     }
 
     @Override
@@ -572,7 +622,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
       fetchProblem = "";
       wantsCopy = false;
       if (replica.lacks(instance)) {
-        toInstall = instance;
+        toInstall = lastFetched;
         if (task.isInProgress()) {
           // The state that is being saved or loaded is older than the fetched snapshot.
           task.abandon();

@@ -6,11 +6,9 @@ import io.synod.codec.internal.snapshot.MessageHeaderDecoder;
 import io.synod.codec.internal.snapshot.Section;
 import io.synod.codec.internal.snapshot.SnapshotChunkDecoder;
 import io.synod.codec.internal.snapshot.SnapshotEndDecoder;
-import io.synod.codec.internal.snapshot.SnapshotHeaderDecoder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.function.LongConsumer;
@@ -29,7 +27,7 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
   private final SeekableByteChannel channel;
   private final ByteBuffer bytes;
   private final UnsafeBuffer buffer;
-  private final ByteBuffer headBytes = ByteBuffer.allocate(SnapshotWriter.HEADER_LENGTH);
+  private final ByteBuffer headBytes = ByteBuffer.allocate(SnapshotWriter.CHUNK_HEAD_LENGTH);
   private final UnsafeBuffer headBuffer = new UnsafeBuffer(headBytes);
   private final MessageHeaderDecoder messageHeader = new MessageHeaderDecoder();
   private final SnapshotChunkDecoder chunk = new SnapshotChunkDecoder();
@@ -40,6 +38,10 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
   private int available;
   private int taken;
   private boolean isAtEnd;
+
+  /** Whether every part is intact, but the parts come from different files. */
+  private boolean isMixed;
+
   private Section wanted = Section.STATE;
   private Section section = Section.STATE;
 
@@ -59,8 +61,7 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
   /**
    * Opens a snapshot and reads its header. The caller must close the reader.
    *
-   * @throws SnapshotException if the header is corrupt, belongs to another cluster or has a newer
-   *     version.
+   * @throws SnapshotException if the header is corrupt or belongs to another cluster.
    */
   public static SnapshotReader open(final Path file, final long clusterId) {
     return open(SnapshotDisk.SYSTEM, file, clusterId);
@@ -136,8 +137,11 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
       try {
         reader.readAll();
       } catch (final SnapshotException ex) {
-        // Everything before the error is intact.
-        return new SnapshotPart(reader.head.instance(), reader.position);
+        // Everything before the error is intact. Nodes with different code write different
+        // files, so a transfer that has changed its source may have to start again.
+        return reader.isMixed
+            ? SnapshotPart.NONE
+            : new SnapshotPart(reader.head.instance(), reader.position);
       }
       return new SnapshotPart(reader.head.instance(), reader.position);
     } catch (final SnapshotException ex) {
@@ -159,6 +163,11 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
   /** Returns the snapshot's metadata. */
   public SnapshotMetadata head() {
     return head;
+  }
+
+  @Override
+  public int applicationVersion() {
+    return head.applicationVersion();
   }
 
   @Override
@@ -241,42 +250,16 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
   }
 
   private SnapshotMetadata readHead() {
-    fill(headBytes, SnapshotWriter.HEADER_LENGTH);
-    messageHeader.wrap(headBuffer, 0);
-    if (messageHeader.schemaId() != SnapshotHeaderDecoder.SCHEMA_ID
-        || messageHeader.templateId() != SnapshotHeaderDecoder.TEMPLATE_ID) {
-      throw corrupt("it does not start with a snapshot header");
+    fill(headBytes, SnapshotHeaders.PREFIX_LENGTH);
+    try {
+      final ByteBuffer header = ByteBuffer.allocate(SnapshotHeaders.length(headBuffer));
+      fill(header.put(headBytes.array(), 0, SnapshotHeaders.PREFIX_LENGTH));
+      final SnapshotMetadata metadata = SnapshotHeaders.decode(header.array());
+      count(header, header.capacity());
+      return metadata;
+    } catch (final IllegalArgumentException ex) {
+      throw corrupt(ex.getMessage());
     }
-    if (messageHeader.version() > SnapshotHeaderDecoder.SCHEMA_VERSION) {
-      throw corrupt(
-          "a newer version of Synod wrote it: version="
-              + messageHeader.version()
-              + " supported="
-              + SnapshotHeaderDecoder.SCHEMA_VERSION);
-    }
-    final SnapshotHeaderDecoder decoder =
-        new SnapshotHeaderDecoder().wrapAndApplyHeader(headBuffer, 0, messageHeader);
-    final int nameLength = messageHeader.blockLength() - SnapshotHeaderDecoder.BLOCK_LENGTH;
-    if (nameLength < 0) {
-      throw corrupt("its header is too short");
-    }
-    final ByteBuffer name = ByteBuffer.allocate(nameLength);
-    fill(name, nameLength);
-    headChecksum(SnapshotWriter.HEADER_LENGTH);
-    crc.update(name.array());
-    if (decoder.checksum() != (int) crc.getValue()) {
-      throw corrupt("the checksum of its header is wrong");
-    }
-    count(headBytes, SnapshotWriter.HEADER_LENGTH);
-    count(name, nameLength);
-    return new SnapshotMetadata(
-        decoder.clusterId(),
-        decoder.configuration(),
-        decoder.instance(),
-        decoder.clusterTimeNs(),
-        decoder.logBytes(),
-        decoder.stateHash(),
-        new String(name.array(), StandardCharsets.US_ASCII));
   }
 
   /** Reads the next chunk or the end marker. */
@@ -337,9 +320,12 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
         new SnapshotEndDecoder().wrapAndApplyHeader(headBuffer, 0, messageHeader);
     if (messageHeader.blockLength() != SnapshotEndDecoder.BLOCK_LENGTH
         || end.checksum() != headChecksum(SnapshotWriter.END_LENGTH)
-        || end.position() != position
-        || end.contentChecksum() != (int) content.getValue()) {
+        || end.position() != position) {
       throw corrupt("its end marker is corrupt");
+    }
+    isMixed = end.contentChecksum() != (int) content.getValue();
+    if (isMixed) {
+      throw corrupt("its end marker belongs to other content");
     }
     try {
       if (channel.size() != position + SnapshotWriter.END_LENGTH) {

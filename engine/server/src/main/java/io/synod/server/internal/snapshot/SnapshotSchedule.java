@@ -11,11 +11,14 @@ public final class SnapshotSchedule {
    */
   private static final long INSTANCE_OVERHEAD = 128;
 
-  private final long bytesPerTurn;
-  private final long entriesPerTurn;
-  private final long nsPerTurn;
-  private final int turns;
-  private final int ownTurn;
+  private final long intervalBytes;
+  private final long intervalEntries;
+  private final long intervalNs;
+  private long bytesPerTurn;
+  private long entriesPerTurn;
+  private long nsPerTurn;
+  private int turns;
+  private int ownTurn;
   private long logBytes;
   private long nextBytes;
   private long nextEntry;
@@ -39,16 +42,24 @@ public final class SnapshotSchedule {
       final long intervalNs,
       final int turns,
       final int ownTurn) {
+    this.intervalBytes = intervalBytes;
+    this.intervalEntries = intervalEntries;
+    this.intervalNs = intervalNs;
+    divide(turns, ownTurn);
+    start(0, 0, 0);
+  }
+
+  /** Divides the intervals among another number of nodes. Call {@link #start} afterwards. */
+  public void divide(final int turns, final int ownTurn) {
     this.turns = turns;
     this.ownTurn = ownTurn;
     bytesPerTurn = perTurn(intervalBytes, turns);
     entriesPerTurn = perTurn(intervalEntries, turns);
     nsPerTurn = perTurn(intervalNs, turns);
-    start(0, 0, 0);
   }
 
   /**
-   * Resumes the schedule after a snapshot.
+   * Resumes the schedule after a snapshot or a configuration change.
    *
    * @param bytes the length of the log through the snapshot's instance.
    * @param clusterTimeNs the snapshot's cluster time, or 0 if the log had no time yet.

@@ -1,6 +1,7 @@
 package io.synod.server.internal.snapshot;
 
 import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.SnapshotSender;
 import io.synod.server.internal.runtime.Worker;
 import java.io.IOException;
@@ -8,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.function.LongFunction;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -21,7 +23,6 @@ final class SnapshotServer {
   private static final int PARTS = 4;
   private static final UnsafeBuffer NO_BYTES = new UnsafeBuffer(new byte[0]);
 
-  private final Configuration configuration;
   private final SnapshotDisk disk;
   private final SnapshotSender peers;
   private final Worker worker;
@@ -30,10 +31,7 @@ final class SnapshotServer {
   private final int chunkLength;
   private final long timeoutNs;
   private final Part[] parts = new Part[PARTS];
-  private final long[] askedInstance;
-  private final long[] askedFrom;
-  private final long[] askedThrough;
-  private final boolean[] offers;
+  private Peer[] nodes = {};
 
   private long newest;
   private long newestTotal;
@@ -46,11 +44,24 @@ final class SnapshotServer {
   /** The last time at which sending was not blocked by the receiver's back pressure. */
   private long movedNs;
 
+  /** The pending request of one node. */
+  private static final class Peer {
+    private final int id;
+    private long askedInstance;
+    private long askedFrom;
+    private long askedThrough;
+    private boolean needsOffer;
+
+    private Peer(final int id) {
+      this.id = id;
+    }
+  }
+
   /** A range of a snapshot file that is being read for, or sent to, one node. */
   private static final class Part {
     private final ByteBuffer bytes;
     private final UnsafeBuffer buffer;
-    private int to;
+    private Peer to;
     private long instance;
     private long total;
     private long position;
@@ -76,18 +87,29 @@ final class SnapshotServer {
       final Worker worker,
       final LongFunction<Path> files) {
     this.disk = disk;
-    configuration = settings.configuration();
+
     partLength = settings.partLength();
     chunkLength = settings.chunkLength();
     timeoutNs = settings.retryNs();
     this.peers = peers;
     this.worker = worker;
     this.files = files;
-    final int members = configuration.members().size();
-    askedInstance = new long[members];
-    askedFrom = new long[members];
-    askedThrough = new long[members];
-    offers = new boolean[members];
+    reconfigure(settings.configuration());
+  }
+
+  /** Serves the peers of a new latest configuration. Transfers to those that remain continue. */
+  void reconfigure(final Configuration latest) {
+    final List<Member> members = latest.peers();
+    for (final Peer peer : nodes) {
+      if (Configuration.indexOf(members, peer.id) < 0) {
+        drop(peer);
+      }
+    }
+    nodes =
+        members.stream()
+            .map(Member::id)
+            .map(id -> find(id) == null ? new Peer(id) : find(id))
+            .toArray(Peer[]::new);
   }
 
   /** Starts to serve a newer snapshot. Transfers of the previous one can still continue. */
@@ -100,9 +122,9 @@ final class SnapshotServer {
 
   /** Offers the newest snapshot to a node that has asked for compacted instances. */
   void offer(final int node) {
-    final int index = configuration.indexOf(node);
-    if (index >= 0 && newest > 0) {
-      offers[index] = true;
+    final Peer peer = find(node);
+    if (peer != null && newest > 0) {
+      peer.needsOffer = true;
     }
   }
 
@@ -112,17 +134,17 @@ final class SnapshotServer {
    * request replaces it.
    */
   void onFetch(final int from, final long instance, final long firstByte) {
-    final int index = configuration.indexOf(from);
-    if (index >= 0 && newest > 0) {
+    final Peer peer = find(from);
+    if (peer != null && newest > 0) {
       final long total = totalOf(instance);
       if (firstByte < total) {
-        if (instance != askedInstance[index] || firstByte != askedThrough[index]) {
-          askedInstance[index] = instance;
-          askedFrom[index] = firstByte;
+        if (instance != peer.askedInstance || firstByte != peer.askedThrough) {
+          peer.askedInstance = instance;
+          peer.askedFrom = firstByte;
         }
-        askedThrough[index] = Math.min(total, firstByte + partLength);
+        peer.askedThrough = Math.min(total, firstByte + partLength);
       } else {
-        offers[index] = true;
+        peer.needsOffer = true;
       }
     }
   }
@@ -132,9 +154,9 @@ final class SnapshotServer {
       return 0;
     }
     int work = 0;
-    for (int i = 0; i < offers.length; i++) {
-      if (offers[i] && peers.snapshotChunk(id(i), newest, 0, newestTotal, NO_BYTES, 0, 0)) {
-        offers[i] = false;
+    for (final Peer peer : nodes) {
+      if (peer.needsOffer && peers.snapshotChunk(peer.id, newest, 0, newestTotal, NO_BYTES, 0, 0)) {
+        peer.needsOffer = false;
         work++;
       }
     }
@@ -145,32 +167,33 @@ final class SnapshotServer {
     if (partsBegun - partsSent == PARTS) {
       return 0;
     }
-    for (int i = 0; i < askedFrom.length; i++) {
-      nextMember = (nextMember + 1) % askedFrom.length;
-      if (askedFrom[nextMember] < askedThrough[nextMember]) {
-        begin(nextMember);
+    for (int i = 0; i < nodes.length; i++) {
+      nextMember = (nextMember + 1) % nodes.length;
+      final Peer peer = nodes[nextMember];
+      if (peer.askedFrom < peer.askedThrough) {
+        begin(peer);
         return 1;
       }
     }
     return 0;
   }
 
-  private void begin(final int member) {
-    final long total = totalOf(askedInstance[member]);
-    if (askedFrom[member] >= total) {
+  private void begin(final Peer peer) {
+    final long total = totalOf(peer.askedInstance);
+    if (peer.askedFrom >= total) {
       // The snapshot has been replaced since the request.
-      askedThrough[member] = askedFrom[member];
+      peer.askedThrough = peer.askedFrom;
       return;
     }
     final Part part = part(partsBegun++);
-    part.to = member;
-    part.instance = askedInstance[member];
+    part.to = peer;
+    part.instance = peer.askedInstance;
     part.total = total;
-    part.position = askedFrom[member];
-    part.length = (int) Math.min(partLength, askedThrough[member] - part.position);
+    part.position = peer.askedFrom;
+    part.length = (int) Math.min(partLength, peer.askedThrough - part.position);
     part.sent = 0;
     part.isReading = true;
-    askedFrom[member] += part.length;
+    peer.askedFrom += part.length;
     final Path file = files.apply(part.instance);
     worker.execute(() -> read(part, file));
   }
@@ -202,11 +225,11 @@ final class SnapshotServer {
    * Drops the parts for a node that stays back-pressured, so that it does not block the others.
    * That node is either down or will ask again.
    */
-  private void drop(final int member) {
-    askedThrough[member] = askedFrom[member];
+  private void drop(final Peer peer) {
+    peer.askedThrough = peer.askedFrom;
     for (long i = partsSent; i < partsBegun; i++) {
       final Part part = part(i);
-      if (part.to == member) {
+      if (part.to == peer) {
         part.sent = part.length;
       }
     }
@@ -216,7 +239,7 @@ final class SnapshotServer {
     final int chunk = Math.min(chunkLength, part.length - part.sent);
     final long at = part.position + part.sent;
     if (!peers.snapshotChunk(
-        id(part.to), part.instance, at, part.total, part.buffer, part.sent, chunk)) {
+        part.to.id, part.instance, at, part.total, part.buffer, part.sent, chunk)) {
       return false;
     }
     part.sent += chunk;
@@ -264,7 +287,12 @@ final class SnapshotServer {
     return instance == older ? olderTotal : 0;
   }
 
-  private int id(final int index) {
-    return configuration.members().get(index).id();
+  private Peer find(final int id) {
+    for (final Peer peer : nodes) {
+      if (peer.id == id) {
+        return peer;
+      }
+    }
+    return null;
   }
 }

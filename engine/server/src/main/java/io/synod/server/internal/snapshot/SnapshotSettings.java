@@ -6,6 +6,7 @@ import io.synod.server.internal.config.NodeConfig;
 /**
  * The part of a node's validated settings that snapshots use. An interval of 0 never triggers.
  *
+ * @param configuration the first configuration of the cluster.
  * @param intervalBytes the growth of the log that triggers a snapshot.
  * @param intervalEntries the number of instances that triggers a snapshot.
  * @param intervalNs the elapsed cluster time that triggers a snapshot.

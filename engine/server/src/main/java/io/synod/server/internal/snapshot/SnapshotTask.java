@@ -105,6 +105,11 @@ final class SnapshotTask implements AutoCloseable {
     }
 
     @Override
+    public int applicationVersion() {
+      return output.applicationVersion();
+    }
+
+    @Override
     public void write(final DirectBuffer buffer, final int offset, final int length) {
       int taken = 0;
       while (taken < length) {

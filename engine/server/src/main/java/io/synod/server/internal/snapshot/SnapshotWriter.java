@@ -5,12 +5,10 @@ import io.synod.codec.internal.snapshot.MessageHeaderEncoder;
 import io.synod.codec.internal.snapshot.Section;
 import io.synod.codec.internal.snapshot.SnapshotChunkEncoder;
 import io.synod.codec.internal.snapshot.SnapshotEndEncoder;
-import io.synod.codec.internal.snapshot.SnapshotHeaderEncoder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.function.Consumer;
@@ -24,7 +22,6 @@ final class SnapshotWriter implements SnapshotOutput {
   static final int CHUNK_LENGTH = 256 * 1024;
 
   static final int MESSAGE_HEADER_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH;
-  static final int HEADER_LENGTH = MESSAGE_HEADER_LENGTH + SnapshotHeaderEncoder.BLOCK_LENGTH;
   static final int CHUNK_HEAD_LENGTH = MESSAGE_HEADER_LENGTH + SnapshotChunkEncoder.BLOCK_LENGTH;
   static final int END_LENGTH = MESSAGE_HEADER_LENGTH + SnapshotEndEncoder.BLOCK_LENGTH;
 
@@ -32,17 +29,19 @@ final class SnapshotWriter implements SnapshotOutput {
   private static final int SMALL_STATE_LENGTH = 8 * 1024;
 
   private final SeekableByteChannel channel;
-  private final ByteBuffer bytes = ByteBuffer.allocate(HEADER_LENGTH);
+  private final ByteBuffer bytes = ByteBuffer.allocate(CHUNK_HEAD_LENGTH);
   private final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
   private ByteBuffer chunk = ByteBuffer.allocate(SMALL_STATE_LENGTH);
   private final MessageHeaderEncoder messageHeader = new MessageHeaderEncoder();
   private final CRC32C crc = new CRC32C();
   private final CRC32C content = new CRC32C();
+  private final int applicationVersion;
   private Section section = Section.STATE;
   private long position;
 
-  private SnapshotWriter(final SeekableByteChannel channel) {
+  private SnapshotWriter(final SeekableByteChannel channel, final int applicationVersion) {
     this.channel = channel;
+    this.applicationVersion = applicationVersion;
   }
 
   /**
@@ -64,8 +63,8 @@ final class SnapshotWriter implements SnapshotOutput {
             StandardOpenOption.CREATE,
             StandardOpenOption.TRUNCATE_EXISTING,
             StandardOpenOption.WRITE)) {
-      final SnapshotWriter writer = new SnapshotWriter(channel);
-      writer.header(head);
+      final SnapshotWriter writer = new SnapshotWriter(channel, head.applicationVersion());
+      writer.append(ByteBuffer.wrap(SnapshotHeaders.encode(head)));
       state.accept(writer);
       writer.flush();
       writer.section = Section.SESSIONS;
@@ -92,6 +91,11 @@ final class SnapshotWriter implements SnapshotOutput {
     }
   }
 
+  @Override
+  public int applicationVersion() {
+    return applicationVersion;
+  }
+
   private void flush() {
     try {
       if (chunk.position() > 0) {
@@ -101,25 +105,6 @@ final class SnapshotWriter implements SnapshotOutput {
     } catch (final IOException ex) {
       throw new UncheckedIOException(ex);
     }
-  }
-
-  private void header(final SnapshotMetadata head) throws IOException {
-    final SnapshotHeaderEncoder encoder =
-        new SnapshotHeaderEncoder()
-            .wrapAndApplyHeader(buffer, 0, messageHeader)
-            .clusterId(head.clusterId())
-            .instance(head.instance())
-            .clusterTimeNs(head.clusterTimeNs())
-            .logBytes(head.logBytes())
-            .stateHash(head.stateHash())
-            .configuration(head.configuration());
-    final byte[] name = head.application().getBytes(StandardCharsets.US_ASCII);
-    messageHeader.blockLength(SnapshotHeaderEncoder.BLOCK_LENGTH + name.length);
-    checksum(HEADER_LENGTH - Integer.BYTES);
-    crc.update(name);
-    encoder.checksum((int) crc.getValue());
-    append(bytes.duplicate().clear().limit(HEADER_LENGTH));
-    append(ByteBuffer.wrap(name));
   }
 
   private void chunk(final ByteBuffer part) throws IOException {

@@ -646,10 +646,10 @@ public final class PeerDecoder {
 
   private boolean onStateHash(final int from, final DirectBuffer buffer, final int body) {
     stateHash.wrap(buffer, body, blockLength, version);
-    if (!isInstance(stateHash.instance())) {
+    if (!isInstance(stateHash.instance()) || stateHash.hashVersion() < 1) {
       return false;
     }
-    stateHashes.onStateHash(from, stateHash.instance(), stateHash.hash());
+    stateHashes.onStateHash(from, stateHash.instance(), stateHash.hash(), stateHash.hashVersion());
     return true;
   }
 

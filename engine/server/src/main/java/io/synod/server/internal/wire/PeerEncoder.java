@@ -400,11 +400,16 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
   }
 
   @Override
-  public boolean stateHash(final int to, final long instance, final long hash) {
+  public boolean stateHash(
+      final int to, final long instance, final long hash, final int hashVersion) {
     if (!claim(to, MessageKind.STATE_HASH)) {
       return false;
     }
-    stateHash.wrapAndApplyHeader(buffer, offset, header).instance(instance).hash(hash);
+    stateHash
+        .wrapAndApplyHeader(buffer, offset, header)
+        .instance(instance)
+        .hash(hash)
+        .hashVersion(hashVersion);
     return commit();
   }
 

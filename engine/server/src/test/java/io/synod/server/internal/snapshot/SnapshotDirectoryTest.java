@@ -122,9 +122,7 @@ class SnapshotDirectoryTest {
     Files.copy(snapshots.file(10), snapshots.file(30));
     final SnapshotDirectory foreign = new SnapshotDirectory(temp.resolve("f"), CLUSTER + 1, 1);
     foreign.save(
-        new SnapshotMetadata(CLUSTER + 1, 1, 40, 2, 3, 4, ""),
-        state(bytes(10)),
-        state(new byte[0]));
+        new SnapshotMetadata(CLUSTER + 1, 40, 2, 3, 4, ""), state(bytes(10)), state(new byte[0]));
     Files.copy(foreign.file(40), snapshots.file(40));
 
     final SnapshotDirectory again = open(5);
@@ -172,7 +170,7 @@ class SnapshotDirectoryTest {
     source.save(head(42), state(bytes(2 * SnapshotWriter.CHUNK_LENGTH + 10)), state(new byte[0]));
     final byte[] whole = Files.readAllBytes(source.file(42));
     final int chunk = SnapshotWriter.CHUNK_HEAD_LENGTH + SnapshotWriter.CHUNK_LENGTH;
-    final int first = SnapshotWriter.HEADER_LENGTH;
+    final int first = SnapshotHeaders.encode(head(42)).length;
     final int[][] lengths = {
       {0, 0},
       {first - 1, 0},
@@ -289,7 +287,7 @@ class SnapshotDirectoryTest {
   }
 
   private static SnapshotMetadata head(final long instance) {
-    return new SnapshotMetadata(CLUSTER, 1, instance, 22, 33, 44, "");
+    return new SnapshotMetadata(CLUSTER, instance, 22, 33, 44, "");
   }
 
   private static byte[] bytes(final int length) {

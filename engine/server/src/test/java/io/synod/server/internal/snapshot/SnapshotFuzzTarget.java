@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.SnapshotOutput;
 import io.synod.codec.internal.snapshot.SnapshotChunkDecoder;
+import io.synod.paxos.internal.Configuration;
 import io.synod.test.FuzzInput;
 import io.synod.test.FuzzTarget;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
@@ -21,6 +23,10 @@ public final class SnapshotFuzzTarget implements FuzzTarget {
   private static final long CLUSTER_ID = 7;
   private static final int LENGTH_OFFSET =
       SnapshotWriter.MESSAGE_HEADER_LENGTH + SnapshotChunkDecoder.lengthEncodingOffset();
+
+  private static final SnapshotMetadata HEAD =
+      new SnapshotMetadata(CLUSTER_ID, Configuration.servers(1), 2, 3, 4, 5, 1, "a", 1);
+  private static final int HEADER_LENGTH = SnapshotHeaders.encode(HEAD).length;
 
   private final Path file;
 
@@ -34,8 +40,7 @@ public final class SnapshotFuzzTarget implements FuzzTarget {
     final Consumer<SnapshotOutput> part =
         output -> output.write(new UnsafeBuffer(new byte[9]), 0, 9);
     Files.deleteIfExists(file);
-    SnapshotWriter.write(
-        SnapshotDisk.SYSTEM, file, new SnapshotMetadata(CLUSTER_ID, 1, 2, 3, 4, 5, ""), part, part);
+    SnapshotWriter.write(SnapshotDisk.SYSTEM, file, HEAD, part, part);
     return List.of(Files.readAllBytes(file));
   }
 
@@ -63,11 +68,11 @@ public final class SnapshotFuzzTarget implements FuzzTarget {
   private static byte[] seal(final byte[] bytes) {
     final ByteBuffer buffer = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     final int end = bytes.length - SnapshotWriter.END_LENGTH;
-    if (end < SnapshotWriter.HEADER_LENGTH) {
+    if (end < HEADER_LENGTH) {
       return bytes;
     }
-    seal(buffer, 0, SnapshotWriter.HEADER_LENGTH, 0);
-    int at = SnapshotWriter.HEADER_LENGTH;
+    buffer.put(0, SnapshotHeaders.seal(Arrays.copyOf(bytes, HEADER_LENGTH)));
+    int at = HEADER_LENGTH;
     while (at + SnapshotWriter.CHUNK_HEAD_LENGTH <= end) {
       final int length = buffer.getInt(at + LENGTH_OFFSET);
       if (length < 0 || length > end - at - SnapshotWriter.CHUNK_HEAD_LENGTH) {
@@ -81,7 +86,7 @@ public final class SnapshotFuzzTarget implements FuzzTarget {
     return bytes;
   }
 
-  /** The last field of every header is the checksum of the header and its body. */
+  /** The last field of a chunk header or end marker is the checksum of the header and its body. */
   private static void seal(final ByteBuffer buffer, final int at, final int head, final int body) {
     final CRC32C crc = new CRC32C();
     crc.update(buffer.slice(at, head - Integer.BYTES));

@@ -71,7 +71,7 @@ class SnapshotTransferTest {
     final byte[] state = new byte[STATE_LENGTH];
     new Random(1).nextBytes(state);
     source.save(
-        new SnapshotMetadata(CLUSTER, 1, INSTANCE, 2, 3, 4, ""),
+        new SnapshotMetadata(CLUSTER, INSTANCE, 2, 3, 4, ""),
         output -> output.write(new UnsafeBuffer(state), 0, state.length),
         output -> {});
     total = Files.size(source.file(INSTANCE));

@@ -28,8 +28,9 @@ public final class CheckingHandler
   }
 
   @Override
-  public void onStateHash(final int from, final long instance, final long hash) {
-    check(from, instance >= 1 && instance <= PeerDecoder.MAX_INSTANCE);
+  public void onStateHash(
+      final int from, final long instance, final long hash, final int hashVersion) {
+    check(from, hashVersion >= 1 && instance >= 1 && instance <= PeerDecoder.MAX_INSTANCE);
   }
 
   @Override

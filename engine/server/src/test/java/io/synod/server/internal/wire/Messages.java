@@ -167,7 +167,7 @@ public final class Messages {
           }
           case STATE_HASH -> {
             final var message = new StateHashEncoder().wrapAndApplyHeader(buffer, 0, header);
-            message.instance(3).hash(-5);
+            message.instance(3).hash(-5).hashVersion(1);
             yield message.encodedLength();
           }
         };

@@ -159,7 +159,7 @@ class PeerEncoderTest {
       case SNAPSHOT_CHUNK -> encoder.snapshotChunk(2, 3, 12, 40, zeros, 3, 28);
       case CLOCK_PROBE -> encoder.clockProbe(2, true, -5, 3);
       case HELLO -> encoder.hello(2, "ledger");
-      case STATE_HASH -> encoder.stateHash(2, 3, -5);
+      case STATE_HASH -> encoder.stateHash(2, 3, -5, 1);
     };
   }
 

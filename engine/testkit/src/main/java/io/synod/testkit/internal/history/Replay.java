@@ -18,6 +18,12 @@ final class Replay implements CommandContext, QueryContext {
   private AppliedCommand applied;
   private String principal = "";
   private byte[] reply;
+  private int version = 1;
+
+  /** Sets the version at which the cluster starts. The default is 1. */
+  void startAt(final int initialVersion) {
+    version = initialVersion;
+  }
 
   /** Applies a command and returns the reply, which is empty if the state machine gave none. */
   byte[] apply(final StateMachine machine, final AppliedCommand command) {
@@ -58,6 +64,11 @@ final class Replay implements CommandContext, QueryContext {
   @Override
   public long instance() {
     return applied.instance();
+  }
+
+  @Override
+  public int applicationVersion() {
+    return version;
   }
 
   @Override

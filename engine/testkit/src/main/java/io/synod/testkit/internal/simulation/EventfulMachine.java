@@ -54,6 +54,11 @@ final class EventfulMachine implements StateMachine {
   }
 
   @Override
+  public void onVersionActivated(final EventContext context, final int version) {
+    machine.onVersionActivated(context, version);
+  }
+
+  @Override
   public void onQuery(
       final QueryContext context, final DirectBuffer buffer, final int offset, final int length) {
     machine.onQuery(context, buffer, offset, length);
@@ -71,6 +76,16 @@ final class EventfulMachine implements StateMachine {
     input.read(block, 0, Long.BYTES);
     callHash = block.getLong(0);
     machine.loadSnapshot(input);
+  }
+
+  @Override
+  public int minVersion() {
+    return machine.minVersion();
+  }
+
+  @Override
+  public int maxVersion() {
+    return machine.maxVersion();
   }
 
   @Override

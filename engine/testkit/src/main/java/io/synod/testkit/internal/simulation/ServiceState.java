@@ -23,7 +23,7 @@ final class ServiceState {
 
   /** Serialises the length of the state machine's snapshot, that snapshot, and the system state. */
   byte[] save() {
-    final byte[] state = SnapshotBytes.save(machine::saveSnapshot);
+    final byte[] state = SnapshotBytes.save(machine, applier.applicationVersion());
     final byte[] tables = SnapshotBytes.save(applier.systemState()::save);
     return ByteBuffer.allocate(Integer.BYTES + state.length + tables.length)
         .putInt(state.length)
@@ -56,7 +56,8 @@ final class ServiceState {
   /** Replaces the state machine with another instance, and loads the snapshot into it. */
   void reload(final byte[] snapshot) {
     final int tablesAt = Integer.BYTES + ByteBuffer.wrap(snapshot).getInt();
-    machine.reload(Arrays.copyOfRange(snapshot, Integer.BYTES, tablesAt));
+    machine.reload(
+        applier.applicationVersion(), Arrays.copyOfRange(snapshot, Integer.BYTES, tablesAt));
     SnapshotBytes.load(
         applier.systemState()::load, Arrays.copyOfRange(snapshot, tablesAt, snapshot.length));
   }

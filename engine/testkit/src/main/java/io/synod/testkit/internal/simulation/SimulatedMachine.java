@@ -90,12 +90,12 @@ final class SimulatedMachine implements StateMachine {
    * Loads a snapshot into another instance. It alternates between a new instance and one with an
    * older state, like that of a node that fetches a snapshot.
    */
-  void reload(final byte[] snapshot) {
+  void reload(final int version, final byte[] snapshot) {
     final StateMachine next = former == null ? machines.get() : former;
     former = former == null ? current : null;
     current = next;
     try {
-      SnapshotBytes.load(current::loadSnapshot, snapshot);
+      SnapshotBytes.load(current, version, snapshot);
     } catch (final RuntimeException | SimulationFailure ex) {
       throw new SimulationFailure(
           "the state machine cannot load its own snapshot: " + ex.getMessage() + " node=" + node,
@@ -185,6 +185,15 @@ final class SimulatedMachine implements StateMachine {
   }
 
   @Override
+  public void onVersionActivated(final EventContext context, final int version) {
+    try {
+      current.onVersionActivated(watched.of(context), version);
+    } catch (final RuntimeException ex) {
+      throw threw(ex, context, "activation of version=" + version);
+    }
+  }
+
+  @Override
   public void onQuery(
       final QueryContext context, final DirectBuffer buffer, final int offset, final int length) {
     final long before = current.stateHash();
@@ -207,12 +216,14 @@ final class SimulatedMachine implements StateMachine {
   public void saveSnapshot(final SnapshotOutput output) {
     final CRC32C content = new CRC32C();
     current.saveSnapshot(
-        (buffer, offset, length) -> {
-          final byte[] bytes = new byte[length];
-          buffer.getBytes(offset, bytes);
-          content.update(bytes);
-          output.write(buffer, offset, length);
-        });
+        SnapshotBytes.versioned(
+            (buffer, offset, length) -> {
+              final byte[] bytes = new byte[length];
+              buffer.getBytes(offset, bytes);
+              content.update(bytes);
+              output.write(buffer, offset, length);
+            },
+            output.applicationVersion()));
     check.onSaved(current.stateHash(), content.getValue());
   }
 
@@ -225,6 +236,16 @@ final class SimulatedMachine implements StateMachine {
   @Override
   public int maxTimers() {
     return current.maxTimers();
+  }
+
+  @Override
+  public int minVersion() {
+    return current.minVersion();
+  }
+
+  @Override
+  public int maxVersion() {
+    return current.maxVersion();
   }
 
   @Override

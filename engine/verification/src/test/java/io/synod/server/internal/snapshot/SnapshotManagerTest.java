@@ -238,7 +238,6 @@ class SnapshotManagerTest {
     directory.save(
         new SnapshotMetadata(
             CLUSTER,
-            1,
             instance,
             instance,
             instance,
