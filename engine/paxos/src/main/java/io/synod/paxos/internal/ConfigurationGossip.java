@@ -14,13 +14,17 @@ import org.agrona.collections.Long2LongHashMap;
  */
 final class ConfigurationGossip {
   private final PeerSender sender;
+  private final int nodeId;
   private final long intervalNs;
   private final Long2LongHashMap sentNs = new Long2LongHashMap(Long.MIN_VALUE);
   private Configuration latest;
   private List<Member> peers;
+  private boolean isAnnouncing;
+  private long announcedNs;
 
   ConfigurationGossip(final ReplicaSettings settings, final PeerSender sender) {
     this.sender = sender;
+    nodeId = settings.nodeId();
     intervalNs = settings.heartbeatIntervalNs();
     latest = settings.configuration();
     peers = latest.peers();
@@ -43,6 +47,7 @@ final class ConfigurationGossip {
     latest = configuration;
     peers = configuration.peers();
     sentNs.clear();
+    isAnnouncing = false;
     return true;
   }
 
@@ -52,9 +57,27 @@ final class ConfigurationGossip {
    */
   void inform(final int to, final long nowNs) {
     final boolean isDue = !sentNs.containsKey(to) || nowNs - sentNs.get(to) >= intervalNs;
-    if (isDue && Configuration.indexOf(peers, to) >= 0) {
+    if (isDue && to != nodeId && Configuration.indexOf(peers, to) >= 0) {
       sentNs.put(to, nowNs);
       sender.configuration(to, latest);
+    }
+  }
+
+  /**
+   * Sends the latest configuration to its members once per heartbeat interval, starting after the
+   * first. This is called while the configuration has no leader. Its only proposer may be a
+   * promoted observer that has missed the change, and an observer sends nothing that would reveal
+   * it.
+   */
+  void announce(final long nowNs) {
+    if (!isAnnouncing) {
+      isAnnouncing = true;
+      announcedNs = nowNs;
+    } else if (latest.number() > 1 && nowNs - announcedNs >= intervalNs) {
+      announcedNs = nowNs;
+      for (final Member member : latest.members()) {
+        inform(member.id(), nowNs);
+      }
     }
   }
 }

@@ -83,14 +83,28 @@ final class Log {
     dropSealedVotes();
   }
 
-  /** Completes the seal if the node crashed after it had marked a change as chosen. */
-  void sealLastChosen() {
-    final int index = records.indexOf(chosenThrough);
-    if (chosenThrough > configuration.instance()
-        && index >= 0
-        && records.state(index) == VoteRanges.VOTE) {
-      sealIfChange(chosenThrough);
+  /**
+   * Seals the changes above an instance that are chosen but not effective. There is one if the node
+   * crashed after it had marked a change as chosen, and there may be several if its seal was lost.
+   * A change is the last value of its ballot, so only the end of a range can hold one.
+   */
+  void sealChosenChanges(final long above) {
+    long instance = Math.max(above, configuration.instance());
+    while (instance < chosenThrough) {
+      final int index = records.indexAtOrAfter(instance + 1);
+      if (index == records.size() || records.first(index) > chosenThrough) {
+        return;
+      }
+      instance = Math.min(records.last(index), chosenThrough);
+      if (records.state(index) == VoteRanges.VOTE && (instance == chosenThrough || isSealLost())) {
+        sealIfChange(instance);
+      }
     }
+  }
+
+  /** Returns true if a recovered record belongs to a later configuration than the effective one. */
+  boolean isSealLost() {
+    return Ballot.configuration(highestRecorded) > configuration.number();
   }
 
   /** Returns the effective configuration. */
@@ -126,12 +140,16 @@ final class Log {
   }
 
   private void sealIfChange(final long instance) {
-    if (instance <= lastPossibleChange
-        && read(instance, duplicate) > VoteStore.NOT_HELD
-        && ConfigurationCodec.isChange(
-            duplicate.buffer(), duplicate.offset(), duplicate.length())) {
+    if (holdsChange(instance)) {
       seal(ConfigurationCodec.decode(duplicate.buffer(), duplicate.offset(), duplicate.length()));
     }
+  }
+
+  /** Returns true if an instance has an intact record whose value is a change. */
+  boolean holdsChange(final long instance) {
+    return instance <= lastPossibleChange
+        && read(instance, duplicate) > VoteStore.NOT_HELD
+        && ConfigurationCodec.isChange(duplicate.buffer(), duplicate.offset(), duplicate.length());
   }
 
   /** Returns false if the record of an instance may hold a change and proves to be corrupt. */
@@ -354,7 +372,13 @@ final class Log {
     }
     lastPosition = position;
     record(instance, ballot, VoteRanges.VOTE);
-    noteIfChange(instance, value, offset, length);
+    if (ConfigurationCodec.isChange(value, offset, length)) {
+      lastPossibleChange = Math.max(lastPossibleChange, instance);
+      if (instance <= chosenThrough) {
+        // A leader's re-proposal has repaired the corrupt record that hid a chosen change.
+        seal(ConfigurationCodec.decode(value, offset, length));
+      }
+    }
     return true;
   }
 
@@ -388,6 +412,7 @@ final class Log {
     }
     if (ConfigurationCodec.isChange(value, offset, length)) {
       seal(ConfigurationCodec.decode(value, offset, length));
+      sealChosenChanges(instance);
     }
     return true;
   }
@@ -444,13 +469,6 @@ final class Log {
 
   private boolean isDropped(final long instance) {
     return instance > chosenThrough && sealedBallot != Ballot.NONE && records.indexOf(instance) < 0;
-  }
-
-  private void noteIfChange(
-      final long instance, final DirectBuffer value, final int offset, final int length) {
-    if (ConfigurationCodec.isChange(value, offset, length)) {
-      lastPossibleChange = Math.max(lastPossibleChange, instance);
-    }
   }
 
   private void record(final long instance, final long ballot, final byte state) {

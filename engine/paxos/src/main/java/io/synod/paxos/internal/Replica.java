@@ -138,7 +138,8 @@ public final class Replica implements PeerHandler {
     if (restored != null) {
       log.seal(restored);
     }
-    final boolean isRestoredNewer = hasSealed();
+    log.sealChosenChanges(restoredThrough);
+    final boolean hasEntered = hasSealed();
     buildRoles();
     final long voted = Math.min(restoredThrough, log.records().tail());
     if (isAcceptor
@@ -151,7 +152,7 @@ public final class Replica implements PeerHandler {
     }
     log.raiseCompactedThrough(restoredThrough);
     log.markUnheldAsFaulty();
-    log.sealLastChosen();
+
     learner.restored(restoredThrough);
     voteRecovery.start(isAcceptor);
     if (isAcceptor) {
@@ -159,7 +160,7 @@ public final class Replica implements PeerHandler {
     }
     election.onSeen(log.highestRecorded());
     election.start(nowNs);
-    if (isRestoredNewer) {
+    if (hasEntered) {
       adopt(configuration());
       listener.onReconfigured();
     }
@@ -188,6 +189,9 @@ public final class Replica implements PeerHandler {
     enterIfSealed();
     work += follower.doWork(nowNs);
     work += values.doWork(leader);
+    if (log.chosenThrough() == gossip.latest().instance() && leaderId() == NO_LEADER) {
+      gossip.announce(nowNs);
+    }
     return work + learner.doWork(nowNs);
   }
 
@@ -833,6 +837,7 @@ public final class Replica implements PeerHandler {
     final int index = settings.configuration().indexOf(from);
     if (index >= 0) {
       leader.onVotedValue(index, ballot, instance, voted, value, offset, length, nowNs);
+      enterIfSealed();
     }
   }
 
@@ -881,6 +886,7 @@ public final class Replica implements PeerHandler {
     transitions.abandonLeadership(nowNs);
     buildRoles();
     voteRecovery.start(isAcceptor);
+    election.onSeen(log.highestRecorded());
     election.start(nowNs);
     adopt(settings.configuration());
     listener.onReconfigured();
@@ -897,7 +903,7 @@ public final class Replica implements PeerHandler {
     final int index = configuration.indexOf(settings.nodeId());
     settings = settings.with(configuration);
     own =
-        index >= 0 && log.isDiskOf(configuration.members().get(index))
+        index >= 0 && log.isDiskOf(configuration.members().get(index)) && !log.isSealLost()
             ? configuration.members().get(index)
             : new Member(settings.nodeId(), Set.of());
     isAcceptor = own.isAcceptor();

@@ -87,7 +87,7 @@ final class VoteRecovery {
     if (position == 0) {
       if (log.heldThrough() < chosenThrough
           || log.acceptedThrough(base, ballot) < lastInstance
-          || log.firstFaultyAbove(lastInstance) != Long.MAX_VALUE) {
+          || awaitsNoOps()) {
         return 0;
       }
       position = log.lastPosition();
@@ -98,5 +98,13 @@ final class VoteRecovery {
     log.votesRecovered();
     active = false;
     return 1;
+  }
+
+  /**
+   * Returns true if the leader has yet to replace corrupt records above the target. It proposes
+   * nothing after a change, but the seal drops those records once the change is chosen.
+   */
+  private boolean awaitsNoOps() {
+    return log.firstFaultyAbove(lastInstance) != Long.MAX_VALUE && !log.holdsChange(lastInstance);
   }
 }

@@ -45,4 +45,21 @@ class BallotTest {
     assertEquals("3.65535", Ballot.format(Ballot.of(3, 65535)));
     assertEquals("0", Ballot.format(Ballot.NONE));
   }
+
+  @Test
+  void shouldOrderByConfigurationBeforeRound() {
+    final long last = Ballot.of(1, Ballot.MAX_ROUND, 0xFFFF);
+    final long highest = Ballot.of(Ballot.MAX_CONFIGURATION, Ballot.MAX_ROUND, 0xFFFF);
+
+    assertTrue(last < Ballot.floor(2) && Ballot.floor(2) < Ballot.of(2, 1, 0));
+    assertEquals(1, Ballot.configuration(last));
+    assertEquals(Ballot.MAX_CONFIGURATION, Ballot.configuration(highest));
+    assertEquals(Ballot.MAX_ROUND, Ballot.round(highest));
+    assertTrue(Ballot.isValid(highest));
+    assertFalse(Ballot.isValid(Ballot.floor(2)));
+    assertEquals("2:3.1", Ballot.format(Ballot.of(2, 3, 1)));
+    assertThrows(IllegalArgumentException.class, () -> Ballot.of(0, 1, 1));
+    assertThrows(
+        IllegalArgumentException.class, () -> Ballot.of(Ballot.MAX_CONFIGURATION + 1, 1, 1));
+  }
 }

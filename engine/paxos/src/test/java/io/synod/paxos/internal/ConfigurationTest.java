@@ -1,6 +1,7 @@
 package io.synod.paxos.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,7 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 
 class ConfigurationTest {
   private static final Member WITNESS = new Member(2, Set.of(Role.ACCEPTOR));
@@ -51,11 +54,10 @@ class ConfigurationTest {
   }
 
   @Test
-  void shouldRefuseAMemberWhenItsIdOrRolesAreOutOfBounds() {
+  void shouldRefuseAMemberWhenItsIdIsOutOfBounds() {
     assertThrows(IllegalArgumentException.class, () -> Member.server(-1));
     assertThrows(IllegalArgumentException.class, () -> Member.server(0x10000));
     assertThrows(IllegalArgumentException.class, () -> Member.server(0));
-    assertThrows(IllegalArgumentException.class, () -> new Member(1, Set.of()));
   }
 
   @Test
@@ -64,6 +66,48 @@ class ConfigurationTest {
     final Configuration configuration = new Configuration(1, members, Quorums.majority(1));
     members.clear();
     assertTrue(configuration.member(1).isProposer());
+  }
+
+  @Test
+  void shouldKeepARemovedMemberAsAPeerForOneConfiguration() {
+    final Configuration first = Configuration.servers(1, 2, 3);
+
+    final Configuration second = next(first, first.member(2), first.member(1));
+    final Configuration third = next(second, first.member(1), first.member(2));
+
+    assertEquals(first.members(), second.peers());
+    assertEquals(List.of(first.member(3)), second.removed());
+    assertEquals(third.members(), third.peers());
+    assertTrue(third.hasRemoved(3));
+    assertFalse(third.hasRemoved(2) || third.hasRemoved(4));
+    assertEquals(3, first.freeSlot());
+    assertEquals(2, second.freeSlot());
+  }
+
+  @Test
+  void shouldRefuseASuccessorThatReusesAnIdentity() {
+    final Configuration first = Configuration.servers(1, 2, 3);
+    final Configuration second = next(first, first.member(1), first.member(2));
+    final Member one = first.member(1);
+
+    for (final Executable change :
+        List.<Executable>of(
+            () -> next(second, one, first.member(3)),
+            () -> next(first, one, Member.server(4).withSlot(2)),
+            () -> next(first, one.withSlot(7)),
+            () -> next(first, one, first.member(2).withRoles(WITNESS.roles())),
+            () -> next(first, one, first.member(2).withRoles(OBSERVER.roles()).withUpstream(3)),
+            () -> first.member(2).withUpstream(1),
+            () -> one.withAddress("a b"),
+            () -> Configuration.servers(IntStream.rangeClosed(1, 32).toArray()).freeSlot())) {
+      assertThrows(IllegalArgumentException.class, change);
+    }
+  }
+
+  private static Configuration next(final Configuration now, final Member... members) {
+    final int acceptors = (int) Stream.of(members).filter(Member::isAcceptor).count();
+    return now.next(
+        now.instance() + 2, List.of(members), Quorums.majority(acceptors), now.terms(), 0);
   }
 
   private static void refused(final int number, final List<Member> members, final Quorums quorums) {

@@ -87,9 +87,9 @@ class LeaderTest {
                         votes[0]++;
                         yield 1L;
                       }
-                      case "recover", "chosenThrough" -> null;
+                      case "recover", "chosenThrough", "sealed" -> null;
                       case "mayHaveLostVotes" -> false;
-                      case "hasCapacity" -> true;
+                      case "hasCapacity", "isBootstrapped" -> true;
                       case "promised" -> votes[0] == 0 ? 0L : Ballot.of(1, 1);
                       default -> 1L;
                     });
@@ -109,7 +109,7 @@ class LeaderTest {
     replica.onPromise(2, 1, replica.ballot(), 0, 0, 0, 1, ReplicaFixture.none());
     replica.doWork(0);
     assertTrue(replica.isLeader());
-    final DirectBuffer huge = ReplicaFixture.bytes("x");
+    final DirectBuffer huge = ReplicaFixture.bytes("a header");
     assertTrue(replica.propose(huge, 0, Integer.MAX_VALUE - 10) > 0);
     assertFalse(replica.mayPropose(11));
     assertTrue(replica.mayPropose(10));

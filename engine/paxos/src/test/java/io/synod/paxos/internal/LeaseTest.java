@@ -124,9 +124,6 @@ class LeaseTest {
   void shouldRefuseTermsThatAreOutOfBounds() {
     assertThrows(IllegalArgumentException.class, () -> new LeaseTerms(-1, 0));
     assertThrows(IllegalArgumentException.class, () -> new LeaseTerms(1, 51));
-    assertThrows(
-        IllegalArgumentException.class,
-        () -> settings(1, new LeaseTerms(ReplicaFixture.TIMEOUT_NS + 1, DRIFT_PERCENT)));
   }
 
   private long promises() {

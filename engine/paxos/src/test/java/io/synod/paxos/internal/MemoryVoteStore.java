@@ -12,6 +12,8 @@ class MemoryVoteStore implements VoteStore {
   /** Like the journal, the store records the chosen prefix only now and then. */
   private static final int CHOSEN_INTERVAL = 8;
 
+  private static final long BOOTSTRAP_DISK_ID = 1;
+
   private enum Kind {
     PROMISE,
     VOTE,
@@ -21,10 +23,18 @@ class MemoryVoteStore implements VoteStore {
 
   private record Entry(Kind kind, long instance, long ballot, DirectBuffer value) {}
 
+  /** Thrown by the call in which the test lets the node crash. */
+  static final class Crash extends RuntimeException {
+    private static final long serialVersionUID = 1;
+  }
+
   private final boolean needsSync;
+  private final long diskId;
   private final List<Entry> entries = new ArrayList<>();
   private final Set<Integer> corrupt = new HashSet<>();
   private Configuration sealed;
+  private boolean crashesBeforeSeal;
+  private long chosenThrough;
   private int synced;
   private long incarnation;
   private boolean refuses;
@@ -32,7 +42,13 @@ class MemoryVoteStore implements VoteStore {
 
   /** If {@code needsSync} is false, every record counts as durable at once. */
   MemoryVoteStore(final boolean needsSync) {
+    this(needsSync, BOOTSTRAP_DISK_ID);
+  }
+
+  /** Creates the store of a node that joins later, or whose disk was wiped. */
+  MemoryVoteStore(final boolean needsSync, final long diskId) {
     this.needsSync = needsSync;
+    this.diskId = diskId;
   }
 
   /** Starts the next incarnation. */
@@ -54,6 +70,17 @@ class MemoryVoteStore implements VoteStore {
   void crashHost() {
     crash();
     mayHaveLostVotes = true;
+  }
+
+  /**
+   * Lets the next seal throw {@link Crash} after its sync and before it writes the configuration.
+   */
+  void crashBeforeSeal() {
+    crashesBeforeSeal = true;
+  }
+
+  void loseSeal() {
+    sealed = null;
   }
 
   /** Corrupts the newest record of an instance. */
@@ -108,6 +135,7 @@ class MemoryVoteStore implements VoteStore {
 
   @Override
   public void chosenThrough(final long instance) {
+    chosenThrough = instance;
     final long recorded =
         entries.stream()
             .filter(entry -> entry.kind() == Kind.CHOSEN)
@@ -150,17 +178,23 @@ class MemoryVoteStore implements VoteStore {
 
   @Override
   public void seal(final Configuration configuration) {
-    sealed = configuration; // TODO(model): sync first
+    entries.add(new Entry(Kind.CHOSEN, chosenThrough, Ballot.NONE, null));
+    sync();
+    if (crashesBeforeSeal) {
+      crashesBeforeSeal = false;
+      throw new Crash();
+    }
+    sealed = configuration;
   }
 
   @Override
   public long diskId() {
-    return 1;
+    return diskId;
   }
 
   @Override
   public boolean isBootstrapped() {
-    return true;
+    return diskId == BOOTSTRAP_DISK_ID;
   }
 
   @Override
@@ -180,6 +214,7 @@ class MemoryVoteStore implements VoteStore {
 
   @Override
   public void recover(final Recovery recovery) {
+    chosenThrough = 0;
     for (int i = 0; i < entries.size(); i++) {
       final Entry entry = entries.get(i);
       if (entry.value() != null) {
@@ -188,7 +223,8 @@ class MemoryVoteStore implements VoteStore {
             entry.ballot(),
             corrupt.contains(i) ? VoteRanges.FAULTY : VoteRanges.VOTE);
       } else if (entry.kind() == Kind.CHOSEN) {
-        recovery.onChosenThrough(entry.instance());
+        chosenThrough = entry.instance();
+        recovery.onChosenThrough(chosenThrough);
       }
     }
   }

@@ -49,7 +49,7 @@ final class VoteRecoveryMutants {
           mutant(
                   "corruption above the tail not repaired",
                   "a recovered node hides no vote from a candidate")
-              .edit("VoteRecovery", "|| log.firstFaultyAbove(lastInstance) != Long.MAX_VALUE", "")
+              .edit("VoteRecovery", "|| awaitsNoOps()", "")
               .edit("Leader", "wantedThrough = Math.max(wantedThrough,", "Math.max(wantedThrough,"),
           mutant(
                   "votes again before its recovery is durable",

@@ -1,0 +1,227 @@
+package io.synod.paxos.internal;
+
+import static io.synod.paxos.internal.ScriptedCluster.TIMEOUT_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Tests that a node whose chosen prefix contains a change never serves the old configuration again,
+ * despite crashes, corrupt records, lost votes and snapshots. The first change is in instance 2.
+ */
+class SealTest {
+  private final ScriptedCluster cluster = ScriptedCluster.of(1, 2, 3);
+
+  @Test
+  void shouldNotAnswerTheOldConfigurationAfterTheSeal() {
+    final ReplicaFixture fixture = ReplicaFixture.ofThree(2);
+    final Configuration first = fixture.replica.configuration();
+    final byte[] change =
+        ConfigurationCodec.encode(
+            first.next(1, first.members(), first.quorums(), first.terms(), 0));
+    final long old = Ballot.of(9, 3);
+    fixture.replica.onPrepare(3, old, 1, 0);
+
+    fixture.replica.onLearn(1, 1, Ballot.of(1, 1), new UnsafeBuffer(change), 0, change.length);
+    fixture.replica.onPreVote(3, old, 0);
+    fixture.replica.onPrepare(3, old, 1, 1);
+    fixture.replica.onFetchVotes(3, old, 1, 1);
+    fixture.accept(old, 1, 2, 0, "a");
+    fixture.heartbeat(old, 1, 0, 2);
+
+    assertEquals(List.of("configuration 3 " + fixture.replica.configuration()), fixture.run());
+    assertEquals(1, fixture.replica.tail());
+  }
+
+  @Test
+  void shouldCompleteTheSealAfterACrashBeforeIt() {
+    crashNode2BeforeItsSeal();
+
+    cluster.restart(2);
+
+    assertEquals(2, cluster.replica(2).configuration().number());
+    assertEquals(2, cluster.store(2).sealed().number());
+  }
+
+  @Test
+  void shouldRepairACorruptChangeBeforeItLearnsLaterValues() {
+    crashNode2BeforeItsSeal();
+    cluster.heal();
+    cluster.commit("a");
+    cluster.store(2).corrupt(2);
+    cluster.restart(2);
+
+    cluster.replica(2).onLearn(1, 3, Ballot.of(2, 1, 1), ReplicaFixture.bytes(""), 0, 0);
+    assertEquals(2, cluster.replica(2).chosenThrough());
+    assertEquals(1, cluster.replica(2).configuration().number());
+
+    cluster.settle();
+    assertEquals(2, cluster.replica(2).configuration().number());
+  }
+
+  /**
+   * Node 2 repairs the record by re-proposing the change. If it did not seal then, its next promise
+   * would report the change as chosen, and the old configuration would continue after it.
+   */
+  @Test
+  void shouldSealIfItsOwnProposalRepairsACorruptChange() {
+    crashNode2BeforeItsSeal();
+    cluster.kill(1);
+    cluster.store(2).corrupt(2);
+    cluster.restart(2);
+    cluster.lose(message -> message.is("accept", "retransmitAccept"));
+
+    cluster.elect(2);
+
+    assertEquals(Long.MAX_VALUE, cluster.replica(2).firstFaulty());
+    assertEquals(2, cluster.replica(2).configuration().number());
+    cluster.heal();
+    cluster.commit("a");
+  }
+
+  @Test
+  void shouldNotTakeACorruptVoteForAChangeAsChosen() {
+    cluster.proposeSame(1);
+    cluster.until(() -> cluster.replica(3).tail() == 2);
+    cluster.store(3).corrupt(2);
+    cluster.drain();
+    assertEquals(1, cluster.replica(3).chosenThrough());
+
+    cluster.commit("a");
+
+    assertEquals(2, cluster.replica(3).configuration().number());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldRestoreALostSealFromTheLog(final boolean isChangeCorrupt) {
+    cluster.proposeSame(1);
+    cluster.commit("a");
+    cluster.proposeSame(1);
+    // The store's mark of the chosen prefix moves past both changes.
+    for (int i = 0; i < 8; i++) {
+      cluster.commit("b");
+    }
+    cluster.store(2).loseSeal();
+    if (isChangeCorrupt) {
+      cluster.store(2).corrupt(2);
+      cluster.store(2).corrupt(5);
+    }
+
+    cluster.restart(2);
+
+    if (isChangeCorrupt) {
+      assertThrows(IllegalStateException.class, cluster.replica(2)::campaign);
+      cluster.settle();
+    }
+    assertEquals(3, cluster.replica(2).configuration().number());
+    cluster.kill(1);
+    cluster.commit("c");
+  }
+
+  @Test
+  void shouldEndVoteRecoveryAtTheSeal() {
+    cluster.kill(3);
+    cluster.store(3).crashHost();
+    cluster.proposeSame(1);
+    cluster.commit("a");
+    cluster.kill(1);
+    cluster.restart(3);
+    assertTrue(cluster.replica(3).isRecoveringVotes());
+
+    cluster.commit("b");
+
+    assertFalse(cluster.store(3).mayHaveLostVotes());
+  }
+
+  /** The node may have voted in the new configuration, so its seal proves nothing. */
+  @Test
+  void shouldKeepRecoveringIfItHasPromisedSinceTheSeal() {
+    cluster.proposeSame(1);
+    cluster.commit("a");
+    cluster.kill(1, 3);
+    cluster.store(3).crashHost();
+    cluster.restart(3);
+
+    cluster.pass(4 * TIMEOUT_NS);
+
+    assertTrue(cluster.replica(3).isRecoveringVotes());
+    assertEquals(Replica.NO_LEADER, cluster.leader());
+  }
+
+  /** The change needs node 2's vote, and no leader can replace node 2's corrupt record after it. */
+  @Test
+  void shouldRecoverVotesUnderALeaderThatAdoptsAChange() {
+    final List<Member> members = List.of(Member.server(1), Member.server(2));
+    final ScriptedCluster pair =
+        ScriptedCluster.led(new Configuration(1, members, new Quorums(2, 1, 2)));
+    pair.kill(2);
+    pair.store(2).vote(3, pair.replica(2).ballot(), ReplicaFixture.bytes("x"), 0, 1);
+    pair.store(2).corrupt(3);
+    pair.store(2).crashHost();
+    pair.proposeSame(1);
+    pair.pass(2 * TIMEOUT_NS);
+    pair.restart(2);
+
+    pair.commit("a");
+
+    assertEquals(List.of("", "C2", "", "a"), pair.log());
+  }
+
+  /** The changes are in instances 2 and 5. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+  void shouldTakeTheConfigurationFromASnapshot(final int through) {
+    cluster.kill(3);
+    cluster.proposeSame(1);
+    cluster.commit("a");
+    cluster.proposeSame(1);
+    cluster.commit("b");
+    cluster.compact(1, through);
+    cluster.compact(2, through);
+    cluster.restart(3);
+    final int number = through < 2 ? 1 : through < 5 ? 2 : 3;
+
+    cluster.install(3, through);
+    assertEquals(number, cluster.replica(3).configuration().number());
+    cluster.store(3).loseSeal();
+    cluster.restart(3);
+    assertEquals(number, cluster.replica(3).configuration().number());
+    cluster.restart(2);
+    assertEquals(3, cluster.replica(2).configuration().number());
+
+    cluster.kill(1);
+    cluster.commit("c");
+  }
+
+  @Test
+  void shouldJoinFromASnapshot() {
+    cluster.add(4);
+    cluster.commit("a");
+    for (int id = 1; id <= 3; id++) {
+      cluster.compact(id, 4);
+    }
+
+    cluster.join(4, true, 1);
+    cluster.commit("b");
+
+    assertEquals(4, cluster.replica(4).compactedThrough());
+    assertEquals(2, cluster.replica(4).configuration().number());
+  }
+
+  /** Nodes 1 and 2 know that the change is chosen. Node 3 has only voted for it. */
+  private void crashNode2BeforeItsSeal() {
+    cluster.store(2).crashBeforeSeal();
+    cluster.lose(message -> message.to() == 3 && !message.is("accept"));
+    cluster.proposeSame(1);
+    cluster.drain();
+    assertFalse(cluster.isUp(2));
+  }
+}
