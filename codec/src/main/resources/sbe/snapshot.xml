@@ -37,6 +37,7 @@
     <field name="stateHash" id="5" type="int64" description="Combined hash of the state machine and the system state"/>
     <field name="hashVersion" id="9" type="int32" description="Newest application version of the code that computed stateHash"/>
     <field name="applicationVersion" id="10" type="int32" description="Application version that is active at the instance, and whose format the state has"/>
+    <field name="formatVersion" id="12" type="int32" description="Format version that is active at the instance, and whose layout the rest of the file has"/>
     <data name="application" id="11" type="varDataEncoding" description="Name of the application in US-ASCII; empty if none was recorded"/>
     <data name="configuration" id="6" type="varDataEncoding" description="The last Change at or before the instance; empty if there is none"/>
   </sbe:message>
@@ -45,13 +46,13 @@
     <field name="position" id="1" type="int64" description="File offset of this chunk"/>
     <field name="length" id="2" type="int32" description="Length of the payload in bytes"/>
     <field name="section" id="3" type="Section" description="Section that the payload belongs to"/>
-    <field name="checksum" id="4" type="int32" description="CRC32C of the preceding bytes of the chunk header and of the payload"/>
+    <field name="checksum" id="4" type="int32" description="CRC32C of all other bytes of the chunk, including its payload"/>
   </sbe:message>
 
   <sbe:message name="SnapshotEnd" id="3" description="The end marker of the file">
     <field name="position" id="1" type="int64" description="File offset of this marker"/>
     <field name="contentChecksum" id="2" type="int32" description="CRC32C of the entire file before this marker"/>
-    <field name="checksum" id="3" type="int32" description="CRC32C of the preceding bytes of this marker"/>
+    <field name="checksum" id="3" type="int32" description="CRC32C of all other bytes of this marker"/>
   </sbe:message>
 
   <sbe:message name="SessionTable" id="4" description="Starts the SESSIONS section. It has no message header">

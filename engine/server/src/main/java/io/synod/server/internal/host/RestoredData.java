@@ -100,6 +100,12 @@ public final class RestoredData {
               origin.application(),
               config.applicationName()));
     }
+    if (config.configuration().terms().formatVersion() < origin.formatVersion()) {
+      throw new IllegalArgumentException(
+          "the backup has format version "
+              + origin.formatVersion()
+              + ", so the new cluster cannot start at an older one: remove format.version");
+    }
     if (config.durability() == Durability.MEMORY) {
       throw new IllegalArgumentException(
           "durability=memory persists nothing, so a backup cannot be restored: use"

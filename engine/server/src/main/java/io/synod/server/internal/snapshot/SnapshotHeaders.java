@@ -46,6 +46,7 @@ final class SnapshotHeaders {
             .stateHash(head.stateHash())
             .hashVersion(head.hashVersion())
             .applicationVersion(head.applicationVersion())
+            .formatVersion(head.formatVersion())
             .putApplication(name, 0, name.length)
             .putConfiguration(change, 0, change.length);
     encoder.length(encoder.limit());
@@ -84,7 +85,9 @@ final class SnapshotHeaders {
     final byte[] encoded = nextData(decoder, header);
     final Configuration change = encoded.length == 0 ? null : ConfigurationCodec.decode(encoded);
     final int version = decoder.applicationVersion();
-    require(version >= 1 && decoder.hashVersion() >= version, "its header has an invalid version");
+    require(
+        version >= 1 && decoder.formatVersion() >= 1 && decoder.hashVersion() >= version,
+        "its header has an invalid version");
     require(
         change == null
             || (change.instance() <= decoder.instance()
@@ -99,7 +102,8 @@ final class SnapshotHeaders {
         decoder.stateHash(),
         decoder.hashVersion(),
         name,
-        version);
+        version,
+        decoder.formatVersion());
   }
 
   /** Reads a data field with explicit checks, because Agrona's bounds checks can be disabled. */

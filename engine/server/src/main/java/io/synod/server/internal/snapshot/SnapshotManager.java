@@ -346,7 +346,8 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
         CommandApplier.stateHash(machine.stateHash(), applier.systemState().hash()),
         applier.supportedVersions().max(),
         settings.application(),
-        applier.applicationVersion());
+        applier.applicationVersion(),
+        applied.terms().formatVersion());
   }
 
   private void onWritten(final long instance, final Throwable thrown) {

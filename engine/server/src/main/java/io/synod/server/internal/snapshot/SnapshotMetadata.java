@@ -16,6 +16,7 @@ import io.synod.paxos.internal.Configuration;
  * @param hashVersion the newest application version of the code that computed the hash.
  * @param application the application's name, or empty if none was recorded.
  * @param applicationVersion the version that is active at the instance.
+ * @param formatVersion the version of the engine's formats that is active at the instance.
  */
 public record SnapshotMetadata(
     long clusterId,
@@ -26,8 +27,9 @@ public record SnapshotMetadata(
     long stateHash,
     int hashVersion,
     String application,
-    int applicationVersion) {
-  /** Creates the metadata of a snapshot that precedes all changes and has application version 1. */
+    int applicationVersion,
+    int formatVersion) {
+  /** Creates the metadata of a snapshot that precedes all changes and has the first versions. */
   public SnapshotMetadata(
       final long clusterId,
       final long instance,
@@ -35,7 +37,7 @@ public record SnapshotMetadata(
       final long logBytes,
       final long stateHash,
       final String application) {
-    this(clusterId, null, instance, clusterTimeNs, logBytes, stateHash, 1, application, 1);
+    this(clusterId, null, instance, clusterTimeNs, logBytes, stateHash, 1, application, 1, 1);
   }
 
   /** Whether the named application may load the snapshot. Any may, if it records no name. */
@@ -47,7 +49,11 @@ public record SnapshotMetadata(
   public Configuration configuration(final Configuration origin) {
     return change != null
         ? change
-        : origin.withTerms(origin.terms().withApplicationVersion(applicationVersion));
+        : origin.withTerms(
+            origin
+                .terms()
+                .withApplicationVersion(applicationVersion)
+                .withFormatVersion(formatVersion));
   }
 
   /** Returns this metadata for the first snapshot of a new cluster, which has its own members. */
@@ -61,6 +67,7 @@ public record SnapshotMetadata(
         stateHash,
         hashVersion,
         name,
-        applicationVersion);
+        applicationVersion,
+        formatVersion);
   }
 }

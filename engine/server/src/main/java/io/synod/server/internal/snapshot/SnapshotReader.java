@@ -6,6 +6,7 @@ import io.synod.codec.internal.snapshot.MessageHeaderDecoder;
 import io.synod.codec.internal.snapshot.Section;
 import io.synod.codec.internal.snapshot.SnapshotChunkDecoder;
 import io.synod.codec.internal.snapshot.SnapshotEndDecoder;
+import io.synod.paxos.internal.ClusterTerms;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
@@ -61,10 +62,11 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
   /**
    * Opens a snapshot and reads its header. The caller must close the reader.
    *
-   * @throws SnapshotException if the header is corrupt or belongs to another cluster.
+   * @throws SnapshotException if the header is corrupt, belongs to another cluster or has a newer
+   *     format version.
    */
   public static SnapshotReader open(final Path file, final long clusterId) {
-    return open(SnapshotDisk.SYSTEM, file, clusterId);
+    return open(SnapshotDisk.SYSTEM, file, clusterId).requireKnownFormat();
   }
 
   static SnapshotReader open(final SnapshotDisk disk, final Path file, final long clusterId) {
@@ -115,7 +117,7 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
    * @param progress receives the number of bytes read so far, after each chunk.
    */
   public static SnapshotMetadata verify(final Path file, final LongConsumer progress) {
-    try (SnapshotReader reader = open(SnapshotDisk.SYSTEM, file)) {
+    try (SnapshotReader reader = open(SnapshotDisk.SYSTEM, file).requireKnownFormat()) {
       while (!reader.isAtEnd) {
         reader.next();
         progress.accept(reader.position);
@@ -242,6 +244,20 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
     CloseHelper.quietClose(channel);
   }
 
+  /** Protects the tools. A node checks the format version before it loads a snapshot. */
+  private SnapshotReader requireKnownFormat() {
+    if (head.formatVersion() > ClusterTerms.HIGHEST_FORMAT_VERSION) {
+      close();
+      throw corrupt(
+          "it has format version "
+              + head.formatVersion()
+              + ", but this build supports versions up to "
+              + ClusterTerms.HIGHEST_FORMAT_VERSION
+              + ": upgrade Synod");
+    }
+    return this;
+  }
+
   private SnapshotMetadata readAll() {
     while (!isAtEnd) {
       next();
@@ -281,7 +297,7 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
     messageHeader.wrap(headBuffer, 0);
     if (messageHeader.schemaId() != SnapshotChunkDecoder.SCHEMA_ID
         || messageHeader.templateId() != SnapshotChunkDecoder.TEMPLATE_ID
-        || messageHeader.blockLength() != SnapshotChunkDecoder.BLOCK_LENGTH) {
+        || messageHeader.blockLength() < SnapshotChunkDecoder.BLOCK_LENGTH) {
       throw corrupt("a chunk header is missing or corrupt");
     }
     chunk.wrapAndApplyHeader(headBuffer, 0, messageHeader);
@@ -296,8 +312,9 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
     if (length > bytes.capacity()) {
       throw corrupt("the file is truncated");
     }
+    final byte[] extension = readExtension(SnapshotChunkDecoder.BLOCK_LENGTH);
     fill(bytes, length);
-    headChecksum(SnapshotWriter.CHUNK_HEAD_LENGTH);
+    headChecksum(SnapshotWriter.CHUNK_HEAD_LENGTH, extension);
     crc.update(bytes.duplicate().clear().limit(length));
     if (chunk.checksum() != (int) crc.getValue()) {
       throw corrupt("the checksum of a chunk is wrong");
@@ -311,6 +328,7 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
     }
     section = chunk.section();
     count(headBytes, SnapshotWriter.CHUNK_HEAD_LENGTH);
+    count(ByteBuffer.wrap(extension), extension.length);
     count(bytes, length);
     available = length;
   }
@@ -318,8 +336,9 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
   private void readEnd() {
     final SnapshotEndDecoder end =
         new SnapshotEndDecoder().wrapAndApplyHeader(headBuffer, 0, messageHeader);
-    if (messageHeader.blockLength() != SnapshotEndDecoder.BLOCK_LENGTH
-        || end.checksum() != headChecksum(SnapshotWriter.END_LENGTH)
+    final byte[] extension = readExtension(SnapshotEndDecoder.BLOCK_LENGTH);
+    if (messageHeader.blockLength() < SnapshotEndDecoder.BLOCK_LENGTH
+        || end.checksum() != headChecksum(SnapshotWriter.END_LENGTH, extension)
         || end.position() != position) {
       throw corrupt("its end marker is corrupt");
     }
@@ -328,7 +347,7 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
       throw corrupt("its end marker belongs to other content");
     }
     try {
-      if (channel.size() != position + SnapshotWriter.END_LENGTH) {
+      if (channel.size() != position + SnapshotWriter.END_LENGTH + extension.length) {
         throw corrupt("it has data after its end marker");
       }
     } catch (final IOException ex) {
@@ -337,9 +356,17 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
     isAtEnd = true;
   }
 
-  private int headChecksum(final int length) {
+  /** Reads the fields that a later version has appended to the current block. */
+  private byte[] readExtension(final int knownLength) {
+    final byte[] extension = new byte[Math.max(0, messageHeader.blockLength() - knownLength)];
+    fill(ByteBuffer.wrap(extension));
+    return extension;
+  }
+
+  private int headChecksum(final int length, final byte[] extension) {
     crc.reset();
     crc.update(headBytes.duplicate().clear().limit(length - Integer.BYTES));
+    crc.update(extension);
     return (int) crc.getValue();
   }
 
