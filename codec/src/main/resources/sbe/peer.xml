@@ -212,4 +212,29 @@
     <field name="sender" id="1" type="Sender"/>
     <data name="value" id="2" type="varDataEncoding" description="The configuration, as a Change of the log's schema"/>
   </sbe:message>
+
+  <sbe:message name="MemberProbe" id="40" description="Asks for a MemberReport. It is sent only while an operator lists or changes the members">
+    <field name="sender" id="1" type="Sender"/>
+    <field name="nonce" id="2" type="int64" description="Identifies the probe; the report echoes it"/>
+  </sbe:message>
+
+  <sbe:message name="MemberReport" id="41" description="Answer to MemberProbe: the sender's progress, health and capabilities">
+    <field name="sender" id="1" type="Sender"/>
+    <field name="nonce" id="2" type="int64" description="Nonce of the probe"/>
+    <field name="diskId" id="3" type="int64" description="Identifies the sender's data directory; not 0"/>
+    <field name="storedThrough" id="4" type="int64" description="The sender holds the log through this instance"/>
+    <field name="appliedThrough" id="5" type="int64" description="Last instance that the sender has applied"/>
+    <field name="electionTimeoutNs" id="6" type="int64" description="The sender's election timeout"/>
+    <field name="configuration" id="7" type="int32" description="Number of the sender's effective configuration"/>
+    <field name="minApplicationVersion" id="8" type="int32" description="Oldest version that the state machine supports; 0 without a state machine"/>
+    <field name="maxApplicationVersion" id="9" type="int32" description="Newest version that the state machine supports; 0 without a state machine"/>
+    <field name="maxFormatVersion" id="10" type="int32" description="Highest format version that the sender supports"/>
+    <field name="maxCommandLength" id="11" type="int32" description="Longest command that the sender's buffers hold"/>
+    <field name="maxValueLength" id="12" type="int32" description="Longest value that the sender's buffers hold"/>
+    <field name="durability" id="13" type="Durability" description="Level at which the sender stores its votes"/>
+    <field name="recoveringVotes" id="14" type="Flag" description="YES if the sender may have lost votes and does not vote yet"/>
+    <field name="capacity" id="15" type="Flag" description="YES if the sender has disk space for votes"/>
+    <field name="foreignDisk" id="16" type="Flag" description="YES if the sender may vote or lead only with another data directory"/>
+    <field name="canLead" id="17" type="Flag" description="YES if the sender has a state machine that is not being saved or loaded"/>
+  </sbe:message>
 </sbe:messageSchema>

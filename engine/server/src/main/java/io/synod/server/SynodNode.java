@@ -2,6 +2,8 @@ package io.synod.server;
 
 import io.synod.api.StateMachine;
 import io.synod.server.common.BackgroundAgent;
+import io.synod.server.common.Membership;
+import io.synod.server.common.MembershipChangeException;
 import io.synod.server.common.SafetyStopException;
 import io.synod.server.common.StateHash;
 import io.synod.server.internal.admin.AdminSource;
@@ -171,6 +173,30 @@ public final class SynodNode implements AutoCloseable {
    */
   public CompletableFuture<Integer> transferLeadership(final int nodeId) {
     return runner.transferLeadership(nodeId);
+  }
+
+  /**
+   * Requests the latest configuration that this node knows, with the status of each member. Any
+   * node answers. It probes the members, and waits for up to an election timeout if one does not
+   * answer.
+   */
+  public CompletableFuture<Membership> membership() {
+    return runner.membership();
+  }
+
+  /**
+   * Changes the cluster's members, quorums, versions or agreed settings. Clients see a pause of a
+   * few milliseconds. The leader rejects a change after which the cluster would have no quorum.
+   *
+   * <p>Only the leader makes changes. A follower does not forward the request, but rejects it with
+   * {@link MembershipChangeException.Reason#NOT_LEADER} and the leader's id.
+   *
+   * @return a future that completes with the new configuration after that has committed an entry of
+   *     its own. Removed nodes may then be shut down, and this holds even if this node is one of
+   *     them. Otherwise the future fails with a {@link MembershipChangeException}.
+   */
+  public CompletableFuture<Membership> changeMembership(final MembershipChange change) {
+    return runner.changeMembership(change.request());
   }
 
   /**

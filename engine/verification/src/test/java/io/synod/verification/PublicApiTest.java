@@ -28,7 +28,7 @@ class PublicApiTest {
   private static final Path LISTING = MainCode.PROJECT.resolve("engine/doc/reference/api.txt");
   private static final Pattern LIBRARY =
       Pattern.compile("io[.]synod[.](api|codec|paxos|client|server|testkit)([.].*)?");
-  private static final int MAX_TOP_LEVEL_TYPES = 58;
+  private static final int MAX_TOP_LEVEL_TYPES = 61;
 
   private static final List<Class<?>> TYPES =
       MainCode.CLASSES.stream()

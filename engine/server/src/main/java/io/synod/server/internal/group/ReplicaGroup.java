@@ -6,8 +6,11 @@ import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.DivergenceDetector;
 import io.synod.paxos.internal.Replica;
 import io.synod.paxos.internal.ReplicaListener;
+import io.synod.paxos.internal.ReplicaSettings;
 import io.synod.paxos.internal.ValueView;
+import io.synod.server.common.Membership;
 import io.synod.server.common.StateHash;
+import io.synod.server.internal.config.Capabilities;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.frontend.ClientFrontend;
 import io.synod.server.internal.frontend.ClientTransport;
@@ -24,12 +27,14 @@ import io.synod.server.internal.rsm.TimerService;
 import io.synod.server.internal.runtime.ErrorLog;
 import io.synod.server.internal.snapshot.SnapshotDirectory;
 import io.synod.server.internal.snapshot.SnapshotManager;
+import io.synod.server.internal.wire.MemberReport;
 import io.synod.server.internal.wire.PeerDecoder;
 import io.synod.server.internal.wire.PeerEncoder;
 import io.synod.server.internal.wire.PeerNetwork;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.agrona.CloseHelper;
 
 /**
@@ -73,6 +78,7 @@ public final class ReplicaGroup implements AutoCloseable {
   private final QueryApplier queries;
   private final DivergenceDetector divergence;
   private final TransferCoordinator transfer;
+  private final ChangeCoordinator changes;
   private final NodeHealth health;
   private final PeerEncoder encoder;
   private final PeerDecoder decoder;
@@ -149,6 +155,7 @@ public final class ReplicaGroup implements AutoCloseable {
             config.applicationName(), members, config.nodeId(), encoder, log::onWarning);
     decoder.foreignHelloHandler(applicationCheck::onForeignHello);
     peerSelection = new PeerSelection(config.nodeId(), replica, peers);
+    changes = createChangeCoordinator(group.replica());
     frontend.start(applier, proposer, queries, clusterClock);
     replicaMetrics = new ReplicaMetrics(metrics, replica);
     registerMetrics();
@@ -190,6 +197,7 @@ public final class ReplicaGroup implements AutoCloseable {
     work += store.doWork();
     work += replica.doWork(nowNs);
     peerSelection.doWork(nowNs);
+    work += changes.doWork(nowNs);
     work += answerQueries();
     work += snapshots.doWork(nowNs);
     work += frontend.doWork();
@@ -214,6 +222,7 @@ public final class ReplicaGroup implements AutoCloseable {
     }
     snapshots.doSlowWork(nowNs);
     transfer.doSlowWork(nowNs);
+    changes.doSlowWork(nowNs);
     applicationCheck.doSlowWork(nowNs);
     peerSelection.doSlowWork(nowNs);
     store.doSlowWork(nowNs);
@@ -236,6 +245,21 @@ public final class ReplicaGroup implements AutoCloseable {
    */
   public CompletableFuture<Integer> transferLeadership(final int successor) {
     return transfer.request(successor);
+  }
+
+  /** Requests the latest configuration and the status of its members. Any thread may call this. */
+  public CompletableFuture<Membership> listMembers() {
+    return changes.list();
+  }
+
+  /**
+   * Requests a configuration change. Any thread may call this.
+   *
+   * @return completes after the change has settled, or fails with a {@link
+   *     io.synod.server.common.MembershipChangeException}.
+   */
+  public CompletableFuture<Membership> changeMembership(final ChangeRequest request) {
+    return changes.submit(request);
   }
 
   /** The node's health as of the last {@link #doSlowWork}. Any thread may call this. */
@@ -291,7 +315,7 @@ public final class ReplicaGroup implements AutoCloseable {
     if (request != null) {
       request.completeExceptionally(new IllegalStateException("the node is closed"));
     }
-    CloseHelper.closeAll(transfer::close, snapshots);
+    CloseHelper.closeAll(transfer::close, changes::close, snapshots);
   }
 
   private void onReconfigured() {
@@ -346,6 +370,34 @@ public final class ReplicaGroup implements AutoCloseable {
         snapshots::isSnapshotInProgress,
         config.maxCommandLength(),
         config.maxReplyLength());
+  }
+
+  private ChangeCoordinator createChangeCoordinator(final ReplicaSettings settings) {
+    final Capabilities capabilities = config.capabilities();
+    final int minVersion = isLearner ? applier.supportedVersions().min() : 0;
+    final int maxVersion = isLearner ? applier.supportedVersions().max() : 0;
+    final Supplier<MemberReport> report =
+        () ->
+            new MemberReport(
+                store.diskId(),
+                replica.configuration().number(),
+                replica.storedThrough(),
+                replica.appliedThrough(),
+                replica.isRecoveringVotes(),
+                replica.hasCapacity(),
+                replica.hasForeignDisk(),
+                isLearner && !replica.isApplyingPaused(),
+                minVersion,
+                maxVersion,
+                capabilities.formatVersion(),
+                capabilities.durability(),
+                capabilities.maxCommandLength(),
+                capabilities.maxValueLength(),
+                settings.electionTimeoutNs());
+    final MemberSurvey survey =
+        new MemberSurvey(settings, store.incarnation(), replica, encoder, report);
+    decoder.memberHandler(survey);
+    return new ChangeCoordinator(settings, config.preferredLeaders(), replica, survey);
   }
 
   private DivergenceDetector createDivergenceDetector(

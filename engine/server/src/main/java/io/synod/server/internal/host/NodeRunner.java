@@ -5,12 +5,14 @@ import io.synod.api.StateMachine;
 import io.synod.codec.internal.frame.PrivateFile;
 import io.synod.server.common.BackgroundAgent;
 import io.synod.server.common.DriverMode;
+import io.synod.server.common.Membership;
 import io.synod.server.common.StateHash;
 import io.synod.server.internal.admin.AdminAccess;
 import io.synod.server.internal.admin.AdminServer;
 import io.synod.server.internal.admin.AdminSource;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
+import io.synod.server.internal.group.ChangeRequest;
 import io.synod.server.internal.group.NodeHealth;
 import io.synod.server.internal.journal.Host;
 import io.synod.server.internal.journal.Journal;
@@ -268,6 +270,14 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   @Override
   public CompletableFuture<Integer> transferLeadership(final int transferee) {
     return unlessEnded(agent.group().transferLeadership(transferee));
+  }
+
+  public CompletableFuture<Membership> membership() {
+    return unlessEnded(agent.group().listMembers());
+  }
+
+  public CompletableFuture<Membership> changeMembership(final ChangeRequest request) {
+    return unlessEnded(agent.group().changeMembership(request));
   }
 
   @Override

@@ -10,6 +10,8 @@ import io.synod.codec.internal.peer.HeartbeatDecoder;
 import io.synod.codec.internal.peer.HelloDecoder;
 import io.synod.codec.internal.peer.LatestConfigurationDecoder;
 import io.synod.codec.internal.peer.LearnDecoder;
+import io.synod.codec.internal.peer.MemberProbeDecoder;
+import io.synod.codec.internal.peer.MemberReportDecoder;
 import io.synod.codec.internal.peer.MessageHeaderDecoder;
 import io.synod.codec.internal.peer.PreVoteDecoder;
 import io.synod.codec.internal.peer.PreVoteReplyDecoder;
@@ -68,6 +70,10 @@ public enum MessageKind {
   CLOCK_PROBE(ClockProbeDecoder.TEMPLATE_ID, ClockProbeDecoder.BLOCK_LENGTH, Tail.NONE),
   /** The hash of a node's state. */
   STATE_HASH(StateHashDecoder.TEMPLATE_ID, StateHashDecoder.BLOCK_LENGTH, Tail.NONE),
+  /** Asks for a node's progress and capabilities. */
+  MEMBER_PROBE(MemberProbeDecoder.TEMPLATE_ID, MemberProbeDecoder.BLOCK_LENGTH, Tail.NONE),
+  /** Answers a member probe. */
+  MEMBER_REPORT(MemberReportDecoder.TEMPLATE_ID, MemberReportDecoder.BLOCK_LENGTH, Tail.NONE),
   /** The name of the sender's application. */
   HELLO(HelloDecoder.TEMPLATE_ID, HelloDecoder.BLOCK_LENGTH, Tail.NONE),
   /** The latest configuration that the sender knows. */

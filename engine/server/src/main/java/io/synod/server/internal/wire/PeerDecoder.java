@@ -17,6 +17,8 @@ import io.synod.codec.internal.peer.HeartbeatDecoder;
 import io.synod.codec.internal.peer.HelloDecoder;
 import io.synod.codec.internal.peer.LatestConfigurationDecoder;
 import io.synod.codec.internal.peer.LearnDecoder;
+import io.synod.codec.internal.peer.MemberProbeDecoder;
+import io.synod.codec.internal.peer.MemberReportDecoder;
 import io.synod.codec.internal.peer.MessageHeaderDecoder;
 import io.synod.codec.internal.peer.PreVoteDecoder;
 import io.synod.codec.internal.peer.PreVoteReplyDecoder;
@@ -114,7 +116,10 @@ public final class PeerDecoder {
   private final ClockProbeDecoder clockProbe = new ClockProbeDecoder();
   private final HelloDecoder hello = new HelloDecoder();
   private final LatestConfigurationDecoder latestConfiguration = new LatestConfigurationDecoder();
+  private final MemberProbeDecoder memberProbe = new MemberProbeDecoder();
+  private final MemberReportDecoder memberReport = new MemberReportDecoder();
   private final VoteRanges ranges = new VoteRanges();
+  private MemberHandler members = MemberHandler.NONE;
   private ObjIntConsumer<String> foreignHelloHandler = (application, from) -> {};
   private Durability agreedDurability;
   private int latestNumber;
@@ -179,6 +184,11 @@ public final class PeerDecoder {
    */
   public void foreignHelloHandler(final ObjIntConsumer<String> value) {
     foreignHelloHandler = value;
+  }
+
+  /** Sets the handler for member probes and reports, which are ignored by default. */
+  public void memberHandler(final MemberHandler value) {
+    members = value;
   }
 
   /**
@@ -376,6 +386,8 @@ public final class PeerDecoder {
       case FETCH_SNAPSHOT -> onFetchSnapshot(from, buffer, body);
       case SNAPSHOT_CHUNK -> onSnapshotChunk(from, buffer, body);
       case CLOCK_PROBE -> onClockProbe(from, buffer, body);
+      case MEMBER_PROBE -> onMemberProbe(from, buffer, body);
+      case MEMBER_REPORT -> onMemberReport(from, buffer, body);
       case STATE_HASH -> onStateHash(from, buffer, body);
       case LATEST_CONFIGURATION -> onLatestConfiguration(from, buffer, body);
       // An equal fingerprint implies an equal application name.
@@ -650,6 +662,49 @@ public final class PeerDecoder {
       return false;
     }
     stateHashes.onStateHash(from, stateHash.instance(), stateHash.hash(), stateHash.hashVersion());
+    return true;
+  }
+
+  private boolean onMemberProbe(final int from, final DirectBuffer buffer, final int body) {
+    memberProbe.wrap(buffer, body, blockLength, version);
+    members.onMemberProbe(from, memberProbe.nonce());
+    return true;
+  }
+
+  private boolean onMemberReport(final int from, final DirectBuffer buffer, final int body) {
+    final MemberReportDecoder report = memberReport.wrap(buffer, body, blockLength, version);
+    final int flags =
+        report.recoveringVotesRaw()
+            | report.capacityRaw()
+            | report.foreignDiskRaw()
+            | report.canLeadRaw();
+    if (flags > Flag.YES.value()
+        || report.diskId() == Member.BOOTSTRAP_DISK
+        || report.configuration() < 1
+        || !isThrough(report.storedThrough())
+        || !isThrough(report.appliedThrough())
+        || isInvalidDurability(report.durabilityRaw())) {
+      return false;
+    }
+    members.onMemberReport(
+        from,
+        report.nonce(),
+        new MemberReport(
+            report.diskId(),
+            report.configuration(),
+            report.storedThrough(),
+            report.appliedThrough(),
+            report.recoveringVotes() == Flag.YES,
+            report.capacity() == Flag.YES,
+            report.foreignDisk() == Flag.YES,
+            report.canLead() == Flag.YES,
+            report.minApplicationVersion(),
+            report.maxApplicationVersion(),
+            report.maxFormatVersion(),
+            report.durability(),
+            report.maxCommandLength(),
+            report.maxValueLength(),
+            report.electionTimeoutNs()));
     return true;
   }
 

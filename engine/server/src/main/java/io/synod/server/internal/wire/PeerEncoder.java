@@ -15,6 +15,8 @@ import io.synod.codec.internal.peer.HeartbeatEncoder;
 import io.synod.codec.internal.peer.HelloEncoder;
 import io.synod.codec.internal.peer.LatestConfigurationEncoder;
 import io.synod.codec.internal.peer.LearnEncoder;
+import io.synod.codec.internal.peer.MemberProbeEncoder;
+import io.synod.codec.internal.peer.MemberReportEncoder;
 import io.synod.codec.internal.peer.MessageHeaderEncoder;
 import io.synod.codec.internal.peer.PreVoteEncoder;
 import io.synod.codec.internal.peer.PreVoteReplyEncoder;
@@ -73,6 +75,8 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
   private final HelloEncoder hello = new HelloEncoder();
   private final LatestConfigurationEncoder latestConfiguration = new LatestConfigurationEncoder();
 
+  private final MemberProbeEncoder memberProbe = new MemberProbeEncoder();
+  private final MemberReportEncoder memberReport = new MemberReportEncoder();
   private final PeerOutput output;
   private final MessageSigner signer;
   private final int signatureLength;
@@ -450,6 +454,41 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
       return false;
     }
     hello.wrapAndApplyHeader(buffer, offset, header).application((CharSequence) application);
+    return commit();
+  }
+
+  /** Asks a node for its {@link MemberReport}. */
+  public boolean memberProbe(final int to, final long nonce) {
+    if (!claim(to, MessageKind.MEMBER_PROBE)) {
+      return false;
+    }
+    memberProbe.wrapAndApplyHeader(buffer, offset, header).nonce(nonce);
+    return commit();
+  }
+
+  /** Answers the probe with the given nonce. */
+  public boolean memberReport(final int to, final long nonce, final MemberReport report) {
+    if (!claim(to, MessageKind.MEMBER_REPORT)) {
+      return false;
+    }
+    memberReport
+        .wrapAndApplyHeader(buffer, offset, header)
+        .nonce(nonce)
+        .diskId(report.diskId())
+        .storedThrough(report.storedThrough())
+        .appliedThrough(report.appliedThrough())
+        .electionTimeoutNs(report.electionTimeoutNs())
+        .configuration(report.configuration())
+        .minApplicationVersion(report.minApplicationVersion())
+        .maxApplicationVersion(report.maxApplicationVersion())
+        .maxFormatVersion(report.maxFormatVersion())
+        .maxCommandLength(report.maxCommandLength())
+        .maxValueLength(report.maxValueLength())
+        .durability(report.durability())
+        .recoveringVotes(report.isRecoveringVotes() ? Flag.YES : Flag.NO)
+        .capacity(report.hasCapacity() ? Flag.YES : Flag.NO)
+        .foreignDisk(report.hasForeignDisk() ? Flag.YES : Flag.NO)
+        .canLead(report.canLead() ? Flag.YES : Flag.NO);
     return commit();
   }
 

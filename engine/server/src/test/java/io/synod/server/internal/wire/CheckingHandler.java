@@ -14,7 +14,7 @@ import org.agrona.DirectBuffer;
  * Fails if it receives a field value that no node would send, and reads every byte of each value.
  */
 public final class CheckingHandler
-    implements PeerHandler, SnapshotHandler, StateHashHandler, ClockHandler {
+    implements PeerHandler, SnapshotHandler, StateHashHandler, ClockHandler, MemberHandler {
   private long calls;
   private long sum;
 
@@ -37,6 +37,21 @@ public final class CheckingHandler
   public void onClockProbe(
       final int from, final boolean isReply, final long originNs, final long wallNs) {
     check(from, wallNs >= 0);
+  }
+
+  @Override
+  public void onMemberProbe(final int from, final long nonce) {
+    check(from, true);
+  }
+
+  @Override
+  public void onMemberReport(final int from, final long nonce, final MemberReport report) {
+    check(
+        from,
+        report.diskId() != 0
+            && report.configuration() >= 1
+            && through(report.storedThrough())
+            && through(report.appliedThrough()));
   }
 
   private void check(final int from, final boolean isPossible) {

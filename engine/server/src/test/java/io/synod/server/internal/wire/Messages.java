@@ -12,6 +12,8 @@ import io.synod.codec.internal.peer.HeartbeatEncoder;
 import io.synod.codec.internal.peer.HelloEncoder;
 import io.synod.codec.internal.peer.LatestConfigurationEncoder;
 import io.synod.codec.internal.peer.LearnEncoder;
+import io.synod.codec.internal.peer.MemberProbeEncoder;
+import io.synod.codec.internal.peer.MemberReportEncoder;
 import io.synod.codec.internal.peer.MessageHeaderEncoder;
 import io.synod.codec.internal.peer.PreVoteEncoder;
 import io.synod.codec.internal.peer.PreVoteReplyEncoder;
@@ -47,6 +49,9 @@ public final class Messages {
   static final long BALLOT = Ballot.of(9, 1);
   static final long[] NAMED = {0, 7, Long.MAX_VALUE};
 
+  static final MemberReport REPORT =
+      new MemberReport(
+          -9, 2, 7, 6, false, true, false, true, 3, 4, 5, Durability.DURABLE, 100, 200, 300);
   private static final int CHECKSUM_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH;
   private static final int CHECKSUM_END = CHECKSUM_OFFSET + Integer.BYTES;
 
@@ -160,6 +165,12 @@ public final class Messages {
             message.originNs(-5).wallNs(3).reply(Flag.YES);
             yield message.encodedLength();
           }
+          case MEMBER_PROBE ->
+              new MemberProbeEncoder()
+                  .wrapAndApplyHeader(buffer, 0, header)
+                  .nonce(-8)
+                  .encodedLength();
+          case MEMBER_REPORT -> memberReport();
           case HELLO -> {
             final var message = new HelloEncoder().wrapAndApplyHeader(buffer, 0, header);
             message.application("ledger");
@@ -208,6 +219,28 @@ public final class Messages {
           .state(i % 2 == 0 ? RangeState.VOTE : RangeState.FAULTY);
     }
     return message.encodedLength();
+  }
+
+  private int memberReport() {
+    return new MemberReportEncoder()
+        .wrapAndApplyHeader(buffer, 0, header)
+        .nonce(-8)
+        .diskId(-9)
+        .configuration(2)
+        .storedThrough(7)
+        .appliedThrough(6)
+        .recoveringVotes(Flag.NO)
+        .capacity(Flag.YES)
+        .foreignDisk(Flag.NO)
+        .canLead(Flag.YES)
+        .minApplicationVersion(3)
+        .maxApplicationVersion(4)
+        .maxFormatVersion(5)
+        .durability(Durability.DURABLE)
+        .maxCommandLength(100)
+        .maxValueLength(200)
+        .electionTimeoutNs(300)
+        .encodedLength();
   }
 
   private int accept(final int valueLength) {

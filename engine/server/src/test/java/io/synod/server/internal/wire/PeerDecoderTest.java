@@ -57,6 +57,10 @@ class PeerDecoderTest {
           handler,
           counts);
 
+  PeerDecoderTest() {
+    decoder.memberHandler(handler);
+  }
+
   @ParameterizedTest
   @EnumSource(MessageKind.class)
   void shouldTakeEveryValidMessageWhenTheBufferEndsWithIt(final MessageKind kind) {

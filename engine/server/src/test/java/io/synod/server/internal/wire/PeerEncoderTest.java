@@ -103,7 +103,8 @@ class PeerEncoderTest {
   private void assertTaken(final DirectBuffer buffer, final int offset, final int length) {
     final CheckingHandler handler = new CheckingHandler();
     final CountingListener listener = new CountingListener();
-    new PeerDecoder(
+    final PeerDecoder decoder =
+        new PeerDecoder(
             new WireConfig(
                 Messages.CLUSTER_ID,
                 Configuration.servers(1, 2, 3),
@@ -115,8 +116,9 @@ class PeerEncoderTest {
             handler,
             handler,
             handler,
-            listener)
-        .onMessage(0, buffer, offset, length);
+            listener);
+    decoder.memberHandler(handler);
+    decoder.onMessage(0, buffer, offset, length);
     assertEquals(1, handler.calls() + listener.received(MessageKind.HELLO));
     assertEquals(1, listener.allReceived());
   }
@@ -158,6 +160,8 @@ class PeerEncoderTest {
       case FETCH_SNAPSHOT -> encoder.fetchSnapshot(2, 3, 12);
       case SNAPSHOT_CHUNK -> encoder.snapshotChunk(2, 3, 12, 40, zeros, 3, 28);
       case CLOCK_PROBE -> encoder.clockProbe(2, true, -5, 3);
+      case MEMBER_PROBE -> encoder.memberProbe(2, -8);
+      case MEMBER_REPORT -> encoder.memberReport(2, -8, Messages.REPORT);
       case HELLO -> encoder.hello(2, "ledger");
       case STATE_HASH -> encoder.stateHash(2, 3, -5, 1);
     };

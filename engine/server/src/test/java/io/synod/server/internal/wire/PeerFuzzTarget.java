@@ -36,6 +36,10 @@ public final class PeerFuzzTarget implements FuzzTarget {
                 final int senderIndex, final DropReason reason, final long wrong) {}
           });
 
+  public PeerFuzzTarget() {
+    decoder.memberHandler(handler);
+  }
+
   @Override
   public List<byte[]> seeds() {
     return Arrays.stream(MessageKind.values()).map(new Messages()::message).toList();

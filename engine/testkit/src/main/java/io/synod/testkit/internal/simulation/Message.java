@@ -342,6 +342,12 @@ public sealed interface Message {
     }
   }
 
+  /** Asks a peer for its progress and capabilities. */
+  record MemberProbe(long nonce) implements Message {}
+
+  /** Answers a {@link MemberProbe}. The fields that no checker reads are omitted. */
+  record MemberReport(long nonce, int configuration, long storedThrough) implements Message {}
+
   /** Tells a peer the application's name. */
   record Hello() implements Message {
     @Override

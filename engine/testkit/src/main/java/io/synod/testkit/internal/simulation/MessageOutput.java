@@ -9,6 +9,8 @@ import io.synod.codec.internal.peer.FetchVotesDecoder;
 import io.synod.codec.internal.peer.Flag;
 import io.synod.codec.internal.peer.HeartbeatDecoder;
 import io.synod.codec.internal.peer.LearnDecoder;
+import io.synod.codec.internal.peer.MemberProbeDecoder;
+import io.synod.codec.internal.peer.MemberReportDecoder;
 import io.synod.codec.internal.peer.MessageHeaderDecoder;
 import io.synod.codec.internal.peer.PreVoteDecoder;
 import io.synod.codec.internal.peer.PreVoteReplyDecoder;
@@ -157,6 +159,13 @@ public abstract class MessageOutput implements PeerOutput {
       case SNAPSHOT_CHUNK -> {
         final var m = new SnapshotChunkDecoder().wrapAndApplyHeader(buffer, offset, header);
         yield new Message.SnapshotChunk(m.instance(), m.position(), m.total(), value);
+      }
+      case MEMBER_PROBE ->
+          new Message.MemberProbe(
+              new MemberProbeDecoder().wrapAndApplyHeader(buffer, offset, header).nonce());
+      case MEMBER_REPORT -> {
+        final var m = new MemberReportDecoder().wrapAndApplyHeader(buffer, offset, header);
+        yield new Message.MemberReport(m.nonce(), m.configuration(), m.storedThrough());
       }
       case HELLO -> new Message.Hello();
       case CLOCK_PROBE -> {

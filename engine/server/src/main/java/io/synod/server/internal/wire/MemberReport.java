@@ -1,0 +1,36 @@
+package io.synod.server.internal.wire;
+
+import io.synod.codec.internal.peer.Durability;
+
+/**
+ * A node's answer to a probe: its progress, its health and what it supports. The leader checks a
+ * configuration change against these reports before it proposes the change.
+ *
+ * @param diskId identifies the node's data directory; not 0.
+ * @param configuration the number of the node's effective configuration.
+ * @param storedThrough the instance through which the node holds the log without a gap.
+ * @param hasForeignDisk whether the node may vote or lead only with another data directory.
+ * @param canLead whether the node has a state machine that is not being saved or loaded.
+ * @param minApplicationVersion the oldest version of the state machine; 0 if there is none.
+ * @param maxApplicationVersion the newest version of the state machine; 0 if there is none.
+ * @param maxFormatVersion the highest format version that the node's build supports.
+ * @param durability the level at which the node stores its votes.
+ * @param maxCommandLength the length of the longest command that its buffers hold, in bytes.
+ * @param maxValueLength the length of the longest value that its buffers hold, in bytes.
+ */
+public record MemberReport(
+    long diskId,
+    int configuration,
+    long storedThrough,
+    long appliedThrough,
+    boolean isRecoveringVotes,
+    boolean hasCapacity,
+    boolean hasForeignDisk,
+    boolean canLead,
+    int minApplicationVersion,
+    int maxApplicationVersion,
+    int maxFormatVersion,
+    Durability durability,
+    int maxCommandLength,
+    int maxValueLength,
+    long electionTimeoutNs) {}
