@@ -23,9 +23,10 @@ import org.agrona.concurrent.EpochNanoClock;
  *     .set("lease.ms", 100);
  * }</pre>
  *
- * <p>The first four settings are required. Common settings have a method of their own, and {@link
- * #set(String, String)} sets any setting by name. The page {@code engine/doc/reference/settings.md}
- * gives the unit, bounds and default of each.
+ * <p>The first four settings are required, except that a node that joins a running cluster replaces
+ * the first three with {@link #join} and {@link #address}. Common settings have a method of their
+ * own, and {@link #set(String, String)} sets any setting by name. The page {@code
+ * engine/doc/reference/settings.md} gives the unit, bounds and default of each.
  *
  * <p>Setters do not validate. {@link #conclude()}, which {@link SynodNode} calls, reports all
  * problems in one exception. After it has succeeded, every setter throws {@link
@@ -114,14 +115,35 @@ public final class NodeContext {
   }
 
   /**
-   * Sets {@code members}, which must be the same on every node. Each of n members uses n + 2
-   * consecutive ports.
+   * Sets {@code members}, the nodes of a new cluster, which must be the same on every node. After
+   * the bootstrap it is only a list of nodes to ask for the current members. Each of n members uses
+   * n + 2 consecutive ports.
    *
    * @param value a comma-separated list such as {@code 1=a:9000,2=b:9000,3=c:9000/witness}. The
    *     roles are server (the default), witness, observer and proposer.
    */
   public NodeContext members(final String value) {
     builder().set(NodeSettings.MEMBERS, value);
+    return this;
+  }
+
+  /**
+   * Sets {@code join}, which makes this node join a running cluster. It then needs an {@link
+   * #address}, but no cluster id, node id or members. The same settings work for every restart.
+   *
+   * @param seeds the admin APIs of some members, such as {@code a:9000,b:9000}.
+   */
+  public NodeContext join(final String seeds) {
+    builder().set(NodeSettings.JOIN, seeds);
+    return this;
+  }
+
+  /**
+   * Sets {@code address}, this node's advertised {@code host:port}. A node needs it to {@link
+   * #join}, and for its first start after it was moved.
+   */
+  public NodeContext address(final String value) {
+    builder().set(NodeSettings.ADDRESS, value);
     return this;
   }
 

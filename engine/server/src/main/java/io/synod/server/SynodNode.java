@@ -4,6 +4,7 @@ import io.synod.api.StateMachine;
 import io.synod.server.common.BackgroundAgent;
 import io.synod.server.common.Membership;
 import io.synod.server.common.MembershipChangeException;
+import io.synod.server.common.NodeRemovedException;
 import io.synod.server.common.SafetyStopException;
 import io.synod.server.common.StateHash;
 import io.synod.server.internal.admin.AdminSource;
@@ -43,7 +44,9 @@ public final class SynodNode implements AutoCloseable {
 
   /**
    * Starts a node on a new thread, and returns after the node has recovered its journal. If the
-   * start fails, nothing stays open.
+   * start fails, nothing stays open. A node with {@link NodeContext#join} and an empty data
+   * directory first waits until the cluster has added its address; interrupt the caller to end that
+   * wait with an {@link IllegalStateException}.
    *
    * @param context the settings, which this call concludes.
    * @param stateMachine a state machine in its initial state. Only the node may use it afterwards.
@@ -51,6 +54,7 @@ public final class SynodNode implements AutoCloseable {
    *     which defaults to the name of its class.
    * @throws IllegalArgumentException if settings are invalid or need more memory than the JVM has.
    * @throws SafetyStopException if the node has stopped for safety before.
+   * @throws NodeRemovedException if the cluster has removed the node.
    * @throws RuntimeException if a port or the data directory cannot be used.
    */
   public static SynodNode launch(final NodeContext context, final StateMachine stateMachine) {
@@ -93,8 +97,9 @@ public final class SynodNode implements AutoCloseable {
   }
 
   /**
-   * Returns a future that completes after the node has been closed. If a node with its own thread
-   * fails, the future fails with the cause.
+   * Returns a future that completes after the node has been closed, or has ended because the
+   * cluster removed it. {@link #warnings()} then says so, and the node must still be closed. If a
+   * node with its own thread fails, the future fails with the cause.
    */
   public CompletableFuture<Void> terminationFuture() {
     return runner.terminationFuture();

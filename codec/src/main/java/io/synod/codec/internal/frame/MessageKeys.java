@@ -1,9 +1,12 @@
 package io.synod.codec.internal.frame;
 
 import java.nio.file.Path;
+import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The shared keys that sign messages between nodes. The first key signs, and all keys are accepted,
@@ -54,6 +57,24 @@ public final class MessageKeys {
     } catch (final IllegalArgumentException e) {
       throw new IllegalArgumentException(file + ": " + e.getMessage(), e);
     }
+  }
+
+  /** Returns the HMAC of a document, such as an HTTP response, under the signing key. */
+  public byte[] sign(final byte[] document) {
+    return sign(signing(), document);
+  }
+
+  /** Returns true if {@link #sign(byte[])} returns this signature with any accepted key. */
+  public boolean isAuthentic(final byte[] document, final byte[] signature) {
+    return Arrays.stream(accepted())
+        .anyMatch(hmac -> MessageDigest.isEqual(sign(hmac, document), signature));
+  }
+
+  private static byte[] sign(final Hmac hmac, final byte[] document) {
+    // No cluster id is negative, so the result is never the signature of a message.
+    hmac.begin(-1, 0, 0);
+    hmac.update(new UnsafeBuffer(document), 0, document.length);
+    return hmac.end();
   }
 
   /** Returns a new HMAC for the signing key. */

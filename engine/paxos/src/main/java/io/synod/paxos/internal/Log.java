@@ -304,7 +304,8 @@ final class Log {
       throw new SafetyViolationException(
           "the cluster has seen a later incarnation of this node, so its data directory was wiped or"
               + " restored from an older copy. It has forgotten promises and votes, and must not run"
-              + " under the same id; run synod members replace: incarnation="
+              + " under the same id; run synod members replace ID, and start the replacement on"
+              + " an empty data directory with synod node --join: incarnation="
               + store.incarnation()
               + " heard="
               + named);

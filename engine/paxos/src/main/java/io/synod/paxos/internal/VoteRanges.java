@@ -149,7 +149,7 @@ public final class VoteRanges {
   }
 
   /** Removes the entries above an instance whose ballots are lower than the given one. */
-  void removeOlder(final long above, final long ballot) {
+  public void removeOlder(final long above, final long ballot) {
     for (int i = size - 1; i >= 0 && lasts[i] > above; i--) {
       if (ballots[i] >= ballot) {
         continue;

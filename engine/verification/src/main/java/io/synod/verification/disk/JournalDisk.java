@@ -4,6 +4,7 @@ import io.synod.api.Durability;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.ValueView;
 import io.synod.server.internal.journal.DiskQuota;
+import io.synod.server.internal.journal.Enrollment;
 import io.synod.server.internal.journal.Host;
 import io.synod.server.internal.journal.Journal;
 import io.synod.server.internal.journal.JournalException;
@@ -609,8 +610,7 @@ final class JournalDisk implements SimulatedDisk {
             directory,
             CLUSTER_ID,
             node,
-            "",
-            1,
+            Enrollment.bootstrap(Configuration.servers(node)),
             isDurableLevel ? Durability.DURABLE : Durability.REPLICATED,
             isBootstrap,
             JournalSettings.TINY_SEGMENT_LENGTH_BYTES,

@@ -5,10 +5,13 @@ import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.Role;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -69,6 +72,34 @@ public record ClusterMember(Member member, Endpoint endpoint) {
     return List.copyOf(members);
   }
 
+  /** Parses the address of a node, or throws {@link IllegalArgumentException}. */
+  static Endpoint parseEndpoint(final String text) {
+    final Endpoint endpoint = Endpoint.parse(text.strip());
+    if (endpoint.port() == 0) {
+      throw new IllegalArgumentException("a node needs a port");
+    }
+    return endpoint;
+  }
+
+  /** Parses a comma-separated list of addresses, which may be empty. */
+  static List<Endpoint> parseEndpoints(final String text) {
+    return text.isEmpty()
+        ? List.of()
+        : Arrays.stream(text.split(",", -1)).map(ClusterMember::parseEndpoint).toList();
+  }
+
+  /** Parses a comma-separated list of {@code id=host:port}, which may be empty. */
+  static Map<Integer, Endpoint> parseOverrides(final String text) {
+    final Map<Integer, Endpoint> overrides = new HashMap<>();
+    for (final String part : text.isEmpty() ? new String[0] : text.split(",", -1)) {
+      final ClusterMember entry = parseOne(part.strip());
+      if (overrides.put(entry.member.id(), entry.endpoint) != null) {
+        throw new IllegalArgumentException("it names node " + entry.member.id() + " twice");
+      }
+    }
+    return overrides;
+  }
+
   private static ClusterMember parseOne(final String text) {
     final int equals = text.indexOf('=');
     if (equals < 1) {
@@ -82,10 +113,7 @@ public record ClusterMember(Member member, Endpoint endpoint) {
     }
     final int slash = text.indexOf('/', equals);
     final int end = slash < 0 ? text.length() : slash;
-    final Endpoint endpoint = Endpoint.parse(text.substring(equals + 1, end).strip());
-    if (endpoint.port() == 0) {
-      throw new IllegalArgumentException("a node needs a port");
-    }
+    final Endpoint endpoint = parseEndpoint(text.substring(equals + 1, end));
     final String roles = slash < 0 ? "server" : text.substring(slash + 1);
     return new ClusterMember(new Member(id, roles(roles)), endpoint);
   }

@@ -20,11 +20,23 @@ final class ConfigChecks {
     this.problems = problems;
   }
 
-  void checkAll() {
-    if (!config.clusterMembers().isEmpty()) {
+  /** Checks the settings that only the first start of a node uses. */
+  void checkFirstStart() {
+    if (config.isJoining()) {
+      if (config.get(NodeSettings.ADDRESS).isEmpty()) {
+        problems.add("join needs address, the host:port under which this node is added");
+      }
+    } else if (!config.listedMembers().isEmpty()) {
       checkRoles();
       checkQuorums();
       checkPorts();
+    }
+  }
+
+  void checkAll() {
+    if (config.isJoining() && config.bootstrap()) {
+      problems.add(
+          "bootstrap=true creates a new cluster, but join enters an existing one: set only one of them");
     }
     checkTimeouts();
     checkLengths();
@@ -84,7 +96,7 @@ final class ConfigChecks {
   }
 
   private void checkPorts() {
-    final List<ClusterMember> members = config.clusterMembers();
+    final List<ClusterMember> members = config.listedMembers();
     final int portCount = members.size() + 2;
     for (int i = 0; i < members.size(); i++) {
       final int id = members.get(i).member().id();

@@ -20,6 +20,7 @@ import io.synod.server.common.DriverMode;
 import io.synod.server.common.IdleStrategyType;
 import io.synod.server.internal.rsm.BatchBuilder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -28,10 +29,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeSet;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 import org.agrona.concurrent.EpochNanoClock;
 
@@ -45,11 +45,18 @@ public final class NodeConfig {
   /** Aeron limits a message to this fraction of a term. */
   public static final int MESSAGES_PER_TERM = 8;
 
+  /** The file that marks a directory as a node's data directory. */
+  public static final String MANIFEST_FILE_NAME = "manifest";
+
   private final Map<String, Object> values;
   private final long indexableJournalBytes;
   private final int highestFormatVersion;
-  private final List<ClusterMember> clusterMembers;
-  private final Configuration configuration;
+  private final List<ClusterMember> listedMembers;
+  private final Set<String> statedNames;
+
+  /** Null until {@link #withIdentity} if the settings do not describe a new cluster. */
+  private NodeIdentity identity;
+
   private final MessageKeys keys;
   private final String adminToken;
   private final Authenticator authenticator;
@@ -175,7 +182,8 @@ public final class NodeConfig {
     values = SettingsParser.parse(builder.texts, problems);
     indexableJournalBytes = 0;
     highestFormatVersion = builder.highestFormatVersion;
-    clusterMembers = members() == null ? List.of() : ClusterMember.parse(members(), problems);
+    statedNames = Set.copyOf(builder.texts.keySet());
+    listedMembers = members() == null ? List.of() : ClusterMember.parse(members(), problems);
     keys =
         builder.keys != null
             ? builder.keys
@@ -184,17 +192,35 @@ public final class NodeConfig {
     authenticator = chooseAuthenticator(builder.authenticator, problems);
     authoriser = builder.authoriser;
     wallClock = builder.wallClock;
+    final List<String> firstStartProblems = new ArrayList<>();
+    new ConfigChecks(this, firstStartProblems).checkFirstStart();
+    if (!firstStartProblems.isEmpty() && (bootstrap() || !hasData())) {
+      problems.addAll(firstStartProblems);
+    }
     new ConfigChecks(this, problems).checkAll();
     if (!problems.isEmpty()) {
       throw new IllegalArgumentException(
           "the node cannot start with these settings:\n  " + String.join("\n  ", problems));
     }
+    identity = isJoining() || !firstStartProblems.isEmpty() ? null : bootstrapIdentity();
+  }
+
+  private NodeIdentity bootstrapIdentity() {
     final Quorums quorums =
         new Quorums(
             acceptorCount(),
             quorum(NodeSettings.QUORUM_PHASE1),
             quorum(NodeSettings.QUORUM_PHASE2));
-    configuration = new Configuration(1, protocolMembers(), quorums).withTerms(bootstrapTerms());
+    final Configuration origin =
+        new Configuration(1, protocolMembers(), quorums).withTerms(bootstrapTerms());
+    return new NodeIdentity(clusterId(), origin.member(nodeId()), origin, origin);
+  }
+
+  private boolean hasData() {
+    final String path = get(NodeSettings.DATA_DIR);
+    return path != null
+        && Setting.checkPath(path) == null
+        && Files.exists(Path.of(path, MANIFEST_FILE_NAME));
   }
 
   private NodeConfig(
@@ -203,8 +229,9 @@ public final class NodeConfig {
     highestFormatVersion = other.highestFormatVersion;
     values = new LinkedHashMap<>(other.values);
     values.put(NodeSettings.APPLICATION_NAME.name(), applicationName);
-    clusterMembers = other.clusterMembers;
-    configuration = other.configuration;
+    listedMembers = other.listedMembers;
+    statedNames = other.statedNames;
+    identity = other.identity;
     keys = other.keys;
     adminToken = other.adminToken;
     authenticator = other.authenticator;
@@ -315,21 +342,90 @@ public final class NodeConfig {
   /** Returns every setting by name, in the order of the table. */
   public Map<String, String> asText() {
     final Map<String, String> texts = new LinkedHashMap<>();
-    values.forEach((name, value) -> texts.put(name, Setting.format(value)));
+    values.forEach((name, value) -> texts.put(name, value == null ? "" : Setting.format(value)));
     return Collections.unmodifiableMap(texts);
   }
 
-  /** The members in ascending order of id. */
+  /** Returns a copy for a node whose identity comes from its data directory or from a seed. */
+  public NodeConfig withIdentity(final NodeIdentity value) {
+    final NodeConfig copy = new NodeConfig(this, applicationName(), indexableJournalBytes);
+    copy.identity = value;
+    copy.values.put(NodeSettings.CLUSTER_ID.name(), value.clusterId());
+    copy.values.put(NodeSettings.NODE_ID.name(), (long) value.self().id());
+    return copy;
+  }
+
+  /** Returns false until {@link #withIdentity} if the settings do not describe a new cluster. */
+  public boolean hasIdentity() {
+    return identity != null;
+  }
+
+  private NodeIdentity identity() {
+    if (identity == null) {
+      throw new IllegalStateException("the node has not joined its cluster yet: start it first");
+    }
+    return identity;
+  }
+
+  /** Returns true if {@code join} is set. */
+  public boolean isJoining() {
+    return !get(NodeSettings.JOIN).isEmpty();
+  }
+
+  /** The admin APIs that {@code join} names. */
+  public List<Endpoint> seeds() {
+    return ClusterMember.parseEndpoints(get(NodeSettings.JOIN));
+  }
+
+  /** The entries of {@code members} in ascending order of id. They may be out of date. */
+  public List<ClusterMember> listedMembers() {
+    return listedMembers;
+  }
+
+  /** Returns true if a setting was given, even with its default value. */
+  boolean isStated(final Setting<?> setting) {
+    return statedNames.contains(setting.name());
+  }
+
+  /** The members of {@link #latestConfiguration} in ascending order of id. */
   public List<ClusterMember> clusterMembers() {
-    return clusterMembers;
+    return latestConfiguration().members().stream()
+        .map(member -> new ClusterMember(member, endpointOf(member)))
+        .toList();
   }
 
+  /** This node as of its start. Its roles may change later, except for the learner role. */
   public ClusterMember self() {
-    return clusterMembers.get(configuration.indexOf(nodeId()));
+    return new ClusterMember(identity().self(), endpointOf(identity().self()));
   }
 
+  /** Returns a member's address, after applying {@code address} and {@code address.overrides}. */
+  public Endpoint endpointOf(final Member member) {
+    final Endpoint override = overrideOf(member.id());
+    return override == null ? Endpoint.parse(member.address()) : override;
+  }
+
+  /** Returns the address that the settings impose on a member, or null if they impose none. */
+  public Endpoint overrideOf(final int id) {
+    return identity != null && id == nodeId() && address() != null
+        ? address()
+        : ClusterMember.parseOverrides(get(NodeSettings.ADDRESS_OVERRIDES)).get(id);
+  }
+
+  /** The value of {@code address}, or null if it is not set. */
+  public Endpoint address() {
+    final String text = get(NodeSettings.ADDRESS);
+    return text.isEmpty() ? null : ClusterMember.parseEndpoint(text);
+  }
+
+  /** The cluster's first configuration. A node that has joined later is not a member of it. */
   public Configuration configuration() {
-    return configuration;
+    return identity().origin();
+  }
+
+  /** The newest configuration that is known when the node starts. */
+  public Configuration latestConfiguration() {
+    return identity().latest();
   }
 
   /**
@@ -337,16 +433,32 @@ public final class NodeConfig {
    * it, so that nodes that would count votes differently drop each other's messages.
    */
   public int fingerprint() {
-    final StringBuilder shared = new StringBuilder(describeQuorums());
-    for (final Member member : configuration.members()) {
-      shared.append(' ').append(member.id()).append(new TreeSet<>(member.roles()));
+    return fingerprint(configuration(), applicationName());
+  }
+
+  /**
+   * Computes the {@link #fingerprint()} of a cluster. It must never change between builds, so it
+   * covers field values and not the encoding. It omits addresses, which do not affect safety.
+   */
+  public static int fingerprint(final Configuration origin, final String application) {
+    final ClusterTerms terms = origin.terms();
+    final List<Object> shared = new ArrayList<>();
+    for (final Member member : origin.members()) {
+      shared.addAll(
+          List.of(member.id(), member.isProposer(), member.isAcceptor(), member.isLearner()));
     }
-    shared.append(" lease=").append(leaseMs()).append(" drift=").append(leaseDriftPercent());
-    // If one node could propose a value that is too long for another, the log would stall.
-    shared.append(" value=").append(maxValueLength());
-    if (!applicationName().isEmpty()) {
-      shared.append(" application=").append(applicationName());
-    }
+    shared.addAll(
+        List.of(
+            origin.quorums().phase1(),
+            origin.quorums().phase2(),
+            terms.lease().durationNs(),
+            terms.lease().driftPercent(),
+            terms.durability().value(),
+            terms.maxCommandLength(),
+            terms.maxValueLength(),
+            terms.applicationVersion(),
+            terms.formatVersion(),
+            application));
     final CRC32C checksum = new CRC32C();
     checksum.update(shared.toString().getBytes(StandardCharsets.UTF_8));
     return (int) checksum.getValue();
@@ -362,20 +474,8 @@ public final class NodeConfig {
         bootstrapFormatVersion());
   }
 
-  /** The voting members and the quorums, as a data directory records them. */
-  public String describeVoters() {
-    return configuration.members().stream()
-        .filter(Member::isAcceptor)
-        .map(member -> member.id() + " ")
-        .collect(Collectors.joining("", "", describeQuorums()));
-  }
-
-  private String describeQuorums() {
-    return "Q1=" + configuration.quorums().phase1() + " Q2=" + configuration.quorums().phase2();
-  }
-
   List<Member> protocolMembers() {
-    return clusterMembers.stream()
+    return listedMembers.stream()
         .map(each -> each.member().withAddress(each.endpoint().toString()))
         .toList();
   }
@@ -389,10 +489,11 @@ public final class NodeConfig {
   }
 
   public ReplicaSettings replicaSettings() {
-    final ReplicaSettings defaults = ReplicaSettings.defaults(nodeId(), configuration);
+    final ReplicaSettings defaults = ReplicaSettings.defaults(1, Configuration.servers(1));
     return new ReplicaSettings(
         nodeId(),
-        configuration,
+        self().member().isLearner(),
+        configuration(),
         windowInstances(),
         windowBytes(),
         TimeUnit.MILLISECONDS.toNanos(heartbeatIntervalMs()),
@@ -453,7 +554,7 @@ public final class NodeConfig {
   public synchronized BindAddress bind() {
     if (bind == null) {
       final List<Endpoint> peers =
-          clusterMembers.stream()
+          clusterMembers().stream()
               .filter(member -> member.member().id() != nodeId())
               .map(ClusterMember::endpoint)
               .toList();

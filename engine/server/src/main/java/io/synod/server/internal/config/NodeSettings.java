@@ -19,6 +19,7 @@ import io.synod.server.internal.rsm.ReplyCache;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * The table of all node settings, in the order of the documentation.
@@ -84,7 +85,7 @@ public final class NodeSettings {
               null,
               1,
               0xFFFF,
-              "This node's id in members. Never reuse an id with another data directory."));
+              "This node's id in members. A node that joins gets its id from the cluster."));
 
   public static final Setting<String> MEMBERS =
       add(
@@ -93,13 +94,48 @@ public final class NodeSettings {
               "comma-separated list of id=host:port or id=host:port/role",
               null,
               NodeSettings::checkNotBlank,
-              "All nodes of the cluster. Use the same value on every node. The role is server"
-                  + " (the default), witness (votes but has no state machine), observer (has a state"
-                  + " machine but neither votes nor leads) or proposer (has a state machine and may"
-                  + " lead, but does not vote). Each of n members needs n + 2 consecutive ports: port"
-                  + " for clients (UDP) and the admin API (TCP), port + 1 for replies to clients"
-                  + " (UDP), and port + 1 + k to receive from the k-th member (UDP). The port at the"
-                  + " node's own position carries the event feed."));
+              "The nodes of a new cluster. Use the same value on every node. After the bootstrap the"
+                  + " members come from the log, and this is only a list of nodes to ask for them. The"
+                  + " role is server (the default), witness (votes but has no state machine), observer"
+                  + " (has a state machine but neither votes nor leads) or proposer (has a state"
+                  + " machine and may lead, but does not vote). Each member needs consecutive ports:"
+                  + " port for clients (UDP) and the admin API (TCP), port + 1 for replies to clients"
+                  + " (UDP), and port + 2 + k to receive from the member in slot k (UDP). The n"
+                  + " members of a new cluster have the slots 0 to n - 1, and an added member takes"
+                  + " the lowest free one. The port of the node's own slot carries the event feed."));
+
+  public static final Setting<String> JOIN =
+      add(
+          text(
+              "join",
+              "comma-separated list of host:port",
+              "",
+              value -> checkList(value, ClusterMember::parseEndpoints),
+              "The admin APIs of nodes in the cluster that this node joins. The node waits until"
+                  + " synod members add or replace has listed its address. It then needs none of"
+                  + " cluster.id, node.id and members, and it restarts even if these nodes are gone."));
+
+  public static final Setting<String> ADDRESS =
+      add(
+          text(
+              "address",
+              "host:port",
+              "",
+              value -> checkList(value, ClusterMember::parseEndpoint),
+              "This node's advertised host and first port. Set it to join a cluster, and after"
+                  + " synod members move. If empty, the node uses the address under which the cluster"
+                  + " lists it."));
+
+  public static final Setting<String> ADDRESS_OVERRIDES =
+      add(
+          text(
+              "address.overrides",
+              "comma-separated list of id=host:port",
+              "",
+              value -> checkList(value, ClusterMember::parseOverrides),
+              "The addresses that this node uses instead of those under which the cluster lists"
+                  + " its members. Set it on every node if all of them move at once, and remove it"
+                  + " after synod members move has recorded the new addresses."));
 
   public static final Setting<String> BIND_ADDRESS =
       add(
@@ -594,6 +630,17 @@ public final class NodeSettings {
   private static <T> Setting<T> add(final Setting<T> setting) {
     TABLE.add(setting);
     return setting;
+  }
+
+  private static String checkList(final String value, final Consumer<String> parser) {
+    try {
+      if (!value.isEmpty()) {
+        parser.accept(value);
+      }
+      return null;
+    } catch (final IllegalArgumentException e) {
+      return "is not valid: " + e.getMessage();
+    }
   }
 
   private static String checkNotBlank(final String value) {

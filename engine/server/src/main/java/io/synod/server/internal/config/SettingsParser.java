@@ -15,6 +15,10 @@ import java.util.Map;
 final class SettingsParser {
   private static final int LETTERS_PER_TYPO = 4;
 
+  /** The required settings that a joining node may omit. */
+  private static final List<Setting<?>> FROM_SEED =
+      List.of(NodeSettings.CLUSTER_ID, NodeSettings.NODE_ID, NodeSettings.MEMBERS);
+
   private SettingsParser() {}
 
   /**
@@ -52,8 +56,11 @@ final class SettingsParser {
    */
   static Map<String, Object> parse(final Map<String, String> texts, final List<String> problems) {
     final Map<String, Object> values = new LinkedHashMap<>();
+    final boolean isJoining = !texts.getOrDefault(NodeSettings.JOIN.name(), "").isEmpty();
     for (final Setting<?> setting : NodeSettings.all()) {
-      values.put(setting.name(), parse(setting, texts.get(setting.name()), problems));
+      final String text = texts.get(setting.name());
+      final boolean isFromSeed = isJoining && text == null && FROM_SEED.contains(setting);
+      values.put(setting.name(), isFromSeed ? null : parse(setting, text, problems));
     }
     for (final String name : texts.keySet()) {
       if (!values.containsKey(name)) {

@@ -1,8 +1,10 @@
 package io.synod.server.internal.group;
 
+import io.synod.client.internal.protocol.Endpoint;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.Replica;
+import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.wire.PeerNetwork;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -16,6 +18,7 @@ import java.util.stream.Stream;
 final class PeerSelection {
   private static final long LINGER_NS = TimeUnit.SECONDS.toNanos(2);
 
+  private final NodeConfig config;
   private final int nodeId;
   private final Replica replica;
   private final PeerNetwork network;
@@ -23,8 +26,9 @@ final class PeerSelection {
   private boolean isLingering;
   private long unsettledNs;
 
-  PeerSelection(final int nodeId, final Replica replica, final PeerNetwork network) {
-    this.nodeId = nodeId;
+  PeerSelection(final NodeConfig config, final Replica replica, final PeerNetwork network) {
+    this.config = config;
+    nodeId = config.nodeId();
     this.replica = replica;
     this.network = network;
   }
@@ -59,6 +63,12 @@ final class PeerSelection {
     network.connect(
         Stream.concat(connected.members().stream(), removed)
             .filter(member -> member.id() != nodeId)
+            .map(this::withOverride)
             .toList());
+  }
+
+  private Member withOverride(final Member member) {
+    final Endpoint override = config.overrideOf(member.id());
+    return override == null ? member : member.withAddress(override.toString());
   }
 }

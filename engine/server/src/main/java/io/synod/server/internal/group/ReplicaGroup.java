@@ -83,6 +83,7 @@ public final class ReplicaGroup implements AutoCloseable {
   private final PeerEncoder encoder;
   private final PeerDecoder decoder;
   private final PeerSelection peerSelection;
+  private final MembershipWatch membership;
   private final ApplicationCheck applicationCheck;
   private final TermsCheck termsCheck;
   private final ReplicaMetrics replicaMetrics;
@@ -149,13 +150,19 @@ public final class ReplicaGroup implements AutoCloseable {
     health = new NodeHealth(replica, store, log::onWarning);
     decoder =
         new PeerDecoder(
-            group.wire(), replica, snapshots, divergence, peerClocks, peers.decoderListener());
+            group.wire(),
+            replica,
+            snapshots,
+            divergence,
+            this::onClockProbe,
+            peers.decoderListener());
     applicationCheck =
         new ApplicationCheck(
             config.applicationName(), members, config.nodeId(), encoder, log::onWarning);
     decoder.foreignHelloHandler(applicationCheck::onForeignHello);
-    peerSelection = new PeerSelection(config.nodeId(), replica, peers);
     changes = createChangeCoordinator(group.replica());
+    peerSelection = new PeerSelection(config, replica, peers);
+    membership = new MembershipWatch(config.nodeId(), replica, metrics);
     frontend.start(applier, proposer, queries, clusterClock);
     replicaMetrics = new ReplicaMetrics(metrics, replica);
     registerMetrics();
@@ -165,6 +172,7 @@ public final class ReplicaGroup implements AutoCloseable {
   public void start(final long nowNs) {
     final long restoredThrough = snapshots.restore();
     replica.start(nowNs, restoredThrough, applier.configuration());
+    membership.start(config.latestConfiguration(), nowNs);
     onReconfigured();
     peerSelection.doWork(nowNs);
     queries.start();
@@ -225,6 +233,7 @@ public final class ReplicaGroup implements AutoCloseable {
     changes.doSlowWork(nowNs);
     applicationCheck.doSlowWork(nowNs);
     peerSelection.doSlowWork(nowNs);
+    membership.doSlowWork(nowNs);
     store.doSlowWork(nowNs);
   }
 
@@ -275,6 +284,10 @@ public final class ReplicaGroup implements AutoCloseable {
   /** The peers that run another application. Any thread may call this. */
   public List<String> applicationWarnings() {
     return applicationCheck.warnings();
+  }
+
+  public MembershipWatch membership() {
+    return membership;
   }
 
   public Replica replica() {
@@ -331,6 +344,13 @@ public final class ReplicaGroup implements AutoCloseable {
     snapshots.reconfigure(latest);
     divergence.reconfigure(latest);
     transfer.onReconfigured();
+  }
+
+  /** Every running node probes the clocks of the acceptors, so this hears of all that have run. */
+  private void onClockProbe(
+      final int from, final boolean isReply, final long originNs, final long wallNs) {
+    membership.onHeard(from);
+    peerClocks.onClockProbe(from, isReply, originNs, wallNs);
   }
 
   private int answerQueries() {

@@ -46,7 +46,7 @@ public final class EndpointCheck {
     if (config.driverMode() != DriverMode.EXTERNAL) {
       checkUdp(config, host, self);
       checkUdp(config, host, ClientStreams.responseEndpoint(self));
-      for (final Member member : config.configuration().members()) {
+      for (final Member member : config.latestConfiguration().members()) {
         if (member.id() != config.nodeId()) {
           checkUdp(config, host, ClusterMember.peerEndpoint(self, member.slot()));
         }

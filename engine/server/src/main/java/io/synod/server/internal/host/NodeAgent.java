@@ -73,6 +73,7 @@ public final class NodeAgent implements Agent {
   private int peerCount;
   private boolean isStarted;
   private boolean isFailed;
+  private boolean isRemoved;
   private boolean hasWorked;
   private long nowNs;
   private long slowWorkNs;
@@ -125,6 +126,7 @@ public final class NodeAgent implements Agent {
       ClientResources.apply(config, runtime, peers.headroomBytes(peerCount), log::onWarning);
       clients.start(group.frontend());
       group.start(System.nanoTime());
+      journal.prepareSeal();
       registerMetrics();
       latency.start(group.replica(), journal, group::isSnapshotInProgress);
       nowNs = System.nanoTime();
@@ -204,6 +206,11 @@ public final class NodeAgent implements Agent {
         countersFile);
   }
 
+  /** Returns true if the cluster has removed this node, and the node should now be closed. */
+  boolean hasLeft() {
+    return isRemoved && group.membership().mayEnd();
+  }
+
   public NodeLogger log() {
     return log;
   }
@@ -273,6 +280,10 @@ public final class NodeAgent implements Agent {
   private void doSlowWork() {
     log.doSlowWork(nowNs);
     group.doSlowWork(nowNs);
+    if (!isRemoved && group.membership().isReleased()) {
+      isRemoved = true;
+      journal.markRemoved();
+    }
     feed.onPublished(group.publishedEvents());
     latency.doSlowWork(nowNs);
     if (peers.peerCount() != peerCount) {

@@ -31,7 +31,7 @@ public final class NodeFeed implements AutoCloseable {
 
   /** A node does not receive from itself, so the port at its own index carries the live feed. */
   static Endpoint liveEndpoint(final NodeConfig config, final Endpoint base) {
-    return ClusterMember.peerEndpoint(base, config.configuration().member(config.nodeId()).slot());
+    return ClusterMember.peerEndpoint(base, config.self().member().slot());
   }
 
   EventSink events() {

@@ -13,6 +13,7 @@ import io.synod.server.internal.admin.AdminSource;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.group.ChangeRequest;
+import io.synod.server.internal.group.MembershipWatch;
 import io.synod.server.internal.group.NodeHealth;
 import io.synod.server.internal.journal.Host;
 import io.synod.server.internal.journal.Journal;
@@ -47,6 +48,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   private final NodeConfig config;
   private final NodeAgent agent;
   private final NodeLogger log;
+  private final MembershipWarnings membershipWarnings;
   private final CompletableFuture<Void> started = new CompletableFuture<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
@@ -61,6 +63,8 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   private ThreadWorker thread;
 
   private AdminServer adminServer;
+  private ConfigurationSearch search;
+  private volatile boolean hasLeft;
   private volatile BackgroundRunner background;
   private volatile boolean isRunning = true;
   private volatile String failure = "";
@@ -70,7 +74,10 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       final StateMachine stateMachine,
       final BiFunction<JournalSettings, RecoveryProgress, Journal> journals) {
     final NodeConfig named =
-        validated.withDefaultApplicationName(NodeConfig.applicationNameOf(stateMachine.getClass()));
+        NodeEntry.resolve(
+            validated.withDefaultApplicationName(
+                NodeConfig.applicationNameOf(stateMachine.getClass())),
+            NodeLogger::onUnidentified);
     NativeLibraries.load();
     config = named.withIndexableJournalBytes(new MemoryBudget(named, stateMachine).check());
     agent =
@@ -82,6 +89,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
             journals);
     log = agent.log();
     startupWarnings(config).forEach(log::onWarning);
+    membershipWarnings = new MembershipWarnings(config);
   }
 
   public static NodeRunner launch(
@@ -91,7 +99,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     node.thread.start(node::run);
     try {
       node.started.get();
-      node.startAdminServer();
+      node.startServices();
       if (background != null) {
         node.background =
             new BackgroundRunner(background, node.config, () -> node.agent.group().health().role());
@@ -119,7 +127,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     EndpointCheck.check(node.config);
     node.agent.onStart();
     try {
-      node.startAdminServer();
+      node.startServices();
     } catch (final RuntimeException e) {
       node.close();
       throw e;
@@ -134,16 +142,34 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
               + config.nodeId()
               + " has a thread of its own: call doWork() only after launchOnCallerThread()");
     }
+    if (hasLeft) {
+      return 0;
+    }
     try {
-      return agent.doWork();
+      final int work = agent.doWork();
+      if (agent.hasLeft()) {
+        hasLeft = true;
+        close();
+      }
+      return work;
     } catch (final RuntimeException | Error e) {
       failure = describe(e);
       throw e;
     }
   }
 
-  NodeConfig config() {
+  /** Returns the settings with the identity that the node has taken. */
+  public NodeConfig config() {
     return config;
+  }
+
+  /** Says that the node has ended because it was removed, or returns an empty string. */
+  public String removal() {
+    return hasLeft ? NodeEntry.describeRemoval(config) : "";
+  }
+
+  MembershipWatch watch() {
+    return agent.group().membership();
   }
 
   public NodeLogger log() {
@@ -203,6 +229,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     if (!outOfSpaceReason.isEmpty()) {
       warnings.add("has no disk space for the next journal segment: " + outOfSpaceReason);
     }
+    warnings.addAll(hasLeft ? List.of(removal()) : membershipWarnings.of(watch().view()));
     warnings.addAll(agent.transportWarnings());
     if (background != null && !background.problem().isEmpty()) {
       warnings.add(background.problem());
@@ -288,7 +315,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
 
   @Override
   public void close() {
-    CloseHelper.closeAll(background, adminServer);
+    CloseHelper.closeAll(search, background, adminServer);
     if (thread == null) {
       if (isRunning) {
         isRunning = false;
@@ -319,9 +346,10 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     Throwable failed = null;
     try {
       final IdleStrategy idle = config.idleStrategy().create();
-      while (isRunning) {
+      while (isRunning && !agent.hasLeft()) {
         idle.idle(agent.doWork());
       }
+      hasLeft = agent.hasLeft();
       agent.resign();
     } catch (final RuntimeException | Error e) {
       failed = e;
@@ -381,6 +409,12 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     }
   }
 
+  private void startServices() {
+    membershipWarnings.of(watch().view()).forEach(log::onWarning);
+    startAdminServer();
+    search = new ConfigurationSearch(config, agent.group(), log);
+  }
+
   private void startAdminServer() {
     if (!config.httpPort().equals(NodeSettings.OFF)) {
       final String host = config.bindAddress().host();
@@ -395,6 +429,9 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
                   log::onAdminRequest,
                   log::onWarning));
       agent.feed().addTo(adminServer);
+      adminServer.add(
+          ConfigurationPage.PATH,
+          query -> ConfigurationPage.of(config, watch()).answer(query, config.keys()));
     }
   }
 

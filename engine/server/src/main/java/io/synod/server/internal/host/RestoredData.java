@@ -43,6 +43,10 @@ public final class RestoredData {
    */
   public static SnapshotMetadata create(
       final NodeConfig config, final Path snapshot, final LongConsumer progress) {
+    if (config.isJoining() || !config.hasIdentity()) {
+      throw new IllegalArgumentException(
+          "a new cluster needs an empty data.dir, and node.id and members instead of join");
+    }
     final SnapshotMetadata origin = SnapshotReader.verify(snapshot, progress);
     final long[] copied = {snapshot.toFile().length()};
     final Path directory = config.dataDirectory().toAbsolutePath();

@@ -1,17 +1,20 @@
 package io.synod.server.internal.host;
 
 import io.synod.paxos.internal.Ballot;
+import io.synod.paxos.internal.Configuration;
 import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.group.MembershipWatch;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.runtime.ThreadWorker;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
- * Reports a node's start, each change of leader and its stop. It polls the node's metrics on a
- * thread of its own, so a slow log cannot delay the node. A role that lasts less than the polling
- * interval may be skipped. Close the reporter before the node.
+ * Reports a node's start, each change of leader or configuration, and its stop. It polls the node's
+ * metrics on a thread of its own, so a slow log cannot delay the node. A role that lasts less than
+ * the polling interval may be skipped. Close the reporter before the node.
  */
 public final class RoleReporter implements AutoCloseable {
   private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -69,9 +72,37 @@ public final class RoleReporter implements AutoCloseable {
         ballot = newBallot;
         log.accept(describeRole(leader, ballot));
       }
+      reportChanges();
       LockSupport.parkNanos(POLL_INTERVAL_NS);
     }
-    log.accept("stops");
+    reportChanges();
+    log.accept(node.removal().isEmpty() ? "stops" : node.removal());
+  }
+
+  private void reportChanges() {
+    final MembershipWatch membership = node.watch();
+    for (Configuration next = membership.pollChange();
+        next != null;
+        next = membership.pollChange()) {
+      log.accept(
+          "enters configuration "
+              + next.number()
+              + " after instance "
+              + next.instance()
+              + ": "
+              + next.members().stream()
+                  .map(
+                      member ->
+                          member.id()
+                              + "="
+                              + member.address()
+                              + (member.isAcceptor() ? "" : " (non-voting)"))
+                  .collect(Collectors.joining(", "))
+              + "; quorums "
+              + next.quorums().phase1()
+              + " and "
+              + next.quorums().phase2());
+    }
   }
 
   private String describeRole(final long leader, final long ballot) {

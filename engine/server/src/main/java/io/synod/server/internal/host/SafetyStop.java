@@ -3,6 +3,7 @@ package io.synod.server.internal.host;
 import io.synod.api.DeterminismException;
 import io.synod.paxos.internal.SafetyViolationException;
 import io.synod.server.common.SafetyStopException;
+import io.synod.server.internal.config.Remedies;
 import io.synod.server.internal.journal.Disk;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -35,8 +36,9 @@ public final class SafetyStop implements AutoCloseable {
   public enum Reason {
     VIOLATION(
         "If the data directory was wiped or restored from a copy, the node has forgotten its votes"
-            + " and must never vote again under this id. Keep it down, and restore a backup as a new"
-            + " cluster to get a full set of voters. Otherwise keep the directory and report a bug."),
+            + " and must never vote again under this id: "
+            + Remedies.replace("ID")
+            + ". Otherwise keep the directory and report a bug."),
     DIVERGENCE(
         "Follow report.txt in the evidence directory: delete the snapshots that were taken after"
             + " the states last agreed."),

@@ -1,6 +1,7 @@
 package io.synod.server.internal.journal;
 
 import io.synod.api.Durability;
+import io.synod.server.internal.config.Remedies;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
@@ -28,6 +29,7 @@ final class DataDirectory implements AutoCloseable {
   private final NodeManifest previous;
   private final TruncationMark truncated;
   private final SyncWatermark synced;
+  private final SealFile seal;
   private final List<Segment> segments;
   private final String bootId;
   private NodeManifest manifest;
@@ -39,6 +41,7 @@ final class DataDirectory implements AutoCloseable {
       final NodeManifest previous,
       final TruncationMark truncated,
       final SyncWatermark synced,
+      final SealFile seal,
       final List<Segment> segments,
       final String bootId,
       final NodeManifest manifest) {
@@ -48,6 +51,7 @@ final class DataDirectory implements AutoCloseable {
     this.previous = previous;
     this.truncated = truncated;
     this.synced = synced;
+    this.seal = seal;
     this.segments = segments;
     this.bootId = bootId;
     this.manifest = manifest;
@@ -77,6 +81,7 @@ final class DataDirectory implements AutoCloseable {
         checkPromiseIsKnown(directory, previous, synced, bootId);
         final List<Segment> segments = segments(directory, previous, truncated);
         checkSalts(segments, previous);
+        final SealFile seal = SealFile.read(directory, previous);
         lock.checkPlace(disk);
         deleteTruncated(segments, truncated);
         final boolean mayHaveLostVotes =
@@ -86,7 +91,7 @@ final class DataDirectory implements AutoCloseable {
         final NodeManifest manifest = previous.started(mayHaveLostVotes, settings.application());
         manifest.write(disk, directory);
         return new DataDirectory(
-            disk, directory, lock, previous, truncated, synced, segments, bootId, manifest);
+            disk, directory, lock, previous, truncated, synced, seal, segments, bootId, manifest);
       } catch (final RuntimeException | IOException ex) {
         lock.close();
         throw ex;
@@ -110,9 +115,15 @@ final class DataDirectory implements AutoCloseable {
     return manifest;
   }
 
+  /** Replaces the manifest. It records the seal's number too, which exposes an outdated seal. */
   void manifest(final NodeManifest changed) {
-    changed.write(disk, directory);
-    manifest = changed;
+    final NodeManifest next = changed.with(changed.membership().withSealed(seal.number()));
+    next.write(disk, directory);
+    manifest = next;
+  }
+
+  SealFile seal() {
+    return seal;
   }
 
   /** Returns the mark that says where the journal starts. */
@@ -170,7 +181,9 @@ final class DataDirectory implements AutoCloseable {
         && !synced.isKnown()) {
       throw new JournalException(
           "the host crashed and the sync watermark is corrupt or missing, so the node's"
-              + " last promise is unknown; the node must not vote again under the same id: file="
+              + " last promise is unknown; the node must not vote again under the same id; "
+              + Remedies.replace(previous.nodeId())
+              + ": file="
               + directory.resolve(SyncWatermark.FILE_NAME));
     }
   }
@@ -232,15 +245,16 @@ final class DataDirectory implements AutoCloseable {
               + " has no manifest file but contains other files, such as "
               + others.get(0)
               + "; either it is not a data directory or its manifest was lost. For a new"
-              + " node, use an empty directory or a new subdirectory");
+              + " node, use an empty directory or a new subdirectory. If the manifest was lost, "
+              + Remedies.replace(settings.nodeId()));
     }
     if (!settings.bootstrap()) {
       throw new JournalException(
           "the data directory "
               + directory
-              + " is empty; check data.dir. A node that lost its disk must not vote again"
-              + " under the same id. Set bootstrap=true only for the first start of a new"
-              + " cluster");
+              + " is empty; check data.dir. Set bootstrap=true only for the first start of a new"
+              + " cluster. A node that lost its disk must not vote again under the same id: "
+              + Remedies.replace(settings.nodeId()));
     }
   }
 
@@ -251,7 +265,7 @@ final class DataDirectory implements AutoCloseable {
       return new NodeManifest(
           settings.clusterId(),
           settings.nodeId(),
-          settings.members(),
+          ManifestMembership.create(settings.enrollment(), host.salts().getAsLong()),
           host.salts().getAsLong(),
           0,
           host.bootId(),
@@ -272,21 +286,38 @@ final class DataDirectory implements AutoCloseable {
     return previous;
   }
 
-  private static void checkOwner(final JournalSettings settings, final NodeManifest previous) {
-    final Path directory = settings.directory();
-    if (previous.clusterId() != settings.clusterId() || previous.nodeId() != settings.nodeId()) {
+  /** Checks that the ids which a directory records are those in the settings. */
+  static void checkOwner(
+      final Path directory,
+      final long clusterId,
+      final long nodeId,
+      final long wantedClusterId,
+      final long wantedNodeId) {
+    if (clusterId != wantedClusterId || nodeId != wantedNodeId) {
       throw new JournalException(
           "the data directory "
               + directory
               + " belongs to clusterId="
-              + previous.clusterId()
+              + clusterId
               + " nodeId="
-              + previous.nodeId()
+              + nodeId
               + ", not to clusterId="
-              + settings.clusterId()
+              + wantedClusterId
               + " nodeId="
-              + settings.nodeId());
+              + wantedNodeId
+              + "; check data.dir. If this node's own directory is lost, "
+              + Remedies.replace(wantedNodeId));
     }
+  }
+
+  private static void checkOwner(final JournalSettings settings, final NodeManifest previous) {
+    final Path directory = settings.directory();
+    checkOwner(
+        directory,
+        previous.clusterId(),
+        previous.nodeId(),
+        settings.clusterId(),
+        settings.nodeId());
     if (!previous.application().isEmpty()
         && !previous.application().equals(settings.application())) {
       throw new JournalException(
@@ -299,17 +330,6 @@ final class DataDirectory implements AutoCloseable {
               directory,
               previous.application(),
               settings.application()));
-    }
-    if (!previous.members().equals(settings.members())) {
-      throw new JournalException(
-          "the data directory "
-              + directory
-              + " holds votes for different voters or quorums; restore the original members"
-              + " and quorum settings, because quorums that do not intersect could choose two"
-              + " values: bootstrapped with "
-              + previous.members()
-              + ", now set to "
-              + settings.members());
     }
   }
 
@@ -341,7 +361,9 @@ final class DataDirectory implements AutoCloseable {
             "the data directory "
                 + directory
                 + " has segments that are newer than its manifest, so it was partly restored"
-                + " from an older copy; the node must not vote with these files: incarnation="
+                + " from an older copy; the node must not vote with these files; "
+                + Remedies.replace(previous.nodeId())
+                + ": incarnation="
                 + previous.incarnation()
                 + " segments="
                 + incarnation);
@@ -364,6 +386,7 @@ final class DataDirectory implements AutoCloseable {
     checkPromiseIsKnown(directory, manifest, synced, Host.systemBootId());
     checkRestored(directory, manifest);
     segments(directory, manifest, truncated);
+    SealFile.read(directory, manifest);
   }
 
   static boolean hasHostCrashed(final NodeManifest previous, final String bootId) {
@@ -395,7 +418,9 @@ final class DataDirectory implements AutoCloseable {
     if (last < previous.segment() && !truncated.isBehind(previous)) {
       throw new JournalException(
           "the newest segments are missing, so the node's last promise is unknown; put the"
-              + " files back, or do not run the node again under the same id: directory="
+              + " files back, or "
+              + Remedies.replace(previous.nodeId())
+              + ": directory="
               + directory
               + " newestSegment="
               + last

@@ -116,21 +116,50 @@ public final class Journal implements LogStore, AutoCloseable {
 
   @Override
   public Configuration sealed() {
-    return null; // TODO(host)
+    return directory.seal().sealed();
   }
 
+  /**
+   * {@inheritDoc}
+   *
+   * <p>This takes two fsyncs in sequence: one of the active segment and one of the {@link
+   * SealFile}.
+   */
   @Override
-  public void seal(final Configuration configuration) { // TODO(host)
+  public void seal(final Configuration configuration) {
+    prepareSeal();
+    appendMarker(ChosenThroughEncoder.TEMPLATE_ID);
+    sync();
+    writeSeal(() -> directory.seal().write(host.disk(), configuration));
+    state.configuration = configuration.number();
+  }
+
+  /**
+   * Creates the seal file if it does not exist yet. A node calls this when it starts, so that its
+   * first {@link #seal} is as fast as the later ones.
+   */
+  public void prepareSeal() {
+    checkUsable();
+    if (directory.seal().number() == 0) {
+      writeSeal(() -> directory.seal().create(host.disk(), membership().enrollment().origin()));
+      directory.manifest(directory.manifest());
+    }
+  }
+
+  /** Durably records that the cluster has removed this node, which then never starts again. */
+  public void markRemoved() {
+    checkUsable();
+    directory.manifest(directory.manifest().with(membership().removed()));
   }
 
   @Override
   public long diskId() {
-    return 1; // TODO(host)
+    return membership().diskId();
   }
 
   @Override
   public boolean isBootstrapped() {
-    return true; // TODO(host)
+    return membership().enrollment().isBootstrapped();
   }
 
   @Override
@@ -156,6 +185,7 @@ public final class Journal implements LogStore, AutoCloseable {
           new JournalRecovery(settings, segments, maps, state, recent, recovery, progress)
               .run(directory, host.workers());
       state.promised = Math.max(state.promised, directory.synced().promised());
+      recoverSeal();
       if (isTorn || directory.isSyncedLost(state.nextRecord)) {
         directory.manifest(directory.manifest().withMayHaveLostVotes(true));
       }
@@ -460,8 +490,8 @@ public final class Journal implements LogStore, AutoCloseable {
   }
 
   /**
-   * Runs a step on the segments of earlier incarnations, and treats an I/O error as a failed fsync.
-   * A failure to open a file is exempt, because it loses no data.
+   * Runs a step that syncs files, and treats an I/O error as a failed fsync. A failure to open a
+   * file is exempt, because it loses no data.
    */
   private void onDisk(final PreviousSegments.Step step) throws IOException {
     try {
@@ -470,6 +500,34 @@ public final class Journal implements LogStore, AutoCloseable {
       throw ex;
     } catch (final IOException ex) {
       throw onSyncFailure(ex);
+    }
+  }
+
+  private ManifestMembership membership() {
+    return directory.manifest().membership();
+  }
+
+  private void recoverSeal() throws IOException {
+    final SealFile seal = directory.seal();
+    if (seal.number() > 0) {
+      // A node promises only in a configuration that it has sealed.
+      seal.require(Ballot.configuration(state.promised), settings.nodeId());
+      onDisk(() -> seal.sync(host.disk()));
+      state.configuration = seal.number();
+    }
+  }
+
+  private void writeSeal(final PreviousSegments.Step write) {
+    // A FileChannel closes itself if its thread is interrupted.
+    final boolean isInterrupted = Thread.interrupted();
+    try {
+      onDisk(write);
+    } catch (final IOException ex) {
+      throw failed("the seal cannot be written", ex);
+    } finally {
+      if (isInterrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 

@@ -8,6 +8,7 @@ import io.synod.codec.internal.journal.VoteDecoder;
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.VoteRanges;
 import io.synod.paxos.internal.VoteStore;
+import io.synod.server.internal.config.Remedies;
 import io.synod.server.internal.runtime.Worker;
 import java.io.IOException;
 import java.util.List;
@@ -120,7 +121,9 @@ final class JournalRecovery {
     if (!directory.isTruncatedAfterManifest() || !directory.synced().isKnown()) {
       throw new JournalException(
           "the newest segment has no readable record, so the node's last promise is"
-              + " unknown; the node must not vote again under the same id: segment="
+              + " unknown; the node must not vote again under the same id; "
+              + Remedies.replace(settings.nodeId())
+              + ": segment="
               + directory.previous().segment()
               + " file="
               + segments.stream()

@@ -1,17 +1,17 @@
 package io.synod.server.internal.journal;
 
 import io.synod.api.Durability;
+import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.Member;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
  * The part of a node's validated settings that the journal uses. A directory that records another
- * cluster, node, set of voters or application is refused.
+ * cluster, node or application is refused.
  *
- * @param members the voting members and the quorums, in one line of text.
- * @param configuration the configuration number that new segments record, from 1.
+ * @param enrollment is recorded in a new directory. An existing one keeps its own.
  * @param bootstrap true if the directory must be empty; false if it must not be.
  * @param recentInstances how many of the latest instances are found without a search. It is a power
  *     of two, and each instance costs 16 bytes of memory.
@@ -20,8 +20,7 @@ public record JournalSettings(
     Path directory,
     long clusterId,
     int nodeId,
-    String members,
-    int configuration,
+    Enrollment enrollment,
     Durability durability,
     boolean bootstrap,
     int segmentLengthBytes,
@@ -41,24 +40,32 @@ public record JournalSettings(
   /** Derives the settings of a node's journal. */
   public static JournalSettings of(final NodeConfig config) {
     final Path directory = config.dataDirectory();
-    // A member that never votes has no promises to lose, so it may start empty at any time.
+    // A node that neither votes nor leads has nothing to forget, so it may start empty at any time.
+    // If it has been promoted meanwhile, the new disk id keeps it from voting.
+    final Member self = config.self().member();
     final boolean isNewLearner =
-        !config.self().member().isAcceptor()
-            && !Files.exists(directory.resolve(NodeManifest.FILE_NAME));
-    return of(config, directory, config.bootstrap() || isNewLearner);
+        !self.isAcceptor() && !self.isProposer() && !StoredMembership.exists(directory);
+    return of(config, directory, config.bootstrap() || isNewLearner, config.bootstrap());
   }
 
   /** Derives the settings of a node's journal in another directory. */
   public static JournalSettings of(
       final NodeConfig config, final Path directory, final boolean bootstrap) {
+    return of(config, directory, bootstrap, bootstrap);
+  }
+
+  private static JournalSettings of(
+      final NodeConfig config,
+      final Path directory,
+      final boolean isNew,
+      final boolean isBootstrapped) {
     return new JournalSettings(
         directory,
         config.clusterId(),
         config.nodeId(),
-        config.describeVoters(),
-        config.configuration().number(),
+        new Enrollment(config.configuration(), config.latestConfiguration(), isBootstrapped),
         config.durability(),
-        bootstrap,
+        isNew,
         config.segmentLength(),
         config.maxValueLength(),
         RECENT_INSTANCES,
@@ -74,8 +81,7 @@ public record JournalSettings(
         directory,
         clusterId,
         nodeId,
-        "",
-        1,
+        Enrollment.bootstrap(Configuration.servers(nodeId)),
         NodeSettings.DURABILITY.defaultValue(),
         bootstrap,
         NodeSettings.SEGMENT_LENGTH.defaultValue().intValue(),

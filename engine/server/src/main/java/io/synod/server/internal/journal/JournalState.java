@@ -22,6 +22,9 @@ final class JournalState {
   /** Every instance up to and including this one is chosen. */
   long chosenThrough;
 
+  /** The number of the effective configuration. */
+  int configuration = 1;
+
   /** The number of the last synced record. */
   long syncedThrough;
 

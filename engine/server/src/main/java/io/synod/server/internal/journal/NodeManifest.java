@@ -1,6 +1,8 @@
 package io.synod.server.internal.journal;
 
 import io.synod.api.Durability;
+import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.config.Remedies;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -18,8 +20,7 @@ import java.util.Objects;
  * The {@code manifest} file of a data directory: the node's identity and the outcome of its last
  * incarnation. It is a small, checksummed text file that is replaced atomically.
  *
- * @param members the voters, their roles and the quorums. Votes are valid only for this
- *     configuration.
+ * @param membership the origin of the cluster and the identity of this directory.
  * @param salt the directory's secret random number, which distinguishes records from bytes inside
  *     values.
  * @param incarnation the number of the last start. It increases with every start.
@@ -39,7 +40,7 @@ import java.util.Objects;
 record NodeManifest(
     long clusterId,
     int nodeId,
-    String members,
+    ManifestMembership membership,
     long salt,
     long incarnation,
     String bootId,
@@ -52,13 +53,13 @@ record NodeManifest(
     long promised,
     String application) {
 
-  static final String FILE_NAME = "manifest";
+  static final String FILE_NAME = NodeConfig.MANIFEST_FILE_NAME;
   static final String NEW_FILE_NAME = "manifest.new";
 
-  private static final int FORMAT = 2;
+  private static final int FORMAT = 3;
   private static final String FORMAT_KEY = "synodFormat";
   private static final String CHECKSUM_KEY = "crc32c";
-  private static final int MAX_LENGTH = 4096;
+  private static final int MAX_LENGTH = 64 * 1024;
 
   /**
    * Returns the manifest of the next incarnation. It keeps the outcome of the previous one until
@@ -69,7 +70,7 @@ record NodeManifest(
     return new NodeManifest(
         clusterId,
         nodeId,
-        members,
+        membership,
         salt,
         incarnation + 1,
         bootId,
@@ -88,7 +89,7 @@ record NodeManifest(
     return new NodeManifest(
         clusterId,
         nodeId,
-        members,
+        membership,
         salt,
         incarnation,
         bootId,
@@ -102,12 +103,30 @@ record NodeManifest(
         application);
   }
 
+  NodeManifest with(final ManifestMembership value) {
+    return new NodeManifest(
+        clusterId,
+        nodeId,
+        value,
+        salt,
+        incarnation,
+        bootId,
+        durability,
+        mayHaveLostVotes,
+        segment,
+        isCleanShutdown,
+        nextRecord,
+        highestInstance,
+        promised,
+        application);
+  }
+
   /** Returns the manifest after the recovered segments and a new first segment have been synced. */
   NodeManifest opened(final String hostBootId, final Durability level, final long firstSegment) {
     return new NodeManifest(
         clusterId,
         nodeId,
-        members,
+        membership,
         salt,
         incarnation,
         hostBootId,
@@ -126,7 +145,7 @@ record NodeManifest(
     return new NodeManifest(
         clusterId,
         nodeId,
-        members,
+        membership,
         salt,
         incarnation,
         bootId,
@@ -207,8 +226,7 @@ record NodeManifest(
             + clusterId
             + "\nnodeId="
             + nodeId
-            + "\nmembers="
-            + members
+            + membership.format()
             + "\nsalt="
             + HexFormat.of().toHexDigits(salt)
             + "\nincarnation="
@@ -264,7 +282,7 @@ record NodeManifest(
       return new NodeManifest(
           Long.parseLong(values.get("clusterId")),
           Integer.parseInt(values.get("nodeId")),
-          Objects.requireNonNull(values.get("members")),
+          ManifestMembership.parse(values),
           HexFormat.fromHexDigitsToLong(values.get("salt")),
           Long.parseLong(values.get("incarnation")),
           Objects.requireNonNull(values.get("bootId")),
@@ -284,7 +302,9 @@ record NodeManifest(
   private static JournalException corrupt(final Path file, final String why) {
     return new JournalException(
         "the manifest of a data directory is corrupt, so the node's identity is unknown and"
-            + " it cannot start: file="
+            + " it cannot start; "
+            + Remedies.replace("ID")
+            + ": file="
             + file
             + " reason="
             + why);

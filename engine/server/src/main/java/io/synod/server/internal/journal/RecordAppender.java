@@ -71,7 +71,7 @@ final class RecordAppender implements AutoCloseable {
         .wrap(appender.memory().buffer(), offset + RecordView.MESSAGE_HEADER_LENGTH)
         .clusterId(settings.clusterId())
         .segment(appender.segment())
-        .configuration(settings.configuration())
+        .configuration(state.configuration)
         .nodeId(settings.nodeId());
     encode(
         SegmentHeaderEncoder.TEMPLATE_ID,

@@ -1,5 +1,6 @@
 package io.synod.server.internal.journal;
 
+import io.synod.server.internal.config.Remedies;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -60,7 +61,9 @@ record TruncationMark(long firstSegment, long firstRecord, long through, long pr
       if (!text.matches() || !text.group(6).equals(Checksum.of(text.group(1)))) {
         throw new JournalException(
             "the truncation mark is corrupt, so the start of the journal is unknown and the"
-                + " node cannot start: file="
+                + " node cannot start; "
+                + Remedies.replace("ID")
+                + ": file="
                 + file);
       }
       return new TruncationMark(

@@ -1,10 +1,12 @@
 package io.synod.server.internal.journal;
 
 import io.synod.paxos.internal.Ballot;
+import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.ValueView;
 import io.synod.paxos.internal.VoteRanges;
 import io.synod.paxos.internal.VoteStore;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -58,8 +60,7 @@ public final class UnsafeRecovery implements AutoCloseable {
                 directory,
                 manifest.clusterId(),
                 manifest.nodeId(),
-                manifest.members(),
-                1,
+                manifest.membership().enrollment(),
                 manifest.durability(),
                 false,
                 SEGMENT_LENGTH_BYTES,
@@ -72,6 +73,7 @@ public final class UnsafeRecovery implements AutoCloseable {
         new UnsafeRecovery(directory, manifest, journal, coveredThrough);
     try {
       journal.recover(recovery.new RecoveredRecords());
+      recovery.dropSealedVotes();
       return recovery;
     } catch (final RuntimeException ex) {
       journal.close();
@@ -92,6 +94,12 @@ public final class UnsafeRecovery implements AutoCloseable {
   /** Returns the id of the node that the data belongs to. */
   public int nodeId() {
     return manifest.nodeId();
+  }
+
+  /** Returns the configuration in which the node would vote again. */
+  public Configuration configuration() {
+    return Objects.requireNonNullElse(
+        journal.sealed(), manifest.membership().enrollment().origin());
   }
 
   /** Returns the end of the prefix that the node knows to be chosen and fully holds, or 0. */
@@ -121,9 +129,28 @@ public final class UnsafeRecovery implements AutoCloseable {
   /**
    * Checks that {@link #accept} can help.
    *
-   * @throws JournalException if the node has lost its state, rather than individual values.
+   * @throws JournalException if the node has lost its state, rather than individual values, has
+   *     lost a value of an earlier configuration, or has been removed.
    */
   public void checkHasState() {
+    final Configuration effective = configuration();
+    if (manifest.membership().isRemoved()
+        || (journal.sealed() != null && effective.hasRemoved(nodeId()))) {
+      throw new JournalException(
+          "the cluster has removed this node, so it has no vote; run unsafe-recover on a member");
+    }
+    if (heldThrough() < effective.instance()) {
+      // The members that chose these instances may be gone, and no later election covers them.
+      throw new JournalException(
+          "instance "
+              + (heldThrough() + 1)
+              + " is lost, and it was chosen before configuration "
+              + effective.number()
+              + " took effect at instance "
+              + effective.instance()
+              + ", so it cannot be chosen again; start this node so that it fetches the value from a"
+              + " peer, run unsafe-recover on another node, or restore a backup");
+    }
     final long missing = firstMissing();
     if (missing != Long.MAX_VALUE) {
       throw new JournalException(
@@ -154,6 +181,13 @@ public final class UnsafeRecovery implements AutoCloseable {
       }
     }
     journal.votesRecovered();
+  }
+
+  /** Votes of an earlier configuration above its change are void, so their loss does not matter. */
+  private void dropSealedVotes() {
+    records.removeOlder(
+        Math.max(chosenThrough, configuration().instance()),
+        Ballot.floor(configuration().number()));
   }
 
   /** Returns the newest intact record of each faulty instance. */

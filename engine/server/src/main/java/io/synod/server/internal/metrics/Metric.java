@@ -30,6 +30,9 @@ public enum Metric {
   FIRST_CORRUPT_INSTANCE(
       GAUGE, INSTANCE, "First instance whose record is corrupt and not yet repaired, or 0."),
   BALLOT(GAUGE, ID, "Highest ballot that this node has promised or has seen a leader use."),
+  CONFIGURATION(GAUGE, ID, "Number of the configuration that is in effect on this node."),
+  MEMBERS(GAUGE, NONE, "Members of the effective configuration."),
+  VOTERS(GAUGE, NONE, "Voting members of the effective configuration."),
   CHOSEN_INSTANCE(
       GAUGE, INSTANCE, "All instances up to this one are chosen (Raft's commit index)."),
   APPLIED_INSTANCE(GAUGE, INSTANCE, "Last instance that was applied to the state machine."),

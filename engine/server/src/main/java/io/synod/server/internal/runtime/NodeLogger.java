@@ -33,6 +33,11 @@ public final class NodeLogger implements ErrorLog {
     }
   }
 
+  /** Logs a warning of a node that has no id yet. */
+  public static void onUnidentified(final String message) {
+    LOG.warn("{}", message);
+  }
+
   /** Returns whether {@link #onInfo} writes anything. */
   public boolean isInfoEnabled() {
     return LOG.isInfoEnabled();

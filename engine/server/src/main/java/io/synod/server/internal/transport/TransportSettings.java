@@ -81,7 +81,7 @@ public record TransportSettings(
         config.clusterId(),
         config.nodeId(),
         incarnation,
-        config.configuration(),
+        config.latestConfiguration(),
         config.fingerprint(),
         Durability.valueOf(config.durability().name()),
         config.keys(),

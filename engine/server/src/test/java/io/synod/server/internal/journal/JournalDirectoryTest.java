@@ -40,18 +40,6 @@ class JournalDirectoryTest {
   }
 
   @Test
-  void shouldRefuseOtherMembersThanAtBootstrap() {
-    final TestSettings settings =
-        new TestSettings(temp.resolve("members"), CLUSTER, NODE).withMembers("1 2 3 Q1=2");
-    Held.opened(settings.withBootstrap(true), new Held()).close();
-    final JournalException error =
-        assertThrows(
-            JournalException.class, () -> Held.opened(settings.withMembers("1 Q1=1"), new Held()));
-    assertTrue(error.getMessage().contains("bootstrapped with 1 2 3 Q1=2"), error::getMessage);
-    Held.opened(settings, new Held()).close();
-  }
-
-  @Test
   void shouldRefuseToRestartAfterRunningAtLevelMemory() {
     final TestSettings memory = settings(directory).withDurability(Durability.MEMORY);
     Held.opened(memory.withBootstrap(true), new Held()).close();
@@ -108,12 +96,12 @@ class JournalDirectoryTest {
   void shouldRefuseADirectoryOfANewerVersion() throws IOException {
     write();
     final Path file = directory.resolve(NodeManifest.FILE_NAME);
-    final String text = Files.readString(file).replace("synodFormat=2", "synodFormat=3");
+    final String text = Files.readString(file).replace("synodFormat=3", "synodFormat=4");
     final String checked = text.substring(0, text.indexOf("crc32c="));
     final java.util.zip.CRC32C crc = new java.util.zip.CRC32C();
     crc.update(checked.getBytes(StandardCharsets.ISO_8859_1));
     Files.writeString(file, checked + String.format("crc32c=%08x%n", crc.getValue()));
-    assertRefused(settings(directory), "newer version", "format=3 supported=2");
+    assertRefused(settings(directory), "newer version", "format=4 supported=3");
   }
 
   @Test
@@ -219,7 +207,7 @@ class JournalDirectoryTest {
     new NodeManifest(
             CLUSTER,
             NODE,
-            "",
+            NodeManifest.read(directory).membership(),
             NodeManifest.read(directory).salt(),
             1,
             Host.system(Disk.SYSTEM).bootId(),
@@ -239,7 +227,7 @@ class JournalDirectoryTest {
     new NodeManifest(
             CLUSTER,
             NODE,
-            "",
+            NodeManifest.read(directory).membership(),
             NodeManifest.read(directory).salt(),
             left.incarnation(),
             "another boot",
@@ -365,7 +353,7 @@ class JournalDirectoryTest {
     new NodeManifest(
             CLUSTER,
             NODE,
-            "",
+            NodeManifest.read(directory).membership(),
             NodeManifest.read(directory).salt(),
             1,
             "another boot",

@@ -72,7 +72,7 @@ final class JournalFiles {
     new NodeManifest(
             found.clusterId(),
             found.nodeId(),
-            found.members(),
+            found.membership(),
             found.salt(),
             found.incarnation(),
             bootId,

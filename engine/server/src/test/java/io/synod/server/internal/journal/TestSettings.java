@@ -1,6 +1,7 @@
 package io.synod.server.internal.journal;
 
 import io.synod.api.Durability;
+import io.synod.paxos.internal.Configuration;
 import io.synod.server.internal.config.NodeSettings;
 import java.nio.file.Path;
 
@@ -9,7 +10,6 @@ public final class TestSettings {
   private final Path directory;
   private final long clusterId;
   private final int nodeId;
-  private String members = "";
   private Durability durability = Durability.REPLICATED;
   private boolean bootstrap;
   private int segmentLengthBytes = NodeSettings.SEGMENT_LENGTH.defaultValue().intValue();
@@ -22,12 +22,6 @@ public final class TestSettings {
     this.directory = directory;
     this.clusterId = clusterId;
     this.nodeId = nodeId;
-  }
-
-  public TestSettings withMembers(final String value) {
-    final TestSettings copy = copy();
-    copy.members = value;
-    return copy;
   }
 
   public TestSettings withDurability(final Durability value) {
@@ -77,8 +71,7 @@ public final class TestSettings {
         directory,
         clusterId,
         nodeId,
-        members,
-        1,
+        Enrollment.bootstrap(Configuration.servers(nodeId)),
         durability,
         bootstrap,
         segmentLengthBytes,
@@ -90,7 +83,6 @@ public final class TestSettings {
 
   private TestSettings copy() {
     final TestSettings copy = new TestSettings(directory, clusterId, nodeId);
-    copy.members = members;
     copy.durability = durability;
     copy.bootstrap = bootstrap;
     copy.segmentLengthBytes = segmentLengthBytes;

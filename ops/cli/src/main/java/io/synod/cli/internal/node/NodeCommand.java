@@ -8,6 +8,7 @@ import io.synod.cli.internal.JvmSetup;
 import io.synod.cli.internal.Termination;
 import io.synod.cli.internal.UserException;
 import io.synod.client.internal.tuning.DriverTuning;
+import io.synod.server.common.NodeRemovedException;
 import io.synod.server.common.SafetyStopException;
 import io.synod.server.common.StateDivergedException;
 import io.synod.server.internal.config.NodeConfig;
@@ -22,7 +23,10 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
@@ -31,6 +35,7 @@ import org.slf4j.event.Level;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
@@ -40,7 +45,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "node",
     description = {
-      "Runs one node until SIGTERM or Ctrl-C.",
+      "Runs one node until SIGTERM or Ctrl-C, or until the cluster has removed it.",
+      "A new node of a running cluster needs no CONFIG, but --join, --address and --data-dir."
+          + " The same command line restarts it.",
       "Without --application, it runs the application that application.name names, or"
           + " the only one on --class-path. A source checkout defaults to the order book.",
       "ops/node.properties is a sample with every setting, its unit and its default."
@@ -56,9 +63,31 @@ public class NodeCommand implements Callable<Integer> {
 
   @Mixin private ApplicationOptions applications;
 
+  @Option(
+      names = "--join",
+      paramLabel = "SEED[,SEED]",
+      description =
+          "Joins the cluster of these admin APIs (HOST:PORT), after synod members add or replace"
+              + " has listed --address.")
+  private String seeds;
+
+  @Option(
+      names = "--address",
+      paramLabel = "HOST:PORT",
+      description = "This node's advertised host and first port.")
+  private String address;
+
+  @Option(names = "--data-dir", paramLabel = "DIR", description = "This node's data directory.")
+  private String dataDirectory;
+
   @Override
   public Integer call() throws Exception {
-    final NodeConfig.Builder builder = settings.builder();
+    final Map<String, String> options = new HashMap<>();
+    options.put(NodeSettings.JOIN.name(), seeds);
+    options.put(NodeSettings.ADDRESS.name(), address);
+    options.put(NodeSettings.DATA_DIR.name(), dataDirectory);
+    options.values().removeIf(Objects::isNull);
+    final NodeConfig.Builder builder = settings.builder(options);
     try (ApplicationLoader loader = applications.open()) {
       final Application application =
           application(loader, builder.get(NodeSettings.APPLICATION_NAME.name()));
@@ -86,18 +115,24 @@ public class NodeCommand implements Callable<Integer> {
     final PrintWriter out = spec.commandLine().getOut();
     try (NodeRunner node = launch(config, application)) {
       final RoleReporter roles =
-          RoleReporter.start(node, text -> log(out, Level.INFO, config, text));
+          RoleReporter.start(node, text -> log(out, Level.INFO, node.config(), text));
       try {
-        return awaitEnd(node, config, out);
+        return awaitEnd(node, node.config(), out);
       } finally {
         roles.close();
       }
+    } catch (final NodeRemovedException e) {
+      // A supervisor that restarts the node only after a failure then leaves it alone.
+      out.println(e.getMessage());
+      return 0;
     }
   }
 
   private static NodeRunner launch(final NodeConfig config, final Application application) {
     try {
       return NodeRunner.launch(config, application.createStateMachine(), null);
+    } catch (final NodeRemovedException e) {
+      throw e;
     } catch (final RuntimeException e) {
       throw new UserException(e.getMessage(), e);
     }

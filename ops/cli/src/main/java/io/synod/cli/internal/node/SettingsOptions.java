@@ -18,7 +18,7 @@ public final class SettingsOptions {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
 
-  @Parameters(paramLabel = "CONFIG", description = "The node's settings file.")
+  @Parameters(paramLabel = "CONFIG", arity = "0..1", description = "The node's settings file.")
   private Path config;
 
   @Option(
@@ -29,7 +29,15 @@ public final class SettingsOptions {
 
   /** Reads the file and applies the overrides, but does not validate them. */
   public NodeConfig.Builder builder() {
-    final Map<String, String> settings = new LinkedHashMap<>();
+    return builder(Map.of());
+  }
+
+  /** Like {@link #builder()}, with the settings for which a command has options of its own. */
+  public NodeConfig.Builder builder(final Map<String, String> options) {
+    if (config == null && options.isEmpty()) {
+      throw new ParameterException(spec.commandLine(), "Missing required parameter: 'CONFIG'");
+    }
+    final Map<String, String> settings = new LinkedHashMap<>(options);
     for (final String override : overrides) {
       final int equals = override.indexOf('=');
       if (equals < 1) {
@@ -58,7 +66,7 @@ public final class SettingsOptions {
 
   private NodeConfig.Builder load() {
     try {
-      return NodeConfig.builder().load(config);
+      return config == null ? NodeConfig.builder() : NodeConfig.builder().load(config);
     } catch (final IllegalArgumentException e) {
       throw new UserException(e.getMessage(), e);
     }

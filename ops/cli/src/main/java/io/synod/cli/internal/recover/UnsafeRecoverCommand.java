@@ -89,6 +89,11 @@ public final class UnsafeRecoverCommand implements Callable<Integer> {
         "through instance " + lost.heldThrough() + ". If it votes again now, later commands");
     out.println("that clients saw committed are lost unless a node in the next election holds");
     out.println("them. Another node that holds them may then stop permanently.");
+    out.println(
+        "It votes in configuration "
+            + lost.configuration().number()
+            + ". If any node has a later one (synod");
+    out.println("members list), do not continue: the two would form separate clusters.");
     out.println("If several nodes need this, recover those that hold the most first.");
     if (!isConfirmed && !confirms(out)) {
       out.println("no vote was changed");

@@ -10,8 +10,10 @@ import io.synod.api.Durability;
 import io.synod.cli.internal.CommandRun;
 import io.synod.cli.internal.SumMachine;
 import io.synod.paxos.internal.Ballot;
+import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.VoteStore;
 import io.synod.server.internal.journal.DiskQuota;
+import io.synod.server.internal.journal.Enrollment;
 import io.synod.server.internal.journal.Journal;
 import io.synod.server.internal.journal.JournalCorruption;
 import io.synod.server.internal.journal.JournalReader;
@@ -376,8 +378,7 @@ class JournalCommandTest {
                 directory,
                 5,
                 1,
-                "",
-                1,
+                Enrollment.bootstrap(Configuration.servers(1)),
                 Durability.REPLICATED,
                 isBootstrap,
                 64 * 1024,

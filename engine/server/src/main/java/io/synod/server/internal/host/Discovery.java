@@ -1,0 +1,145 @@
+package io.synod.server.internal.host;
+
+import io.synod.client.internal.protocol.Endpoint;
+import io.synod.paxos.internal.Configuration;
+import io.synod.server.internal.config.ClusterMember;
+import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.config.NodeSettings;
+import io.synod.server.internal.runtime.ThreadWorker;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+
+/**
+ * Fetches the {@link ConfigurationPage} of other nodes. Each request has a daemon thread of its
+ * own, because neither a name lookup nor a socket read can be interrupted, and one dead host must
+ * not delay the others. The caller can be interrupted. One thread at a time may use this class.
+ */
+final class Discovery {
+  private static final int MAX_PAGE_LENGTH = 64 * 1024;
+  private static final int NONCE_LENGTH = 16;
+  private static final int SOCKET_TIMEOUT_MS = 2_000;
+
+  /** A node's page, or else why there is none. */
+  record Answer(Endpoint node, ConfigurationPage page, String problem) {}
+
+  private final NodeConfig config;
+  private final SecureRandom random = new SecureRandom();
+
+  /** Requests that have outlasted a call are awaited again, so their threads cannot pile up. */
+  private final Map<Endpoint, CompletableFuture<Answer>> pending = new HashMap<>();
+
+  Discovery(final NodeConfig config) {
+    this.config = config;
+  }
+
+  /**
+   * Returns the admin APIs of {@code join}, of {@code members} and of a configuration. Members are
+   * assumed to have the same {@code http.port} as this node.
+   *
+   * @param known a configuration whose nodes are asked too, or null.
+   */
+  Set<Endpoint> nodes(final Configuration known) {
+    final List<ClusterMember> members = new ArrayList<>(config.listedMembers());
+    if (known != null) {
+      known.peers().forEach(peer -> members.add(new ClusterMember(peer, config.endpointOf(peer))));
+    }
+    final Set<Endpoint> nodes = new LinkedHashSet<>(config.seeds());
+    final Endpoint self = config.hasIdentity() ? config.self().endpoint() : config.address();
+    for (final ClusterMember member : members) {
+      if (!config.httpPort().equals(NodeSettings.OFF) && !member.endpoint().equals(self)) {
+        nodes.add(new Endpoint(member.endpoint().host(), EndpointCheck.httpPort(config, member)));
+      }
+    }
+    return nodes;
+  }
+
+  /** Asks nodes in parallel, and returns one answer for each after at most the timeout. */
+  List<Answer> ask(final Set<Endpoint> nodes, final long timeoutMs) throws InterruptedException {
+    final long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+    nodes.forEach(node -> pending.computeIfAbsent(node, this::start));
+    final List<Answer> answers = new ArrayList<>();
+    for (final Endpoint node : nodes) {
+      try {
+        answers.add(pending.get(node).get(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS));
+        pending.remove(node);
+      } catch (final TimeoutException | ExecutionException e) {
+        answers.add(new Answer(node, null, "it does not answer"));
+      }
+    }
+    return answers;
+  }
+
+  /** Returns the page with the highest configuration number, preferably a settled one. */
+  static Optional<ConfigurationPage> newest(final Stream<ConfigurationPage> pages) {
+    return pages.max(
+        Comparator.comparingInt((ConfigurationPage page) -> page.latest().number())
+            .thenComparing(ConfigurationPage::isSettled));
+  }
+
+  static Stream<ConfigurationPage> pages(final List<Answer> answers) {
+    return answers.stream().map(Answer::page).filter(Objects::nonNull);
+  }
+
+  private CompletableFuture<Answer> start(final Endpoint node) {
+    final byte[] nonce = new byte[NONCE_LENGTH];
+    random.nextBytes(nonce);
+    return CompletableFuture.supplyAsync(
+        () -> fetch(node, "nonce=" + HexFormat.of().formatHex(nonce)),
+        task -> new ThreadWorker("synod-discovery-request").start(task));
+  }
+
+  private Answer fetch(final Endpoint node, final String query) {
+    HttpURLConnection connection = null;
+    try {
+      connection =
+          (HttpURLConnection)
+              URI.create("http://" + node + ConfigurationPage.PATH + "?" + query)
+                  .toURL()
+                  .openConnection(Proxy.NO_PROXY);
+      connection.setConnectTimeout(SOCKET_TIMEOUT_MS);
+      connection.setReadTimeout(SOCKET_TIMEOUT_MS);
+      connection.setInstanceFollowRedirects(false);
+      connection.setRequestProperty("Connection", "close");
+      if (connection.getResponseCode() != HttpURLConnection.HTTP_OK) {
+        return new Answer(
+            node,
+            null,
+            "it answers with HTTP " + connection.getResponseCode() + ", so it is not an admin API");
+      }
+      try (InputStream body = connection.getInputStream()) {
+        final String json = new String(body.readNBytes(MAX_PAGE_LENGTH), StandardCharsets.UTF_8);
+        final String signature = connection.getHeaderField(ConfigurationPage.SIGNATURE_HEADER);
+        return new Answer(node, ConfigurationPage.parse(query, json, signature, config.keys()), "");
+      }
+    } catch (final UnknownHostException e) {
+      return new Answer(node, null, "its name does not resolve");
+    } catch (final IOException | RuntimeException e) {
+      return new Answer(node, null, Objects.requireNonNullElse(e.getMessage(), e.toString()));
+    } finally {
+      if (connection != null) {
+        connection.disconnect();
+      }
+    }
+  }
+}

@@ -1,0 +1,93 @@
+package io.synod.server.internal.journal;
+
+import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.Member;
+import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.config.NodeIdentity;
+import io.synod.server.internal.config.NodeSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * The membership that a data directory records. Reading it takes no lock and writes nothing, so a
+ * node can learn its identity before it opens its journal, and tools can inspect a running node.
+ *
+ * @param sealed the newest configuration that has taken effect on the node, or null if that is
+ *     still the first.
+ * @param isRemoved whether the node has seen its removal settle.
+ */
+public record StoredMembership(
+    long clusterId,
+    int nodeId,
+    long diskId,
+    Enrollment enrollment,
+    Configuration sealed,
+    boolean isRemoved) {
+  /** Returns true if a node has created its data in this directory. */
+  public static boolean exists(final Path directory) {
+    return Files.exists(directory.resolve(NodeManifest.FILE_NAME));
+  }
+
+  /**
+   * Reads the manifest and the seal.
+   *
+   * @throws JournalException if either is missing, unreadable or corrupt.
+   */
+  public static StoredMembership read(final Path directory) {
+    final NodeManifest manifest = NodeManifest.read(directory);
+    final ManifestMembership membership = manifest.membership();
+    try {
+      return new StoredMembership(
+          manifest.clusterId(),
+          manifest.nodeId(),
+          membership.diskId(),
+          membership.enrollment(),
+          SealFile.read(directory, manifest).sealed(),
+          membership.isRemoved());
+    } catch (final IOException ex) {
+      throw new JournalException(
+          "the seal cannot be read: directory=" + directory + " reason=" + Directories.reason(ex),
+          ex);
+    }
+  }
+
+  /** Returns the cluster's first configuration. */
+  public Configuration origin() {
+    return enrollment.origin();
+  }
+
+  /** Returns the configuration that is in effect on the node. */
+  public Configuration effective() {
+    return sealed == null ? origin() : sealed;
+  }
+
+  /** Returns the newest configuration that the directory knows, which may not be in effect yet. */
+  public Configuration latest() {
+    return effective().number() > enrollment.joined().number() ? effective() : enrollment.joined();
+  }
+
+  /** Returns the node's entry in the newest stored configuration that lists it. */
+  public Member self() {
+    final List<Member> peers = latest().peers();
+    final int index = Configuration.indexOf(peers, nodeId);
+    return index >= 0 ? peers.get(index) : enrollment.joined().member(nodeId);
+  }
+
+  /**
+   * Returns a node's settings with the identity that this directory records.
+   *
+   * @throws JournalException if the settings name another cluster or node.
+   */
+  public NodeConfig applyTo(final NodeConfig config) {
+    DataDirectory.checkOwner(
+        config.dataDirectory(),
+        clusterId,
+        nodeId,
+        Objects.requireNonNullElse(config.get(NodeSettings.CLUSTER_ID), clusterId),
+        Objects.requireNonNullElse(config.get(NodeSettings.NODE_ID), (long) nodeId));
+    return config.withIdentity(new NodeIdentity(clusterId, self(), origin(), latest()));
+  }
+}
