@@ -114,6 +114,9 @@ final class JournalDisk implements SimulatedDisk {
   }
 
   @Override
+  public void enroll(final Configuration origin, final Configuration joined, final int serial) {}
+
+  @Override
   public void observer(final SimulatedStore.Observer value) {
     observer.target(value);
   }

@@ -1,5 +1,6 @@
 package io.synod.verification.disk;
 
+import io.synod.paxos.internal.Configuration;
 import io.synod.testkit.internal.simulation.SimulatedStore;
 import io.synod.testkit.internal.simulation.SimulatedStore.Kind;
 
@@ -25,5 +26,10 @@ final class ObserverRelay implements SimulatedStore.Observer {
   @Override
   public void onVotesRecovered() {
     target.onVotesRecovered();
+  }
+
+  @Override
+  public void onSealed(final Configuration configuration) {
+    target.onSealed(configuration);
   }
 }

@@ -29,7 +29,7 @@ final class BatchCommands {
    */
   static Map<Subject.Command, byte[]> of(final byte[] value) {
     final Map<Subject.Command, byte[]> commands = new LinkedHashMap<>();
-    if (value.length > 0) {
+    if (value.length > 0 && ConfigurationHistory.parse(value) == null) {
       try {
         new BatchReader()
             .read(

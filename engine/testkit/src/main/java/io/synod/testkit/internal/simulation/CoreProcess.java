@@ -8,6 +8,7 @@ import io.synod.paxos.internal.SnapshotHandler;
 import io.synod.paxos.internal.StateHashHandler;
 import io.synod.paxos.internal.ValueView;
 import io.synod.server.internal.wire.PeerDecoder;
+import io.synod.server.internal.wire.PeerEncoder;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -20,12 +21,15 @@ final class CoreProcess implements NodeProcess, ReplicaListener {
   private final Queue<byte[]> requests = new ArrayDeque<>();
   private final SimulatedNode node;
   private final Replica replica;
+  private final PeerEncoder encoder;
   private final PeerDecoder decoder;
+  private boolean isReconfigured;
 
   CoreProcess(final SimulatedNode node, final ReplicaSettings settings, final SeededRandom random) {
     this.node = node;
     final PeerEndpoint peers = node.peers();
-    replica = new Replica(settings, peers.newEncoder(), node.disk(), this, random);
+    encoder = peers.newEncoder();
+    replica = new Replica(settings, encoder, node.disk(), this, random);
     decoder =
         new PeerDecoder(
             peers.config(),
@@ -48,6 +52,9 @@ final class CoreProcess implements NodeProcess, ReplicaListener {
   @Override
   public void start(final long nowNs) {
     replica.start(nowNs, 0, null);
+    replica.onConfiguration(node.id(), node.stored());
+    onReconfigured();
+    connect();
   }
 
   @Override
@@ -55,6 +62,7 @@ final class CoreProcess implements NodeProcess, ReplicaListener {
     node.peers().poll(decoder);
     node.disk().doWork();
     int work = node.advanceDisk() + replica.doWork(nowNs);
+    connect();
     while (!requests.isEmpty() && replica.mayPropose(requests.peek().length)) {
       final byte[] value = requests.peek();
       if (replica.propose(new UnsafeBuffer(value), 0, value.length) < 0) {
@@ -77,5 +85,23 @@ final class CoreProcess implements NodeProcess, ReplicaListener {
   @Override
   public void onFollowing(final int leader, final long ballot) {
     requests.clear();
+  }
+
+  @Override
+  public void onReconfigured() {
+    encoder.reconfigure(replica.latestConfiguration());
+    decoder.reconfigure(replica.latestConfiguration());
+    isReconfigured = true;
+  }
+
+  private void connect() {
+    if (isReconfigured) {
+      isReconfigured = false;
+      node.peers()
+          .connect(
+              replica.latestConfiguration().peers().stream()
+                  .filter(peer -> peer.id() != node.id())
+                  .toList());
+    }
   }
 }

@@ -20,9 +20,11 @@ final class CounterCheck implements PeerEndpoint.Observer {
 
   private final int nodeId;
   private final ReplicaCounts counts;
+  private final ConfigurationHistory history;
   private final long[] seen = new long[ReplicaCounter.values().length];
 
-  CounterCheck(final int nodeId, final ReplicaCounts counts) {
+  CounterCheck(final int nodeId, final ReplicaCounts counts, final ConfigurationHistory history) {
+    this.history = history;
     this.nodeId = nodeId;
     this.counts = counts;
   }
@@ -40,7 +42,8 @@ final class CounterCheck implements PeerEndpoint.Observer {
       count(ReplicaCounter.REJECTS_SENT);
     } else if (message instanceof Message.Resend) {
       count(ReplicaCounter.RESENDS_REQUESTED);
-    } else if (message instanceof Message.Resign) {
+    } else if (message instanceof Message.Resign resign
+        && !history.isChange(resign.chosenThrough())) {
       count(ReplicaCounter.LEADERSHIP_TRANSFERS);
     } else if (message instanceof Message.Accept && to != PeerOutput.ALL) {
       count(ReplicaCounter.RESENT);

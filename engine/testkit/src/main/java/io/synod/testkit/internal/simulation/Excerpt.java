@@ -128,6 +128,9 @@ final class Excerpt {
     if (message instanceof Message.StateHash report) {
       return instances.contains(report.instance()) ? message.toString() : null;
     }
+    if (message instanceof Message.LatestConfiguration latest) {
+      return instances.contains(latest.configuration().instance()) ? message.toString() : null;
+    }
     if (message instanceof Message.Resign resign) {
       return isOfBallot(resign.ballot()) ? "g" + resign.ballot() : null;
     }

@@ -59,9 +59,9 @@ final class GroupObserver implements Interceptor {
     this.group = group;
     state = new ServiceState(machine, group.applier());
     replyCache = new ReplyCacheCheck(node.id(), group.applier().sessions(), checker.executions());
-    reactions = new ReactionCheck(node, group.replica(), plan);
-    leadership = new LeaderCheck(node.id(), group.replica(), plan);
-    counters = new CounterCheck(node.id(), group.replica().counts());
+    reactions = new ReactionCheck(node, group.replica());
+    leadership = new LeaderCheck(node, group.replica(), plan, checker.cluster());
+    counters = new CounterCheck(node.id(), group.replica().counts(), checker.cluster().history());
     node.peers().observers(reactions, leadership, counters);
   }
 
@@ -164,6 +164,11 @@ final class GroupObserver implements Interceptor {
       @Override
       public void onSnapshotNeeded(final int peer) {
         target.onSnapshotNeeded(peer);
+      }
+
+      @Override
+      public void onReconfigured() {
+        target.onReconfigured();
       }
     };
   }

@@ -23,14 +23,8 @@ final class LeaderCheck implements PeerEndpoint.Observer {
 
   private final int nodeId;
   private final Replica replica;
-  private final Configuration configuration;
-  private final List<Integer> observers;
-
-  /** The number of other acceptors that must acknowledge a heartbeat to grant a lease. */
-  private final int leaseQuorum;
-
-  /** The duration of a lease if the leader's clock is slow and the acceptors' clocks are fast. */
-  private final long leaseNs;
+  private final SimulatedNode node;
+  private final SimulatedCluster cluster;
 
   /** The value lengths of the last window of proposals, indexed by instance modulo the window. */
   private final int[] lengths;
@@ -39,11 +33,21 @@ final class LeaderCheck implements PeerEndpoint.Observer {
 
   // The state of the ballot in which this node last acted as a leader.
   private long ballot = Ballot.NONE;
+  private Configuration configuration;
+  private List<Integer> observers;
+
+  /** The number of other acceptors that must acknowledge a heartbeat to grant a lease. */
+  private int leaseQuorum;
+
+  /** The duration of a lease if the leader's clock is slow and the acceptors' clocks are fast. */
+  private long leaseNs;
+
+  private boolean hasAdoptedChange;
   private long lastBroadcast;
   private final Set<Integer> uninformedObservers = new HashSet<>();
   private final List<Long> heartbeatTimesNs = new ArrayList<>();
-  private final long[] acknowledgedSequences;
-  private final long[] acknowledgedInstances;
+  private final long[] acknowledgedSequences = new long[Configuration.MAX_MEMBERS];
+  private final long[] acknowledgedInstances = new long[Configuration.MAX_MEMBERS];
 
   // The state of the current duty cycle.
   private long nowNs;
@@ -51,23 +55,16 @@ final class LeaderCheck implements PeerEndpoint.Observer {
   private boolean hasTriedAccept;
   private boolean wasHeartbeatRefused;
 
-  LeaderCheck(final int nodeId, final Replica replica, final SimulationPlan plan) {
-    this.nodeId = nodeId;
+  LeaderCheck(
+      final SimulatedNode node,
+      final Replica replica,
+      final SimulationPlan plan,
+      final SimulatedCluster cluster) {
+    this.node = node;
     this.replica = replica;
-    configuration = plan.configuration();
-    observers =
-        configuration.members().stream()
-            .filter(member -> member.isLearner() && !member.isAcceptor() && member.id() != nodeId)
-            .map(Member::id)
-            .toList();
-    final int ownVote = configuration.member(nodeId).isAcceptor() ? 1 : 0;
-    leaseQuorum =
-        configuration.quorums().acceptors() - configuration.quorums().phase1() + 1 - ownVote;
-    final LeaseTerms lease = plan.lease();
-    leaseNs = lease.durationNs() * (100 - lease.driftPercent()) / (100 + lease.driftPercent());
+    this.cluster = cluster;
+    nodeId = node.id();
     lengths = new int[plan.window()];
-    acknowledgedSequences = new long[configuration.members().size()];
-    acknowledgedInstances = new long[configuration.members().size()];
   }
 
   void onCycleStart(final long nowNs) {
@@ -80,6 +77,8 @@ final class LeaderCheck implements PeerEndpoint.Observer {
   void onProposed(final long instance) {
     enterBallot();
     lastProposed = instance;
+    hasAdoptedChange |=
+        !replica.isLeader() && ConfigurationHistory.parse(node.disk().value(instance)) != null;
     lengths[slot(instance)] = UNKNOWN;
   }
 
@@ -92,9 +91,12 @@ final class LeaderCheck implements PeerEndpoint.Observer {
   public void onSend(final int to, final Message message, final boolean isSent) {
     if (message instanceof Message.Accept accept && to == PeerOutput.ALL) {
       onAccept(accept, isSent);
+    } else if (message instanceof Message.ReadIndex) {
+      require(!hasAdoptedChange, "serves reads after re-proposing a change");
     } else if (message instanceof Message.Heartbeat heartbeat) {
       onHeartbeat(to, heartbeat, isSent);
-    } else if (message instanceof Message.Resign resign) {
+    } else if (message instanceof Message.Resign resign
+        && !cluster.history().isChange(resign.chosenThrough())) {
       final long held = acknowledgedInstances[configuration.indexOf(resign.successor())];
       require(
           replica.inFlightInstances() == 0
@@ -114,11 +116,18 @@ final class LeaderCheck implements PeerEndpoint.Observer {
   }
 
   void onCycleEnd() {
-    // A node without peers sends nothing.
-    if (!replica.isLeader() || configuration.members().size() == 1) {
+    if (!replica.isLeader()) {
       return;
     }
     enterBallot();
+    require(!hasAdoptedChange, "serves reads after re-proposing a change");
+    require(
+        !replica.isReadByLease(nowNs) || !isSealedAnywhere(),
+        "relies on a lease after its configuration has ended");
+    // A node without peers sends nothing.
+    if (replica.latestConfiguration().peers().size() == 1) {
+      return;
+    }
     require(replica.leaderId() == nodeId, "a leader names another node as the leader");
     require(
         uninformedObservers.isEmpty() || wasHeartbeatRefused,
@@ -193,12 +202,33 @@ final class LeaderCheck implements PeerEndpoint.Observer {
   private void enterBallot() {
     if (ballot != replica.ballot()) {
       ballot = replica.ballot();
+      enterConfiguration();
+      hasAdoptedChange = false;
       lastBroadcast = 0;
       uninformedObservers.clear();
       heartbeatTimesNs.clear();
       Arrays.fill(acknowledgedSequences, 0);
       Arrays.fill(acknowledgedInstances, 0);
     }
+  }
+
+  private void enterConfiguration() {
+    configuration = cluster.history().ofBallot(ballot);
+    observers =
+        configuration.members().stream()
+            .filter(member -> member.isLearner() && !member.isAcceptor() && member.id() != nodeId)
+            .map(Member::id)
+            .toList();
+    final int ownVote = node.memberOf(configuration).isAcceptor() ? 1 : 0;
+    leaseQuorum =
+        configuration.quorums().acceptors() - configuration.quorums().phase1() + 1 - ownVote;
+    final LeaseTerms lease = configuration.terms().lease();
+    leaseNs = lease.durationNs() * (100 - lease.driftPercent()) / (100 + lease.driftPercent());
+  }
+
+  private boolean isSealedAnywhere() {
+    return configuration.number() < cluster.configuration().number()
+        && cluster.nodes().stream().anyMatch(each -> each.sealedNumber() > configuration.number());
   }
 
   private int slot(final long instance) {

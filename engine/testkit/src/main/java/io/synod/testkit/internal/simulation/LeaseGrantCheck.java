@@ -13,15 +13,14 @@ final class LeaseGrantCheck {
   /** A node's grant to the leader whose heartbeat it last acknowledged. */
   private record Grant(long incarnation, long ballot, long sequence, long sinceNs) {}
 
-  private final long durationNs;
   private final SimulatedCluster cluster;
   private final Map<Integer, Grant> owed = new HashMap<>();
 
   /** The highest ballot for which each node has received a resignation. */
   private final Map<Integer, Long> resigned = new HashMap<>();
 
-  LeaseGrantCheck(final long durationNs, final SimulatedCluster cluster) {
-    this.durationNs = durationNs;
+  LeaseGrantCheck(final SimulatedCluster cluster) {
+
     this.cluster = cluster;
   }
 
@@ -36,7 +35,7 @@ final class LeaseGrantCheck {
             && to.incarnation == node.incarnation()
             && to.ballot == ballot
             && to.sequence >= sequence;
-    if (durationNs > 0 && sequence > 0 && !isKnown) {
+    if (durationNs(ballot) > 0 && sequence > 0 && !isKnown) {
       owed.put(node.id(), new Grant(node.incarnation(), ballot, sequence, clockNs(node)));
     }
   }
@@ -51,20 +50,26 @@ final class LeaseGrantCheck {
 
   /**
    * Returns true if a node may promise a ballot or campaign in it. A ballot below the leader's is
-   * allowed, because no value can be chosen in it. A grant survives a restart of the node.
+   * allowed, because no value can be chosen in it. A grant survives a restart of the node, but not
+   * its configuration.
    */
   boolean allows(final SimulatedNode node, final long ballot) {
     final Grant to = owed.get(node.id());
     return to == null
         || ballot <= to.ballot
+        || Ballot.configuration(ballot) > Ballot.configuration(to.ballot)
         || to.ballot <= resigned.getOrDefault(node.id(), Ballot.NONE)
-        || clockNs(node) - to.sinceNs >= durationNs;
+        || clockNs(node) - to.sinceNs >= durationNs(to.ballot);
   }
 
   /** Returns the ballot of the node's last grant, or {@link Ballot#NONE} if it has made none. */
   long owed(final SimulatedNode node) {
     final Grant to = owed.get(node.id());
     return to == null ? Ballot.NONE : to.ballot;
+  }
+
+  private long durationNs(final long ballot) {
+    return cluster.history().ofBallot(ballot).terms().lease().durationNs();
   }
 
   private long clockNs(final SimulatedNode node) {

@@ -1,6 +1,7 @@
 package io.synod.testkit.internal.simulation;
 
 import io.synod.paxos.internal.Ballot;
+import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.PeerHandler;
 import io.synod.paxos.internal.VoteRanges;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +20,10 @@ public sealed interface Message {
   static String valueText(final byte[] value) {
     if (value.length == 0) {
       return "no-op";
+    }
+    final Configuration change = ConfigurationHistory.parse(value);
+    if (change != null) {
+      return "configuration " + change.number();
     }
     for (final byte each : value) {
       if (each < ' ' || each > '~') {
@@ -347,6 +352,23 @@ public sealed interface Message {
 
   /** Answers a {@link MemberProbe}. The fields that no checker reads are omitted. */
   record MemberReport(long nonce, int configuration, long storedThrough) implements Message {}
+
+  /** See {@link io.synod.paxos.internal.PeerSender#configuration}. */
+  record LatestConfiguration(Configuration configuration) implements Message {
+    @Override
+    public void deliver(final int from, final long incarnation, final PeerHandler handler) {
+      handler.onConfiguration(from, configuration);
+    }
+
+    @Override
+    public String toString() {
+      return "LatestConfiguration("
+          + configuration.number()
+          + ", I="
+          + configuration.instance()
+          + ")";
+    }
+  }
 
   /** Tells a peer the application's name. */
   record Hello() implements Message {

@@ -25,6 +25,7 @@ import io.synod.codec.internal.peer.ResignDecoder;
 import io.synod.codec.internal.peer.SnapshotChunkDecoder;
 import io.synod.codec.internal.peer.StateHashDecoder;
 import io.synod.codec.internal.peer.VotedValueDecoder;
+import io.synod.paxos.internal.ConfigurationCodec;
 import io.synod.paxos.internal.VoteRanges;
 import io.synod.server.internal.wire.MessageKind;
 import io.synod.server.internal.wire.PeerOutput;
@@ -168,6 +169,8 @@ public abstract class MessageOutput implements PeerOutput {
         yield new Message.MemberReport(m.nonce(), m.configuration(), m.storedThrough());
       }
       case HELLO -> new Message.Hello();
+      case LATEST_CONFIGURATION ->
+          new Message.LatestConfiguration(ConfigurationCodec.decode(value));
       case CLOCK_PROBE -> {
         final var m = new ClockProbeDecoder().wrapAndApplyHeader(buffer, offset, header);
         yield new Message.ClockProbe(m.reply() == Flag.YES, m.originNs(), m.wallNs());

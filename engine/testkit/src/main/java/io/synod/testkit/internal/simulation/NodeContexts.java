@@ -29,6 +29,11 @@ final class NodeContexts {
     principals = new Principals(plan);
   }
 
+  /** Returns the address of the n-th port range, from 0. */
+  static String address(final int range) {
+    return HOST + ":" + (FIRST_PORT + range * PORTS);
+  }
+
   NodeConfig of(final int node) {
     return contexts.computeIfAbsent(node, this::create);
   }

@@ -56,6 +56,7 @@ final class PeerEndpoint extends MessageOutput
   private static final int MAX_STRAY_DISTANCE = 100;
 
   private final SimulatedNetwork network;
+  private final SimulatedNode node;
   private final WireConfig config;
   private final long incarnation;
   private final MessageSigner signer;
@@ -69,25 +70,29 @@ final class PeerEndpoint extends MessageOutput
   private Observer[] observers = {};
   private DropReason dropReason;
   private boolean hasUnflushed;
+  private boolean isPolling;
+  private List<Member> connected;
 
   /**
    * Creates an endpoint.
    *
+   * @param epoch the first part of the signature numbers, which must exceed that of earlier starts.
    * @param keys null if messages are not signed.
    */
   PeerEndpoint(
       final SimulatedNetwork network,
-      final Configuration configuration,
-      final int nodeId,
-      final long incarnation,
+      final SimulatedNode node,
+      final long epoch,
       final MessageKeys keys) {
     super(keys == null ? 0 : MessageSigner.LENGTH);
     this.network = network;
-    this.incarnation = incarnation;
+    this.node = node;
+    incarnation = node.incarnation();
+    connected = node.origin().members();
     config =
         new WireConfig(
-            CLUSTER_ID, configuration, nodeId, Durability.REPLICATED, MAX_VALUE_BYTES, keys);
-    signer = keys == null ? null : new MessageSigner(keys, CLUSTER_ID, incarnation << Integer.SIZE);
+            CLUSTER_ID, node.origin(), node.id(), Durability.REPLICATED, MAX_VALUE_BYTES, keys);
+    signer = keys == null ? null : new MessageSigner(keys, CLUSTER_ID, epoch << Integer.SIZE);
   }
 
   WireConfig config() {
@@ -178,15 +183,33 @@ final class PeerEndpoint extends MessageOutput
   @Override
   public int poll(final PeerDecoder decoder) {
     int count = 0;
+    isPolling = true;
     while (!inbox.isEmpty()) {
-      receive(inbox.remove(), decoder);
+      final SimulatedNetwork.Envelope envelope = inbox.remove();
+      final int index = Configuration.indexOf(connected, envelope.from());
+      if (index >= 0) {
+        receive(envelope, connected.get(index).slot(), decoder);
+      }
       count++;
     }
+    isPolling = false;
     return count;
   }
 
   @Override
-  public void connect(final List<Member> peers) { // TODO(sim)
+  public void connect(final List<Member> peers) {
+    if (isPolling
+        || peers.stream().map(Member::slot).distinct().count() < peers.size()
+        || Configuration.indexOf(peers, nodeId()) >= 0) {
+      throw new SimulationFailure(
+          "the network is connected wrongly: node=" + nodeId() + " " + peers);
+    }
+    connected = peers;
+  }
+
+  @Override
+  public List<Member> peers() {
+    return connected;
   }
 
   @Override
@@ -212,7 +235,7 @@ final class PeerEndpoint extends MessageOutput
 
   @Override
   public boolean isConnected(final int nodeId) {
-    return network.isUp(nodeId);
+    return Configuration.indexOf(connected, nodeId) >= 0 && network.isUp(nodeId);
   }
 
   @Override
@@ -225,9 +248,13 @@ final class PeerEndpoint extends MessageOutput
   }
 
   /** The decoder's buffer ends with the message, so that a read beyond it fails. */
-  private void receive(final SimulatedNetwork.Envelope envelope, final PeerDecoder decoder) {
+  private void receive(
+      final SimulatedNetwork.Envelope envelope, final int slot, final PeerDecoder decoder) {
     arrived.wrap(envelope.bytes());
-    final String flaw = isReplay(envelope) ? "a replay" : envelope.flaw();
+    final String flaw =
+        !isPeer(envelope.from())
+            ? "from a former peer"
+            : isReplay(envelope) ? "a replay" : envelope.flaw();
     if (flaw == null) {
       network.onArrived(envelope);
       for (final Observer observer : observers) {
@@ -235,8 +262,7 @@ final class PeerEndpoint extends MessageOutput
       }
     }
     dropReason = null;
-    final int senderIndex = config.configuration().indexOf(envelope.from());
-    decoder.receive(senderIndex, envelope.stream(), arrived, 0, envelope.bytes().length);
+    decoder.receive(slot, envelope.stream(), arrived, 0, envelope.bytes().length);
     if ((dropReason == null) == (flaw != null)) {
       throw new SimulationFailure(
           (dropReason == null
@@ -254,6 +280,12 @@ final class PeerEndpoint extends MessageOutput
         observer.afterReceive(envelope.from(), envelope.message());
       }
     }
+  }
+
+  /** The links follow a new configuration only after the poll in which the node has learned it. */
+  private boolean isPeer(final int id) {
+    final Configuration latest = node.replica().latestConfiguration();
+    return latest.indexOf(id) >= 0 || Configuration.indexOf(latest.removed(), id) >= 0;
   }
 
   /** Whether a signed message is not newer than every earlier valid message of its stream. */

@@ -1,5 +1,6 @@
 package io.synod.testkit.internal.simulation;
 
+import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.VoteRanges;
 import io.synod.testkit.internal.simulation.SafetyChecker.Chosen;
 import io.synod.testkit.internal.simulation.SafetyChecker.Votes;
@@ -11,20 +12,18 @@ import java.util.Map;
  * promises are checked, because their sender's state cannot have changed since it built them.
  */
 final class PromiseCheck {
-  private final int phase2;
+
   private final Map<Long, Map<Long, Votes>> votes;
   private final Map<Long, Chosen> chosen;
 
   /**
    * Creates a check.
    *
-   * @param phase2 the size of a phase 2 quorum.
    * @param votes all votes ever cast, by instance and ballot.
    * @param chosen the chosen values by instance.
    */
-  PromiseCheck(
-      final int phase2, final Map<Long, Map<Long, Votes>> votes, final Map<Long, Chosen> chosen) {
-    this.phase2 = phase2;
+  PromiseCheck(final Map<Long, Map<Long, Votes>> votes, final Map<Long, Chosen> chosen) {
+
     this.votes = votes;
     this.chosen = chosen;
   }
@@ -51,9 +50,10 @@ final class PromiseCheck {
       }
       for (final Map.Entry<Long, Votes> cast : votes.getOrDefault(instance, Map.of()).entrySet()) {
         final Votes of = cast.getValue();
-        final boolean counts = (of.lost & bit) == 0 || Long.bitCount(of.voters) >= phase2;
+        final boolean counts = (of.lost & bit) == 0 || of.isQuorum();
         if ((of.voters & bit) != 0
             && counts
+            && Ballot.configuration(cast.getKey()) == Ballot.configuration(promise.ballot())
             && cast.getKey() < promise.ballot()
             && cast.getKey() > shown) {
           return instance;

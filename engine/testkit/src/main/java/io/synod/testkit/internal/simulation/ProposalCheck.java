@@ -1,7 +1,6 @@
 package io.synod.testkit.internal.simulation;
 
 import io.synod.paxos.internal.Ballot;
-import io.synod.paxos.internal.Configuration;
 import io.synod.testkit.internal.simulation.SafetyChecker.Chosen;
 import io.synod.testkit.internal.simulation.SafetyChecker.Votes;
 import java.util.Arrays;
@@ -9,14 +8,13 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * Checks that a leader proposes only values that the votes of its promisers allow. This is
  * invariant P2c of Paxos Made Simple.
  */
 final class ProposalCheck {
-  private final Configuration configuration;
+  private final SimulatedCluster cluster;
   private final Map<Long, Long> promisers;
   private final Map<Long, Map<Long, Votes>> votes;
   private final Map<Long, Map<Long, byte[]>> proposed;
@@ -33,13 +31,13 @@ final class ProposalCheck {
    * @param chosen the chosen values by instance.
    */
   ProposalCheck(
-      final Configuration configuration,
+      final SimulatedCluster cluster,
       final Map<Long, Long> promisers,
       final Map<Long, Map<Long, Votes>> votes,
       final Map<Long, Map<Long, byte[]>> proposed,
       final Map<Long, Map<Long, byte[]>> recorded,
       final Map<Long, Chosen> chosen) {
-    this.configuration = configuration;
+    this.cluster = cluster;
     this.promisers = promisers;
     this.votes = votes;
     this.proposed = proposed;
@@ -59,7 +57,9 @@ final class ProposalCheck {
   boolean allows(final Message.Accept accept) {
     final long promised = promisers.getOrDefault(accept.ballot(), 0L);
     final Map<Long, Votes> cast = votes.getOrDefault(accept.instance(), Map.of());
-    if (quorumBelow(promised, cast, accept.ballot(), Ballot.NONE)) {
+    // The votes of earlier configurations do not count.
+    final long floor = Ballot.floor(Ballot.configuration(accept.ballot()));
+    if (quorumBelow(promised, cast, accept.ballot(), floor)) {
       return true;
     }
     // A value with a vote was proposed, even if the proposal never left the proposer's node.
@@ -67,16 +67,43 @@ final class ProposalCheck {
     cast.forEach((ballot, of) -> earlier.put(ballot, of.value()));
     earlier.putAll(recorded.getOrDefault(accept.instance(), Map.of()));
     for (final Map.Entry<Long, byte[]> entry : earlier.entrySet()) {
-      if (entry.getKey() < accept.ballot()
+      if (entry.getKey() > floor
+          && entry.getKey() < accept.ballot()
           && Arrays.equals(entry.getValue(), accept.value())
           && quorumBelow(promised, cast, accept.ballot(), entry.getKey())) {
         return true;
       }
     }
+    if (accept.value().length == 0 && isVoidChange(earlier, promised, cast, accept)) {
+      return true;
+    }
     final Chosen decided = chosen.get(accept.instance());
     return decided != null
         && decided.ballot() < accept.ballot()
         && Arrays.equals(decided.value(), accept.value());
+  }
+
+  /**
+   * Returns true if the promises ask for a change, but a ballot between the change's and this one
+   * has gone past the instance. That ballot's leader has found that the change was not chosen.
+   */
+  private boolean isVoidChange(
+      final Map<Long, byte[]> earlier,
+      final long promised,
+      final Map<Long, Votes> cast,
+      final Message.Accept accept) {
+    final long passed =
+        votes.entrySet().stream()
+            .filter(later -> later.getKey() > accept.instance())
+            .flatMap(later -> later.getValue().keySet().stream())
+            .filter(ballot -> ballot < accept.ballot())
+            .reduce(Ballot.NONE, Math::max);
+    return earlier.entrySet().stream()
+        .anyMatch(
+            change ->
+                change.getKey() < passed
+                    && ConfigurationHistory.parse(change.getValue()) != null
+                    && quorumBelow(promised, cast, accept.ballot(), change.getKey()));
   }
 
   /** Describes the proposal, its promisers and the earlier votes. */
@@ -99,9 +126,8 @@ final class ProposalCheck {
   }
 
   private String nodes(final long bits) {
-    return IntStream.range(0, configuration.members().size())
-        .filter(index -> (bits & 1L << index) != 0)
-        .mapToObj(index -> "node " + configuration.members().get(index).id())
+    return cluster.nodesOf(bits).stream()
+        .map(node -> "node " + node.id())
         .collect(Collectors.joining(", "));
   }
 
@@ -117,6 +143,6 @@ final class ProposalCheck {
         without &= ~entry.getValue().held();
       }
     }
-    return Long.bitCount(without) >= configuration.quorums().phase1();
+    return Long.bitCount(without) >= cluster.history().ofBallot(ballot).quorums().phase1();
   }
 }

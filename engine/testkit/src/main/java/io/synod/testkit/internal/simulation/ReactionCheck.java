@@ -1,6 +1,7 @@
 package io.synod.testkit.internal.simulation;
 
 import io.synod.paxos.internal.Ballot;
+import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Replica;
 import io.synod.testkit.SimulationFailure;
 
@@ -11,8 +12,7 @@ import io.synod.testkit.SimulationFailure;
 final class ReactionCheck implements PeerEndpoint.Observer {
   private final SimulatedNode node;
   private final Replica replica;
-  private final boolean isAcceptor;
-  private final long leaseNs;
+
   private long startedNs;
   private long lastCycleNs;
   private long highestBallotSeen;
@@ -20,15 +20,14 @@ final class ReactionCheck implements PeerEndpoint.Observer {
   private long followedBallot;
 
   // The state before the current message, and what the node has done since.
+  private Configuration configuration;
   private long ballotBefore;
   private boolean mustRefusePreVote;
   private boolean hasRejected;
 
-  ReactionCheck(final SimulatedNode node, final Replica replica, final SimulationPlan plan) {
+  ReactionCheck(final SimulatedNode node, final Replica replica) {
     this.node = node;
     this.replica = replica;
-    isAcceptor = plan.configuration().member(node.id()).isAcceptor();
-    leaseNs = plan.lease().durationNs();
   }
 
   void onStarted(final long nowNs) {
@@ -62,6 +61,7 @@ final class ReactionCheck implements PeerEndpoint.Observer {
 
   @Override
   public void beforeReceive(final Message message) {
+    configuration = replica.configuration();
     ballotBefore = replica.ballot();
     mustRefusePreVote =
         replica.leaderId() != Replica.NO_LEADER
@@ -72,7 +72,9 @@ final class ReactionCheck implements PeerEndpoint.Observer {
 
   @Override
   public void afterReceive(final int from, final Message message) {
-    if (message instanceof Message.Accept accept) {
+    if (replica.configuration().number() != configuration.number()) {
+      onEntered(message);
+    } else if (message instanceof Message.Accept accept) {
       onLeaderMessage(from, accept.ballot(), message);
     } else if (message instanceof Message.Heartbeat heartbeat) {
       onLeaderMessage(from, heartbeat.ballot(), message);
@@ -82,7 +84,8 @@ final class ReactionCheck implements PeerEndpoint.Observer {
       final boolean isSuperseded =
           reject.ballot() == ballotBefore && reject.promised() > ballotBefore;
       onBallotSeen(reject.promised(), isSuperseded, message);
-    } else if (message instanceof Message.Prepare prepare && isAcceptor) {
+    } else if (message instanceof Message.Prepare prepare
+        && node.memberOf(configuration).isAcceptor()) {
       onBallotSeen(prepare.ballot(), replica.ballot() > ballotBefore, message);
     } else if (message instanceof Message.Resign resign
         && resign.ballot() == followedBallot
@@ -91,7 +94,22 @@ final class ReactionCheck implements PeerEndpoint.Observer {
     }
   }
 
+  /** The successor that a resigning leader names must not wait for a timeout after a change. */
+  private void onEntered(final Message message) {
+    require(!replica.isLeader(), "still leads after entering another configuration", message);
+    if (message instanceof Message.Resign resign && resign.successor() == node.id()) {
+      require(
+          replica.isRecoveringLeader() || !node.mayCampaign() || Ballot.round(replica.ballot()) > 0,
+          "the successor did not campaign at once after a change",
+          message);
+    }
+  }
+
   private void onLeaderMessage(final int from, final long ballot, final Message message) {
+    if (Ballot.configuration(ballot) != configuration.number()) {
+
+      return;
+    }
     onBallotSeen(ballot, ballot > ballotBefore, message);
     if (ballot < ballotBefore) {
       require(hasRejected, "did not reject a superseded leader", message);
@@ -104,7 +122,9 @@ final class ReactionCheck implements PeerEndpoint.Observer {
   }
 
   private void onBallotSeen(final long ballot, final boolean isSuperseded, final Message message) {
-    highestBallotSeen = Math.max(highestBallotSeen, ballot);
+    if (Ballot.configuration(ballot) == configuration.number()) {
+      highestBallotSeen = Math.max(highestBallotSeen, ballot);
+    }
     require(
         !isSuperseded || !(replica.isLeader() || replica.isRecoveringLeader()),
         "did not step down for a higher ballot",
@@ -115,7 +135,8 @@ final class ReactionCheck implements PeerEndpoint.Observer {
     require(replica.leaderId() == Replica.NO_LEADER, "follows a leader that resigned", resign);
     // A grant from before the last restart may belong to another leader, so it stays in force.
     require(
-        !replica.isLeaseGranted() || lastCycleNs - startedNs < leaseNs,
+        !replica.isLeaseGranted()
+            || lastCycleNs - startedNs < configuration.terms().lease().durationNs(),
         "keeps its lease grant for a leader that resigned",
         resign);
     if (resign.successor() == node.id()) {

@@ -20,24 +20,25 @@ final class ResponseLedger {
 
   /** The instance through which each member has acknowledged votes in one ballot. */
   private static final class Votes {
+    private final Configuration configuration;
     private final long[] acceptedThrough;
     private final long[] incarnation;
     private long countedThrough;
 
-    Votes(final int members) {
+    Votes(final Configuration configuration) {
+      this.configuration = configuration;
+      final int members = configuration.members().size();
       acceptedThrough = new long[members];
       incarnation = new long[members];
     }
   }
 
-  private final Configuration configuration;
-  private final Quorums quorums;
+  private final ConfigurationHistory history;
   private final Map<Answer, BitSet> pages = new HashMap<>();
   private final Map<Long, Votes> votes = new HashMap<>();
 
-  ResponseLedger(final Configuration configuration) {
-    this.configuration = configuration;
-    quorums = configuration.quorums();
+  ResponseLedger(final ConfigurationHistory history) {
+    this.history = history;
   }
 
   /** Records a page of a promise, and returns true if all pages of that response have arrived. */
@@ -56,7 +57,7 @@ final class ResponseLedger {
    */
   void onAccepted(final int from, final long incarnation, final Message.Accepted accepted) {
     final Votes of = votes(accepted.ballot());
-    final int index = configuration.indexOf(from);
+    final int index = of.configuration.indexOf(from);
     if (incarnation > of.incarnation[index]) {
       of.incarnation[index] = incarnation;
       of.acceptedThrough[index] = accepted.acceptedThrough();
@@ -77,10 +78,11 @@ final class ResponseLedger {
   }
 
   private long quorumThrough(final int leader, final Votes of) {
+    final Quorums quorums = of.configuration.quorums();
     final long[] through = new long[quorums.acceptors()];
     int count = 0;
     for (int i = 0; i < of.acceptedThrough.length; i++) {
-      final Member member = configuration.members().get(i);
+      final Member member = of.configuration.members().get(i);
       if (member.isAcceptor()) {
         through[count++] = member.id() == leader ? Long.MAX_VALUE : of.acceptedThrough[i];
       }
@@ -90,6 +92,6 @@ final class ResponseLedger {
   }
 
   private Votes votes(final long ballot) {
-    return votes.computeIfAbsent(ballot, each -> new Votes(configuration.members().size()));
+    return votes.computeIfAbsent(ballot, each -> new Votes(history.ofBallot(ballot)));
   }
 }

@@ -2,7 +2,6 @@ package io.synod.testkit.internal.simulation;
 
 import static java.util.stream.Collectors.joining;
 
-import io.synod.paxos.internal.Member;
 import io.synod.testkit.SimulationFailure;
 import io.synod.testkit.internal.history.Operation;
 import java.util.ArrayDeque;
@@ -146,8 +145,8 @@ public final class RunTrace {
     }
     return Stream.concat(
             clients.stream().map(RunTrace::client),
-            run.plan().configuration().members().stream()
-                .map(Member::id)
+            run.cluster().nodes().stream()
+                .map(SimulatedNode::id)
                 .filter(nodes::contains)
                 .map(RunTrace::node))
         .toList();

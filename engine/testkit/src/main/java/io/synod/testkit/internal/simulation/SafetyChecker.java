@@ -2,7 +2,6 @@ package io.synod.testkit.internal.simulation;
 
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.Configuration;
-import io.synod.paxos.internal.Quorums;
 import io.synod.testkit.SimulationFailure;
 import io.synod.testkit.internal.simulation.SimulatedNetwork.Fate;
 import java.util.Arrays;
@@ -21,6 +20,7 @@ final class SafetyChecker {
   /** The votes of one instance in one ballot that became durable. */
   static final class Votes {
     private final byte[] value;
+    private final int phase2;
 
     /** The bit set of all nodes that ever voted. A value that they chose stays chosen. */
     long voters;
@@ -28,8 +28,14 @@ final class SafetyChecker {
     /** The voters that have since lost the vote in a host crash. */
     long lost;
 
-    Votes(final byte[] value) {
+    Votes(final byte[] value, final int phase2) {
       this.value = value;
+      this.phase2 = phase2;
+    }
+
+    /** Returns true if the voters are a phase 2 quorum of the ballot's configuration. */
+    boolean isQuorum() {
+      return Long.bitCount(voters) >= phase2;
     }
 
     byte[] value() {
@@ -57,8 +63,8 @@ final class SafetyChecker {
   /** The value of an instance, and the lowest ballot in which a quorum voted for it. */
   record Chosen(long ballot, byte[] value) {}
 
-  private final Configuration configuration;
-  private final Quorums quorums;
+  private final ConfigurationHistory history;
+  private final ConfigurationCheck changes;
   private final SimulationPlan plan;
   private final SimulatedCluster cluster;
   private final Map<Integer, Seen> seen = new HashMap<>();
@@ -89,17 +95,18 @@ final class SafetyChecker {
   SafetyChecker(final SimulationPlan plan, final SimulatedCluster cluster) {
     this.plan = plan;
     this.cluster = cluster;
-    configuration = plan.configuration();
-    quorums = configuration.quorums();
-    answers = new ResponseLedger(configuration);
-    promises = new PromiseCheck(quorums.phase2(), votes, chosen);
-    proposals = new ProposalCheck(configuration, promisers, votes, proposed, recorded, chosen);
-    voteRecovery = new VoteRecoveryCheck(quorums.phase2(), votes, chosen, bases);
-    leaseGrant = new LeaseGrantCheck(plan.lease().durationNs(), cluster);
-    for (final SimulatedNode node : cluster.nodes()) {
-      seen.put(node.id(), new Seen());
-      node.disk().observer(new Disk(node));
-    }
+    history = cluster.history();
+    changes = new ConfigurationCheck(history);
+    answers = new ResponseLedger(history);
+    promises = new PromiseCheck(votes, chosen);
+    proposals = new ProposalCheck(cluster, promisers, votes, proposed, recorded, chosen);
+    voteRecovery = new VoteRecoveryCheck(votes, chosen, bases);
+    leaseGrant = new LeaseGrantCheck(cluster);
+    cluster.forEachNode(
+        node -> {
+          seen.put(node.id(), new Seen());
+          node.disk().observer(new Disk(node));
+        });
     cluster.network().observer(this::onSent);
     cluster.network().arrivals(this::onArrived);
     cluster.onApplied(this::onApplied);
@@ -117,6 +124,14 @@ final class SafetyChecker {
 
   long highestChosen() {
     return highestChosen;
+  }
+
+  SimulatedCluster cluster() {
+    return cluster;
+  }
+
+  ConfigurationCheck changes() {
+    return changes;
   }
 
   ExecutionCheck executions() {
@@ -142,19 +157,25 @@ final class SafetyChecker {
         final long instance,
         final long ballot,
         final byte[] value) {
-      SafetyChecker.this.onDurable(node.id(), kind, instance, ballot, value);
+      SafetyChecker.this.onDurable(node, kind, instance, ballot, value);
     }
 
     @Override
     public void onVoteLost(final long instance, final long ballot) {
-      if (configuration.member(node.id()).isAcceptor()) {
-        votes.get(instance).get(ballot).lost |= 1L << configuration.indexOf(node.id());
+      if (isAcceptor(node, ballot)) {
+        votes.get(instance).get(ballot).lost |= node.bit();
       }
     }
 
     @Override
+    public void onSealed(final Configuration configuration) {
+      changes.onSealed(node, configuration);
+      node.onSealed(configuration);
+    }
+
+    @Override
     public void onVotesRecovered() {
-      final long lacking = voteRecovery.lacking(1L << configuration.indexOf(node.id()), node);
+      final long lacking = voteRecovery.lacking(node);
       require(
           lacking == 0,
           () ->
@@ -162,10 +183,9 @@ final class SafetyChecker {
                   + node.id()
                   + " instance="
                   + lacking);
-      final long volatileInstance =
-          voteRecovery.firstNotDurable(1L << configuration.indexOf(node.id()), node);
+      final long volatileInstance = voteRecovery.firstNotDurable(node);
       require(
-          volatileInstance == 0 || !configuration.member(node.id()).isAcceptor(),
+          volatileInstance == 0,
           () ->
               "resumed voting before its recovered votes were durable: node="
                   + node.id()
@@ -174,12 +194,17 @@ final class SafetyChecker {
     }
   }
 
+  private boolean isAcceptor(final SimulatedNode node, final long ballot) {
+    return node.memberOf(history.ofBallot(ballot)).isAcceptor();
+  }
+
   private void onDurable(
-      final int node,
+      final SimulatedNode voter,
       final SimulatedStore.Kind kind,
       final long instance,
       final long ballot,
       final byte[] value) {
+    final int node = voter.id();
     final Seen mine = seen.get(node);
     if (kind == SimulatedStore.Kind.PROMISE || kind == SimulatedStore.Kind.VOTE) {
       require(
@@ -195,26 +220,28 @@ final class SafetyChecker {
       mine.durablePromise = ballot;
     }
     if (kind == SimulatedStore.Kind.LEARNED) {
-      voteRecovery.onLearned(node, instance);
+      voteRecovery.onLearned(voter, instance);
     }
     if (kind != SimulatedStore.Kind.VOTE) {
       return;
     }
-    if (!configuration.member(node).isAcceptor()) {
+    changes.onProposed(instance, ballot, value);
+    if (!isAcceptor(voter, ballot)) {
       recorded.computeIfAbsent(instance, each -> new HashMap<>()).put(ballot, value);
       return;
     }
     final Votes of =
         votes
             .computeIfAbsent(instance, each -> new HashMap<>())
-            .computeIfAbsent(ballot, each -> new Votes(value));
+            .computeIfAbsent(
+                ballot, each -> new Votes(value, history.ofBallot(ballot).quorums().phase2()));
     require(
         Arrays.equals(of.value, value),
         () -> "two values in one ballot: " + at(instance, ballot) + " node=" + node);
     highestVoted = Math.max(highestVoted, instance);
-    of.voters |= 1L << configuration.indexOf(node);
-    of.lost &= ~(1L << configuration.indexOf(node));
-    if (Long.bitCount(of.voters) >= quorums.phase2()) {
+    of.voters |= voter.bit();
+    of.lost &= ~voter.bit();
+    if (of.isQuorum()) {
       onChosen(instance, ballot, value);
     }
   }
@@ -231,6 +258,7 @@ final class SafetyChecker {
     while (chosen.containsKey(chosenPrefix + 1)) {
       chosenPrefix++;
     }
+    changes.onChosen(instance, ballot, value);
   }
 
   private void onSent(final int from, final int to, final Message message, final Fate fate) {
@@ -239,7 +267,8 @@ final class SafetyChecker {
     }
     final SimulatedNode node = cluster.node(from);
     final Seen mine = seen.get(from);
-    if (node.disk().mayHaveLostVotes() && configuration.member(from).isAcceptor()) {
+    changes.onSent(node, message);
+    if (node.disk().mayHaveLostVotes() && isAcceptor(node, Ballot.floor(node.sealedNumber()))) {
       require(
           voteRecovery.allows(message),
           () ->
@@ -290,7 +319,9 @@ final class SafetyChecker {
         && !heartbeat.incarnations().isEmpty()) {
       final SimulatedNode node = cluster.node(envelope.to());
       if (node.replica().isRecoveringVotes()
-          && heartbeat.incarnations().get(configuration.indexOf(node.id())) == node.incarnation()) {
+          && Ballot.configuration(heartbeat.ballot()) == node.sealedNumber()
+          && heartbeat.incarnations().get(history.ofBallot(heartbeat.ballot()).indexOf(node.id()))
+              == node.incarnation()) {
         voteRecovery.onNamed(node, heartbeat);
       }
     }
@@ -336,14 +367,14 @@ final class SafetyChecker {
     require(
         mine.durablePromise >= promise.ballot(),
         () -> "promised before it was durable: node=" + from + " " + promise);
-    final long skipped = promises.skipped(1L << configuration.indexOf(from), promise, highestVoted);
+    final long skipped = promises.skipped(node.bit(), promise, highestVoted);
     require(
         skipped == 0,
         () -> "a promise omits a vote: node=" + from + " instance=" + skipped + " " + promise);
   }
 
   private void promised(final int node, final long ballot) {
-    promisers.merge(ballot, 1L << configuration.indexOf(node), (one, two) -> one | two);
+    promisers.merge(ballot, cluster.node(node).bit(), (one, two) -> one | two);
   }
 
   private void onAcceptedSent(
@@ -370,8 +401,7 @@ final class SafetyChecker {
       final long checked = instance;
       final Votes of = votes.getOrDefault(instance, Map.of()).get(ballot);
       require(
-          chosen.containsKey(checked)
-              || (of != null && (of.held() & 1L << configuration.indexOf(from)) != 0),
+          chosen.containsKey(checked) || (of != null && (of.held() & node.bit()) != 0),
           () -> "voted before it was durable: " + at(checked, ballot) + " node=" + from);
     }
     mine.verifiedThrough = Math.max(mine.verifiedThrough, accepted.acceptedThrough());
@@ -388,6 +418,7 @@ final class SafetyChecker {
         first == null || Arrays.equals(first, accept.value()),
         () -> "proposed two values in one ballot: node=" + from + " " + accept);
     if (first == null) {
+      changes.onProposed(accept.instance(), ballot, accept.value());
       checkWindow(from, accept);
       require(
           proposals.allows(accept),
@@ -417,7 +448,15 @@ final class SafetyChecker {
     require(
         Ballot.nodeId(ballot) == from && mine.durablePromise >= ballot,
         () -> "leads in a ballot that is not durably its own: node=" + from + at(base, ballot));
-    if (configuration.member(from).isAcceptor()) {
+    final Configuration configuration = history.ofBallot(ballot);
+    require(
+        base > configuration.instance(),
+        () ->
+            "leads in instances of an earlier configuration: node="
+                + from
+                + " "
+                + at(base, ballot));
+    if (isAcceptor(cluster.node(from), ballot)) {
       promised(from, ballot);
     }
     final Long before = bases.putIfAbsent(ballot, base);
@@ -425,7 +464,9 @@ final class SafetyChecker {
         before == null || before == base,
         () -> "one ballot has two first instances: node=" + from + " " + at(base, ballot));
     require(
-        before != null || Long.bitCount(promisers.getOrDefault(ballot, 0L)) >= quorums.phase1(),
+        before != null
+            || Long.bitCount(promisers.getOrDefault(ballot, 0L))
+                >= configuration.quorums().phase1(),
         () -> "leads without the promises of a quorum: node=" + from + " " + at(base, ballot));
   }
 

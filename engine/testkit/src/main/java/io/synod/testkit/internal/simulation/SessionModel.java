@@ -108,7 +108,7 @@ final class SessionModel {
    */
   List<Due> next(final long instance, final byte[] value) {
     final List<Due> due = new ArrayList<>();
-    if (value.length == 0) {
+    if (value.length == 0 || ConfigurationHistory.parse(value) != null) {
       return due;
     }
     buffer.wrap(value);

@@ -4,8 +4,10 @@ import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.Replica;
 import io.synod.paxos.internal.ReplicaSettings;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -39,6 +41,16 @@ public final class SimulatedCluster {
   private final SeededRandom random;
   private final SimulatedNetwork network;
   private final Map<Integer, SimulatedNode> nodes = new LinkedHashMap<>();
+  private final ConfigurationHistory history;
+  private final SimulatedDisk.Factory disks;
+
+  /** The nodes in the order of their creation, including those whose disks were replaced. */
+  private final List<SimulatedNode> created = new ArrayList<>();
+
+  /** A copy of {@link #nodes}, so that a node can be added while a caller iterates. */
+  private List<SimulatedNode> listed = List.of();
+
+  private Consumer<SimulatedNode> onCreated = node -> {};
   private final long tickNs;
   private long nowNs;
   private long nextTickNs;
@@ -76,22 +88,94 @@ public final class SimulatedCluster {
       final IntFunction<ReplicaSettings> settings,
       final SimulatedDisk.Factory disks,
       final long seed) {
-    processes = (node, seeded) -> new CoreProcess(node, settings.apply(node.id()), seeded);
+    final ReplicaSettings first = settings.apply(configuration.members().get(0).id());
+    processes =
+        (node, seeded) ->
+            new CoreProcess(
+                node,
+                configuration.indexOf(node.id()) < 0
+                    ? node.settingsLike(first)
+                    : settings.apply(node.id()),
+                seeded);
+    this.disks = disks;
+    history = new ConfigurationHistory(configuration);
     random = new SeededRandom(seed);
-    network =
-        new SimulatedNetwork(configuration, this::nowNs, id -> node(id).isUp(), random.split());
-    for (final Member member : configuration.members()) {
-      nodes.put(
-          member.id(),
-          new SimulatedNode(
-              member.id(),
-              configuration,
-              disks.create(member.id()),
-              (node, instance, ballot, value) -> applied.onApplied(node, instance, ballot, value),
-              this::nowNs,
-              random));
+    network = new SimulatedNetwork(this::nowNs, this::node, random.split());
+    configuration.members().forEach(member -> create(member.id(), null));
+    tickNs = first.retryIntervalNs() / 2;
+  }
+
+  /**
+   * Adds a node with a blank disk. It is down.
+   *
+   * @param joined a chosen configuration that has the node as a member. If the cluster already has
+   *     a node with this id, that node must be down, and its disk is wiped.
+   */
+  public SimulatedNode join(final int id, final Configuration joined) {
+    final SimulatedNode wiped = nodes.get(id);
+    if (wiped == null) {
+      return create(id, joined);
     }
-    tickNs = settings.apply(configuration.members().get(0).id()).retryIntervalNs() / 2;
+    notes.accept("the disk of node " + id + " is wiped");
+    forgetRestart(id);
+    network.forget(id);
+    wiped.disk().close();
+    final SimulatedNode node = create(id, joined);
+    node.succeed(wiped);
+    return node;
+  }
+
+  /** Passes every node to a listener: the existing ones now, and later ones when they are added. */
+  void forEachNode(final Consumer<SimulatedNode> listener) {
+    listed.forEach(listener);
+    onCreated = onCreated.andThen(listener);
+  }
+
+  ConfigurationHistory history() {
+    return history;
+  }
+
+  /** Returns the latest chosen configuration, which no node may know yet. */
+  Configuration configuration() {
+    return history.latest();
+  }
+
+  /** Returns the roles that the latest configuration gives to a node with its current disk. */
+  Member member(final int id) {
+    return node(id).memberOf(configuration());
+  }
+
+  /** Returns the nodes of the latest configuration, in its order. */
+  List<SimulatedNode> members() {
+    return configuration().members().stream().map(member -> node(member.id())).toList();
+  }
+
+  /** Returns the nodes whose bits are in a set of voters. */
+  List<SimulatedNode> nodesOf(final long bits) {
+    return created.stream().filter(node -> (node.bit() & bits) != 0).toList();
+  }
+
+  /** Adds a line to the trace. */
+  void note(final String text) {
+    notes.accept(text);
+  }
+
+  private SimulatedNode create(final int id, final Configuration joined) {
+    final SimulatedNode node =
+        new SimulatedNode(
+            id,
+            created.size(),
+            history.origin(),
+            joined,
+            disks.create(id),
+            (each, instance, ballot, value) -> applied.onApplied(each, instance, ballot, value),
+            this::nowNs,
+            random);
+    created.add(node);
+    nodes.put(id, node);
+    listed = List.copyOf(nodes.values());
+    onCreated.accept(node);
+    return node;
   }
 
   public SimulatedNetwork network() {
@@ -102,9 +186,9 @@ public final class SimulatedCluster {
     return nodes.get(id);
   }
 
-  /** Returns all nodes in the order of the configuration. */
+  /** Returns all nodes in the order in which they became members, including the removed ones. */
   public Collection<SimulatedNode> nodes() {
-    return nodes.values();
+    return listed;
   }
 
   /** Returns the simulated time in nanoseconds since the cluster was created. */
@@ -126,7 +210,7 @@ public final class SimulatedCluster {
     this.clients = clients;
     network.boundary(this::boundary);
     network.halfAnswered(this::halfAnswered);
-    nodes.values().forEach(node -> node.disk().boundary(this::boundary));
+    forEachNode(node -> node.disk().boundary(this::boundary));
   }
 
   /**
@@ -187,12 +271,15 @@ public final class SimulatedCluster {
 
   /** Starts every node. */
   public void startAll() {
-    nodes.keySet().forEach(this::start);
+    listed.forEach(node -> start(node.id()));
   }
 
-  /** Starts a node, which recovers from its disk. */
+  /** Starts a node, which recovers from its disk. A node that is not in service stays down. */
   public void start(final int id) {
     final SimulatedNode node = nodes.get(id);
+    if (!node.isInService()) {
+      return;
+    }
     notes.accept("node " + id + " starts");
     guard(node, () -> node.start(processes, network));
   }
@@ -230,7 +317,7 @@ public final class SimulatedCluster {
   /** Returns the running node that leads in the highest ballot, or null if there is none. */
   public SimulatedNode leader() {
     SimulatedNode leader = null;
-    for (final SimulatedNode node : nodes.values()) {
+    for (final SimulatedNode node : listed) {
       if (node.isUp()
           && node.replica().isLeader()
           && (leader == null || node.replica().ballot() > leader.replica().ballot())) {
@@ -263,7 +350,7 @@ public final class SimulatedCluster {
     } else {
       nowNs = Math.max(nowNs, nextTickNs);
       nextTickNs = nowNs + tickNs;
-      for (final SimulatedNode node : nodes.values()) {
+      for (final SimulatedNode node : listed) {
         if (node.runs()) {
           events++;
           run(node);
@@ -319,7 +406,7 @@ public final class SimulatedCluster {
 
   /** Runs every node, and then runs until no message is in flight. */
   public void settle() {
-    nodes.values().stream().filter(SimulatedNode::runs).forEach(this::run);
+    listed.stream().filter(SimulatedNode::runs).forEach(this::run);
     while (!network.isQuiet()) {
       step();
     }

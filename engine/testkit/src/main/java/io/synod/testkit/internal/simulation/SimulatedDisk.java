@@ -1,5 +1,6 @@
 package io.synod.testkit.internal.simulation;
 
+import io.synod.paxos.internal.Configuration;
 import io.synod.server.internal.journal.LogStore;
 import io.synod.server.internal.runtime.Worker;
 import io.synod.server.internal.snapshot.SnapshotDirectory;
@@ -27,6 +28,15 @@ public interface SimulatedDisk extends LogStore, AutoCloseable {
     /** Creates an empty disk for the node with this id. */
     SimulatedDisk create(int node);
   }
+
+  /**
+   * Called once, before the first start.
+   *
+   * @param joined the configuration that a joining node has received, or null if the bootstrap
+   *     creates this disk.
+   * @param serial distinguishes this disk from all others of the run.
+   */
+  void enroll(Configuration origin, Configuration joined, int serial);
 
   /** Sets the observer that is told when each record becomes durable. */
   void observer(SimulatedStore.Observer observer);

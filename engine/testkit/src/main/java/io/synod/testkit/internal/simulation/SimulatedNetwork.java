@@ -16,9 +16,10 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
-import java.util.function.IntPredicate;
+import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The network between simulated nodes. It delivers messages after random delays and, as configured,
@@ -60,6 +61,9 @@ public final class SimulatedNetwork {
     int nodeId();
 
     long incarnation();
+
+    /** Returns the nodes to which the sender has links, with the addresses that it uses. */
+    List<Member> peers();
 
     /**
      * Returns a correctly signed copy of a message that names another cluster, configuration or
@@ -125,9 +129,9 @@ public final class SimulatedNetwork {
   private final Deque<Envelope> recent = new ArrayDeque<>();
   private final List<Envelope> resignations = new ArrayList<>();
   private final PriorityQueue<Envelope> inFlight = new PriorityQueue<>();
-  private final int[] nodeIds;
+
   private final LongSupplier clock;
-  private final IntPredicate isUp;
+  private final IntFunction<SimulatedNode> nodes;
   private final MessageCorruptor corruptor;
   private long order;
   private long minDelayNs = 50_000;
@@ -153,13 +157,10 @@ public final class SimulatedNetwork {
   private boolean ordered;
 
   SimulatedNetwork(
-      final Configuration configuration,
-      final LongSupplier clock,
-      final IntPredicate isUp,
-      final SeededRandom random) {
-    nodeIds = configuration.members().stream().mapToInt(Member::id).toArray();
+      final LongSupplier clock, final IntFunction<SimulatedNode> nodes, final SeededRandom random) {
+
     this.clock = clock;
-    this.isUp = isUp;
+    this.nodes = nodes;
     corruptor = new MessageCorruptor(random);
     this.random = random;
   }
@@ -296,12 +297,14 @@ public final class SimulatedNetwork {
       final PeerStream stream,
       final Message message,
       final byte[] bytes) {
-    if (random.chance(refusal) || refused.test(sender.nodeId(), message)) {
+    if ((to != PeerOutput.ALL && Configuration.indexOf(sender.peers(), to) < 0)
+        || random.chance(refusal)
+        || refused.test(sender.nodeId(), message)) {
       return false;
     }
-    for (final int id : nodeIds) {
-      if (to == PeerOutput.ALL ? id != sender.nodeId() : id == to) {
-        carry(sender, id, stream, message, bytes);
+    for (final Member peer : sender.peers()) {
+      if (to == PeerOutput.ALL ? peer.id() != sender.nodeId() : peer.id() == to) {
+        carry(sender, peer, stream, message, bytes);
       }
     }
     return true;
@@ -317,18 +320,31 @@ public final class SimulatedNetwork {
   }
 
   boolean isUp(final int nodeId) {
-    return isUp.test(nodeId);
+    return nodes.apply(nodeId) != null && nodes.apply(nodeId).isUp();
+  }
+
+  /** Forgets all messages for a node, because its disk is replaced, which outlasts any delay. */
+  void forget(final int to) {
+    Stream.of(memory, recent, resignations, inFlight)
+        .forEach(all -> all.removeIf(envelope -> envelope.to() == to));
+  }
+
+  private boolean isListening(final Member peer) {
+    final SimulatedNode node = nodes.apply(peer.id());
+    return node != null && node.address().equals(peer.address());
   }
 
   private void carry(
       final Sender sender,
-      final int to,
+      final Member peer,
       final PeerStream stream,
       final Message message,
       final byte[] bytes) {
+    final int to = peer.id();
     final int from = sender.nodeId();
     boundary.run();
-    final boolean lost = !filter.passes(from, to, message) || random.chance(loss);
+    final boolean lost =
+        !isListening(peer) || !filter.passes(from, to, message) || random.chance(loss);
     final boolean isCorrupted = !lost && random.chance(corruption);
     observer.onSent(
         from, to, message, lost ? Fate.LOST : isCorrupted ? Fate.CORRUPTED : Fate.ARRIVES);
@@ -340,7 +356,7 @@ public final class SimulatedNetwork {
         post(sender, to, stream, message, bytes);
       }
     }
-    if (random.chance(strays)) {
+    if (random.chance(strays) && isListening(peer)) {
       observer.onSent(from, to, message, Fate.STRAY);
       post(from, to, stream, sender.stray(to, stream, bytes, random));
     }

@@ -1,11 +1,16 @@
 package io.synod.testkit.internal.simulation;
 
 import io.synod.codec.internal.frame.MessageKeys;
+import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.Replica;
+import io.synod.paxos.internal.ReplicaSettings;
+import io.synod.paxos.internal.Role;
 import io.synod.paxos.internal.ValueView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
@@ -26,7 +31,13 @@ public final class SimulatedNode {
   }
 
   private final int id;
-  private final Configuration configuration;
+  private final int serial;
+  private final Member self;
+  private final Configuration origin;
+
+  /** The configuration that this node received when it joined, or null if it was bootstrapped. */
+  private final Configuration joined;
+
   private final SimulatedDisk disk;
   private final AppliedListener listener;
   private final LongSupplier trueClock;
@@ -40,10 +51,17 @@ public final class SimulatedNode {
   private long appliedThrough;
   private boolean up;
   private boolean paused;
+  private boolean isInService = true;
+  private String address;
+  private long diskId;
+  private long starts;
+  private int sealedNumber = 1;
 
   SimulatedNode(
       final int id,
-      final Configuration configuration,
+      final int serial,
+      final Configuration origin,
+      final Configuration joined,
       final SimulatedDisk disk,
       final AppliedListener listener,
       final LongSupplier trueClock,
@@ -51,13 +69,108 @@ public final class SimulatedNode {
     this.trueClock = trueClock;
     this.random = random;
     this.id = id;
-    this.configuration = configuration;
+    this.serial = serial;
+    this.origin = origin;
+    this.joined = joined;
+    self = (joined == null ? origin : joined).member(id);
+    address = self.address();
+    disk.enroll(origin, joined, serial);
     this.disk = disk;
     this.listener = listener;
   }
 
   public int id() {
     return id;
+  }
+
+  /** Returns this node's bit in sets of voters. A node that has a new disk has a new bit. */
+  long bit() {
+    return 1L << serial;
+  }
+
+  /** Returns the member that this node was when it was bootstrapped or joined. */
+  Member self() {
+    return self;
+  }
+
+  Configuration origin() {
+    return origin;
+  }
+
+  /** Returns the latest configuration that the node's data directory knows. */
+  Configuration stored() {
+    final Configuration first = joined == null ? origin : joined;
+    return disk.sealed() == null || disk.sealed().number() < first.number() ? first : disk.sealed();
+  }
+
+  /**
+   * Returns this node in a configuration. It neither votes nor leads unless its disk is the
+   * member's.
+   */
+  Member memberOf(final Configuration configuration) {
+    final int index = configuration.indexOf(id);
+    if (index < 0) {
+      return new Member(id, Set.of());
+    }
+    final Member member = configuration.members().get(index);
+    final boolean isOwn =
+        member.diskId() == Member.BOOTSTRAP_DISK ? joined == null : member.diskId() == diskId;
+    return isOwn ? member : member.withRoles(member.isLearner() ? Set.of(Role.LEARNER) : Set.of());
+  }
+
+  /** Returns the id of the node's disk, or 0 before the node's first start. */
+  long diskId() {
+    return diskId;
+  }
+
+  /** Returns the number of the configuration that the disk has sealed, or 1 if there is none. */
+  int sealedNumber() {
+    return sealedNumber;
+  }
+
+  void onSealed(final Configuration configuration) {
+    sealedNumber = configuration.number();
+  }
+
+  /** Returns the address at which the node listens. */
+  String address() {
+    return address;
+  }
+
+  void address(final String value) {
+    address = value;
+  }
+
+  /**
+   * Returns false if the node has yet to join or has exited after its removal. It cannot start
+   * then.
+   */
+  boolean isInService() {
+    return isInService;
+  }
+
+  void inService(final boolean value) {
+    isInService = value;
+  }
+
+  /** Continues the numbers of another node's signatures, as the wall clock does in production. */
+  void succeed(final SimulatedNode wiped) {
+    starts = wiped.starts + wiped.incarnation();
+    address = wiped.address;
+  }
+
+  /** Returns another node's settings with this node's id. */
+  ReplicaSettings settingsLike(final ReplicaSettings other) {
+    return new ReplicaSettings(
+        id,
+        self.isLearner(),
+        other.configuration(),
+        other.windowInstances(),
+        other.windowBytes(),
+        other.heartbeatIntervalNs(),
+        other.electionTimeoutNs(),
+        other.retryIntervalNs(),
+        other.applyLimit());
   }
 
   /** Returns the replica of the current incarnation. */
@@ -154,7 +267,8 @@ public final class SimulatedNode {
   /** Returns true if the node may start an election now, even if it already leads. */
   boolean mayCampaign() {
     return up
-        && configuration.member(id).isProposer()
+        && memberOf(replica.configuration()).isProposer()
+        && Ballot.configuration(replica.ballot()) == replica.configuration().number()
         && !replica.isRecoveringVotes()
         && !replica.isLeaseGranted()
         && !replica.isApplyingPaused()
@@ -169,7 +283,8 @@ public final class SimulatedNode {
     disk.opened();
     applied.clear();
     appliedThrough = 0;
-    peers = new PeerEndpoint(network, configuration, id, incarnation(), keys);
+    diskId = disk.diskId();
+    peers = new PeerEndpoint(network, this, starts + incarnation(), keys);
     process = processes.create(this, random.split());
     replica = process.replica();
     up = true;

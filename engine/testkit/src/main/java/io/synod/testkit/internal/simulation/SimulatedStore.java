@@ -40,6 +40,9 @@ public class SimulatedStore implements SimulatedDisk {
 
     /** Called when the core declares that it has recovered from any lost votes. */
     default void onVotesRecovered() {}
+
+    /** Called when the seal of a configuration has become durable. */
+    default void onSealed(final Configuration configuration) {}
   }
 
   /** The type of a record. */
@@ -85,6 +88,9 @@ public class SimulatedStore implements SimulatedDisk {
   private final MemorySnapshotDisk snapshotFiles = new MemorySnapshotDisk();
   private final List<DelayedWorker> workers = new ArrayList<>();
   private Configuration sealed;
+  private long diskId = 1;
+  private boolean isBootstrapped = true;
+  private long lastChosen;
   private SnapshotDirectory snapshots;
   private int syncRequested;
   private long promised = Ballot.NONE;
@@ -182,6 +188,7 @@ public class SimulatedStore implements SimulatedDisk {
       incarnation++;
     }
     wasOpened = true;
+    lastChosen = 0;
     workers.clear();
   }
 
@@ -366,6 +373,7 @@ public class SimulatedStore implements SimulatedDisk {
 
   @Override
   public void chosenThrough(final long instance) {
+    lastChosen = instance;
     if (instance >= chosenNoted + CHOSEN_INTERVAL) {
       chosenNoted = instance;
       append(new Entry(Kind.CHOSEN, instance, Ballot.NONE, null));
@@ -390,17 +398,30 @@ public class SimulatedStore implements SimulatedDisk {
 
   @Override
   public void seal(final Configuration configuration) {
-    sealed = configuration; // TODO(sim): sync first
+    if (lastChosen > chosenNoted) {
+      append(new Entry(Kind.CHOSEN, lastChosen, Ballot.NONE, null));
+    }
+    sync();
+    boundary.run();
+    sealed = configuration;
+    observer.onSealed(configuration);
+    boundary.run();
   }
 
   @Override
   public long diskId() {
-    return 1;
+    return diskId;
+  }
+
+  @Override
+  public void enroll(final Configuration origin, final Configuration joined, final int serial) {
+    diskId = serial + 1;
+    isBootstrapped = joined == null;
   }
 
   @Override
   public boolean isBootstrapped() {
-    return true;
+    return isBootstrapped;
   }
 
   @Override

@@ -189,17 +189,20 @@ public record SimulationPlan(
   /** Returns the settings of a node's replica. */
   public ReplicaSettings replica(final int id) {
     return new ReplicaSettings(
-            id,
-            configuration.withTerms(
-                ClusterTerms.DEFAULT.withLengths(
-                    MAX_COMMAND_LENGTH, BatchBuilder.lengthOf(MAX_COMMAND_LENGTH))),
-            window,
-            windowBytes,
-            heartbeatNs,
-            electionNs,
-            retryNs,
-            APPLY_LIMIT)
-        .withLease(lease());
+        id, origin(), window, windowBytes, heartbeatNs, electionNs, retryNs, APPLY_LIMIT);
+  }
+
+  /** Returns the first configuration with its addresses and terms. */
+  Configuration origin() {
+    final List<Member> members =
+        configuration.members().stream()
+            .map(member -> member.withAddress(NodeContexts.address(member.slot())))
+            .toList();
+    return new Configuration(1, members, configuration.quorums())
+        .withTerms(
+            ClusterTerms.DEFAULT
+                .withLengths(MAX_COMMAND_LENGTH, BatchBuilder.lengthOf(MAX_COMMAND_LENGTH))
+                .withLease(lease()));
   }
 
   /** Returns the lease terms. A third of the runs use no leases. */

@@ -136,11 +136,11 @@ public final class SimulationRun {
     this.search = search;
     principals = new Principals(plan);
     random = new SeededRandom(SeededRandom.mix(plan.seed()));
-    cluster = new SimulatedCluster(plan.configuration(), plan::replica, disks, random.nextLong());
+    cluster = new SimulatedCluster(plan.origin(), plan::replica, disks, random.nextLong());
     if (plan.gathersArrivals()) {
       cluster.gatherArrivals();
     }
-    cluster.nodes().forEach(node -> node.keys(plan.keys()));
+    cluster.forEachNode(node -> node.keys(plan.keys()));
     checker = new SafetyChecker(plan, cluster);
     clients =
         new SimulatedClients(cluster, plan, commands, queries, new Recorder(), random.split());

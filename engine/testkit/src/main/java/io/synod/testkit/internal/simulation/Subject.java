@@ -37,7 +37,7 @@ record Subject(Set<Long> instances, Set<String> ballots, Set<Command> commands) 
 
   private static final Pattern INSTANCE =
       Pattern.compile("(?<!from |through )\\b(?:instance|I)=(\\d+)");
-  private static final Pattern BALLOT = Pattern.compile("\\b(?:ballot|b)=(\\d+\\.\\d+)");
+  private static final Pattern BALLOT = Pattern.compile("\\b(?:ballot|b)=((?:\\d+:)?\\d+\\.\\d+)");
   private static final Pattern COMMAND = Pattern.compile("\\bsession=(-?\\d+) sequence=(\\d+)");
 
   /** Parses a failure message. */

@@ -1,5 +1,6 @@
 package io.synod.testkit.internal.simulation;
 
+import io.synod.paxos.internal.Ballot;
 import io.synod.testkit.internal.simulation.SafetyChecker.Chosen;
 import io.synod.testkit.internal.simulation.SafetyChecker.Votes;
 import java.util.Arrays;
@@ -14,16 +15,16 @@ import java.util.Set;
  * its lost votes helped to choose.
  */
 final class VoteRecoveryCheck {
-  private final int phase2;
+
   private final Map<Long, Map<Long, Votes>> votes;
   private final Map<Long, Chosen> chosen;
   private final Map<Long, Long> bases;
 
   /** The instances whose chosen value each node has learned durably. */
-  private final Map<Integer, Set<Long>> learned = new HashMap<>();
+  private final Map<SimulatedNode, Set<Long>> learned = new HashMap<>();
 
   /** The log that each node must hold before its current incarnation may vote again. */
-  private final Map<Integer, Goal> goals = new HashMap<>();
+  private final Map<SimulatedNode, Goal> goals = new HashMap<>();
 
   /**
    * The log of the highest ballot whose leader has acknowledged an incarnation of a recovering
@@ -34,17 +35,15 @@ final class VoteRecoveryCheck {
   /**
    * Creates a check.
    *
-   * @param phase2 the size of a phase 2 quorum.
    * @param votes all votes ever cast, by instance and ballot.
    * @param chosen the chosen values by instance.
    * @param bases the first instance of each ballot.
    */
   VoteRecoveryCheck(
-      final int phase2,
       final Map<Long, Map<Long, Votes>> votes,
       final Map<Long, Chosen> chosen,
       final Map<Long, Long> bases) {
-    this.phase2 = phase2;
+
     this.votes = votes;
     this.chosen = chosen;
     this.bases = bases;
@@ -66,17 +65,15 @@ final class VoteRecoveryCheck {
   /**
    * Returns an instance whose value the node helped to choose with a lost vote and does not hold,
    * or 0 if there is none.
-   *
-   * @param bit the node's bit in the sets of voters.
    */
-  long lacking(final long bit, final SimulatedNode node) {
+  long lacking(final SimulatedNode node) {
+    final long bit = node.bit();
     final SimulatedDisk disk = node.disk();
     final long inSnapshot = disk.snapshotThrough();
     for (final Map.Entry<Long, Map<Long, Votes>> entry : votes.entrySet()) {
       final long instance = entry.getKey();
       final boolean helped =
-          entry.getValue().values().stream()
-              .anyMatch(of -> (of.lost & bit) != 0 && Long.bitCount(of.voters) >= phase2);
+          entry.getValue().values().stream().anyMatch(of -> (of.lost & bit) != 0 && of.isQuorum());
       if (helped && instance > inSnapshot) {
         final Chosen decided = chosen.get(instance);
         if (disk.durableBallot(instance) < decided.ballot()
@@ -88,7 +85,7 @@ final class VoteRecoveryCheck {
     return 0;
   }
 
-  void onLearned(final int node, final long instance) {
+  void onLearned(final SimulatedNode node, final long instance) {
     learned.computeIfAbsent(node, id -> new HashSet<>()).add(instance);
   }
 
@@ -99,12 +96,12 @@ final class VoteRecoveryCheck {
             node.incarnation(),
             heartbeat.ballot(),
             Math.max(heartbeat.chosenThrough(), heartbeat.tail()));
-    final Goal known = goals.get(node.id());
+    final Goal known = goals.get(node);
     if (known == null
         || known.incarnation != goal.incarnation
         || known.ballot < goal.ballot
         || (known.ballot == goal.ballot && known.lastInstance > goal.lastInstance)) {
-      goals.put(node.id(), goal);
+      goals.put(node, goal);
     }
   }
 
@@ -113,19 +110,24 @@ final class VoteRecoveryCheck {
    * A crash at that moment would lose the record, and the node would no longer know that it had
    * lost votes.
    *
-   * @param bit of the node in the sets of voters.
    * @return the instance, or 0 if there is none.
    */
-  long firstNotDurable(final long bit, final SimulatedNode node) {
-    final Goal goal = goals.get(node.id());
-    if (goal == null || goal.incarnation != node.incarnation()) {
+  long firstNotDurable(final SimulatedNode node) {
+    final Goal goal = goals.get(node);
+    if (goal == null
+        || goal.incarnation != node.incarnation()
+        || Ballot.configuration(goal.ballot) != node.sealedNumber()) {
       return 0;
     }
-    final Set<Long> ownLearned = learned.getOrDefault(node.id(), Set.of());
+    // The seal has synced the instances of earlier configurations.
+    final long sealed = node.replica().configuration().instance();
+    final Set<Long> ownLearned = learned.getOrDefault(node, Set.of());
     for (long instance = node.disk().snapshotThrough() + 1;
         instance <= goal.lastInstance;
         instance++) {
-      if (!ownLearned.contains(instance) && !holdsVote(bit, instance, goal.ballot)) {
+      if (instance > sealed
+          && !ownLearned.contains(instance)
+          && !holdsVote(node.bit(), instance, goal.ballot)) {
         return instance;
       }
     }

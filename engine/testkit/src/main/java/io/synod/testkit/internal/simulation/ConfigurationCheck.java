@@ -1,0 +1,161 @@
+package io.synod.testkit.internal.simulation;
+
+import io.synod.paxos.internal.Ballot;
+import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.Role;
+import io.synod.testkit.SimulationFailure;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Checks the rules of configuration changes, and records the chosen ones. Every instance must
+ * belong to exactly one configuration, so a configuration must choose nothing before its first
+ * instance or after its change. A node may take part only in its own newest configuration, in the
+ * roles that this gives to its disk.
+ */
+final class ConfigurationCheck {
+
+  private final ConfigurationHistory history;
+
+  /** The highest instance that each configuration has chosen, by its number. */
+  private final Map<Integer, Long> lastChosen = new HashMap<>();
+
+  /** The instance of the change that was proposed in a ballot. */
+  private final Map<Long, Long> changeInstances = new HashMap<>();
+
+  /** The changes that were proposed and may still be chosen. */
+  private final Set<Configuration> pending = new LinkedHashSet<>();
+
+  private Consumer<Configuration> listener = configuration -> {};
+
+  ConfigurationCheck(final ConfigurationHistory history) {
+    this.history = history;
+  }
+
+  /** Sets the listener that receives each configuration when it is chosen. */
+  void listener(final Consumer<Configuration> value) {
+    listener = value;
+  }
+
+  Set<Configuration> pending() {
+    return pending;
+  }
+
+  /** Called when a leader stores or sends a proposal. */
+  void onProposed(final long instance, final long ballot, final byte[] value) {
+    require(
+        instance <= changeInstances.getOrDefault(ballot, instance),
+        () -> "proposed a value after a change" + at(instance, ballot));
+    final Configuration change = ConfigurationHistory.parse(value);
+    if (change != null) {
+      require(
+          change.instance() == instance && change.number() == Ballot.configuration(ballot) + 1,
+          () -> "a change does not follow its configuration" + at(instance, ballot));
+      changeInstances.put(ballot, instance);
+      if (change.number() > history.latest().number()
+          && instance > lastChosen.getOrDefault(change.number() - 1, 0L)) {
+        pending.add(change);
+      }
+    }
+  }
+
+  /** Called whenever the votes for an instance in one ballot are a quorum of its configuration. */
+  void onChosen(final long instance, final long ballot, final byte[] value) {
+    final int number = Ballot.configuration(ballot);
+    final long last = lastChosen.merge(number, instance, Math::max);
+    final Configuration change = ConfigurationHistory.parse(value);
+    final boolean isNew = change != null && number == history.latest().number();
+    if (isNew) {
+      history.add(change);
+    }
+    if (history.governing(last).number() != number
+        || history.governing(instance).number() != number) {
+      throw new SimulationFailure(
+          "a configuration chose a value outside its instances: instance="
+              + (history.governing(last).number() != number ? last : instance)
+              + " ballot="
+              + Ballot.format(ballot));
+    }
+    pending.removeIf(
+        each ->
+            each.number() <= history.latest().number()
+                || (each.number() == number + 1 && each.instance() == instance));
+    if (isNew) {
+      listener.accept(change);
+    }
+  }
+
+  /** Called after a node has durably recorded that a configuration is effective. */
+  void onSealed(final SimulatedNode node, final Configuration sealed) {
+    require(
+        history.contains(sealed),
+        () ->
+            "sealed a configuration that is not chosen: node="
+                + node.id()
+                + " instance="
+                + sealed.instance());
+  }
+
+  /** Checks that the sender of a message may take part in its ballot. */
+  void onSent(final SimulatedNode node, final Message message) {
+    if (message instanceof Message.Promise promise) {
+      final Configuration next = history.governing(promise.chosenThrough() + 1);
+      require(
+          next.number() <= Ballot.configuration(promise.ballot()),
+          () ->
+              "promised in a configuration whose change it knows to be chosen: node="
+                  + node.id()
+                  + " instance="
+                  + next.instance()
+                  + " "
+                  + promise);
+      checkRole(node, promise.ballot(), Role.ACCEPTOR, message);
+    } else if (message instanceof Message.Accepted accepted) {
+      checkRole(node, accepted.ballot(), Role.ACCEPTOR, message);
+    } else if (message instanceof Message.PreVoteReply reply) {
+      checkRole(node, reply.ballot(), Role.ACCEPTOR, message);
+    } else if (message instanceof Message.PreVote preVote) {
+      checkRole(node, preVote.ballot(), Role.PROPOSER, message);
+    } else if (message instanceof Message.Prepare prepare) {
+      checkRole(node, prepare.ballot(), Role.PROPOSER, message);
+    } else if (message instanceof Message.LatestConfiguration latest) {
+      require(
+          history.contains(latest.configuration()),
+          () -> "announced a configuration that is not chosen: node=" + node.id() + " " + message);
+    }
+  }
+
+  private void checkRole(
+      final SimulatedNode node, final long ballot, final Role role, final Message message) {
+    if (!node.memberOf(history.ofBallot(ballot)).roles().contains(role)) {
+      throw new SimulationFailure(
+          "took a role that the configuration does not give to its disk: node="
+              + node.id()
+              + " "
+              + message);
+    }
+    if (Ballot.configuration(ballot) != node.sealedNumber()) {
+      throw new SimulationFailure(
+          "took part in another configuration than the one of its seal: node="
+              + node.id()
+              + " sealed="
+              + node.sealedNumber()
+              + " "
+              + message);
+    }
+  }
+
+  private static String at(final long instance, final long ballot) {
+    return ": instance=" + instance + " ballot=" + Ballot.format(ballot);
+  }
+
+  private static void require(final boolean holds, final Supplier<String> violation) {
+    if (!holds) {
+      throw new SimulationFailure(violation.get());
+    }
+  }
+}
