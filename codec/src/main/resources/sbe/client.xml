@@ -73,6 +73,7 @@
     <field name="challengeId" id="9" type="int32" description="Challenge that the credentials answer; 0 if there was none"/>
     <field name="generation" id="12" type="int32" description="Number of clients that used the session before this one; earlier generations are no longer admitted"/>
     <field name="standby" id="11" type="uint8" description="1 if another node has admitted the client and this node should remember it for a failover, otherwise 0"/>
+    <field name="relay" id="13" type="uint8" description="1 if the client cannot reach the leader and asks this node to relay the connection of this epoch, otherwise 0"/>
     <data name="responseEndpoint" id="7" type="varAsciiEncoding" description="Over shared memory, ipc: and the id of the reply stream. Over UDP, 'bound' if the client's response subscription already has an image, else empty; a node never replies to an address named here"/>
     <data name="credentials" id="10" type="varDataEncoding" description="Credentials that authenticate the client; may be empty"/>
   </sbe:message>
@@ -124,6 +125,16 @@
     <field name="leaderId" id="3" type="int32" description="Id of the leader; -1 if none is known"/>
     <field name="latestEpoch" id="5" type="int64" description="Highest known epoch of this client. Only a higher one is admitted"/>
     <data name="endpoint" id="4" type="varAsciiEncoding" description="The leader's ingress endpoint as host:port; empty if none is known"/>
+  </sbe:message>
+
+  <sbe:message name="Endpoints" id="21" description="The nodes of a configuration after the first. Sent once in each epoch, and after each change">
+    <field name="frameHeader" id="100" type="FrameHeader"/>
+    <field name="clientId" id="1" type="int64" description="The client"/>
+    <field name="epoch" id="2" type="int64" description="Epoch of the latest Connect"/>
+    <field name="configuration" id="3" type="int32" description="Number of the configuration. A client adopts the endpoints only if it is higher than the last one"/>
+    <field name="candidates" id="4" type="int32" description="Number of leading endpoints whose nodes may admit this client. The others can only redirect or relay it"/>
+    <data name="sender" id="5" type="varAsciiEncoding" description="The sender's advertised endpoint as host:port"/>
+    <data name="endpoints" id="6" type="varAsciiEncoding" description="Comma-separated ingress endpoints as host:port"/>
   </sbe:message>
 
   <sbe:message name="Replies" id="13" description="Results for one session in one instance; a Reply follows for each command or query">

@@ -7,6 +7,7 @@ import io.synod.client.internal.core.ClientConfig;
 import io.synod.client.internal.core.SessionToken;
 import io.synod.client.internal.net.AeronConnector;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.agrona.DirectBuffer;
 
@@ -119,6 +120,19 @@ public final class AsyncClient implements AutoCloseable {
   /** Returns true if the leader, or any node for a read-only client, has admitted this client. */
   public boolean isConnected() {
     return loop.status().isConnected();
+  }
+
+  /** Returns true if a follower relays this client, because it cannot reach the leader. */
+  public boolean isRelayed() {
+    return loop.status().isRelayed();
+  }
+
+  /**
+   * Returns the endpoints with which a new client would find the cluster, as an immutable list of
+   * {@code host:port}. These are the configured ones until the cluster's members change.
+   */
+  public List<String> endpoints() {
+    return loop.status().endpoints();
   }
 
   /**

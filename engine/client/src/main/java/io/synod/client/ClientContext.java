@@ -57,6 +57,7 @@ public final class ClientContext {
   private String resumeToken = "";
   private long resumeFrom;
   private boolean readOnly;
+  private boolean relay = true;
   private ReplyListener replyListener = (sequence, instance, buffer, offset, length) -> {};
   private QueryListener queryListener = (number, instance, buffer, offset, length) -> {};
   private PushListener pushListener;
@@ -282,6 +283,16 @@ public final class ClientContext {
     return this;
   }
 
+  /**
+   * Sets whether the client asks a follower to relay its messages if it cannot reach the leader for
+   * {@link #leaderTimeoutMs}. The default is true. With false, the client stays disconnected, and
+   * its session expires unless the leader becomes reachable in time.
+   */
+  public ClientContext relay(final boolean value) {
+    relay = value;
+    return this;
+  }
+
   /** Sets the listener for replies to commands. By default, replies are discarded. */
   public ClientContext replyListener(final ReplyListener listener) {
     replyListener = Objects.requireNonNull(listener, "listener");
@@ -372,7 +383,8 @@ public final class ClientContext {
         keys,
         token,
         resumeFrom,
-        readOnly);
+        readOnly,
+        relay);
   }
 
   TransportConfig transport() {

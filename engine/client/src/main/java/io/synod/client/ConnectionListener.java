@@ -1,5 +1,7 @@
 package io.synod.client;
 
+import java.util.List;
+
 /**
  * Receives the changes of a client's connection and session. The thread that polls the client calls
  * the listener, which must not poll or block.
@@ -29,6 +31,14 @@ public interface ConnectionListener {
 
   /** Called before {@link #onConnected} if the leader differs from that of the last connection. */
   default void onLeaderChanged(final int previousLeaderId, final int leaderId) {}
+
+  /**
+   * Called when the cluster's members have changed. Save the endpoints, and pass them to {@link
+   * ClientContext#ingressEndpoints} at the next start.
+   *
+   * @param endpoints an immutable list of {@code host:port}.
+   */
+  default void onEndpointsChanged(final List<String> endpoints) {}
 
   /**
    * Called once when offers start to fail because of back pressure.

@@ -6,6 +6,7 @@ import io.synod.client.internal.core.ClientCore;
 import io.synod.client.internal.core.OfferResult;
 import io.synod.client.internal.net.AeronConnector;
 import java.time.Duration;
+import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -212,6 +213,19 @@ public final class SynodClient implements AutoCloseable {
   /** Returns true if connected through shared memory. See {@link ClientContext#localNode}. */
   public boolean isLocal() {
     return core.isLocal();
+  }
+
+  /** Returns true if a follower relays this client, because it cannot reach the leader. */
+  public boolean isRelayed() {
+    return core.isRelayed();
+  }
+
+  /**
+   * Returns the endpoints with which a new client would find the cluster, as an immutable list of
+   * {@code host:port}. These are the configured ones until the cluster's members change.
+   */
+  public List<String> endpoints() {
+    return core.endpoints();
   }
 
   /** Describes the last connection failure, or returns an empty string while connected. */

@@ -9,6 +9,7 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.synod.client.SynodClient;
 import io.synod.client.internal.core.IngressPublisher;
+import io.synod.client.internal.core.IngressPublisher.Purpose;
 import io.synod.client.internal.core.SessionToken;
 import io.synod.client.internal.net.AeronMessageChannel;
 import io.synod.client.internal.net.RawClient;
@@ -71,7 +72,12 @@ class HostileIngressTest {
           () ->
               driver.sharedAgentInvoker().invoke() >= 0
                   && publisher.connect(
-                          new AeronMessageChannel(publication), 1, "", 0, new byte[0], false)
+                          new AeronMessageChannel(publication),
+                          1,
+                          "",
+                          0,
+                          new byte[0],
+                          Purpose.CONNECT)
                       > 0);
       cluster.await(
           "a session",

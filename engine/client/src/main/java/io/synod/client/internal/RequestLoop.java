@@ -37,6 +37,8 @@ public final class RequestLoop {
   /** A snapshot of the core's state. The token is null until a node has admitted the client. */
   public record Status(
       boolean isConnected,
+      boolean isRelayed,
+      List<String> endpoints,
       boolean isPermanentlyRejected,
       String problem,
       long connectionCount,
@@ -44,6 +46,8 @@ public final class RequestLoop {
     private static Status of(final ClientCore core) {
       return new Status(
           core.isConnected(),
+          core.isRelayed(),
+          core.endpoints(),
           core.isPermanentlyRejected(),
           core.connectionProblem(),
           core.connectionCount(),
@@ -53,6 +57,7 @@ public final class RequestLoop {
     private boolean isStale(final ClientCore core) {
       return isConnected != core.isConnected()
           || connectionCount != core.connectionCount()
+          || !endpoints.equals(core.endpoints())
           || isPermanentlyRejected != core.isPermanentlyRejected()
           || !problem.equals(core.connectionProblem());
     }
@@ -204,7 +209,9 @@ public final class RequestLoop {
       end = reason;
       final String problem = reason.getMessage() == null ? reason.toString() : reason.getMessage();
       final Status last = status;
-      status = new Status(false, true, problem, last.connectionCount(), last.token());
+      status =
+          new Status(
+              false, false, last.endpoints(), true, problem, last.connectionCount(), last.token());
       if (isDetaching) {
         core.detach();
       }

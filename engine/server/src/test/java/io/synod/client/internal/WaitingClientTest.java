@@ -12,6 +12,7 @@ import io.synod.client.internal.core.ConnectResponse;
 import io.synod.client.internal.core.EgressAdapter;
 import io.synod.client.internal.core.EgressHandler;
 import io.synod.client.internal.core.IngressPublisher;
+import io.synod.client.internal.core.IngressPublisher.Purpose;
 import io.synod.client.internal.core.Redirect;
 import io.synod.client.internal.core.SessionToken;
 import io.synod.client.internal.net.AeronMessageChannel;
@@ -169,7 +170,12 @@ class WaitingClientTest implements EgressHandler {
         () ->
             publication.isConnected()
                 && publisher.connect(
-                        new AeronMessageChannel(publication), epoch, "", 0, new byte[0], false)
+                        new AeronMessageChannel(publication),
+                        epoch,
+                        "",
+                        0,
+                        new byte[0],
+                        Purpose.CONNECT)
                     > 0);
   }
 

@@ -24,7 +24,8 @@ public record ClientConfig(
     MessageKeys keys,
     SessionToken resumeToken,
     long resumeFrom,
-    boolean readOnly) {
+    boolean readOnly,
+    boolean relay) {
 
   /** Returns the length in bytes of the longest message that the client sends. */
   public int maxMessageLength() {

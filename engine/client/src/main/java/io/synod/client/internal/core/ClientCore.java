@@ -6,6 +6,7 @@ import io.synod.client.ReplyListener;
 import io.synod.client.SessionEndedException;
 import io.synod.codec.internal.client.RejectCode;
 import io.synod.codec.internal.frame.MessageSigner;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
@@ -189,6 +190,14 @@ public final class ClientCore {
 
   public boolean isLocal() {
     return connection.isLocal();
+  }
+
+  public boolean isRelayed() {
+    return connection.isRelayed();
+  }
+
+  public List<String> endpoints() {
+    return connection.endpoints();
   }
 
   public String connectionProblem() {
@@ -416,6 +425,18 @@ public final class ClientCore {
     @Override
     public void onConnected(final ConnectResponse response, final int streamId) {
       connection.onConnected(response, streamId);
+    }
+
+    @Override
+    public void onEndpoints(final Endpoints endpoints) {
+      connection.onEndpoints(endpoints);
+    }
+
+    @Override
+    public void onEndpointsChanged(final List<String> endpoints) {
+      if (!isClosed) {
+        listener.onEndpointsChanged(endpoints);
+      }
     }
 
     @Override

@@ -2,9 +2,11 @@ package io.synod.client.internal.core;
 
 import io.synod.client.Credentials;
 import io.synod.client.internal.protocol.ClientStreams;
+import io.synod.client.internal.protocol.Endpoint;
 import io.synod.client.internal.protocol.SigningChannel;
 import io.synod.codec.internal.client.ChallengeDecoder;
 import io.synod.codec.internal.client.ConnectedDecoder;
+import io.synod.codec.internal.client.EndpointsDecoder;
 import io.synod.codec.internal.client.KeepAliveAckDecoder;
 import io.synod.codec.internal.client.PushDecoder;
 import io.synod.codec.internal.client.RedirectDecoder;
@@ -16,6 +18,7 @@ import io.synod.codec.internal.frame.DropReason;
 import io.synod.codec.internal.frame.MessageKeys;
 import io.synod.codec.internal.frame.MessageSigner;
 import io.synod.codec.internal.frame.SignatureCheck;
+import java.util.List;
 import org.agrona.DirectBuffer;
 
 /**
@@ -28,6 +31,7 @@ public final class EgressAdapter {
   private final ClientFrame frame = new ClientFrame();
   private final ConnectedDecoder connected = new ConnectedDecoder();
   private final RedirectDecoder redirect = new RedirectDecoder();
+  private final EndpointsDecoder endpoints = new EndpointsDecoder();
   private final ReplyReader replies = new ReplyReader();
   private final RejectedDecoder rejected = new RejectedDecoder();
   private final KeepAliveAckDecoder alive = new KeepAliveAckDecoder();
@@ -110,6 +114,7 @@ public final class EgressAdapter {
           replies.read(frame, buffer, offset, length, sessionId, handler);
       case ConnectedDecoder.TEMPLATE_ID -> onConnected(buffer, offset, streamId);
       case RedirectDecoder.TEMPLATE_ID -> onRedirect(buffer, offset, streamId);
+      case EndpointsDecoder.TEMPLATE_ID -> onEndpoints(buffer, offset);
       case RejectedDecoder.TEMPLATE_ID -> onRejected(buffer, offset, streamId);
       case KeepAliveAckDecoder.TEMPLATE_ID -> onAlive(buffer, offset);
       case PushDecoder.TEMPLATE_ID -> onPush(buffer, offset, streamId);
@@ -148,6 +153,23 @@ public final class EgressAdapter {
         new Redirect(
             redirect.epoch(), redirect.latestEpoch(), redirect.leaderId(), redirect.endpoint()),
         streamId);
+    return true;
+  }
+
+  private boolean onEndpoints(final DirectBuffer buffer, final int offset) {
+    if (!frame.hasBlockAndData(
+            EndpointsDecoder.BLOCK_LENGTH, MAX_TEXT_LENGTH, Endpoint.MAX_LIST_LENGTH)
+        || endpoints.wrapAndApplyHeader(buffer, offset, frame.header()).clientId() != clientId) {
+      return false;
+    }
+    final String sender = endpoints.sender();
+    final List<String> members = Endpoint.split(endpoints.endpoints());
+    if (members.isEmpty() || endpoints.candidates() < 0) {
+      return false;
+    }
+    final int candidates = Math.min(endpoints.candidates(), members.size());
+    handler.onEndpoints(
+        new Endpoints(endpoints.epoch(), endpoints.configuration(), sender, members, candidates));
     return true;
   }
 

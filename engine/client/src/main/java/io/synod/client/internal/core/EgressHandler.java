@@ -15,6 +15,9 @@ public interface EgressHandler {
   /** A node does not admit the client, or no longer serves it. */
   void onRedirect(Redirect redirect, int streamId);
 
+  /** A node has announced the cluster's endpoints. */
+  default void onEndpoints(final Endpoints endpoints) {}
+
   /** A node will not admit the client in this epoch. */
   void onRejected(int streamId, long epoch, RejectCode reason, String text);
 

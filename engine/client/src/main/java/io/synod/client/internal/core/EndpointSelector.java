@@ -3,18 +3,35 @@ package io.synod.client.internal.core;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Chooses the next node to try: the leader to which a co-located client is connected, or else each
- * configured node in round-robin order.
+ * known node in round-robin order. The known nodes are the configured ones, called seeds, and the
+ * members of the latest configuration that a node has announced.
  */
 final class EndpointSelector {
-  private final List<String> endpoints;
+  private final List<String> seeds;
   private final List<NodeLink> links;
   private final LeaderHintCache hints;
   private final long hintTtlNs;
   private final Set<String> excluded = new HashSet<>();
   private int index;
+  private int configuration = 1;
+
+  /** All known nodes, in the order of the search. */
+  private List<String> endpoints;
+
+  /** The endpoints with which a new client would find the cluster. */
+  private List<String> current;
+
+  private List<String> members = List.of();
+
+  /** The members that cannot admit this client, and are therefore tried only during a search. */
+  private List<String> passive = List.of();
+
+  /** The leader to which the client is relayed, or null. */
+  private String unreachableLeader;
 
   /**
    * Starts with the first endpoint. Co-located clients start with different ones, because the first
@@ -29,6 +46,8 @@ final class EndpointSelector {
       final LeaderHintCache hints,
       final long hintTtlNs) {
     this.endpoints = endpoints;
+    seeds = endpoints;
+    current = endpoints;
     this.links = links;
     this.hints = hints;
     this.hintTtlNs = hintTtlNs;
@@ -37,6 +56,9 @@ final class EndpointSelector {
 
   /** Returns the endpoint to open a link to now, or null. */
   String next(final boolean isSearching, final long nowNs) {
+    if (unreachableLeader != null && !isSearching && !isLinked(unreachableLeader)) {
+      return unreachableLeader;
+    }
     final String leader = hints == null ? null : hints.leaderSince(nowNs - hintTtlNs);
     if (leader != null) {
       return isLinked(leader) ? null : leader;
@@ -44,7 +66,8 @@ final class EndpointSelector {
     for (int i = 1; i <= endpoints.size(); i++) {
       final int next = (index + i) % endpoints.size();
       final String endpoint = endpoints.get(next);
-      if (!isLinked(endpoint) && (isSearching || !excluded.contains(endpoint))) {
+      if (!isLinked(endpoint)
+          && (isSearching || (!excluded.contains(endpoint) && !passive.contains(endpoint)))) {
         if (hints != null && !hints.tryOpen(nowNs)) {
           return null;
         }
@@ -55,8 +78,58 @@ final class EndpointSelector {
     return null;
   }
 
+  /**
+   * Adopts the members of a newer configuration. The seeds stay, because the advertised addresses
+   * may not be reachable from this host.
+   *
+   * @param isAlias true if the client has reached the announcing node under another name.
+   * @return false if the configuration is not newer.
+   */
+  boolean onEndpoints(final Endpoints announced, final boolean isAlias) {
+    if (announced.configuration() <= configuration) {
+      return false;
+    }
+    configuration = announced.configuration();
+    members = announced.members();
+    passive = members.subList(announced.candidates(), members.size());
+    final Stream<String> preferred =
+        seeds.stream().filter(seed -> isAlias || members.contains(seed));
+    current = Stream.concat(preferred, members.stream()).distinct().toList();
+    endpoints = Stream.concat(current.stream(), seeds.stream()).distinct().toList();
+    index = -1;
+    return true;
+  }
+
+  /** Returns the endpoints with which a new client would find the cluster. */
+  List<String> current() {
+    return current;
+  }
+
+  /** Returns true if a node has announced a configuration after the first. */
+  boolean hasMembers() {
+    return !members.isEmpty();
+  }
+
+  /** Returns true if a link to an endpoint is worth keeping while a leader is connected. */
+  boolean isStandby(final String endpoint) {
+    return endpoint.equals(unreachableLeader)
+        || (endpoints.contains(endpoint) && !passive.contains(endpoint));
+  }
+
+  /** A seed that is not a member and does not answer is probably gone, and becomes a fallback. */
+  void onSilent(final String endpoint) {
+    if (hasMembers() && !members.contains(endpoint)) {
+      exclude(endpoint);
+    }
+  }
+
+  /** Sets the leader to which the client is relayed, or null if it is connected directly. */
+  void unreachableLeader(final String endpoint) {
+    unreachableLeader = endpoint;
+  }
+
   void onLeaderHeard(final String endpoint, final long nowNs) {
-    if (hints != null) {
+    if (hints != null && unreachableLeader == null) {
       hints.onLeader(endpoint, nowNs);
     }
   }
@@ -72,7 +145,7 @@ final class EndpointSelector {
 
   boolean isLinked(final String endpoint) {
     for (int i = 0; i < links.size(); i++) {
-      if (links.get(i).endpoint().equals(endpoint)) {
+      if (links.get(i).leadsTo(endpoint)) {
         return true;
       }
     }

@@ -72,6 +72,16 @@ public final class IngressPublisher {
     sessionId = id;
   }
 
+  /** The purposes of a Connect message. */
+  public enum Purpose {
+    /** The client wants to be admitted. */
+    CONNECT,
+    /** Another node serves the client, which only prepares for a failover. */
+    STANDBY,
+    /** The client wants the node to relay it to the leader. */
+    RELAY
+  }
+
   /**
    * Asks a node to admit the client.
    *
@@ -84,7 +94,7 @@ public final class IngressPublisher {
       final String responseEndpoint,
       final int challengeId,
       final byte[] credentials,
-      final boolean isStandby) {
+      final Purpose purpose) {
     final int length =
         HEADER
             + ConnectEncoder.BLOCK_LENGTH
@@ -104,7 +114,8 @@ public final class IngressPublisher {
         .acceptsPushes((short) (acceptsPushes ? 1 : 0))
         .challengeId(challengeId)
         .generation(generation)
-        .standby((short) (isStandby ? 1 : 0))
+        .standby((short) (purpose == Purpose.STANDBY ? 1 : 0))
+        .relay((short) (purpose == Purpose.RELAY ? 1 : 0))
         .responseEndpoint(responseEndpoint)
         .putCredentials(credentials, 0, credentials.length);
     frameWriter.put(clusterId, message, 0, length);

@@ -18,6 +18,10 @@ import org.agrona.concurrent.NanoClock;
  * itself. The search also starts when the leader is late with a keep-alive response, while the
  * connection to it continues. A new leader then already knows the client, and nothing is lost if
  * the old leader was only slow.
+ *
+ * <p>If a node keeps naming a leader that does not admit the client, the client asks that node to
+ * relay. The relayed link is a connection like any other. Meanwhile the client keeps asking the
+ * leader directly, in a higher epoch, so the direct path takes over as soon as it works.
  */
 final class LeaderConnection {
   /** Receives the changes of the connection. */
@@ -28,6 +32,8 @@ final class LeaderConnection {
     void onDisconnected(String reason);
 
     void onSessionEnded(String reason);
+
+    void onEndpointsChanged(List<String> endpoints);
   }
 
   /** The time that a node has to respond before the next one is tried as well. */
@@ -111,6 +117,13 @@ final class LeaderConnection {
   private long keepAliveSentNs;
   private long rejectedNs;
   private long connectTimeoutNs;
+  private long leaderLostNs;
+
+  /** How long the leader may take to admit the client before a relay is tried. */
+  private long relayDelayNs;
+
+  /** The leader that the last node that was asked to relay had named. */
+  private String relayTarget;
 
   /** The leader's position in the ingress stream when its progress was last noted. */
   private long takenBytes;
@@ -144,6 +157,8 @@ final class LeaderConnection {
     keepsStandbyLinks = !isReadOnly && hints == null;
     selector = new EndpointSelector(config.endpoints(), links, hints, suspicionNs);
     nowNs = clock.nanoTime();
+    leaderLostNs = nowNs;
+    relayDelayNs = leaderTimeoutNs;
     nextStepNs = nowNs;
     rejectedNs = nowNs - 2 * REJECTION_TTL_NS;
   }
@@ -159,6 +174,14 @@ final class LeaderConnection {
 
   boolean isLocal() {
     return leader != null && leader.route().isLocal();
+  }
+
+  boolean isRelayed() {
+    return leader != null && leader.isRelay();
+  }
+
+  List<String> endpoints() {
+    return selector.current();
   }
 
   long connectionCount() {
@@ -205,7 +228,7 @@ final class LeaderConnection {
     if (isSearching()) {
       return work + search();
     }
-    return work + (keepsStandbyLinks ? maintainStandbyLinks() : closeOtherLinks());
+    return work + (keepsStandbyLinks || isRelayed() ? maintainStandbyLinks() : closeOtherLinks());
   }
 
   void onConnected(final ConnectResponse response, final int streamId) {
@@ -247,15 +270,22 @@ final class LeaderConnection {
       // The node will name the next leader, or lead again.
       reconnect(reason);
       nextStepNs = nowNs + searchStepNs;
+    } else if (link.isRelay()) {
+      link.restart(epochs.next(), nowNs);
     } else {
       if (nowNs - rejectedNs > REJECTION_TTL_NS) {
         noteProblem(reason);
       }
-      if (link.endpoint().equals(target)
+      if (link.leadsTo(target)
           || (redirect.latestEpoch() > link.epoch() && findLink(redirect.latestEpoch()) == null)) {
         // The node leads, perhaps under another name, and has seen a higher epoch than this link's.
         link.renew(epochs.next());
       }
+      considerRelay(link, redirect);
+    }
+    if (config.readOnly() && selector.hasMembers()) {
+      // The node may have been removed, or may still be catching up.
+      nextStepNs = nowNs;
     }
     if (redirect.hasEndpoint()
         && isSearching()
@@ -263,6 +293,25 @@ final class LeaderConnection {
         && !selector.isLinked(target)) {
       openLink(target);
       nextStepNs = nowNs + suspicionNs;
+    }
+  }
+
+  void onEndpoints(final Endpoints endpoints) {
+    final NodeLink link = findLink(endpoints.epoch());
+    if (link != null && !link.isRelay() && !endpoints.sender().isEmpty()) {
+      link.advertised(endpoints.sender());
+      // A node keeps one connection for each client, so two links to it would displace each other.
+      for (int i = links.size() - 1; i >= 0; i--) {
+        final NodeLink other = links.get(i);
+        if (other != link && other != leader && other.endpoint().equals(endpoints.sender())) {
+          closeLink(other);
+        }
+      }
+    }
+    final boolean isAlias = links.stream().anyMatch(NodeLink::isAlias);
+    final List<String> previous = selector.current();
+    if (selector.onEndpoints(endpoints, isAlias) && !selector.current().equals(previous)) {
+      listener.onEndpointsChanged(selector.current());
     }
   }
 
@@ -350,6 +399,26 @@ final class LeaderConnection {
     return leader == null || nowNs - leader.heardNs() > suspicionNs;
   }
 
+  /** Asks a node to relay if the leader that it names has had enough time to admit the client. */
+  private void considerRelay(final NodeLink link, final Redirect redirect) {
+    link.onLeaderNamed(
+        redirect.hasEndpoint() && !link.leadsTo(redirect.endpoint()) ? redirect.leaderId() : -1,
+        nowNs);
+    if (relayOverdueNs(link) >= 0 && links.stream().noneMatch(NodeLink::isRelay)) {
+      // The leader may only be slow. Each attempt then restarts the admission, so the delay grows.
+      relayDelayNs = Math.min(2 * relayDelayNs, CONNECT_TIMEOUT_MULTIPLIER * leaderTimeoutNs);
+      relayTarget = redirect.endpoint();
+      link.relay(epochs.next(), nowNs);
+    }
+  }
+
+  /** Returns for how long it has been time to ask a node to relay. It is negative before that. */
+  private long relayOverdueNs(final NodeLink link) {
+    return config.relay() && leader == null
+        ? Math.min(link.namedForNs(nowNs), nowNs - leaderLostNs) - relayDelayNs
+        : -1;
+  }
+
   private void adoptLeader(final NodeLink link, final int streamId, final int nodeId) {
     leader = link;
     leaderStreamId = streamId;
@@ -357,6 +426,8 @@ final class LeaderConnection {
     link.route().prefer();
     link.onHeard(nowNs);
     link.nodeId(nodeId);
+    relayDelayNs = leaderTimeoutNs;
+    selector.unreachableLeader(link.isRelay() ? relayTarget : null);
     selector.onLeaderHeard(link.endpoint(), nowNs);
     keepAliveSentNs = nowNs;
     takenBytes = link.channel().takenBytes();
@@ -368,7 +439,7 @@ final class LeaderConnection {
       if (other == leader) {
         continue;
       }
-      if (config.endpoints().contains(other.endpoint())) {
+      if (selector.isStandby(other.endpoint())) {
         // The next leader needs an epoch above this one, and the id that the session now has.
         other.restart(epochs.next(), nowNs);
       } else {
@@ -470,12 +541,21 @@ final class LeaderConnection {
       closeLink(link);
       return 1;
     }
+    if (link.isRelay() && nowNs - link.relayNs() > CONNECT_TIMEOUT_MULTIPLIER * leaderTimeoutNs) {
+      link.restart(epochs.next(), nowNs);
+    }
+    final long overdueNs = relayOverdueNs(link);
+    if (overdueNs >= 0) {
+      // Only a fresh redirect shows that the node still follows that leader and knows this client.
+      link.connectUnlessSentSince(nowNs - overdueNs);
+    }
     final long timeoutNs = link.route().isConnected() ? MAX_CONNECT_TIMEOUT_NS : connectTimeoutNs;
     if (nowNs - link.heardNs() > timeoutNs) {
       if (isSearching()) {
         connectTimeoutNs =
             Math.max(connectTimeoutNs, Math.min(2 * connectTimeoutNs, MAX_CONNECT_TIMEOUT_NS));
       }
+      selector.onSilent(link.endpoint());
       closeLink(link);
       noteProblem(
           "the node at "
@@ -485,7 +565,7 @@ final class LeaderConnection {
       return 1;
     }
     try {
-      return link.connect(publisher, !isSearching(), nowNs);
+      return link.connect(publisher, !isSearching() && !isRelayed(), nowNs);
     } catch (final RouteException e) {
       // The link stays until it times out, so that other nodes are tried in the meantime.
       noteProblem("cannot send to " + link.endpoint() + ": " + e.getMessage());
@@ -544,6 +624,7 @@ final class LeaderConnection {
   private void loseLeader(final String reason) {
     leader = null;
     selector.onLeaderLost();
+    leaderLostNs = nowNs;
     hasLeaderStreamEnded = false;
     problem = reason;
     listener.onDisconnected(reason);

@@ -1,6 +1,7 @@
 package io.synod.client.internal.core;
 
 import io.synod.client.Credentials;
+import io.synod.client.internal.core.IngressPublisher.Purpose;
 import io.synod.client.internal.protocol.ClientStreams;
 import io.synod.client.internal.protocol.MessageChannel;
 import io.synod.client.internal.protocol.SigningChannel;
@@ -28,12 +29,20 @@ final class NodeLink {
   private long epoch;
   private int challengeId;
   private byte[] challengeResponse;
+  private long lastConnectNs;
   private long nextConnectNs;
   private long connectIntervalNs;
   private long openStartNs;
   private long openDurationNs;
   private long heardNs;
   private int nodeId;
+  private String advertised = "";
+
+  // Relaying.
+  private int namedLeader = -1;
+  private long namedNs;
+  private boolean isRelay;
+  private long relayNs;
 
   /** The signer is null if messages are not signed. */
   NodeLink(
@@ -59,13 +68,74 @@ final class NodeLink {
     return route;
   }
 
-  /** Returns the node's id, or 0 if it has never admitted the client on this link. */
+  /**
+   * Returns the node's id, or 0 if it has never admitted the client on this link. On a relayed link
+   * it is the leader's id.
+   */
   int nodeId() {
     return nodeId;
   }
 
   void nodeId(final int id) {
     nodeId = id;
+  }
+
+  /** Returns true if the link leads to the node with an endpoint, perhaps under another name. */
+  boolean leadsTo(final String other) {
+    return endpoint.equals(other) || (isIdentified() && advertised.equals(other));
+  }
+
+  /** Records the node's advertised endpoint, which differs from the link's behind NAT. */
+  void advertised(final String value) {
+    advertised = value;
+  }
+
+  /** Returns true if the node has announced its advertised endpoint on this link. */
+  boolean isIdentified() {
+    return !advertised.isEmpty();
+  }
+
+  /** Returns true if the node is known to advertise another endpoint than the link uses. */
+  boolean isAlias() {
+    return isIdentified() && !advertised.equals(endpoint);
+  }
+
+  /** Notes the leader that the node names, which is negative for none. */
+  void onLeaderNamed(final int leaderId, final long nowNs) {
+    if (leaderId != namedLeader) {
+      namedLeader = leaderId;
+      namedNs = nowNs;
+    }
+  }
+
+  /** Returns for how long the node has named the same leader, or 0 if it names none. */
+  long namedForNs(final long nowNs) {
+    return namedLeader < 0 ? 0 : nowNs - namedNs;
+  }
+
+  /** Repeats the Connect without delay, unless one has been sent since the given time. */
+  void connectUnlessSentSince(final long sinceNs) {
+    if (lastConnectNs - sinceNs < 0) {
+      nextConnectNs = sinceNs;
+    }
+  }
+
+  /** Asks the node to relay a new epoch to the leader that it names. The next epoch is direct. */
+  void relay(final long newEpoch, final long nowNs) {
+    restart(newEpoch, nowNs);
+    isRelay = true;
+    relayNs = nowNs;
+    nodeId = namedLeader;
+    namedLeader = -1;
+  }
+
+  boolean isRelay() {
+    return isRelay;
+  }
+
+  /** Returns when the node was asked to relay. */
+  long relayNs() {
+    return relayNs;
   }
 
   long epoch() {
@@ -111,6 +181,8 @@ final class NodeLink {
 
   /** Uses a new epoch from the next scheduled Connect on. */
   void renew(final long newEpoch) {
+    nodeId = isRelay ? 0 : nodeId;
+    isRelay = false;
     epoch = newEpoch;
     respond(0, NO_CHALLENGE);
   }
@@ -136,13 +208,20 @@ final class NodeLink {
       heardNs = isOpening() ? nowNs : heardNs;
       return 0;
     }
+    final Purpose direct = isStandby ? Purpose.STANDBY : Purpose.CONNECT;
     if (nowNs - nextConnectNs < 0
         || !route.isConnected()
         || publisher.connect(
-                channel, epoch, route.responseEndpoint(), challengeId, challengeResponse, isStandby)
+                channel,
+                epoch,
+                route.responseEndpoint(),
+                challengeId,
+                challengeResponse,
+                isRelay ? Purpose.RELAY : direct)
             <= 0) {
       return 0;
     }
+    lastConnectNs = nowNs;
     nextConnectNs = nowNs + (isStandby ? MAX_CONNECT_INTERVAL_NS : connectIntervalNs);
     connectIntervalNs = Math.min(MAX_CONNECT_INTERVAL_NS, 2 * connectIntervalNs);
     return 1;

@@ -34,7 +34,9 @@ final class BackPressuredStreams {
   /** Records a message that was verified and then back-pressured. */
   void add(final int stream, final long sessionId, final int length) {
     wastedBytes += length;
-    sessionByStream.put(stream, sessionId);
+    if (sessionId != NONE) {
+      sessionByStream.put(stream, sessionId);
+    }
   }
 
   void remove(final int stream) {

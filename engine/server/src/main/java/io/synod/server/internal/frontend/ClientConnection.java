@@ -15,6 +15,7 @@ import org.agrona.DirectBuffer;
  *        +----> IDLE <---+
  *                |
  *                +--> READ_ONLY
+ *                +--> RELAYING
  *                +--> AWAITING_LEADER
  *                |          |
  *                +--> PROPOSING -> PROPOSED -> ADMITTED
@@ -47,6 +48,8 @@ final class ClientConnection {
     ADMITTED,
     /** The client has no session. Only its queries are accepted. */
     READ_ONLY,
+    /** The client cannot reach the leader. This node passes on its messages in both directions. */
+    RELAYING,
     CLOSED
   }
 
@@ -131,6 +134,11 @@ final class ClientConnection {
   private boolean isKeepAliveAckDue;
   private long pushedThrough;
   private boolean isScheduled;
+  private int announcedConfiguration;
+  private int latestConfiguration;
+
+  /** Null unless the state is RELAYING. */
+  private Tunnel tunnel;
 
   /** Creates a connection for the first request of a sender. {@link #onRequest} must follow. */
   ClientConnection(
@@ -152,6 +160,10 @@ final class ClientConnection {
    */
   boolean onRequest(final ConnectRequest request, final long nowNs) {
     final boolean isRepeated = request.epoch() == epoch && request.stream() == stream;
+    if (state == State.RELAYING) {
+      release();
+    }
+    announcedConfiguration = isRepeated ? announcedConfiguration : 0;
     epoch = request.epoch();
     stream = request.stream();
     claimedSessionId = request.sessionId();
@@ -162,6 +174,40 @@ final class ClientConnection {
     lastHeardNs = nowNs;
     listener.onWorkPending(this);
     return isRepeated;
+  }
+
+  /** Starts the epoch that a client wants to have relayed. The leader will authenticate it. */
+  void onRelayRequest(final long newEpoch, final long nowNs) {
+    release();
+    epoch = newEpoch;
+    latestKnownEpoch = 0;
+    lastHeardNs = nowNs;
+    response = Response.NONE;
+  }
+
+  /** The connection closes the tunnel when it leaves this state. */
+  void startRelaying(final Tunnel newTunnel) {
+    transitionTo(State.RELAYING);
+    tunnel = newTunnel;
+  }
+
+  /** Returns the tunnel to the leader, or null if the client is not relayed. */
+  Tunnel tunnel() {
+    return tunnel;
+  }
+
+  /** Notes the number of a configuration after the first, whose endpoints the client must learn. */
+  void onConfiguration(final int number) {
+    latestConfiguration = number;
+    listener.onWorkPending(this);
+  }
+
+  boolean areEndpointsDue() {
+    return announcedConfiguration < latestConfiguration && isAuthenticated();
+  }
+
+  void onEndpointsSent() {
+    announcedConfiguration = latestConfiguration;
   }
 
   /**
@@ -278,7 +324,8 @@ final class ClientConnection {
   /** Stops serving the client or admitting it. Its authentication is not affected. */
   void release() {
     switch (state) {
-      case AWAITING_LEADER, PROPOSING, PROPOSED, ADMITTED, READ_ONLY -> transitionTo(State.IDLE);
+      case AWAITING_LEADER, PROPOSING, PROPOSED, ADMITTED, READ_ONLY, RELAYING ->
+          transitionTo(State.IDLE);
       default -> {}
     }
   }
@@ -368,7 +415,8 @@ final class ClientConnection {
 
   /** Returns true if the client has been silent or unauthenticated for too long. */
   boolean hasTimedOut(final long nowNs, final long sessionTimeoutNs) {
-    final long timeoutNs = isConnected() ? sessionTimeoutNs : Math.min(sessionTimeoutNs, LINGER_NS);
+    final long timeoutNs =
+        isConnected() || tunnel != null ? sessionTimeoutNs : Math.min(sessionTimeoutNs, LINGER_NS);
     return nowNs - lastHeardNs > timeoutNs
         || (!isAuthenticated()
             && nowNs - unauthenticatedSinceNs > ConnectionLimits.AUTHENTICATION_TIMEOUT_NS);
@@ -404,6 +452,7 @@ final class ClientConnection {
     return state == State.PROPOSING
         || response != Response.NONE
         || isKeepAliveAckDue
+        || areEndpointsDue()
         || !replies.isWritable();
   }
 
@@ -556,6 +605,10 @@ final class ClientConnection {
     assert state != State.CLOSED : next;
     final boolean wasAdmitted = isAdmitted();
     state = next;
+    if (tunnel != null) {
+      tunnel.close();
+      tunnel = null;
+    }
     if (isAdmitted() != wasAdmitted) {
       listener.onAdmissionChanged(this);
     }

@@ -3,6 +3,7 @@ package io.synod.server.internal.frontend;
 import io.synod.codec.internal.client.Durability;
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.ClusterTerms;
+import io.synod.paxos.internal.Configuration;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.latency.CommitTracer;
 import io.synod.server.internal.rsm.CommandApplier;
@@ -12,9 +13,12 @@ import io.synod.server.internal.rsm.QueryApplier;
 import io.synod.server.internal.rsm.ReplySink;
 import io.synod.server.internal.rsm.SessionExpiry;
 import io.synod.server.internal.rsm.SessionTable;
+import io.synod.server.internal.wire.RelayHandler;
+import io.synod.server.internal.wire.RelaySender;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
+import java.util.random.RandomGenerator;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.CachedNanoClock;
 import org.agrona.concurrent.EpochNanoClock;
@@ -24,7 +28,7 @@ import org.agrona.concurrent.EpochNanoClock;
  * sends the replies. Single-threaded and deterministic.
  *
  * <p>A duty cycle calls {@link #tick}, then {@link #beginPoll}, {@link #onMessage} for each message
- * and {@link #flush}, and finally {@link #doWork}.
+ * and {@link #flush}, then {@link #pollTunnels}, and finally {@link #doWork}.
  */
 public final class ClientFrontend implements AutoCloseable {
   private static final long SWEEP_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -33,7 +37,8 @@ public final class ClientFrontend implements AutoCloseable {
   private final FrontendCounts counts = new FrontendCounts();
   private final ToIntFunction<ClientConnection> server = this::serve;
   private final NodeConfig config;
-  private final ClientTransport transport;
+  private final TunnelTransport transport;
+  private final AdvertisedEndpoints advertised;
   private final Consumer<String> warnings;
   private final ConnectionTable connections;
   private final ControlPublisher control;
@@ -43,6 +48,8 @@ public final class ClientFrontend implements AutoCloseable {
   private SessionAdmission admission;
   private SessionExpiry expiry;
   private IngressAdapter ingress;
+  private TunnelTable tunnels;
+  private ClientRelay relay;
   private long ballot = Ballot.NONE;
   private int leaderId = -1;
   private long lastSweepNs;
@@ -54,10 +61,11 @@ public final class ClientFrontend implements AutoCloseable {
       final CommitTracer tracer,
       final Consumer<String> warnings) {
     this.config = config;
-    this.transport = transport;
+    this.transport = new TunnelTransport(transport);
+    advertised = new AdvertisedEndpoints(config);
     this.warnings = warnings;
-    connections = new ConnectionTable(config, transport, counts, warnings);
-    control = new ControlPublisher(config, counts);
+    connections = new ConnectionTable(config, this.transport, counts, warnings);
+    control = new ControlPublisher(config, advertised, counts);
     batcher = new ReplyBatcher(config, connections, clock, tracer, counts);
     pushes = new PushPublisher(config, connections, batcher, clock, counts);
   }
@@ -68,12 +76,16 @@ public final class ClientFrontend implements AutoCloseable {
    * @param applier an applier that sends its output to {@link #replies} and {@link #pushes}.
    * @param queries a query applier that sends its output to {@link #answers}.
    * @param clusterClock the source of cluster time.
+   * @param peers carries the connections of relayed clients.
+   * @param random draws the ids of relayed connections.
    */
   public void start(
       final CommandApplier applier,
       final CommandProposer proposer,
       final QueryApplier queries,
-      final EpochNanoClock clusterClock) {
+      final EpochNanoClock clusterClock,
+      final RelaySender peers,
+      final RandomGenerator random) {
     this.applier = applier;
     final SessionTable sessions = applier.sessions();
     admission =
@@ -83,6 +95,16 @@ public final class ClientFrontend implements AutoCloseable {
     pushes.start(sessions);
     final long timeoutNs = TimeUnit.MILLISECONDS.toNanos(config.sessionTimeoutMs());
     expiry = new SessionExpiry(applier, proposer, clusterClock, admission::lastHeardNs, timeoutNs);
+    tunnels =
+        new TunnelTable(
+            ConnectionLimits.maxConnections(config.sessionLimit()) / 2,
+            config.maxValueLength(),
+            peers,
+            random,
+            clock,
+            counts,
+            tunnel -> transport.accept(tunnel, ingress));
+    relay = new ClientRelay(config, connections, tunnels, clock, counts);
     ingress =
         new IngressAdapter(
             config,
@@ -90,6 +112,7 @@ public final class ClientFrontend implements AutoCloseable {
             connections,
             admission,
             control,
+            relay,
             proposer,
             queries,
             clock,
@@ -112,6 +135,11 @@ public final class ClientFrontend implements AutoCloseable {
     return batcher;
   }
 
+  /** Returns the handler for the connections that other nodes relay, and that this one relays. */
+  public RelayHandler relayHandler() {
+    return tunnels;
+  }
+
   public FrontendCounts counts() {
     return counts;
   }
@@ -130,6 +158,30 @@ public final class ClientFrontend implements AutoCloseable {
   public void tick(final long nowNs, final int leaderId) {
     clock.update(nowNs);
     this.leaderId = leaderId;
+    relay.onLeader(leaderId);
+  }
+
+  /** Follows the latest configuration, and tells the clients its endpoints. */
+  public void reconfigure(final Configuration latest) {
+    if (advertised.update(latest)) {
+      admission.onConfiguration(latest.number(), latest.hasRemoved(config.nodeId()));
+    }
+  }
+
+  /** Sets whether this node has joined and is still catching up. It then admits no reader. */
+  public void isCatchingUp(final boolean value) {
+    admission.isCatchingUp(value);
+  }
+
+  /** Handles the messages that have arrived in tunnels. Returns the work count. */
+  public int pollTunnels() {
+    if (tunnels.isEmpty()) {
+      return 0;
+    }
+    beginPoll();
+    final int work = tunnels.poll();
+    flush();
+    return work;
   }
 
   /** Renews the budgets that limit the time that a group of {@link #onMessage} calls can take. */
@@ -176,7 +228,7 @@ public final class ClientFrontend implements AutoCloseable {
       expiry.onStall(nowNs, stallNs);
       work += connections.sweep(nowNs, stallNs) + expiry.doWork(nowNs);
     }
-    return work;
+    return work + tunnels.send();
   }
 
   /**
@@ -226,7 +278,7 @@ public final class ClientFrontend implements AutoCloseable {
         return 0;
       }
     } catch (final ClientTransport.OpenFailedException e) {
-      counts.malformed++;
+      counts.malformed += TunnelTransport.isTunnel(connection.sender().endpoint()) ? 0 : 1;
       connections.remove(connection);
       return 0;
     }
@@ -239,6 +291,7 @@ public final class ClientFrontend implements AutoCloseable {
     int work = replies.drain(clock.nanoTime());
     if (replies.queuedBytes() == 0) {
       work += batcher.resend(connection, applier);
+      work += control.sendEndpoints(connection) ? 1 : 0;
       work += control.sendResponse(connection, ballot, leaderId) ? 1 : 0;
       work += control.sendKeepAliveAck(connection) ? 1 : 0;
     }

@@ -48,7 +48,7 @@ public interface ClientTransport {
    * Starts to open a reply channel.
    *
    * @param endpoint the endpoint of a request that {@link #route} returned.
-   * @return a registration id for {@link #find} and {@link #cancel}, which is never -1.
+   * @return a registration id for {@link #find} and {@link #cancel}, which is not negative.
    */
   long open(String endpoint);
 

@@ -11,6 +11,9 @@ public final class ConnectionLimits {
   /** A connection that stays unauthenticated for this long is closed. */
   public static final long AUTHENTICATION_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
 
+  /** The heap in bytes that the tunnels of all relayed clients together may use on one node. */
+  public static final int RELAY_BUFFER_BUDGET = 16 << 20;
+
   static final int MAX_ENDPOINT_LENGTH = 300;
 
   /** Covers all headers of one message, including its signature. */

@@ -85,6 +85,21 @@ final class ConnectionTable implements ClientConnection.Listener {
     return byClient.get(new Client(clientId, nonce));
   }
 
+  /** Returns a client's authenticated connection with the highest epoch on a stream, or null. */
+  ClientConnection findByStream(final int stream, final long clientId, final long nonce) {
+    ClientConnection found = null;
+    for (int i = 0; i < all.size(); i++) {
+      final ClientConnection each = all.get(i);
+      if (each.acceptsMessagesFrom(stream)
+          && each.sender().clientId() == clientId
+          && each.sender().nonce() == nonce
+          && (found == null || each.epoch() > found.epoch())) {
+        found = each;
+      }
+    }
+    return found;
+  }
+
   /** Returns the connection that was last admitted with a session id, in any state, or null. */
   ClientConnection findBySession(final long sessionId) {
     return bySession.get(sessionId);

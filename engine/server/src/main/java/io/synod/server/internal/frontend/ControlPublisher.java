@@ -4,16 +4,15 @@ import io.synod.client.internal.protocol.MessageChannel;
 import io.synod.codec.internal.client.ChallengeEncoder;
 import io.synod.codec.internal.client.ConnectedEncoder;
 import io.synod.codec.internal.client.Durability;
+import io.synod.codec.internal.client.EndpointsEncoder;
 import io.synod.codec.internal.client.KeepAliveAckEncoder;
 import io.synod.codec.internal.client.MessageHeaderEncoder;
 import io.synod.codec.internal.client.RedirectEncoder;
 import io.synod.codec.internal.client.RejectCode;
 import io.synod.codec.internal.client.RejectedEncoder;
 import io.synod.codec.internal.frame.FrameWriter;
-import io.synod.server.internal.config.ClusterMember;
 import io.synod.server.internal.config.NodeConfig;
 import java.nio.charset.StandardCharsets;
-import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Encodes and sends the messages that manage a connection. No method waits for space. */
@@ -28,20 +27,20 @@ final class ControlPublisher {
   private final RejectedEncoder rejected = new RejectedEncoder();
   private final KeepAliveAckEncoder keepAliveAck = new KeepAliveAckEncoder();
   private final ChallengeEncoder challenge = new ChallengeEncoder();
-  private final Int2ObjectHashMap<String> memberEndpoints = new Int2ObjectHashMap<>();
+  private final EndpointsEncoder endpoints = new EndpointsEncoder();
+  private final AdvertisedEndpoints advertised;
   private final FrontendCounts counts;
   private final int nodeId;
   private int maxCommandLength;
   private Durability durability;
 
-  ControlPublisher(final NodeConfig config, final FrontendCounts counts) {
+  ControlPublisher(
+      final NodeConfig config, final AdvertisedEndpoints advertised, final FrontendCounts counts) {
+    this.advertised = advertised;
     this.counts = counts;
     nodeId = config.nodeId();
     maxCommandLength = config.maxCommandLength();
     durability = Durability.valueOf(config.durability().name());
-    for (final ClusterMember each : config.clusterMembers()) {
-      memberEndpoints.put(each.member().id(), each.endpoint().toString());
-    }
   }
 
   /** Sets the agreed terms that a client learns when it connects. */
@@ -112,6 +111,36 @@ final class ControlPublisher {
     return true;
   }
 
+  /** Sends the cluster's endpoints if they are due. Returns true if a message was sent. */
+  boolean sendEndpoints(final ClientConnection connection) {
+    if (!connection.areEndpointsDue()) {
+      return false;
+    }
+    final AdvertisedEndpoints.Listing listing = advertised.listing(connection.wantsReadOnly());
+    final int length =
+        HEADER_LENGTH
+            + EndpointsEncoder.BLOCK_LENGTH
+            + EndpointsEncoder.senderHeaderLength()
+            + advertised.own().length()
+            + EndpointsEncoder.endpointsHeaderLength()
+            + listing.text().length();
+    final UnsafeBuffer message = new UnsafeBuffer(new byte[length]);
+    endpoints
+        .wrapAndApplyHeader(message, 0, header)
+        .clientId(connection.sender().clientId())
+        .epoch(connection.epoch())
+        .configuration(advertised.number())
+        .candidates(listing.candidates())
+        .sender(advertised.own())
+        .endpoints(listing.text());
+    frameWriter.put(connection.sender().clusterId(), message, 0, length);
+    if (!connection.replies().send(message, length)) {
+      return false;
+    }
+    connection.onEndpointsSent();
+    return true;
+  }
+
   /** Acknowledges a keep-alive if that is due. Returns true if a message was sent. */
   boolean sendKeepAliveAck(final ClientConnection connection) {
     final MessageChannel channel = connection.replies().channel();
@@ -157,7 +186,7 @@ final class ControlPublisher {
   private boolean sendRedirect(final ClientConnection connection, final int leaderId) {
     // A read-only client has chosen this node, and is not sent to the leader.
     final String leader =
-        leaderId < 0 || connection.wantsReadOnly() ? null : memberEndpoints.get(leaderId);
+        leaderId < 0 || connection.wantsReadOnly() ? null : advertised.of(leaderId);
     final String endpoint = leader == null ? "" : leader;
     final MessageChannel channel = connection.replies().channel();
     final int length =

@@ -31,6 +31,9 @@ public final class FrontendCounts {
   public long streamsEnded;
   public long idleStreams;
   public long backPressuredPolls;
+  public long relayedClients;
+  public long relaysOpened;
+  public long relayRetransmissions;
 
   /** Registers these counts as metrics. */
   public void registerMetrics(final Metrics metrics) {
@@ -44,6 +47,9 @@ public final class FrontendCounts {
     metrics.register(Metric.PUSHES_DROPPED, () -> pushesDropped);
     metrics.register(Metric.CLIENT_CONNECT_REQUESTS, () -> connectRequests);
     metrics.register(Metric.CLIENT_REDIRECTS, () -> redirects);
+    metrics.register(Metric.RELAYED_CLIENTS, () -> relayedClients);
+    metrics.register(Metric.RELAYS_OPENED, () -> relaysOpened);
+    metrics.register(Metric.RELAY_RETRANSMISSIONS, () -> relayRetransmissions);
     metrics.register(Metric.CLIENT_REJECTIONS, () -> rejections);
     metrics.register(Metric.CLIENT_AUTHENTICATION_FAILURES, () -> authenticationFailures);
     metrics.register(Metric.CLIENT_AUTHORISATION_FAILURES, () -> authorisationFailures);

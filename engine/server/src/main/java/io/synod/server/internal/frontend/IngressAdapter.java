@@ -47,6 +47,7 @@ final class IngressAdapter {
   private final ConnectionTable connections;
   private final SessionAdmission admission;
   private final ControlPublisher control;
+  private final ClientRelay relay;
   private final CommandProposer proposer;
   private final QueryApplier queryApplier;
   private final CachedNanoClock clock;
@@ -65,12 +66,16 @@ final class IngressAdapter {
   private int maxCommandLength;
   private long backPressuredSessionId;
 
+  /** True while a message from a tunnel is handled. The relay has checked its signature. */
+  private boolean isRelayed;
+
   IngressAdapter(
       final NodeConfig config,
       final ClientTransport transport,
       final ConnectionTable connections,
       final SessionAdmission admission,
       final ControlPublisher control,
+      final ClientRelay relay,
       final CommandProposer proposer,
       final QueryApplier queryApplier,
       final CachedNanoClock clock,
@@ -80,6 +85,7 @@ final class IngressAdapter {
     this.connections = connections;
     this.admission = admission;
     this.control = control;
+    this.relay = relay;
     this.proposer = proposer;
     this.queryApplier = queryApplier;
     this.clock = clock;
@@ -110,8 +116,22 @@ final class IngressAdapter {
     connections.onStreamEnded(stream);
   }
 
+  /** Handles a message that another node has relayed. It is never relayed a second time. */
+  boolean onRelayedMessage(
+      final int stream, final DirectBuffer buffer, final int offset, final int length) {
+    isRelayed = true;
+    final boolean isConsumed = onMessage(stream, buffer, offset, length);
+    isRelayed = false;
+    return isConsumed;
+  }
+
   boolean onMessage(
       final int stream, final DirectBuffer buffer, final int offset, final int length) {
+    final ClientConnection relayed = relay.find(stream);
+    if (relayed != null && relayed.tunnel().isFull()) {
+      relayed.onHeard(clock.nanoTime());
+      return false;
+    }
     final long sessionId = backPressured.sessionOf(stream);
     final ClientConnection waiting =
         sessionId == BackPressuredStreams.NONE ? null : connectionOf(sessionId, stream);
@@ -123,7 +143,7 @@ final class IngressAdapter {
     }
     backPressured.remove(stream);
     final boolean isConsumed =
-        signatures == null
+        signatures == null || isRelayed
             ? onFrame(stream, buffer, offset, length)
             : onSignedFrame(stream, buffer, offset, length);
     if (!isConsumed) {
@@ -193,10 +213,14 @@ final class IngressAdapter {
         return true;
       }
     }
+    final ClientConnection relayed = relay.find(stream);
+    if (relayed != null && frame.templateId() != ConnectDecoder.TEMPLATE_ID) {
+      return forward(relayed, buffer, offset, length);
+    }
     return switch (frame.templateId()) {
       case CommandsDecoder.TEMPLATE_ID -> onCommands(stream, buffer, offset, length);
       case QueriesDecoder.TEMPLATE_ID -> onQueries(stream, buffer, offset, length);
-      case ConnectDecoder.TEMPLATE_ID -> onConnect(stream, buffer, offset);
+      case ConnectDecoder.TEMPLATE_ID -> onConnect(stream, buffer, offset, length);
       case KeepAliveDecoder.TEMPLATE_ID -> onKeepAlive(stream, buffer, offset);
       case DisconnectDecoder.TEMPLATE_ID -> onDisconnect(stream, buffer, offset);
       default -> dropUnknownType();
@@ -311,7 +335,8 @@ final class IngressAdapter {
         run.length());
   }
 
-  private boolean onConnect(final int stream, final DirectBuffer buffer, final int offset) {
+  private boolean onConnect(
+      final int stream, final DirectBuffer buffer, final int offset, final int length) {
     if (!frame.hasBlockAndData(
         ConnectDecoder.BLOCK_LENGTH,
         ConnectionLimits.MAX_ENDPOINT_LENGTH,
@@ -321,6 +346,11 @@ final class IngressAdapter {
     connect.wrapAndApplyHeader(buffer, offset, frame.header());
     if (connect.epoch() < 1 || connect.window() < 0) {
       return dropMalformed();
+    }
+    if (connect.relay() == 1 && !isRelayed && frame.clusterId() == clusterId) {
+      final ClientConnection relayed =
+          relay.onRequest(stream, connect.clientId(), connect.nonce(), connect.epoch());
+      return relayed == null || forward(relayed, buffer, offset, length);
     }
     final String endpoint = connect.responseEndpoint();
     final byte[] credentials = new byte[connect.credentialsLength()];
@@ -390,6 +420,15 @@ final class IngressAdapter {
   private boolean dropUnknownType() {
     counts.unknownType++;
     return true;
+  }
+
+  private boolean forward(
+      final ClientConnection connection,
+      final DirectBuffer buffer,
+      final int offset,
+      final int length) {
+    backPressuredSessionId = BackPressuredStreams.NONE;
+    return relay.forward(connection, buffer, offset, length);
   }
 
   private boolean dropMalformed() {

@@ -29,6 +29,9 @@ final class SessionAdmission implements SessionListener {
   private final NanoClock clock;
   private final FrontendCounts counts;
   private boolean isLeading;
+  private int configuration;
+  private boolean isRemoved;
+  private boolean isCatchingUp;
 
   SessionAdmission(
       final NodeConfig config,
@@ -66,6 +69,7 @@ final class SessionAdmission implements SessionListener {
       return;
     }
     final long nowNs = clock.nanoTime();
+    connection.onConfiguration(configuration);
     final boolean isRepeated = connection.onRequest(request, nowNs);
     counts.connectRequests++;
     if (incompatibility != null) {
@@ -94,6 +98,26 @@ final class SessionAdmission implements SessionListener {
     for (int i = 0; i < all.size(); i++) {
       all.get(i).onFollowing(clock.nanoTime());
     }
+  }
+
+  /**
+   * Has all clients told the endpoints of a new configuration. A node that it has removed stops
+   * serving them, because its state will never be current again.
+   */
+  void onConfiguration(final int number, final boolean hasRemovedThisNode) {
+    configuration = number;
+    isRemoved = hasRemovedThisNode;
+    for (final ClientConnection connection : connections.all()) {
+      connection.onConfiguration(number);
+      if (isRemoved && connection.isAuthenticated()) {
+        connection.release();
+        connection.redirect();
+      }
+    }
+  }
+
+  void isCatchingUp(final boolean value) {
+    isCatchingUp = value;
   }
 
   /** Tries to propose the entry that admits a connection. Returns the work count. */
@@ -214,7 +238,10 @@ final class SessionAdmission implements SessionListener {
 
   private void onAuthenticatedRequest(final ClientConnection connection, final boolean isRepeated) {
     final State state = connection.state();
-    if (connection.wantsReadOnly()) {
+    if (isRemoved || (isCatchingUp && connection.wantsReadOnly())) {
+      connection.release();
+      connection.redirect();
+    } else if (connection.wantsReadOnly()) {
       if (config.self().member().isLearner()) {
         connection.admitReadOnly();
       } else {

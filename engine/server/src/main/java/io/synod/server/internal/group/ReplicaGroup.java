@@ -89,6 +89,9 @@ public final class ReplicaGroup implements AutoCloseable {
   private final ReplicaMetrics replicaMetrics;
   private long peerDivergedInstance;
 
+  /** The instance that a joining node must apply before it serves reads; -1 until it is known. */
+  private long catchUpTarget;
+
   /**
    * Assembles the group and registers its metrics. Nothing is read or sent before {@link #start}.
    */
@@ -163,7 +166,8 @@ public final class ReplicaGroup implements AutoCloseable {
     changes = createChangeCoordinator(group.replica());
     peerSelection = new PeerSelection(config, replica, peers);
     membership = new MembershipWatch(config.nodeId(), replica, metrics);
-    frontend.start(applier, proposer, queries, clusterClock);
+    frontend.start(applier, proposer, queries, clusterClock, encoder, env.random());
+    decoder.relayHandler(frontend.relayHandler());
     replicaMetrics = new ReplicaMetrics(metrics, replica);
     registerMetrics();
   }
@@ -176,6 +180,8 @@ public final class ReplicaGroup implements AutoCloseable {
     onReconfigured();
     peerSelection.doWork(nowNs);
     queries.start();
+    catchUpTarget = replica.configuration().indexOf(config.nodeId()) < 0 ? -1 : 0;
+    checkCaughtUp();
     snapshots.start();
     final int version = replica.configuration().terms().applicationVersion();
     if (isLearner && version > applier.supportedVersions().max()) {
@@ -195,7 +201,7 @@ public final class ReplicaGroup implements AutoCloseable {
     frontend.tick(nowNs, replica.leaderId());
     tracer.onPoll(nowNs, proposer.isEmpty());
     int work = peers.poll(decoder);
-    work += clients.poll(nowNs);
+    work += clients.poll(nowNs) + frontend.pollTunnels();
     timers.doWork();
     work += proposer.propose();
     if (isDurable) {
@@ -221,6 +227,7 @@ public final class ReplicaGroup implements AutoCloseable {
   public void doSlowWork(final long nowNs) {
     replicaMetrics.doSlowWork(nowNs);
     clusterClock.doWork();
+    checkCaughtUp();
     replica.reachesQuorum(peerClocks.reachesQuorum());
     health.update();
     if (!snapshots.isSnapshotInProgress()) {
@@ -339,6 +346,7 @@ public final class ReplicaGroup implements AutoCloseable {
     frontend.onTerms(replica.configuration().terms());
     encoder.reconfigure(latest);
     decoder.reconfigure(latest);
+    frontend.reconfigure(latest);
     clusterClock.reconfigure(latest);
     applicationCheck.reconfigure(latest);
     snapshots.reconfigure(latest);
@@ -351,6 +359,14 @@ public final class ReplicaGroup implements AutoCloseable {
       final int from, final boolean isReply, final long originNs, final long wallNs) {
     membership.onHeard(from);
     peerClocks.onClockProbe(from, isReply, originNs, wallNs);
+  }
+
+  /** The target is fixed when the node's own addition takes effect, so that load cannot move it. */
+  private void checkCaughtUp() {
+    if (catchUpTarget < 0 && replica.configuration().indexOf(config.nodeId()) >= 0) {
+      catchUpTarget = replica.knownChosen();
+    }
+    frontend.isCatchingUp(catchUpTarget < 0 || replica.appliedThrough() < catchUpTarget);
   }
 
   private int answerQueries() {

@@ -135,6 +135,12 @@ public enum Metric {
   CLIENT_CONNECTIONS(GAUGE, NONE, "Clients that are connected to this node."),
   CLIENT_CONNECT_REQUESTS(COUNTER, NONE, "Connect requests that this node has handled."),
   CLIENT_REDIRECTS(COUNTER, NONE, "Clients that were redirected to the leader."),
+  RELAYED_CLIENTS(
+      GAUGE, NONE, "Clients that this node relays, because they cannot reach the leader."),
+  RELAYS_OPENED(
+      COUNTER, NONE, "Client connections that this node has begun to relay to the leader."),
+  RELAY_RETRANSMISSIONS(
+      COUNTER, NONE, "Timeouts after which relayed bytes were sent to a peer again."),
   CLIENT_REJECTIONS(
       COUNTER, NONE, "Rejections of a connection, command or query that were sent to clients."),
   CLIENT_AUTHENTICATION_FAILURES(COUNTER, NONE, "Clients that failed to authenticate."),

@@ -27,6 +27,7 @@ import io.synod.codec.internal.peer.PromiseDecoder;
 import io.synod.codec.internal.peer.ReadIndexDecoder;
 import io.synod.codec.internal.peer.ReadIndexRequestDecoder;
 import io.synod.codec.internal.peer.RejectDecoder;
+import io.synod.codec.internal.peer.RelayDecoder;
 import io.synod.codec.internal.peer.ResendDecoder;
 import io.synod.codec.internal.peer.ResignDecoder;
 import io.synod.codec.internal.peer.SenderDecoder;
@@ -120,6 +121,9 @@ public final class PeerDecoder {
   private final MemberReportDecoder memberReport = new MemberReportDecoder();
   private final VoteRanges ranges = new VoteRanges();
   private MemberHandler members = MemberHandler.NONE;
+  private final RelayDecoder relay = new RelayDecoder();
+  private final RelaySegment segment = new RelaySegment();
+  private RelayHandler relayHandler = (from, ignored) -> {};
   private ObjIntConsumer<String> foreignHelloHandler = (application, from) -> {};
   private Durability agreedDurability;
   private int latestNumber;
@@ -189,6 +193,11 @@ public final class PeerDecoder {
   /** Sets the handler for member probes and reports, which are ignored by default. */
   public void memberHandler(final MemberHandler value) {
     members = value;
+  }
+
+  /** Sets the handler for relayed client connections. Without one, they are ignored. */
+  public void relayHandler(final RelayHandler value) {
+    relayHandler = value;
   }
 
   /**
@@ -389,6 +398,7 @@ public final class PeerDecoder {
       case MEMBER_PROBE -> onMemberProbe(from, buffer, body);
       case MEMBER_REPORT -> onMemberReport(from, buffer, body);
       case STATE_HASH -> onStateHash(from, buffer, body);
+      case RELAY -> onRelay(from, buffer, body);
       case LATEST_CONFIGURATION -> onLatestConfiguration(from, buffer, body);
       // An equal fingerprint implies an equal application name.
       case HELLO -> true;
@@ -732,6 +742,25 @@ public final class PeerDecoder {
       return false;
     }
     handler.onConfiguration(from, latest);
+    return true;
+  }
+
+  private boolean onRelay(final int from, final DirectBuffer buffer, final int body) {
+    relay.wrap(buffer, body, blockLength, version);
+    segment.tunnel = relay.tunnel();
+    segment.nonce = relay.nonce();
+    segment.position = relay.position();
+    segment.received = relay.received();
+    segment.window = relay.window();
+    segment.buffer = buffer;
+    segment.offset = relay.limit() + RelayDecoder.bytesHeaderLength();
+    segment.length = relay.bytesLength();
+    if (!isThrough(segment.position)
+        || !isThrough(segment.received)
+        || segment.window < RelaySegment.CLOSED) {
+      return false;
+    }
+    relayHandler.onRelay(from, segment);
     return true;
   }
 

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,7 +39,13 @@ class IngressAdapterTest {
     final ClientFrontend frontend =
         new ClientFrontend(config, new RecordingTransport(), CommitTracer.UNTIMED, warnings::add);
     final CommandApplier applier = new CommandApplier(new EchoMachine(), frontend.replies(), 64);
-    frontend.start(applier, new CommandProposer(null, () -> 1, 1024, 1024), null, () -> 1);
+    frontend.start(
+        applier,
+        new CommandProposer(null, () -> 1, 1024, 1024),
+        null,
+        () -> 1,
+        (to, segment) -> false,
+        new Random(1));
     final UnsafeBuffer message = new UnsafeBuffer(new byte[100]);
 
     for (int i = 0; i < 1_000; i++) {

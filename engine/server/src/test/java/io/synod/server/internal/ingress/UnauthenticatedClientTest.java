@@ -12,6 +12,7 @@ import io.aeron.protocol.StatusMessageFlyweight;
 import io.synod.api.Authenticator;
 import io.synod.client.SynodClient;
 import io.synod.client.internal.core.IngressPublisher;
+import io.synod.client.internal.core.IngressPublisher.Purpose;
 import io.synod.client.internal.core.SessionToken;
 import io.synod.client.internal.net.AeronMessageChannel;
 import io.synod.client.internal.net.ClientDriver;
@@ -189,7 +190,8 @@ class UnauthenticatedClientTest {
     final SessionToken token = new SessionToken(TestCluster.CLUSTER_ID, id, 6, 0, 0);
     final byte[] credentials = {(byte) id};
     return new IngressPublisher(token, 8, false)
-            .connect(new AeronMessageChannel(stream), epoch, endpoint, 0, credentials, false)
+            .connect(
+                new AeronMessageChannel(stream), epoch, endpoint, 0, credentials, Purpose.CONNECT)
         > 0;
   }
 

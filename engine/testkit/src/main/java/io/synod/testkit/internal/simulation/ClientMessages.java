@@ -62,6 +62,11 @@ final class ClientMessages {
     return connect.wrapAndApplyHeader(buffer, 0, header).epoch();
   }
 
+  /** Returns true if the message, which must be a Connect, asks its receiver to relay. */
+  boolean asksForRelay() {
+    return connect.wrapAndApplyHeader(buffer, 0, header).relay() == 1;
+  }
+
   /** Returns the number of the message, which must be a push. */
   long pushNumber() {
     return push.wrapAndApplyHeader(buffer, 0, header).number();

@@ -4,6 +4,7 @@ import io.synod.client.internal.protocol.ClientStreams;
 import io.synod.client.internal.protocol.MessageChannel;
 import io.synod.client.internal.protocol.SigningChannel;
 import io.synod.codec.internal.client.ConnectDecoder;
+import io.synod.codec.internal.client.RedirectDecoder;
 import io.synod.codec.internal.frame.FrameWriter;
 import io.synod.codec.internal.frame.MessageKeys;
 import io.synod.codec.internal.frame.MessageSigner;
@@ -133,6 +134,7 @@ final class ClientNetwork {
   private final Map<Integer, NodeTransport> transports = new HashMap<>();
   private final List<Parcel> memory = new ArrayList<>();
   private Filter filter = (client, node) -> true;
+  private Filter restriction = (client, node) -> true;
   private double loss;
   private double duplication;
   private double tail;
@@ -178,6 +180,15 @@ final class ClientNetwork {
   void cut(final double newLoss, final Filter newFilter) {
     loss = newLoss;
     filter = newFilter;
+  }
+
+  /** Sets a second filter, which {@link #cut} does not replace. */
+  void restrict(final Filter newRestriction) {
+    restriction = newRestriction;
+  }
+
+  private boolean passes(final int client, final int node) {
+    return filter.passes(client, node) && restriction.passes(client, node);
   }
 
   /** Sets the probabilities of a duplicate, a long delay, back pressure and a replay. */
@@ -262,7 +273,7 @@ final class ClientNetwork {
       collected.add(parcel);
       return;
     }
-    final boolean isLost = !filter.passes(link.client, link.node) || random.chance(loss);
+    final boolean isLost = !passes(link.client, link.node) || random.chance(loss);
     final boolean isCorrupted = !isLost && random.chance(corruption);
     trace(stream, isLost || isCorrupted);
     if (isCorrupted) {
@@ -445,7 +456,10 @@ final class ClientNetwork {
       arrived.wrap(parcel.bytes());
       final boolean isTaken = frontend.onMessage(stream, arrived, 0, parcel.bytes().length);
       final boolean isDropped = frontend.counts().corrupt() != corruptBefore;
-      parcel.check(isDropped, isTaken && !isDropped);
+      // A relay does not look at a message while its tunnel is full.
+      if (isTaken || !parcel.stream().link.hasAskedForRelay) {
+        parcel.check(isDropped, isTaken && !isDropped);
+      }
       if (frontend.counts().commands != commandsBefore) {
         streamCheck.onAccepted(
             parcel.stream().link.node, reader.read(parcel.bytes()).asker(), stream);
@@ -470,6 +484,7 @@ final class ClientNetwork {
     private int term;
     private int replyChannels;
     private boolean hasFailed;
+    private boolean hasAskedForRelay;
     private boolean isClosed;
     private boolean isEndedAtNode;
 
@@ -499,7 +514,7 @@ final class ClientNetwork {
 
     /** Returns true if the link has reached its node, or could do so now. */
     boolean isEstablished() {
-      return transport != null || (cluster.node(node).isUp() && filter.passes(client, node));
+      return transport != null || (cluster.node(node).isUp() && passes(client, node));
     }
 
     /** Closes the client's end. The node notices after the messages in flight have arrived. */
@@ -523,12 +538,17 @@ final class ClientNetwork {
           term = transport.term;
           replyCheck.onFollowing();
         }
+        if (hasAskedForRelay && message.templateId() == RedirectDecoder.TEMPLATE_ID) {
+          // The tunnel has ended, and the replies in it are lost.
+          replyCheck.onFollowing();
+        }
         replyCheck.onSent(message);
         if (message.connected() != null) {
           transport.streamCheck.onAdmitted(message.connected().sessionId(), ingress.id);
         }
       } else if (message.templateId() == ConnectDecoder.TEMPLATE_ID) {
         receiver.onConnectSent(message.connectEpoch());
+        hasAskedForRelay |= message.asksForRelay();
       }
     }
 

@@ -67,5 +67,7 @@ public enum Fault {
    * An operator changes the members, the quorums, the addresses and the agreed settings. This fault
    * and the following ones occur only in a plan from {@link SimulationPlan#withReconfiguration}.
    */
-  RECONFIGURATION
+  RECONFIGURATION,
+  /** Some clients cannot reach the leader for a long time, and have a follower relay them. */
+  UNREACHABLE_LEADER
 }

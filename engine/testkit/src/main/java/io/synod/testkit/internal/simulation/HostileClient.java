@@ -6,6 +6,7 @@ import io.synod.client.internal.core.ConnectResponse;
 import io.synod.client.internal.core.EgressAdapter;
 import io.synod.client.internal.core.EgressHandler;
 import io.synod.client.internal.core.IngressPublisher;
+import io.synod.client.internal.core.IngressPublisher.Purpose;
 import io.synod.client.internal.core.Redirect;
 import io.synod.client.internal.core.SessionToken;
 import io.synod.client.internal.protocol.ClientStreams;
@@ -178,6 +179,6 @@ final class HostileClient implements ClientNetwork.Receiver {
   private boolean sendConnect(final int newId, final byte[] challenge) {
     challengeId = newId;
     final byte[] answer = credentials.respond(challenge);
-    return publisher.connect(channel, epoch, endpoint, challengeId, answer, false) > 0;
+    return publisher.connect(channel, epoch, endpoint, challengeId, answer, Purpose.CONNECT) > 0;
   }
 }

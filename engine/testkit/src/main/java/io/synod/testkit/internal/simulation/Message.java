@@ -370,6 +370,16 @@ public sealed interface Message {
     }
   }
 
+  /** See {@link io.synod.server.internal.wire.RelaySender#relay}. */
+  record Relay(long position, int length, long received, int window) implements Message {
+    @Override
+    public String toString() {
+      return window < 0
+          ? "Relay(closed)"
+          : "Relay(" + length + " bytes at " + position + ", received=" + received + ")";
+    }
+  }
+
   /** Tells a peer the application's name. */
   record Hello() implements Message {
     @Override

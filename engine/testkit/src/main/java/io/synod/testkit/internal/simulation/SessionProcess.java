@@ -190,7 +190,13 @@ final class SessionProcess extends ClientProcess implements ReplyListener, PushL
       final byte[] reply = copy(buffer, offset, length);
       environment
           .recorder()
-          .onReply(client, connector().sender(), session.id(), sequence, instance, reply);
+          .onReply(
+              client,
+              core().isRelayed() ? node : connector().sender(),
+              session.id(),
+              sequence,
+              instance,
+              reply);
     }
   }
 

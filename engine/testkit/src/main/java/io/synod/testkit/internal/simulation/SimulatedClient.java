@@ -43,6 +43,7 @@ final class SimulatedClient {
   private long highestStartNs;
   private long quietUntilNs;
   private int budget;
+  private boolean keepsSession;
 
   /** The hints are null unless the clients of this run share a media driver. */
   SimulatedClient(
@@ -87,6 +88,16 @@ final class SimulatedClient {
     budget = SimulationPlan.afterFaults(budget) + commands;
   }
 
+  /** Returns the running process, or null. */
+  SessionProcess process() {
+    return process;
+  }
+
+  /** Sets whether the application keeps its session open when it has nothing to send. */
+  void keepSession(final boolean value) {
+    keepsSession = value;
+  }
+
   /** Offers no new commands until the given time. */
   void quietUntil(final long timeNs) {
     quietUntilNs = timeNs;
@@ -115,7 +126,7 @@ final class SimulatedClient {
     }
     if (hasFaults && random.chance(plan.clientRestartRate())) {
       restart(0, random.nextBoolean());
-    } else if (isDone() && random.chance(CLOSE)) {
+    } else if (isDone() && !keepsSession && random.chance(CLOSE)) {
       environment.note(ClientFeature.SESSION_CLOSED, process.core().isConnected());
       process.close();
       return;
@@ -238,7 +249,8 @@ final class SimulatedClient {
             environment.network().keys(),
             token,
             isReplay ? session.firstUnanswered() : 0,
-            false);
+            false,
+            plan.has(Fault.UNREACHABLE_LEADER));
     process = new SessionProcess(environment, number, session, isReplay);
     process.start(config, process, process, hints, clockOffsetNs);
   }

@@ -184,6 +184,10 @@ final class SimulatedClients implements SimulatedCluster.EventSource {
     return text.toString();
   }
 
+  List<SimulatedClient> all() {
+    return clients;
+  }
+
   SimulatedReaders readers() {
     return readers;
   }

@@ -156,7 +156,8 @@ final class SimulatedReaders {
               environment.network().keys(),
               null,
               0,
-              true);
+              true,
+              false);
       final ReplyListener noReplies =
           (sequence, instance, buffer, offset, length) -> {
             throw failure("a read-only client gets a reply:");

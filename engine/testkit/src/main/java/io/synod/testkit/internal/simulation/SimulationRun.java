@@ -54,6 +54,7 @@ public final class SimulationRun {
   private final SimulatedClients clients;
   private final SafetyChecker checker;
   private final FaultInjector faults;
+  private final UnreachableLeader unreachableLeader;
   private final LogOrderCheck logOrder;
   private final Principals principals;
   private final LinearizabilitySearch<?> search;
@@ -157,6 +158,7 @@ public final class SimulationRun {
                 seeded),
         clients);
     faults = new FaultInjector(plan, cluster, clients, checker, random.split());
+    unreachableLeader = new UnreachableLeader(plan, cluster, clients);
     logOrder = new LogOrderCheck(machines, principals::name);
   }
 
@@ -291,6 +293,7 @@ public final class SimulationRun {
   private void injectFaults() {
     for (int round = 0; round < plan.rounds(); round++) {
       faults.change();
+      unreachableLeader.change();
       final int parts = 1 + random.nextInt(4);
       for (int i = 0; i < parts; i++) {
         faults.disturb();
@@ -304,6 +307,7 @@ public final class SimulationRun {
    * the cluster must make progress.
    */
   private void heal() {
+    unreachableLeader.stop();
     final Set<Integer> away = faults.finish();
     dead.addAll(away.isEmpty() ? drawDead() : away);
     faults.stop(dead);
@@ -318,6 +322,7 @@ public final class SimulationRun {
     }
     final StableLeaderCheck stableLeader = new StableLeaderCheck(plan, cluster, faults, dead);
     stableLeader.awaitLastingLeader();
+    unreachableLeader.attempt(dead, this::commit);
     stableLeader.isolate(random);
     awaitTimers();
     new PartialPartition(plan, cluster, faults, dead, this::commit).attempt();

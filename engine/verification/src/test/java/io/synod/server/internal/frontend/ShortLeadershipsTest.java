@@ -86,7 +86,7 @@ class ShortLeadershipsTest implements ReplicaListener {
     frontend = new ClientFrontend(config, client, CommitTracer.UNTIMED, warning -> {});
     proposer = new CommandProposer(replica, () -> nowNs, VALUE_LENGTH, LENGTH);
     applier = new CommandApplier(new EchoMachine(), frontend.replies(), LENGTH);
-    frontend.start(applier, proposer, null, () -> nowNs);
+    frontend.start(applier, proposer, null, () -> nowNs, (to, segment) -> false, new Random(1));
     replica.start(0);
     lead();
     choose();

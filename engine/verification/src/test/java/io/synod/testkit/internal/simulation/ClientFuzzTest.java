@@ -20,6 +20,7 @@ import io.synod.verification.workload.StandardWorkload;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Random;
 import java.util.Set;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -126,7 +127,7 @@ class ClientFuzzTest {
     final QueryApplier queries =
         new QueryApplier(
             machine, frontend.answers(), applier, node.replica(), () -> 1, () -> false, 256, 1024);
-    frontend.start(applier, proposer, queries, () -> 1);
+    frontend.start(applier, proposer, queries, () -> 1, (to, segment) -> false, new Random(1));
     frontend.onLeading(node.replica().ballot());
     final FrameWriter seal = new FrameWriter();
     network.collect(

@@ -20,6 +20,7 @@ import io.synod.verification.workload.StandardWorkload;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -135,7 +136,8 @@ public final class IngressFuzzTarget implements FuzzTarget {
               () -> false,
               SimulationPlan.MAX_QUERY_LENGTH,
               MAX_LENGTH);
-      frontend.start(applier, proposer, queries, () -> nowNs);
+      frontend.start(
+          applier, proposer, queries, () -> nowNs, (to, segment) -> false, new Random(1));
       replica.start(nowNs, 0, null);
       queries.start();
       while (!replica.isLeader()) {
