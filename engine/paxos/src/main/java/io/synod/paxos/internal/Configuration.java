@@ -45,7 +45,7 @@ public record Configuration(
    *
    * @throws IllegalArgumentException if an id or a slot is duplicated, there are too many members,
    *     there is no proposer, the quorums are defined for a different number of acceptors, or an
-   *     upstream is not a member.
+   *     upstream is not a member or part of a cycle.
    */
   public Configuration {
     members = List.copyOf(members);
@@ -248,6 +248,20 @@ public record Configuration(
                 + member.upstream()
                 + ", which is not a member");
       }
+    }
+    members.forEach(member -> checkFeedEnds(members, member));
+  }
+
+  private static void checkFeedEnds(final List<Member> members, final Member member) {
+    Member source = member;
+    for (int hops = 0; source.upstream() != Member.NO_UPSTREAM; hops++) {
+      if (hops == members.size()) {
+        throw new IllegalArgumentException(
+            "the upstreams of node "
+                + member.id()
+                + " form a cycle: feed one of them from a node that receives the leader's Accepts");
+      }
+      source = members.get(indexOf(members, source.upstream()));
     }
   }
 }

@@ -131,6 +131,10 @@ final class Election {
     heard = false;
   }
 
+  long silenceNs(final long nowNs) {
+    return Math.max(0, nowNs - heardNs);
+  }
+
   boolean hearsLeader(final long nowNs) {
     return heard && nowNs - heardNs < settings.electionTimeoutNs();
   }

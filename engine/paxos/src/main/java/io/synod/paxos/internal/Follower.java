@@ -129,7 +129,8 @@ final class Follower {
       return 0;
     }
     final long through = log.acceptedThrough(firstInstanceOfBallot, ballot);
-    int work = requestMissing(through, nowNs);
+    // The leader sends no Accepts to a node that has an upstream, so none of them is lost.
+    int work = votes || !learner.hasUpstream() ? requestMissing(through, nowNs) : 0;
     if (votes) {
       progress.written(log.lastPosition(), through);
       work += voteRecovery.doWork(ballot, firstInstanceOfBallot);

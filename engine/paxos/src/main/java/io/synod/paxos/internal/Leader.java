@@ -88,10 +88,20 @@ final class Leader {
     ownCounts = ownIndex >= 0 && configuration.members().get(ownIndex).isAcceptor();
     observers =
         configuration.members().stream()
-            .filter(member -> member.isLearner() && !member.isAcceptor())
+            .filter(member -> awaitsChosen(configuration, member))
             .mapToInt(Member::id)
             .filter(id -> id != settings.nodeId())
             .toArray();
+  }
+
+  /**
+   * Returns true if a member should learn at once which instances are chosen: an observer for its
+   * clients, and an upstream for the members that it feeds. Those members learn it from the values.
+   */
+  private static boolean awaitsChosen(final Configuration configuration, final Member member) {
+    return member.upstream() == Member.NO_UPSTREAM
+        && ((member.isLearner() && !member.isAcceptor())
+            || configuration.members().stream().anyMatch(other -> other.upstream() == member.id()));
   }
 
   boolean isActive() {
@@ -631,8 +641,8 @@ final class Leader {
   }
 
   /**
-   * Tells observers at once which instances are chosen, because a client may be waiting for them.
-   * Other nodes learn it from the next Accept or heartbeat.
+   * Tells observers and upstreams at once which instances are chosen, because a client may be
+   * waiting. Other nodes learn it from the next Accept or heartbeat.
    */
   private int announce() {
     int told = 0;

@@ -25,6 +25,7 @@ final class Learner {
   private final boolean applies;
   private final ValueView view = new ValueView();
   private final FetchWindow window;
+  private final UpstreamFeed feed;
 
   /** The ids of the nodes that can be asked for values, and of this node. */
   private int[] ids;
@@ -66,6 +67,7 @@ final class Learner {
     this.random = random;
     applies = settings.applies();
     window = new FetchWindow(settings);
+    feed = new UpstreamFeed(settings, log, peers, counts);
     onLatest(settings.configuration());
   }
 
@@ -81,12 +83,23 @@ final class Learner {
     ownIndex = indexOf(settings.nodeId());
     source = ownIndex;
     latestChange = latest.instance();
+    feed.onLatest(latest);
     stopFetching();
   }
 
   /** Returns the highest instance that this node knows to be chosen, whether or not it holds it. */
   long knownChosen() {
     return Math.max(Math.max(announced, latestChange), log.chosenThrough());
+  }
+
+  /** Returns true if the latest configuration has this node fed by another one. */
+  boolean hasUpstream() {
+    return feed.hasUpstream();
+  }
+
+  /** See {@link Replica#isUpstreamDown}. */
+  boolean isUpstreamDown() {
+    return feed.isDown();
   }
 
   long appliedThrough() {
@@ -167,6 +180,7 @@ final class Learner {
       final int length,
       final long nowNs) {
     window.onValue(instance, nowNs);
+    feed.onValue(from, instance, nowNs);
     if (instance != log.chosenThrough() + 1 && instance != log.heldThrough() + 1) {
       return;
     }
@@ -185,7 +199,7 @@ final class Learner {
   }
 
   int doWork(final long nowNs) {
-    return apply() + fetch(nowNs);
+    return apply() + (feed.hasUpstream() ? followUpstream(nowNs) : 0) + fetch(nowNs);
   }
 
   /**
@@ -205,6 +219,7 @@ final class Learner {
           "the applied instance must not decrease: applied=" + applied + " through=" + through);
     }
     applied = through;
+    feed.pause();
     stopFetching();
     trustOwnRecords();
   }
@@ -214,8 +229,17 @@ final class Learner {
     window.reset();
   }
 
+  private int followUpstream(final long nowNs) {
+    if (isFetchSuspended || !log.hasCapacity()) {
+      feed.pause();
+      return 0;
+    }
+    return feed.doWork(nowNs, knownChosen() > log.chosenThrough());
+  }
+
   private int fetch(final long nowNs) {
-    final long first = firstMissing();
+    // A working upstream delivers the new values, so only corrupt records need to be fetched.
+    final long first = feed.hasUpstream() && !feed.isDown() ? firstCorrupt() : firstMissing();
     if (first == 0 || !log.hasCapacity() || ids.length == 1) {
       stopFetching();
       return 0;
@@ -337,6 +361,10 @@ final class Learner {
     if (knownChosen() > log.chosenThrough() && !isChangeHidden()) {
       return log.chosenThrough() + 1;
     }
+    return firstCorrupt();
+  }
+
+  private long firstCorrupt() {
     return log.heldThrough() < log.chosenThrough() ? log.heldThrough() + 1 : 0;
   }
 

@@ -110,7 +110,7 @@ public final class Replica implements PeerHandler {
     voteRecovery = new VoteRecovery(log);
     leaseGrant = new LeaseGrant(settings.lease());
     learner = new Learner(settings, log, peers, listener, counts, random);
-    values = new CatchUpServer(settings.configuration(), log, peers, listener, counts);
+    values = new CatchUpServer(settings, log, peers, listener, counts);
     reads = new ReadBarrier(settings, log, peers, counts, learner);
     buildRoles();
     adopt(log.configuration());
@@ -188,7 +188,7 @@ public final class Replica implements PeerHandler {
     work += transitions.doWork(nowNs);
     enterIfSealed();
     work += follower.doWork(nowNs);
-    work += values.doWork(leader);
+    work += values.doWork(leader, nowNs);
     if (log.chosenThrough() == gossip.latest().instance() && leaderId() == NO_LEADER) {
       gossip.announce(nowNs);
     }
@@ -393,6 +393,21 @@ public final class Replica implements PeerHandler {
   /** Returns the highest instance that this node knows to be chosen, whether or not it holds it. */
   public long knownChosen() {
     return learner.knownChosen();
+  }
+
+  /**
+   * Returns the nanoseconds since this node last heard a leader or, if it has heard none, since it
+   * started or entered its configuration. The result is 0 on the leader.
+   */
+  public long leaderSilenceNs() {
+    return isLeader() ? 0 : election.silenceNs(nowNs);
+  }
+
+  /**
+   * Returns true while this node fetches from other nodes because its upstream delivers nothing.
+   */
+  public boolean isUpstreamDown() {
+    return learner.isUpstreamDown();
   }
 
   /**

@@ -89,7 +89,7 @@ class LeaderTest {
                       }
                       case "recover", "chosenThrough", "sealed" -> null;
                       case "mayHaveLostVotes" -> false;
-                      case "hasCapacity", "isBootstrapped" -> true;
+                      case "hasCapacity", "isDiskOf" -> true;
                       case "promised" -> votes[0] == 0 ? 0L : Ballot.of(1, 1);
                       default -> 1L;
                     });

@@ -18,6 +18,7 @@ public final class NodeHealth {
   private volatile String outOfSpaceReason = "";
   private boolean isRecovering;
   private boolean isCorrupt;
+  private boolean isUpstreamDown;
   private boolean hasCapacity = true;
 
   public NodeHealth(
@@ -50,6 +51,7 @@ public final class NodeHealth {
     logVoteRecovery();
     logCorruption();
     logOutOfSpace();
+    logUpstream();
   }
 
   /** Describes a corrupt journal for an operator. */
@@ -68,6 +70,16 @@ public final class NodeHealth {
         isRecovering
             ? "does not vote: it may have lost votes, because its host crashed at durability=replicated or its journal lost its end; it votes again after a leader has brought it up to date"
             : "has recovered its votes and votes again");
+  }
+
+  private void logUpstream() {
+    if (replica.isUpstreamDown() != isUpstreamDown) {
+      isUpstreamDown = replica.isUpstreamDown();
+      warnings.accept(
+          isUpstreamDown
+              ? "fetches from other nodes because its upstream delivers nothing: check that node"
+              : "no longer fetches from other nodes in place of its upstream");
+    }
   }
 
   private void logCorruption() {

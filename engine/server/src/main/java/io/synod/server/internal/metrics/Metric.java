@@ -36,6 +36,12 @@ public enum Metric {
   CHOSEN_INSTANCE(
       GAUGE, INSTANCE, "All instances up to this one are chosen (Raft's commit index)."),
   APPLIED_INSTANCE(GAUGE, INSTANCE, "Last instance that was applied to the state machine."),
+  LAG_INSTANCES(
+      GAUGE, NONE, "Instances that this node knows to be chosen and has not applied yet."),
+  LEADER_SILENCE_NANOSECONDS(
+      GAUGE, NANOSECONDS, "Time since this node last heard a leader; 0 on the leader."),
+  IS_UPSTREAM_DOWN(
+      GAUGE, BOOLEAN, "1 while this node fetches from other nodes because its upstream is silent."),
   LAST_INSTANCE(GAUGE, INSTANCE, "Last instance that this node has stored or proposed."),
   IN_FLIGHT_INSTANCES(
       GAUGE, NONE, "Instances that this node has proposed and that are not chosen yet."),

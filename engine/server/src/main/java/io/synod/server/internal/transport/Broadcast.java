@@ -1,6 +1,9 @@
 package io.synod.server.internal.transport;
 
 import io.aeron.DirectBufferVector;
+import io.synod.paxos.internal.Member;
+import io.synod.server.internal.wire.PeerOutput;
+import java.util.List;
 
 /**
  * Copies a message, which was encoded and signed once, into a publication for each peer. Aeron's
@@ -13,33 +16,41 @@ import io.aeron.DirectBufferVector;
  */
 final class Broadcast {
   private final PeerPublication[] publications;
+  private final Member[] peers;
   private final boolean[] isSkipped;
   private final TransportCounts counts;
 
-  Broadcast(final PeerPublication[] publications, final TransportCounts counts) {
+  /** Creates a broadcast to the given peers, which has one publication for each of them. */
+  Broadcast(
+      final List<Member> peers,
+      final PeerPublication[] publications,
+      final TransportCounts counts) {
+    this.peers = peers.toArray(Member[]::new);
     this.publications = publications;
     this.counts = counts;
     isSkipped = new boolean[publications.length];
   }
 
   /** Returns true if a message can be sent now. Otherwise it counts a refusal. */
-  boolean isReady() {
+  boolean isReady(final int to) {
     boolean isConnected = false;
-    for (final PeerPublication publication : publications) {
-      if (publication.isHalfEmpty()) {
-        return true;
+    for (int i = 0; i < publications.length; i++) {
+      if (PeerOutput.reaches(to, peers[i])) {
+        if (publications[i].isHalfEmpty()) {
+          return true;
+        }
+        isConnected |= publications[i].isConnected();
       }
-      isConnected |= publication.isConnected();
     }
     counts.onRefused(isConnected ? SendFailure.BACK_PRESSURED : SendFailure.NOT_CONNECTED);
     return false;
   }
 
   /** Copies one message of any length, and returns false if it was not taken. */
-  boolean offer(final DirectBufferVector[] vectors) {
+  boolean offer(final int to, final DirectBufferVector[] vectors) {
     boolean isTaken = false;
     for (int i = 0; i < publications.length; i++) {
-      if (!isSkipped[i] || publications[i].isHalfEmpty()) {
+      if (PeerOutput.reaches(to, peers[i]) && (!isSkipped[i] || publications[i].isHalfEmpty())) {
         isSkipped[i] = !publications[i].offer(vectors);
         isTaken |= !isSkipped[i];
       }

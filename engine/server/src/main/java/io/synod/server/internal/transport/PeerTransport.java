@@ -9,6 +9,7 @@ import io.synod.server.internal.wire.DecoderListener;
 import io.synod.server.internal.wire.MessageKind;
 import io.synod.server.internal.wire.PeerDecoder;
 import io.synod.server.internal.wire.PeerNetwork;
+import io.synod.server.internal.wire.PeerOutput;
 import io.synod.server.internal.wire.PeerStream;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -55,7 +56,7 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
   private final PeerAdapter adapter;
   private final ArrivalCounter arrivals;
   private PeerLink[] links = {};
-  private Broadcast broadcast = new Broadcast(new PeerPublication[0], counts);
+  private Broadcast broadcast = new Broadcast(List.of(), new PeerPublication[0], counts);
 
   /** Lists the current faults for other threads. It is replaced whenever the peers change. */
   private volatile Supplier<Stream<String>> problems = Stream::empty;
@@ -114,9 +115,9 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
       final int to, final PeerStream stream, final int headLength, final int valueLength) {
     claimedTo = to;
     claimedHeadLength = headLength;
-    if (to == ALL) {
+    if (PeerOutput.isBroadcast(to)) {
       isGathered = true;
-      return broadcast.isReady() ? 0 : REFUSED;
+      return broadcast.isReady(to) ? 0 : REFUSED;
     }
     final PeerLink link = linksById.get(to);
     if (link == null) {
@@ -188,7 +189,9 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
     links = usable.stream().map(peer -> link(peer, usable.size())).toArray(PeerLink[]::new);
     broadcast =
         new Broadcast(
-            Arrays.stream(links).map(PeerLink::broadcast).toArray(PeerPublication[]::new), counts);
+            usable,
+            Arrays.stream(links).map(PeerLink::broadcast).toArray(PeerPublication[]::new),
+            counts);
     adapter.connect(usable);
     arrivals.connect(usable);
 
@@ -283,7 +286,9 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
     vectors[0].reset(head, 0, claimedHeadLength);
     vectors[1].reset(value, offset, length);
     final DirectBufferVector[] message = length == 0 ? headOnly : vectors;
-    return claimedTo == ALL ? broadcast.offer(message) : gatheredFor.offer(message);
+    return PeerOutput.isBroadcast(claimedTo)
+        ? broadcast.offer(claimedTo, message)
+        : gatheredFor.offer(message);
   }
 
   /** Returns false, and records the reason, if a peer has no valid ports in both directions. */

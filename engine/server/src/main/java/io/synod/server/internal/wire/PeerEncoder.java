@@ -1,6 +1,7 @@
 package io.synod.server.internal.wire;
 
 import static io.synod.server.internal.wire.PeerOutput.ALL;
+import static io.synod.server.internal.wire.PeerOutput.FOLLOWERS;
 
 import io.synod.codec.internal.frame.MessageSigner;
 import io.synod.codec.internal.frame.WireChecksum;
@@ -86,6 +87,7 @@ public final class PeerEncoder
   private final int nodeId;
   private final int maxValueBytes;
   private boolean isAlone;
+  private boolean hasFollowers;
 
   // The message that is being encoded.
   private MutableDirectBuffer buffer;
@@ -125,6 +127,9 @@ public final class PeerEncoder
   /** Adopts the latest configuration, whose number all further messages carry. */
   public void reconfigure(final Configuration latest) {
     isAlone = latest.peers().stream().allMatch(peer -> peer.id() == nodeId);
+    hasFollowers =
+        latest.peers().stream()
+            .anyMatch(peer -> peer.id() != nodeId && PeerOutput.reaches(FOLLOWERS, peer));
     new SenderEncoder().wrap(sender, 0).configuration(latest.number());
   }
 
@@ -224,8 +229,8 @@ public final class PeerEncoder
       final DirectBuffer value,
       final int valueOffset,
       final int length) {
-    return isAlone
-        || sendAccept(ALL, ballot, base, instance, chosenThrough, value, valueOffset, length);
+    return !hasFollowers
+        || sendAccept(FOLLOWERS, ballot, base, instance, chosenThrough, value, valueOffset, length);
   }
 
   @Override
@@ -618,7 +623,7 @@ public final class PeerEncoder
   }
 
   private static PeerStream streamOf(final int to, final MessageKind kind) {
-    if (to == ALL) {
+    if (PeerOutput.isBroadcast(to)) {
       return PeerStream.BROADCAST;
     }
     return kind.tail() == MessageKind.Tail.VALUE ? PeerStream.BULK : PeerStream.CONTROL;

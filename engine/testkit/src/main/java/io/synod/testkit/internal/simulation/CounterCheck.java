@@ -45,7 +45,7 @@ final class CounterCheck implements PeerEndpoint.Observer {
     } else if (message instanceof Message.Resign resign
         && !history.isChange(resign.chosenThrough())) {
       count(ReplicaCounter.LEADERSHIP_TRANSFERS);
-    } else if (message instanceof Message.Accept && to != PeerOutput.ALL) {
+    } else if (message instanceof Message.Accept && to != PeerOutput.FOLLOWERS) {
       count(ReplicaCounter.RESENT);
     }
   }

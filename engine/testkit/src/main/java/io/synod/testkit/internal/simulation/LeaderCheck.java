@@ -89,7 +89,7 @@ final class LeaderCheck implements PeerEndpoint.Observer {
 
   @Override
   public void onSend(final int to, final Message message, final boolean isSent) {
-    if (message instanceof Message.Accept accept && to == PeerOutput.ALL) {
+    if (message instanceof Message.Accept accept && to == PeerOutput.FOLLOWERS) {
       onAccept(accept, isSent);
     } else if (message instanceof Message.ReadIndex) {
       require(!hasAdoptedChange, "serves reads after re-proposing a change");

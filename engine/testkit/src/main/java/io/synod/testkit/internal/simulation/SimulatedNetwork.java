@@ -297,13 +297,13 @@ public final class SimulatedNetwork {
       final PeerStream stream,
       final Message message,
       final byte[] bytes) {
-    if ((to != PeerOutput.ALL && Configuration.indexOf(sender.peers(), to) < 0)
+    if ((!PeerOutput.isBroadcast(to) && Configuration.indexOf(sender.peers(), to) < 0)
         || random.chance(refusal)
         || refused.test(sender.nodeId(), message)) {
       return false;
     }
     for (final Member peer : sender.peers()) {
-      if (to == PeerOutput.ALL ? peer.id() != sender.nodeId() : peer.id() == to) {
+      if (peer.id() != sender.nodeId() && PeerOutput.reaches(to, peer)) {
         carry(sender, peer, stream, message, bytes);
       }
     }

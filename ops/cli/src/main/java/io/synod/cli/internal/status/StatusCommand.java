@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -123,6 +124,7 @@ public final class StatusCommand implements Callable<Integer> {
           node.metric(Metric.JOURNAL_SIZE_BYTES) >> 20);
     }
     for (final NodeStatus node : nodes) {
+      printLag(node, out);
       node.warnings().forEach(w -> out.printf(Locale.ROOT, "%-22s%s%n", node.endpoint(), w));
       if (node.metric(Metric.LEADER_ID) < 0) {
         MISMATCHES.forEach((reason, setting) -> printMismatch(node, reason, setting, out));
@@ -137,6 +139,19 @@ public final class StatusCommand implements Callable<Integer> {
             node.endpoint(),
             differed);
       }
+    }
+  }
+
+  /** An observer does not vote, so nothing else shows that it has fallen behind or is cut off. */
+  private static void printLag(final NodeStatus node, final PrintWriter out) {
+    if (node.isUp() && node.kind().equals("observer")) {
+      out.printf(
+          Locale.ROOT,
+          "%-22slags by %,d instances and last heard the leader %,d ms ago%s%n",
+          node.endpoint(),
+          node.metric(Metric.LAG_INSTANCES),
+          TimeUnit.NANOSECONDS.toMillis(node.metric(Metric.LEADER_SILENCE_NANOSECONDS)),
+          node.metric(Metric.IS_UPSTREAM_DOWN) == 1 ? "; its upstream delivers nothing" : "");
     }
   }
 
