@@ -10,6 +10,7 @@ import io.synod.client.internal.core.ClientConfig;
 import io.synod.client.internal.driver.StreamLimits;
 import io.synod.client.internal.feed.EventOrder;
 import io.synod.client.internal.feed.EventRequests;
+import io.synod.client.internal.feed.FeedNodes;
 import io.synod.client.internal.feed.LiveChannel;
 import io.synod.client.internal.feed.LiveSignature;
 import io.synod.client.internal.net.ClientDriver;
@@ -17,6 +18,7 @@ import io.synod.client.internal.net.TransportConfig;
 import io.synod.client.internal.protocol.ClientStreams;
 import io.synod.codec.internal.frame.EventMessage;
 import io.synod.codec.internal.frame.SignatureCheck;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -24,7 +26,8 @@ import org.agrona.DirectBuffer;
 /**
  * Subscribes to the events that a cluster's state machine publishes, and delivers each exactly once
  * and in order, also across failovers. Live events arrive over Aeron, and missing ones are fetched
- * from any node over HTTP. A subscriber needs no session.
+ * from any node over HTTP. A subscriber needs no session, and follows changes of the cluster's
+ * members.
  *
  * <p>This class is not thread-safe. It does its work only inside {@link #poll}, so call that often.
  */
@@ -52,7 +55,8 @@ public final class FeedSubscriber implements AutoCloseable {
 
   private final ControlledFragmentAssembler assembler =
       new ControlledFragmentAssembler(this::onFragment);
-  private final int nodeCount;
+  private final FeedNodes nodes;
+  private final EventRequests probes;
   private final ClientDriver driver;
   private final EventOrder order;
 
@@ -83,7 +87,8 @@ public final class FeedSubscriber implements AutoCloseable {
       final ClientContext context, final long from, final FeedListener listener) {
     final ClientConfig config = context.validate();
     final TransportConfig transport = context.transport();
-    nodeCount = config.endpoints().size();
+    nodes = new FeedNodes(config.endpoints());
+    probes = new EventRequests(config.clusterId(), nodes);
     signatures =
         config.keys() == null ? null : new SignatureCheck(config.keys(), config.clusterId());
     driver =
@@ -94,7 +99,7 @@ public final class FeedSubscriber implements AutoCloseable {
         new EventOrder(
             config.clusterId(),
             from,
-            new EventRequests(config.clusterId(), config.endpoints()),
+            new EventRequests(config.clusterId(), nodes),
             TIMEOUT_NS,
             new Listener(listener));
     heardNs = System.nanoTime();
@@ -128,6 +133,7 @@ public final class FeedSubscriber implements AutoCloseable {
   public int poll() {
     final long nowNs = System.nanoTime();
     int work = driver.invoke();
+    probes.probe(nowNs);
     final EventRequests.Answer answer = order.doWork(nowNs);
     if (answer != null) {
       onAnswer(answer, nowNs);
@@ -150,6 +156,14 @@ public final class FeedSubscriber implements AutoCloseable {
   /** Returns the number of the next event, or 0 while it is unknown. Save it to resume later. */
   public long nextEventNumber() {
     return order.next();
+  }
+
+  /**
+   * Returns the HTTP endpoints with which a new subscriber would find the cluster, as an immutable
+   * list of {@code host:port}. These are the configured ones until the cluster's members change.
+   */
+  public List<String> endpoints() {
+    return nodes.endpoints();
   }
 
   /** Returns how many events arrived on the live stream rather than over HTTP. */
@@ -175,7 +189,7 @@ public final class FeedSubscriber implements AutoCloseable {
   private void onAnswer(final EventRequests.Answer answer, final long nowNs) {
     problem = answer.problem();
     withoutFeed = answer.isWithoutFeed() ? withoutFeed + 1 : 0;
-    if (withoutFeed >= nodeCount) {
+    if (withoutFeed >= nodes.size()) {
       throw new IllegalStateException("no node has an event feed for this cluster: " + problem);
     }
     final boolean isSilent =

@@ -2,6 +2,9 @@ package io.synod.client.internal.feed;
 
 import io.synod.codec.internal.frame.EventMessage;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -49,11 +52,11 @@ public final class EventOrder {
   private long requestedNs;
   private long missingSinceNs;
 
-  /** The number of responses and failed requests since the next event was found to be missing. */
-  private int failedRequests;
+  /** The nodes that have been asked in vain since the next event was found to be missing. */
+  private final Set<FeedNodes.Node> triedNodes = new HashSet<>();
 
-  /** A bit set of the nodes that are known to lack the next event. */
-  private long lackingNodes;
+  /** The nodes that are known to lack the next event. */
+  private final Set<FeedNodes.Node> lackingNodes = new HashSet<>();
 
   /**
    * Creates the sequencer.
@@ -148,7 +151,7 @@ public final class EventOrder {
       }
       return answer;
     }
-    if (requests.nodes() == 0) {
+    if (requests.nodes().size() == 0) {
       if (isMissing()) {
         skipLostEvents();
       }
@@ -176,7 +179,7 @@ public final class EventOrder {
   private void onGap(final long number) {
     if (ahead == NONE) {
       missingSinceNs = System.nanoTime();
-      failedRequests = 0;
+      triedNodes.clear();
       isRequestDue = true;
     }
     ahead = Math.min(ahead, number);
@@ -184,8 +187,10 @@ public final class EventOrder {
 
   private void advance(final long to) {
     next = to;
-    failedRequests = 0;
-    lackingNodes = 0;
+    if (!triedNodes.isEmpty() || !lackingNodes.isEmpty()) {
+      triedNodes.clear();
+      lackingNodes.clear();
+    }
     if (ahead <= to) {
       ahead = NONE;
     }
@@ -216,15 +221,15 @@ public final class EventOrder {
       onGap(answer.next());
     }
     if (answer.next() > next || answer.isWithoutFeed()) {
-      lackingNodes |= 1L << requests.node();
+      lackingNodes.add(requests.node());
     }
-    requests.nextNode();
-    failedRequests++;
+    triedNodes.add(requests.node());
+    requests.nextNode(node -> ahead != NONE && !triedNodes.contains(node));
+    final List<FeedNodes.Node> nodes = requests.nodes().all();
     // Try every node at least once. A request to a node that is down can outlast the timeout, and
     // the next node may have all the events.
-    final boolean mayRetry =
-        failedRequests < requests.nodes() || nowNs - missingSinceNs < timeoutNs;
-    if (ahead != NONE && (Long.bitCount(lackingNodes) == requests.nodes() || !mayRetry)) {
+    final boolean mayRetry = !triedNodes.containsAll(nodes) || nowNs - missingSinceNs < timeoutNs;
+    if (ahead != NONE && (lackingNodes.containsAll(nodes) || !mayRetry)) {
       skipLostEvents();
     }
   }

@@ -24,13 +24,14 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 
 /**
  * Fetches stored events from the nodes' HTTP servers without blocking the caller. One request to
  * one node is in flight at a time.
  */
 public final class EventRequests {
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
+
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /**
@@ -40,6 +41,8 @@ public final class EventRequests {
 
   /** After this time the next node is asked. The look-up continues in the background. */
   private static final long LOOKUP_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  private static final long PROBE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private static final ExecutorService THREADS =
       Executors.newCachedThreadPool(
@@ -79,41 +82,62 @@ public final class EventRequests {
   }
 
   private final long clusterId;
-  private final List<String> endpoints;
-  private final List<HostLookup> lookups;
-  private HttpClient client;
+  private final FeedNodes nodes;
   private CompletableFuture<HttpResponse<byte[]>> pending;
-  private int node;
+
+  /** The node that the current or next request goes to, or null if none has been chosen. */
+  private FeedNodes.Node node;
 
   /** The path of a request that waits for its node's address, or null. */
   private String waitingPath;
 
-  private long requestedNs;
+  private long requestedNs = System.nanoTime();
 
   /**
    * Creates the fetcher.
    *
    * @param clusterId the cluster to which the nodes must belong.
-   * @param endpoints the nodes' HTTP servers, as {@code host:port}.
+   * @param nodes the servers to ask, which several fetchers may share.
    */
-  public EventRequests(final long clusterId, final List<String> endpoints) {
+  public EventRequests(final long clusterId, final FeedNodes nodes) {
     this.clusterId = clusterId;
-    this.endpoints = endpoints;
-    lookups = endpoints.stream().map(Endpoint::parse).map(HostLookup::new).toList();
+    this.nodes = nodes;
   }
 
-  int nodes() {
-    return endpoints.size();
+  /**
+   * Asks the nodes in turn for the end of the feed, one in each interval, and discards the answers.
+   * They keep the list of nodes and their state current while all events arrive live.
+   */
+  public void probe(final long nowNs) {
+    if (isOpen()) {
+      if (poll() != null) {
+        node = nodes.after(node, any -> true);
+      }
+    } else if (nowNs - requestedNs >= PROBE_INTERVAL_NS) {
+      ask(0);
+    }
   }
 
-  /** Returns the index of the node that the current or next request goes to. */
-  int node() {
+  FeedNodes nodes() {
+    return nodes;
+  }
+
+  /** Returns the node that the last request went to. */
+  FeedNodes.Node node() {
     return node;
   }
 
-  /** Directs further requests to the next node. */
-  void nextNode() {
-    node = (node + 1) % endpoints.size();
+  /**
+   * Directs further requests to the next node. Nodes that have failed come last, because a request
+   * to an unreachable one takes a second.
+   *
+   * @param untried the nodes that must get their turn even if they have failed.
+   */
+  void nextNode(final Predicate<FeedNodes.Node> untried) {
+    FeedNodes.Node next = nodes.after(node, untried.and(each -> !each.hasFailed));
+    next = next != null ? next : nodes.after(node, untried);
+    next = next != null ? next : nodes.after(node, each -> !each.hasFailed);
+    node = next != null ? next : nodes.after(node, any -> true);
   }
 
   boolean isOpen() {
@@ -125,6 +149,9 @@ public final class EventRequests {
    * feed.
    */
   void ask(final long from) {
+    if (node == null || !nodes.all().contains(node)) {
+      nextNode(none -> false);
+    }
     waitingPath = FeedHttp.PATH + "?from=" + from;
     requestedNs = System.nanoTime();
     sendIfResolved(requestedNs);
@@ -132,13 +159,11 @@ public final class EventRequests {
 
   /** The URI has a numeric host, because {@link URI} rejects names with an underscore. */
   private void sendIfResolved(final long nowNs) {
-    final Endpoint address = lookups.get(node).address(nowNs);
+    final Endpoint address = node.lookup.address(nowNs);
     if (address == null) {
       return;
     }
-    if (client == null) {
-      client = HttpClient.newBuilder().connectTimeout(CONNECT_TIMEOUT).build();
-    }
+
     final URI page = URI.create("http://" + address + waitingPath);
     waitingPath = null;
     pending = send(HttpRequest.newBuilder(page).timeout(TIMEOUT).build());
@@ -148,6 +173,7 @@ public final class EventRequests {
   @SuppressWarnings("FutureReturnValueIgnored") // The cancellation has no result.
   private CompletableFuture<HttpResponse<byte[]>> send(final HttpRequest request) {
     final CompletableFuture<HttpResponse<byte[]>> response = new CompletableFuture<>();
+    final HttpClient client = nodes.client();
     final Future<?> task =
         THREADS.submit(
             () -> {
@@ -198,6 +224,14 @@ public final class EventRequests {
 
   /** Returns the response to the pending request once, or null if it has not arrived yet. */
   Answer poll() {
+    final Answer answer = receive();
+    if (answer != null) {
+      node.hasFailed = !answer.isOfFeed();
+    }
+    return answer;
+  }
+
+  private Answer receive() {
     if (waitingPath != null) {
       return awaitAddress(System.nanoTime());
     }
@@ -212,7 +246,7 @@ public final class EventRequests {
 
   private Answer awaitAddress(final long nowNs) {
     sendIfResolved(nowNs);
-    final HostLookup lookup = lookups.get(node);
+    final HostLookup lookup = node.lookup;
     if (waitingPath == null || (!lookup.hasFailed() && nowNs - requestedNs < LOOKUP_TIMEOUT_NS)) {
       return null;
     }
@@ -221,7 +255,7 @@ public final class EventRequests {
   }
 
   private Answer read(final HttpResponse<byte[]> response) {
-    final String name = "node " + endpoints.get(node);
+    final String name = "node " + node.endpoint;
     if (response.statusCode() != OK) {
       return new Answer(
           0,
@@ -248,6 +282,9 @@ public final class EventRequests {
               + ")",
           true);
     }
+    nodes.onAnnounced(
+        number(response, FeedHttp.CONFIGURATION),
+        response.headers().firstValue(FeedHttp.ENDPOINTS).orElse(""));
     return new Answer(
         number(response, FeedHttp.NEXT),
         response.body(),
@@ -268,11 +305,7 @@ public final class EventRequests {
   private Answer failed(final Throwable thrown) {
     final Throwable cause = thrown.getCause() == null ? thrown : thrown.getCause();
     return new Answer(
-        0,
-        NO_EVENTS,
-        "",
-        "node " + endpoints.get(node) + " does not answer: " + describe(cause),
-        false);
+        0, NO_EVENTS, "", "node " + node.endpoint + " does not answer: " + describe(cause), false);
   }
 
   private static String describe(final Throwable cause) {

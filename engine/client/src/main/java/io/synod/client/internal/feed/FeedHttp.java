@@ -7,5 +7,11 @@ public final class FeedHttp {
   public static final String NEXT = "Synod-Next";
   public static final String CHANNEL = "Synod-Channel";
 
+  /** The number of the node's latest configuration. It is absent for the first one. */
+  public static final String CONFIGURATION = "Synod-Configuration";
+
+  /** The HTTP endpoints of that configuration's nodes that have a state machine. */
+  public static final String ENDPOINTS = "Synod-Endpoints";
+
   private FeedHttp() {}
 }

@@ -126,7 +126,8 @@ class EventOrderTest {
     server.start();
     try {
       final EventRequests requests =
-          new EventRequests(CLUSTER_ID, List.of("127.0.0.1:" + server.getAddress().getPort()));
+          new EventRequests(
+              CLUSTER_ID, new FeedNodes(List.of("127.0.0.1:" + server.getAddress().getPort())));
       for (int from = 1; from <= 2; from++) {
         final EventRequests.Answer answer = answer(requests, from);
         assertEquals(0, answer.events().length);
@@ -140,7 +141,7 @@ class EventOrderTest {
   @Test
   void shouldExplainThatTheNodeIsNotRunning() {
     final String problem =
-        answer(new EventRequests(CLUSTER_ID, List.of("127.0.0.1:1")), 1).problem();
+        answer(new EventRequests(CLUSTER_ID, new FeedNodes(List.of("127.0.0.1:1"))), 1).problem();
 
     assertTrue(
         problem.contains("127.0.0.1:1") && problem.contains("check that the node is running"),
@@ -163,7 +164,7 @@ class EventOrderTest {
       }
       busy.await();
       final String problem =
-          answer(new EventRequests(CLUSTER_ID, List.of("127.0.0.1:1")), 1).problem();
+          answer(new EventRequests(CLUSTER_ID, new FeedNodes(List.of("127.0.0.1:1"))), 1).problem();
 
       assertTrue(problem.contains("check that the node is running"), problem);
     } finally {
@@ -198,7 +199,11 @@ class EventOrderTest {
 
   private EventOrder order(final long next, final List<String> nodes) {
     return new EventOrder(
-        CLUSTER_ID, next, new EventRequests(CLUSTER_ID, nodes), TIMEOUT_NS, consumer);
+        CLUSTER_ID,
+        next,
+        new EventRequests(CLUSTER_ID, new FeedNodes(nodes)),
+        TIMEOUT_NS,
+        consumer);
   }
 
   private static boolean take(final EventOrder order, final long number) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.internal.feed.EventOrder;
 import io.synod.client.internal.feed.EventRequests;
+import io.synod.client.internal.feed.FeedNodes;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.List;
@@ -60,7 +61,7 @@ class EventFuzzTest {
         new EventOrder(
             CLUSTER_ID,
             1,
-            new EventRequests(CLUSTER_ID, List.of("127.0.0.1:1", "127.0.0.1:2")),
+            new EventRequests(CLUSTER_ID, new FeedNodes(List.of("127.0.0.1:1", "127.0.0.1:2"))),
             0,
             new EventOrder.EventConsumer() {
               @Override

@@ -3,6 +3,7 @@ package io.synod.server.internal.feed;
 import io.synod.client.internal.feed.EventOrder;
 import io.synod.client.internal.feed.EventRequests;
 import io.synod.client.internal.feed.FeedHttp;
+import io.synod.client.internal.feed.FeedNodes;
 import io.synod.codec.internal.frame.EventMessage;
 import io.synod.server.internal.admin.AdminResponse;
 import io.synod.server.internal.feed.EventQueue.OutOfSpaceException;
@@ -14,6 +15,7 @@ import io.synod.server.internal.runtime.ErrorLog;
 import io.synod.server.internal.runtime.ThreadWorker;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
@@ -55,13 +57,14 @@ public final class EventFeed implements AutoCloseable {
   private final ErrorLog log;
   private final EventMessage message;
   private final EventBuffer buffer;
-  private final long maxWaitNs;
+  private final FeedNodes sources = new FeedNodes(List.of());
   private final EventQueue queue;
   private final EventOrder order;
   private final LiveStream live;
   private final FeedPage page;
   private final ThreadWorker worker = new ThreadWorker("synod-feed");
   private final ControlledMessageHandler handler = this::onMessage;
+  private volatile FeedMembers members;
   private volatile boolean isRunning = true;
   private volatile String problem = "";
   private boolean isWaitingForSpace;
@@ -87,7 +90,7 @@ public final class EventFeed implements AutoCloseable {
     this.log = log;
     message = new EventMessage(settings.clusterId());
     buffer = new EventBuffer(settings.clusterId());
-    maxWaitNs = settings.others().isEmpty() ? EventBuffer.LONG_WAIT_NS : EventBuffer.SHORT_WAIT_NS;
+    members = settings.members();
     queue = new EventQueue(settings, freeSpace);
     try {
       live = settings.channel().isEmpty() ? null : new LiveStream(settings, isLeader, log);
@@ -99,10 +102,12 @@ public final class EventFeed implements AutoCloseable {
         new EventOrder(
             settings.clusterId(),
             queue.isInDoubt() ? 0 : queue.next(),
-            new EventRequests(settings.clusterId(), settings.others()),
+            new EventRequests(settings.clusterId(), sources),
             TIMEOUT_NS,
             new EventWriter());
-    page = new FeedPage(settings.clusterId(), settings.advertisedChannel(), queue, order);
+    page =
+        new FeedPage(
+            settings.clusterId(), settings.advertisedChannel(), queue, order, () -> members);
     worker.start(this::run);
   }
 
@@ -128,6 +133,11 @@ public final class EventFeed implements AutoCloseable {
    */
   public void onPublished(final long through) {
     buffer.onPublished(through);
+  }
+
+  /** Follows a later configuration. Any thread may call this method. */
+  public void reconfigure(final FeedMembers latest) {
+    members = latest;
   }
 
   /** Answers an HTTP request for {@link #PATH}. Any thread may call this method. */
@@ -187,11 +197,15 @@ public final class EventFeed implements AutoCloseable {
   private int storeEvents(final long nowNs) {
     int work = buffer.read(handler, READ_LIMIT);
     if (order.next() > 0) {
+      final FeedMembers latest = members;
+      sources.update(latest.configuration(), latest.sources());
       try {
         work += order.doWork(nowNs) == null ? 0 : 1;
       } catch (final OutOfSpaceException e) {
         onOutOfSpace(e);
       }
+      final long maxWaitNs =
+          sources.size() == 0 ? EventBuffer.LONG_WAIT_NS : EventBuffer.SHORT_WAIT_NS;
       buffer.longestWait(order.isMissing() || isWaitingForSpace ? 0 : maxWaitNs);
     }
     return work;

@@ -2,9 +2,12 @@ package io.synod.server.internal.feed;
 
 import io.synod.client.internal.feed.EventOrder;
 import io.synod.client.internal.feed.FeedHttp;
+import io.synod.client.internal.protocol.Endpoint;
 import io.synod.server.internal.admin.AdminResponse;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
@@ -21,9 +24,15 @@ final class FeedPage {
   private final String channel;
   private final EventQueue queue;
   private final EventOrder order;
+  private final Supplier<FeedMembers> members;
 
   FeedPage(
-      final long clusterId, final String channel, final EventQueue queue, final EventOrder order) {
+      final long clusterId,
+      final String channel,
+      final EventQueue queue,
+      final EventOrder order,
+      final Supplier<FeedMembers> members) {
+    this.members = members;
     this.clusterId = clusterId;
     this.channel = channel;
     this.queue = queue;
@@ -51,14 +60,17 @@ final class FeedPage {
     final ExpandableArrayBuffer events = new ExpandableArrayBuffer();
     final int length = from == 0 || from >= end ? 0 : queue.read(from, document, events);
     final long next = next(from, length > 0 ? document.number() : 0, end, ahead);
-    return new AdminResponse(
-        OK,
-        Map.ofEntries(
-            Map.entry(FeedHttp.CLUSTER, Long.toString(clusterId)),
-            Map.entry(FeedHttp.CHANNEL, channel),
-            Map.entry(FeedHttp.NEXT, Long.toString(next)),
-            Map.entry("Content-Type", "application/octet-stream")),
-        Arrays.copyOf(events.byteArray(), length));
+    final Map<String, String> headers = new HashMap<>();
+    headers.put(FeedHttp.CLUSTER, Long.toString(clusterId));
+    headers.put(FeedHttp.CHANNEL, channel);
+    headers.put(FeedHttp.NEXT, Long.toString(next));
+    headers.put("Content-Type", "application/octet-stream");
+    final FeedMembers latest = members.get();
+    if (latest.configuration() > 1) {
+      headers.put(FeedHttp.CONFIGURATION, Integer.toString(latest.configuration()));
+      headers.put(FeedHttp.ENDPOINTS, Endpoint.join(latest.members()));
+    }
+    return new AdminResponse(OK, headers, Arrays.copyOf(events.byteArray(), length));
   }
 
   /** Returns the number of the first event after the answer that this node has or will have. */

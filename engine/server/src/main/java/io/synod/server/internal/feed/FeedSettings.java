@@ -2,7 +2,6 @@ package io.synod.server.internal.feed;
 
 import io.synod.codec.internal.frame.MessageKeys;
 import java.nio.file.Path;
-import java.util.List;
 
 /**
  * The settings of a node's {@link EventFeed}.
@@ -16,7 +15,7 @@ import java.util.List;
  * @param advertisedChannel the same channel with the address at which subscribers reach the node.
  * @param aeronDirectory the directory of an external media driver, or null to embed one.
  * @param driverTuning true if an embedded media driver is tuned.
- * @param others the admin API addresses, as host:port, of the nodes that can supply missing events.
+ * @param members the nodes that store events when the feed starts.
  * @param keys the keys that sign live events, or null if the cluster has none.
  */
 public record FeedSettings(
@@ -29,5 +28,5 @@ public record FeedSettings(
     String advertisedChannel,
     Path aeronDirectory,
     boolean driverTuning,
-    List<String> others,
+    FeedMembers members,
     MessageKeys keys) {}

@@ -284,6 +284,7 @@ public final class NodeAgent implements Agent {
       isRemoved = true;
       journal.markRemoved();
     }
+    feed.reconfigure(group.replica().latestConfiguration());
     feed.onPublished(group.publishedEvents());
     latency.doSlowWork(nowNs);
     if (peers.peerCount() != peerCount) {

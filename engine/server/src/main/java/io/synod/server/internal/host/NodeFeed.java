@@ -1,11 +1,14 @@
 package io.synod.server.internal.host;
 
 import io.synod.client.internal.protocol.Endpoint;
+import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.Member;
 import io.synod.server.internal.admin.AdminServer;
 import io.synod.server.internal.config.ClusterMember;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.feed.EventFeed;
+import io.synod.server.internal.feed.FeedMembers;
 import io.synod.server.internal.feed.FeedSettings;
 import io.synod.server.internal.metrics.Metrics;
 import io.synod.server.internal.rsm.EventSink;
@@ -13,14 +16,18 @@ import io.synod.server.internal.runtime.NodeLogger;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 
 /** Connects a node to its {@link EventFeed}. If the feed is disabled, every method does nothing. */
 public final class NodeFeed implements AutoCloseable {
+  private final NodeConfig config;
   private final EventFeed feed;
+  private int configuration;
 
   /** Opens the feed if it is enabled. The feed's thread calls {@code isLeader}. */
   NodeFeed(final NodeConfig config, final BooleanSupplier isLeader, final NodeLogger log) {
+    this.config = config;
     feed = isOn(config) ? new EventFeed(settings(config), isLeader, log) : null;
   }
 
@@ -36,6 +43,14 @@ public final class NodeFeed implements AutoCloseable {
 
   EventSink events() {
     return feed == null ? EventSink.NONE : feed.events();
+  }
+
+  /** Follows the latest configuration. */
+  void reconfigure(final Configuration latest) {
+    if (feed != null && latest.number() != configuration) {
+      configuration = latest.number();
+      feed.reconfigure(members(config, latest));
+    }
   }
 
   /** Passes on the sequence number of the last event that the state machine has published. */
@@ -69,12 +84,7 @@ public final class NodeFeed implements AutoCloseable {
   }
 
   private static FeedSettings settings(final NodeConfig config) {
-    final List<String> others =
-        config.clusterMembers().stream()
-            .filter(member -> member.member().isLearner())
-            .filter(member -> member.member().id() != config.nodeId())
-            .map(member -> member.endpoint().host() + ":" + EndpointCheck.httpPort(config, member))
-            .toList();
+
     return new FeedSettings(
         config.clusterId(),
         config.dataDirectory().resolve(EventFeed.DIRECTORY),
@@ -85,8 +95,26 @@ public final class NodeFeed implements AutoCloseable {
         channel(config, config.self().endpoint()),
         config.feedAeronDirectory().isEmpty() ? null : Path.of(config.feedAeronDirectory()),
         config.driverTuning(),
-        others,
+        members(config, config.latestConfiguration()),
         config.keys());
+  }
+
+  /** A node that was just removed may still hold events that this one lacks. */
+  private static FeedMembers members(final NodeConfig config, final Configuration latest) {
+    final String self = httpEndpoint(config, config.self().member());
+    return new FeedMembers(
+        latest.number(),
+        httpEndpoints(config, latest.members()).toList(),
+        httpEndpoints(config, latest.peers()).filter(each -> !each.equals(self)).toList());
+  }
+
+  private static Stream<String> httpEndpoints(final NodeConfig config, final List<Member> nodes) {
+    return nodes.stream().filter(Member::isLearner).map(node -> httpEndpoint(config, node));
+  }
+
+  private static String httpEndpoint(final NodeConfig config, final Member node) {
+    final ClusterMember member = new ClusterMember(node, config.endpointOf(node));
+    return member.endpoint().host() + ":" + EndpointCheck.httpPort(config, member);
   }
 
   private static String channel(final NodeConfig config, final Endpoint base) {

@@ -123,7 +123,7 @@ class EventFeedTest {
         channel,
         directory.resolve("driver"),
         true,
-        List.of(),
+        new FeedMembers(1, List.of(), List.of()),
         null);
   }
 

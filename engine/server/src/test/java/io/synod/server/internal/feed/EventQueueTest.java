@@ -310,7 +310,17 @@ class EventQueueTest {
 
   private static FeedSettings settings(final Path directory, final long maxBytes) {
     return new FeedSettings(
-        CLUSTER_ID, directory, maxBytes, 0, 1 << 14, "", "", null, true, List.of(), null);
+        CLUSTER_ID,
+        directory,
+        maxBytes,
+        0,
+        1 << 14,
+        "",
+        "",
+        null,
+        true,
+        new FeedMembers(1, List.of(), List.of()),
+        null);
   }
 
   private void append(final EventQueue queue, final long from, final int count, final int length) {
