@@ -50,8 +50,8 @@ public final class SynodNode implements AutoCloseable {
    *
    * @param context the settings, which this call concludes.
    * @param stateMachine a state machine in its initial state. Only the node may use it afterwards.
-   *     A witness never calls it, but needs the same {@code application.name} as the other nodes,
-   *     which defaults to the name of its class.
+   *     A witness applies nothing, but takes the defaults of {@code application.name} and {@code
+   *     application.version} from it. Both must be the same as on the other nodes.
    * @throws IllegalArgumentException if settings are invalid or need more memory than the JVM has.
    * @throws SafetyStopException if the node has stopped for safety before.
    * @throws NodeRemovedException if the cluster has removed the node.

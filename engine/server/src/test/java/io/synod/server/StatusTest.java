@@ -59,7 +59,9 @@ class StatusTest {
       final HttpResponse<String> hash = get("/state-hash");
       assertEquals(200, hash.statusCode());
       assertTrue(
-          hash.body().matches("\\{\"appliedThrough\":\\d+,\"stateHash\":\"[0-9a-f]{16}\"}\\s*"),
+          hash.body()
+              .matches(
+                  "\\{\"appliedThrough\":\\d+,\"stateHash\":\"[0-9a-f]{16}\",\"hashVersion\":1}\\s*"),
           hash::body);
       final String status = get("/status").body();
       assertTrue(status.contains("\"cluster.id\":\"3\""), status);

@@ -177,9 +177,10 @@ public final class LocalCluster implements AutoCloseable {
 
   /**
    * Waits until all nodes that are neither stopped nor isolated have applied the same instance, and
-   * compares their states. Clients must pause meanwhile, or the nodes may never be level.
+   * compares their states. Clients must pause meanwhile, or the nodes may never be level. Only
+   * nodes whose state machines have the same {@link StateMachine#maxVersion()} are compared.
    *
-   * @return the instance and the hash that the nodes share.
+   * @return the instance and the leader's hash.
    * @throws AssertionError if the states differ, the wait takes more than 60 seconds, or a node has
    *     failed.
    */
@@ -338,7 +339,8 @@ public final class LocalCluster implements AutoCloseable {
     if (hashes.values().stream().anyMatch(hash -> hash.appliedThrough() != last)) {
       return Optional.empty();
     }
-    if (Set.copyOf(hashes.values()).size() > 1) {
+    final long versions = hashes.values().stream().map(StateHash::hashVersion).distinct().count();
+    if (Set.copyOf(hashes.values()).size() > versions) {
       throw new AssertionError(
           "the nodes have different states, so the state machine is not deterministic: " + hashes);
     }

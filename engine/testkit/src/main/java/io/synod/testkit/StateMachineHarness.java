@@ -7,6 +7,9 @@ import io.synod.api.StateMachineException;
 import io.synod.client.RejectedException;
 import io.synod.client.internal.ClientJvmFlags;
 import io.synod.codec.internal.log.EntryKind;
+import io.synod.paxos.internal.ClusterTerms;
+import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.ConfigurationCodec;
 import io.synod.server.NodeContext;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.config.Setting;
@@ -19,6 +22,7 @@ import io.synod.server.internal.rsm.QueryInvoker;
 import io.synod.server.internal.rsm.ReplySink;
 import io.synod.server.internal.rsm.SessionTable;
 import io.synod.server.internal.rsm.SnapshotBytes;
+import io.synod.server.internal.rsm.SupportedVersions;
 import io.synod.server.internal.rsm.Timers;
 import java.time.Duration;
 import java.time.Instant;
@@ -66,7 +70,6 @@ public final class StateMachineHarness<M extends StateMachine> {
 
   private static final long EPOCH = 1;
 
-  private final Supplier<M> machines;
   private final int maxCommandLength;
   private final int maxReplyLength;
   private final int sessionLimit;
@@ -77,6 +80,7 @@ public final class StateMachineHarness<M extends StateMachine> {
   private final Map<Long, List<DirectBuffer>> pushes = new HashMap<>();
   private final List<DirectBuffer> events = new ArrayList<>();
 
+  private Supplier<? extends M> machines;
   private M machine;
   private CommandApplier applier;
   private QueryInvoker queries;
@@ -93,11 +97,15 @@ public final class StateMachineHarness<M extends StateMachine> {
         TimeUnit.MILLISECONDS.toNanos(number(settings, NodeSettings.SESSION_TIMEOUT_MS));
     determinismCheckInterval = number(settings, NodeSettings.DETERMINISM_CHECK_INTERVAL);
     batch = new BatchBuilder(0, maxCommandLength);
-    attach(newMachine());
+    final M initial = newMachine(machines);
+    final int stated = Math.toIntExact(number(settings, NodeSettings.APPLICATION_VERSION));
+    final int version = stated == 0 ? initial.maxVersion() : stated;
+    checkSupported(initial, version);
+    attach(initial, version);
   }
 
   /**
-   * Creates a harness with a node's default settings.
+   * Creates a harness with a node's default settings. The state machine's newest version is active.
    *
    * @param machines returns a new state machine in its initial state on every call.
    * @throws IllegalStateException if the JVM lacks a flag that Agrona needs.
@@ -112,8 +120,10 @@ public final class StateMachineHarness<M extends StateMachine> {
    *
    * @param machines returns a new state machine in its initial state on every call.
    * @param settings supplies {@code max.command.length}, {@code max.reply.length}, {@code
-   *     session.limit}, {@code session.timeout.ms} and {@code determinism.check.interval}. Other
-   *     settings are ignored, and none is required.
+   *     application.version}, {@code session.limit}, {@code session.timeout.ms} and {@code
+   *     determinism.check.interval}. Other settings are ignored, and none is required.
+   * @throws IllegalArgumentException if the state machine does not support {@code
+   *     application.version}.
    * @throws IllegalStateException if the JVM lacks a flag that Agrona needs.
    */
   public static <M extends StateMachine> StateMachineHarness<M> of(
@@ -299,19 +309,33 @@ public final class StateMachineHarness<M extends StateMachine> {
    *     return a new instance.
    */
   public byte[] snapshotRoundTrip() {
+    return restartWith(machines);
+  }
+
+  /**
+   * Replaces the code of the state machine, as an upgrade or a rollback of a node does. This is a
+   * {@link #snapshotRoundTrip} that loads the snapshot into another release. The active version
+   * stays the same, so both releases must save the same bytes. Their hashes are compared only if
+   * they have the same {@link StateMachine#maxVersion()}.
+   *
+   * @param release returns a new state machine on every call. It replaces the harness's supplier.
+   * @return the bytes that the previous release wrote.
+   * @throws IllegalArgumentException if the release does not support the active version.
+   */
+  public byte[] restartWith(final Supplier<? extends M> release) {
     checkRunning();
+    final int version = applicationVersion();
     final long hash = machine.stateHash();
-    final byte[] snapshot = SnapshotBytes.save(machine::saveSnapshot);
-    final M restored = newMachine();
-    SnapshotBytes.load(restored::loadSnapshot, snapshot);
-    final int difference = Arrays.mismatch(snapshot, SnapshotBytes.save(restored::saveSnapshot));
+    final byte[] snapshot = SnapshotBytes.save(machine, version);
+    final M restored = load(release, version, snapshot);
+    final int difference = Arrays.mismatch(snapshot, SnapshotBytes.save(restored, version));
     if (difference >= 0) {
       throw new AssertionError(
           "the restored state machine saves a different snapshot; loadSnapshot must restore"
               + " everything that saveSnapshot writes, in a deterministic order: offset="
               + difference);
     }
-    if (restored.stateHash() != hash) {
+    if (restored.stateHash() != hash && restored.maxVersion() == machine.maxVersion()) {
       throw new AssertionError(
           "the restored state machine has a different state hash; the snapshot must contain"
               + " everything that stateHash covers: saved="
@@ -319,12 +343,52 @@ public final class StateMachineHarness<M extends StateMachine> {
               + " restored="
               + restored.stateHash());
     }
-    final byte[] systemState = SnapshotBytes.save(applier.systemState()::save);
-    final long timeNs = applier.clusterTimeNs();
-    attach(restored);
-    SnapshotBytes.load(applier.systemState()::load, systemState);
-    applier.restore(timeNs);
+    machines = release;
+    continueWith(restored, version);
     return snapshot;
+  }
+
+  /**
+   * Continues with a new state machine that has loaded a snapshot, such as one that an earlier
+   * release wrote and that the test keeps as a resource. Sessions, timers and the captured output
+   * are kept.
+   *
+   * @param version the application version of the snapshot, which is active afterwards.
+   * @param snapshot bytes that {@link #snapshotRoundTrip} has returned.
+   * @throws IllegalArgumentException if the state machine does not support the version or rejects
+   *     the bytes.
+   * @throws IllegalStateException if it leaves part of the snapshot unread.
+   */
+  public void loadSnapshot(final int version, final byte[] snapshot) {
+    checkRunning();
+    continueWith(load(machines, version, snapshot), version);
+  }
+
+  /** Returns the active application version. */
+  public int applicationVersion() {
+    return applier.applicationVersion();
+  }
+
+  /**
+   * Activates a later application version, which calls {@link StateMachine#onVersionActivated}.
+   *
+   * @throws IllegalArgumentException if the version is not above the active one, or the state
+   *     machine does not support it.
+   */
+  public void activateVersion(final int version) {
+    checkRunning();
+    if (version <= applicationVersion()) {
+      throw new IllegalArgumentException(
+          "only a later version can be activated: version="
+              + version
+              + " active="
+              + applicationVersion());
+    }
+    checkSupported(machine, version);
+    // A change has no timestamp, so an entry must first bring the cluster time into the log.
+    moveTo(nowNs);
+    final byte[] change = ConfigurationCodec.encode(configuration(version));
+    apply(new UnsafeBuffer(change), change.length);
   }
 
   /**
@@ -347,15 +411,42 @@ public final class StateMachineHarness<M extends StateMachine> {
     return List.copyOf(events);
   }
 
-  private M newMachine() {
-    final M created = Objects.requireNonNull(machines.get(), "the supplier returned null");
+  private M load(final Supplier<? extends M> release, final int version, final byte[] snapshot) {
+    final M restored = newMachine(release);
+    checkSupported(restored, version);
+    SnapshotBytes.load(restored, version, snapshot);
+    return restored;
+  }
+
+  private void continueWith(final M restored, final int version) {
+    final byte[] systemState = SnapshotBytes.save(applier.systemState()::save);
+    final long timeNs = applier.clusterTimeNs();
+    attach(restored, version);
+    SnapshotBytes.load(applier.systemState()::load, systemState);
+    applier.restore(timeNs);
+  }
+
+  private static void checkSupported(final StateMachine target, final int version) {
+    final SupportedVersions versions = SupportedVersions.of(target);
+    if (!versions.contains(version)) {
+      throw new IllegalArgumentException(
+          "the state machine supports only " + versions + ", not version " + version);
+    }
+  }
+
+  private static Configuration configuration(final int version) {
+    return Configuration.servers(1).withTerms(ClusterTerms.DEFAULT.withApplicationVersion(version));
+  }
+
+  private M newMachine(final Supplier<? extends M> release) {
+    final M created = Objects.requireNonNull(release.get(), "the supplier returned null");
     if (created == machine) {
       throw new IllegalStateException("the supplier must return a new state machine on every call");
     }
     return created;
   }
 
-  private void attach(final M target) {
+  private void attach(final M target, final int version) {
     machine = target;
     final StateMachine checked =
         determinismCheckInterval > 0
@@ -369,6 +460,7 @@ public final class StateMachineHarness<M extends StateMachine> {
             capture,
             (number, timeNs, buffer, offset, length) -> events.add(copy(buffer, offset, length)),
             maxReplyLength);
+    applier.restore(configuration(version));
     queries = new QueryInvoker(checked, applier, maxReplyLength);
   }
 
@@ -381,8 +473,12 @@ public final class StateMachineHarness<M extends StateMachine> {
   /** Applies the one entry in the batch as the next instance of the log. */
   private void apply() {
     batch.finish(nowNs);
+    apply(batch.buffer(), batch.length());
+  }
+
+  private void apply(final DirectBuffer value, final int length) {
     try {
-      applier.apply(++instance, batch.buffer(), 0, batch.length());
+      applier.apply(++instance, value, 0, length);
     } catch (final RuntimeException | Error e) {
       failure = e;
       throw e;

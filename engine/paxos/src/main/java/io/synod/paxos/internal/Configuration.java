@@ -97,8 +97,8 @@ public record Configuration(
    * @param at the instance in which it will be proposed.
    * @param nextMembers the members in any order. A new one needs an id above {@link #highestId} and
    *     a slot from {@link #freeSlot}.
-   * @throws IllegalArgumentException if the result is invalid, an id is reused, or a member changes
-   *     its slot or gains or loses the learner role.
+   * @throws IllegalArgumentException if the result is invalid, an id is reused, the application
+   *     version decreases, or a member changes its slot or gains or loses the learner role.
    */
   public Configuration next(
       final long at,
@@ -107,6 +107,13 @@ public record Configuration(
       final ClusterTerms nextTerms,
       final long nextRequestId) {
     nextMembers.forEach(this::checkSuccessor);
+    if (nextTerms.applicationVersion() < terms.applicationVersion()) {
+      throw new IllegalArgumentException(
+          "application version "
+              + terms.applicationVersion()
+              + " is active, and an activation cannot be undone: version="
+              + nextTerms.applicationVersion());
+    }
     final List<Member> sorted =
         nextMembers.stream().sorted(Comparator.comparingInt(Member::id)).toList();
     return new Configuration(

@@ -3,7 +3,9 @@ package io.synod.cli.internal;
 import io.synod.api.Application;
 import io.synod.api.StateMachine;
 import io.synod.server.internal.rsm.CommandApplier;
+import io.synod.server.internal.rsm.SupportedVersions;
 import io.synod.server.internal.rsm.SystemState;
+import io.synod.server.internal.rsm.UnsupportedVersionException;
 import io.synod.server.internal.snapshot.SnapshotException;
 import io.synod.server.internal.snapshot.SnapshotMetadata;
 import io.synod.server.internal.snapshot.SnapshotReader;
@@ -24,21 +26,30 @@ public final class SnapshotCheck {
     }
   }
 
-  /** If the user has selected an application, checks that it can load a verified snapshot. */
-  public static void checkLoads(
+  /**
+   * If the user has selected an application, checks that it can load a verified snapshot.
+   *
+   * @return whether the state hash was compared too.
+   */
+  public static boolean checkLoads(
       final Path file, final SnapshotMetadata head, final ApplicationLoader applications) {
-    if (applications.isSelected()) {
-      final Application application = applications.forData(head.application(), file);
-      load(file, head, application.name(), application.createStateMachine(), new SystemState());
+    if (!applications.isSelected()) {
+      return false;
     }
+    final Application application = applications.forData(head.application(), file);
+    return load(
+        file, head, application.name(), application.createStateMachine(), new SystemState());
   }
 
   /**
    * Loads a verified snapshot and compares the state's hash with the recorded one.
    *
-   * @throws UserException if the snapshot belongs to another application or the hash differs.
+   * @return false if the hashes are not comparable, because code of another version took the
+   *     snapshot.
+   * @throws UserException if the snapshot belongs to another application, has an unsupported
+   *     version, or the hash differs.
    */
-  public static void load(
+  public static boolean load(
       final Path file,
       final SnapshotMetadata head,
       final String application,
@@ -51,12 +62,16 @@ public final class SnapshotCheck {
               file, head.application(), application));
     }
     try (SnapshotReader reader = SnapshotReader.open(file, head.clusterId())) {
+      SupportedVersions.of(machine).check(head.applicationVersion(), "the snapshot");
       machine.loadSnapshot(reader);
       reader.beginSessions();
       systemState.load(reader);
       reader.finish();
-    } catch (final IllegalArgumentException | SnapshotException e) {
+    } catch (final IllegalArgumentException | SnapshotException | UnsupportedVersionException e) {
       throw new UserException(application + " cannot load " + file + ": " + e.getMessage(), e);
+    }
+    if (head.hashVersion() != machine.maxVersion()) {
+      return false;
     }
     final long hash = CommandApplier.stateHash(machine.stateHash(), systemState.hash());
     if (hash != head.stateHash()) {
@@ -66,5 +81,6 @@ public final class SnapshotCheck {
                   + " %s restores its whole state",
               file, hash, head.stateHash(), application));
     }
+    return true;
   }
 }

@@ -26,9 +26,10 @@ final class StatusJson {
   static String of(final StateHash hash) {
     return String.format(
         Locale.ROOT,
-        "{\"appliedThrough\":%d,\"stateHash\":\"%016x\"}\n",
+        "{\"appliedThrough\":%d,\"stateHash\":\"%016x\",\"hashVersion\":%d}\n",
         hash.appliedThrough(),
-        hash.hash());
+        hash.hash(),
+        hash.hashVersion());
   }
 
   static String quoted(final String text) {

@@ -202,17 +202,17 @@ public final class NodeConfig {
       throw new IllegalArgumentException(
           "the node cannot start with these settings:\n  " + String.join("\n  ", problems));
     }
-    identity = isJoining() || !firstStartProblems.isEmpty() ? null : bootstrapIdentity();
+    identity = isJoining() || !firstStartProblems.isEmpty() ? null : bootstrapIdentity(1);
   }
 
-  private NodeIdentity bootstrapIdentity() {
+  private NodeIdentity bootstrapIdentity(final int defaultVersion) {
     final Quorums quorums =
         new Quorums(
             acceptorCount(),
             quorum(NodeSettings.QUORUM_PHASE1),
             quorum(NodeSettings.QUORUM_PHASE2));
     final Configuration origin =
-        new Configuration(1, protocolMembers(), quorums).withTerms(bootstrapTerms());
+        new Configuration(1, protocolMembers(), quorums).withTerms(bootstrapTerms(defaultVersion));
     return new NodeIdentity(clusterId(), origin.member(nodeId()), origin, origin);
   }
 
@@ -272,6 +272,15 @@ public final class NodeConfig {
   /** Returns a copy with this application name, unless application.name is set. */
   public NodeConfig withDefaultApplicationName(final String name) {
     return applicationName().isEmpty() ? new NodeConfig(this, name, indexableJournalBytes) : this;
+  }
+
+  /**
+   * Returns a copy that starts a new cluster at this application version, unless
+   * application.version is set. Call it before {@link #withIdentity}, because an existing cluster
+   * has its own version.
+   */
+  public NodeConfig withDefaultApplicationVersion(final int version) {
+    return hasIdentity() ? withIdentity(bootstrapIdentity(version)) : this;
   }
 
   /**
@@ -464,13 +473,14 @@ public final class NodeConfig {
     return (int) checksum.getValue();
   }
 
-  private ClusterTerms bootstrapTerms() {
+  private ClusterTerms bootstrapTerms(final int defaultVersion) {
+    final int statedVersion = getInt(NodeSettings.APPLICATION_VERSION);
     return new ClusterTerms(
         new LeaseTerms(TimeUnit.MILLISECONDS.toNanos(leaseMs()), leaseDriftPercent()),
         io.synod.codec.internal.peer.Durability.valueOf(durability().name()),
         maxCommandLength(),
         maxValueLength(),
-        1,
+        statedVersion == 0 ? defaultVersion : statedVersion,
         bootstrapFormatVersion());
   }
 

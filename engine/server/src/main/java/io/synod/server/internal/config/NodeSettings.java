@@ -77,6 +77,18 @@ public final class NodeSettings {
               "The name of the application. The node refuses data and peers of an application"
                   + " with another name. If empty, the simple class name of the state machine is used."));
 
+  public static final Setting<Long> APPLICATION_VERSION =
+      add(
+          number(
+              "application.version",
+              "",
+              0L,
+              0,
+              Integer.MAX_VALUE,
+              "The application version at which a new cluster starts, or 0 for the state machine's"
+                  + " maxVersion(). It must be the same on every node, including witnesses. Only the"
+                  + " bootstrap uses this; later versions are activated through the log."));
+
   public static final Setting<Long> NODE_ID =
       add(
           number(

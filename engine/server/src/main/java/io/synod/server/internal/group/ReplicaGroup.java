@@ -182,12 +182,12 @@ public final class ReplicaGroup implements AutoCloseable {
     queries.start();
     catchUpTarget = replica.configuration().indexOf(config.nodeId()) < 0 ? -1 : 0;
     checkCaughtUp();
-    snapshots.start();
-    final int version = replica.configuration().terms().applicationVersion();
+    final int version = replica.latestConfiguration().terms().applicationVersion();
     if (isLearner && version > applier.supportedVersions().max()) {
       // The node would otherwise stop only after it has replayed the log up to the activation.
       applier.supportedVersions().check(version, "the log");
     }
+    snapshots.start();
     health.update();
   }
 
@@ -388,7 +388,9 @@ public final class ReplicaGroup implements AutoCloseable {
     }
     metrics.publish();
     if (isLearner) {
-      request.complete(new StateHash(replica.appliedThrough(), applier.stateHash()));
+      request.complete(
+          new StateHash(
+              replica.appliedThrough(), applier.stateHash(), applier.supportedVersions().max()));
     } else {
       request.completeExceptionally(
           new IllegalStateException(

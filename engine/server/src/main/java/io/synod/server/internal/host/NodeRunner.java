@@ -23,6 +23,7 @@ import io.synod.server.internal.journal.RecoveryProgress;
 import io.synod.server.internal.latency.LatencyStats;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.rsm.DeterminismChecker;
+import io.synod.server.internal.rsm.SupportedVersions;
 import io.synod.server.internal.runtime.NodeLogger;
 import io.synod.server.internal.runtime.ThreadWorker;
 import io.synod.server.internal.snapshot.SnapshotDirectory;
@@ -74,10 +75,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       final StateMachine stateMachine,
       final BiFunction<JournalSettings, RecoveryProgress, Journal> journals) {
     final NodeConfig named =
-        NodeEntry.resolve(
-            validated.withDefaultApplicationName(
-                NodeConfig.applicationNameOf(stateMachine.getClass())),
-            NodeLogger::onUnidentified);
+        NodeEntry.resolve(withDefaultsOf(stateMachine, validated), NodeLogger::onUnidentified);
     NativeLibraries.load();
     config = named.withIndexableJournalBytes(new MemoryBudget(named, stateMachine).check());
     agent =
@@ -90,6 +88,27 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     log = agent.log();
     startupWarnings(config).forEach(log::onWarning);
     membershipWarnings = new MembershipWarnings(config);
+  }
+
+  /** Takes the application's name and version from the state machine, unless they are set. */
+  private static NodeConfig withDefaultsOf(final StateMachine machine, final NodeConfig validated) {
+    final SupportedVersions versions = SupportedVersions.of(machine);
+    final NodeConfig config =
+        validated
+            .withDefaultApplicationName(NodeConfig.applicationNameOf(machine.getClass()))
+            .withDefaultApplicationVersion(versions.max());
+    if (config.bootstrap() && config.hasIdentity() && config.self().member().isLearner()) {
+      final int version = config.configuration().terms().applicationVersion();
+      if (!versions.contains(version)) {
+        throw new IllegalArgumentException(
+            "application.version="
+                + version
+                + ", but the state machine supports only "
+                + versions
+                + ": correct the setting, or remove it");
+      }
+    }
+    return config;
   }
 
   public static NodeRunner launch(

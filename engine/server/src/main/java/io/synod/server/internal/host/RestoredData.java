@@ -51,7 +51,10 @@ public final class RestoredData {
     final long[] copied = {snapshot.toFile().length()};
     final Path directory = config.dataDirectory().toAbsolutePath();
     final Path part = Directories.staging(directory);
-    final NodeConfig named = config.withDefaultApplicationName(origin.application());
+    final NodeConfig named =
+        config
+            .withDefaultApplicationName(origin.application())
+            .withDefaultApplicationVersion(origin.applicationVersion());
     check(named, origin, directory);
     try {
       IoUtil.delete(part.toFile(), false);
@@ -109,6 +112,15 @@ public final class RestoredData {
           "the backup has format version "
               + origin.formatVersion()
               + ", so the new cluster cannot start at an older one: remove format.version");
+    }
+    final int version = config.configuration().terms().applicationVersion();
+    if (version != origin.applicationVersion()) {
+      throw new IllegalArgumentException(
+          "the backup has application version "
+              + origin.applicationVersion()
+              + ", but application.version="
+              + version
+              + ": set application.version=0, and activate later versions after the restore");
     }
     if (config.durability() == Durability.MEMORY) {
       throw new IllegalArgumentException(

@@ -212,7 +212,7 @@ class AdminServerTest implements AdminSource {
   @Override
   public CompletableFuture<StateHash> stateHash() {
     operations.incrementAndGet();
-    return CompletableFuture.completedFuture(new StateHash(1, 2));
+    return CompletableFuture.completedFuture(new StateHash(1, 2, 1));
   }
 
   @Override

@@ -197,6 +197,22 @@ class SnapshotDirectoryTest {
         SnapshotReader.intactPart(SnapshotDisk.SYSTEM, temp.resolve("none"), CLUSTER));
   }
 
+  /** Two releases have hashed the same state differently, and the transfer changed its source. */
+  @Test
+  void shouldRestartATransferThatHasMixedTwoFiles() throws IOException {
+    final SnapshotDirectory snapshots = open(1);
+    snapshots.save(head(42), state(bytes(100)), state(new byte[0]));
+    final byte[] mixed = Files.readAllBytes(snapshots.file(42));
+    final byte[] header = SnapshotHeaders.encode(new SnapshotMetadata(CLUSTER, 42, 22, 33, 45, ""));
+    System.arraycopy(header, 0, mixed, 0, header.length);
+    Files.write(snapshots.incoming(), mixed);
+
+    assertThrows(SnapshotException.class, () -> snapshots.admit(snapshots.incoming(), 42));
+    assertEquals(
+        SnapshotPart.NONE,
+        SnapshotReader.intactPart(SnapshotDisk.SYSTEM, snapshots.incoming(), CLUSTER));
+  }
+
   @Test
   void shouldRefuseAFetchedSnapshotOfAnotherInstance() throws IOException {
     final SnapshotDirectory source = new SnapshotDirectory(temp.resolve("source"), CLUSTER, 1);

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.Member;
+import io.synod.paxos.internal.Quorums;
 import io.synod.paxos.internal.SnapshotSender;
 import io.synod.server.internal.runtime.ThreadWorker;
 import java.io.IOException;
@@ -78,6 +80,28 @@ class SnapshotFetcherTest {
     }
 
     assertEquals(List.of("2 asked for 100 from 0"), asked);
+  }
+
+  @Test
+  void shouldContinueWithANewMemberIfTheSourceIsRemoved() {
+    fetcher = fetcher();
+    offer(2, 100);
+    awaitAsked("2 asked for 100 from 0");
+    fetcher.onChunk(2, 100, 0, TOTAL, bytes, 0, bytes.capacity(), nowNs);
+
+    // Node 1 is not in this configuration, like a node that has not learned of its own addition.
+    fetcher.reconfigure(new Configuration(3, List.of(Member.server(4)), Quorums.majority(1)));
+    asked.clear();
+    nowNs += RETRY_NS;
+    fetcher.doWork(nowNs);
+    assertEquals(List.of("4 asked for 100 from 1000"), asked);
+
+    fetcher.reconfigure(Configuration.servers(1));
+    nowNs += 10 * RETRY_NS;
+    fetcher.doWork(nowNs);
+    fetcher.look(nowNs);
+    assertEquals(1, asked.size(), asked::toString);
+    assertEquals(0, fetcher.advancingInstance());
   }
 
   /** Otherwise each refusal would trigger more requests, and those more refusals, without end. */

@@ -116,7 +116,11 @@ final class AdminRequests {
         group.stateHash(),
         hash ->
             !group.isSnapshotInProgress()
-                && hash.equals(new StateHash(node.appliedThrough(), group.applier().stateHash())));
+                && hash.equals(
+                    new StateHash(
+                        node.appliedThrough(),
+                        group.applier().stateHash(),
+                        group.applier().supportedVersions().max())));
   }
 
   /** The check runs inside the node's duty cycle, where a future would swallow an exception. */

@@ -11,9 +11,13 @@ import io.synod.api.StateMachine;
 import io.synod.codec.internal.peer.Durability;
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.ConfigurationCodec;
+import io.synod.paxos.internal.Member;
+import io.synod.paxos.internal.Quorums;
 import io.synod.paxos.internal.Replica;
 import io.synod.paxos.internal.ReplicaListener;
 import io.synod.paxos.internal.ReplicaSettings;
+import io.synod.paxos.internal.Role;
 import io.synod.paxos.internal.ValueView;
 import io.synod.paxos.internal.VoteStore;
 import io.synod.server.internal.rsm.CommandApplier;
@@ -35,11 +39,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests one node's snapshots. The test runs the workers' tasks and plays the other nodes. */
 class SnapshotManagerTest {
@@ -50,8 +57,8 @@ class SnapshotManagerTest {
 
   @TempDir private Path temp;
 
-  private final Tasks ofState = new Tasks();
-  private final Tasks ofFiles = new Tasks();
+  private Tasks ofState = new Tasks();
+  private Tasks ofFiles = new Tasks();
   private final Counter machine = new Counter();
   private long nowNs;
 
@@ -97,6 +104,98 @@ class SnapshotManagerTest {
       assertEquals(20, replica.appliedThrough());
       assertEquals(20, machine.value);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldEnterTheConfigurationOfASnapshotAcrossSeveralChanges(final boolean isWitness)
+      throws IOException {
+    final Member own = isWitness ? new Member(1, Set.of(Role.ACCEPTOR)) : Member.server(1);
+    final Configuration origin =
+        new Configuration(1, List.of(own, Member.server(2)), Quorums.majority(2));
+    final Configuration third = with(with(origin, 5, 3), 15, 4);
+    final SnapshotDirectory other = directory("other");
+    save(other, 20, third);
+    final UnsafeBuffer file = new UnsafeBuffer(Files.readAllBytes(other.file(20)));
+    final CommandApplier applier = new CommandApplier(machine, new NoReplies(), 1);
+    final Replica replica = replica(origin, new SimulatedStore(false));
+    try (SnapshotManager snapshots = started(origin, 0, applier, replica)) {
+      snapshots.onSnapshotChunk(2, 20, 0, file.capacity(), file, 0, 0);
+      work(snapshots, ofFiles);
+      snapshots.onSnapshotChunk(2, 20, 0, file.capacity(), file, 0, file.capacity());
+      work(snapshots, ofFiles);
+      assertEquals(isWitness ? third : origin, replica.configuration());
+      work(snapshots, ofState);
+      assertEquals(third, replica.configuration());
+      assertEquals(isWitness ? origin : third, applier.configuration());
+    }
+
+    final Replica restarted = replica(origin, new SimulatedStore(false));
+    started(origin, 0, new CommandApplier(machine, new NoReplies(), 1), restarted).close();
+    assertEquals(third, restarted.configuration());
+  }
+
+  /** Node 1 is blank and has not been added before instance 7, so it has no turn until then. */
+  @Test
+  void shouldTakeTurnsByTheAppliedConfigurationAndRecordIt() {
+    final Configuration origin = Configuration.servers(2, 3);
+    final Configuration joined =
+        new Configuration(
+            2, 7, CONFIGURATION.members(), List.of(), Quorums.majority(3), origin.terms(), 3, 0);
+    final UnsafeBuffer change = new UnsafeBuffer(ConfigurationCodec.encode(joined));
+    final CommandApplier applier = new CommandApplier(machine, new NoReplies(), 1);
+    final List<Long> taken = new ArrayList<>();
+    try (SnapshotManager snapshots = started(origin, 6, applier, replica())) {
+      for (long instance = 1; instance <= 20; instance++) {
+        final int length = instance == 7 ? change.capacity() : 0;
+        applier.apply(instance, change, 0, length);
+        snapshots.onApplied(instance, length);
+        if (snapshots.isSnapshotInProgress()) {
+          taken.add(instance);
+          work(snapshots, ofState);
+          work(snapshots, ofFiles);
+        }
+      }
+    }
+    assertEquals(List.of(12L, 18L), taken);
+    assertEquals(joined, SnapshotReader.head(directory("own").file(18)).change());
+  }
+
+  private static Configuration with(
+      final Configuration previous, final long instance, final int id) {
+    final List<Member> members = new ArrayList<>(previous.members());
+    members.add(Member.server(id).withSlot(previous.freeSlot()));
+    return previous.next(instance, members, Quorums.majority(members.size()), previous.terms(), 0);
+  }
+
+  private SnapshotManager started(
+      final Configuration origin,
+      final long intervalEntries,
+      final CommandApplier applier,
+      final Replica replica) {
+    ofState = new Tasks();
+    ofFiles = new Tasks();
+    final SnapshotDirectory own = directory("own");
+    own.findNewest(warning -> {});
+    final SnapshotManager snapshots =
+        new SnapshotManager(
+            new SnapshotSettings(
+                CLUSTER, origin, 1, 0, intervalEntries, 0, 1 << 20, 1 << 20, 100, 0, ""),
+            own,
+            machine,
+            applier,
+            replica,
+            () -> 0,
+            () -> "",
+            through -> null,
+            new SilentSnapshotSender(),
+            name -> name.contains("state") ? ofState : ofFiles,
+            () -> null,
+            new Failing());
+    final long restoredThrough = snapshots.restore();
+    replica.start(nowNs, restoredThrough, applier.configuration());
+    snapshots.start();
+    return snapshots;
   }
 
   /** The load of the newer snapshot starts before the outcome of the save is handled. */
@@ -232,17 +331,26 @@ class SnapshotManagerTest {
 
   /** Saves a state machine whose value is the instance. */
   static void save(final SnapshotDirectory directory, final long instance) {
+    save(directory, instance, null);
+  }
+
+  private static void save(
+      final SnapshotDirectory directory, final long instance, final Configuration change) {
     final Counter state = new Counter();
     state.value = instance;
     final SystemState systemState = new SystemState();
     directory.save(
         new SnapshotMetadata(
             CLUSTER,
+            change,
             instance,
             instance,
             instance,
             CommandApplier.stateHash(state.stateHash(), systemState.hash()),
-            ""),
+            1,
+            "",
+            1,
+            1),
         state::saveSnapshot,
         systemState::save);
   }

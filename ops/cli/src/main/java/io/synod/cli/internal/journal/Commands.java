@@ -1,19 +1,24 @@
 package io.synod.cli.internal.journal;
 
+import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.ConfigurationCodec;
 import io.synod.server.internal.journal.JournalRecord;
 import io.synod.server.internal.rsm.BatchReader;
 import io.synod.server.internal.rsm.EntryHandler;
 import io.synod.server.internal.rsm.MalformedBatchException;
+import java.util.function.Consumer;
 
 /**
- * Passes the entries of journal values to a handler, and reports malformed values instead of
- * throwing.
+ * Passes the entries of batches and the configurations of changes to their handlers, and reports
+ * malformed values instead of throwing.
  */
 final class Commands {
   private final BatchReader reader = new BatchReader();
   private final EntryHandler handler;
+  private final Consumer<Configuration> changes;
 
-  Commands(final EntryHandler handler) {
+  Commands(final EntryHandler handler, final Consumer<Configuration> changes) {
+    this.changes = changes;
     this.handler = handler;
   }
 
@@ -27,7 +32,13 @@ final class Commands {
       return null;
     }
     try {
-      reader.read(record.instance(), record.buffer(), record.offset(), record.length(), handler);
+      if (ConfigurationCodec.isChange(record.buffer(), record.offset(), record.length())) {
+        changes.accept(
+            BatchReader.readChange(
+                record.instance(), record.buffer(), record.offset(), record.length()));
+      } else {
+        reader.read(record.instance(), record.buffer(), record.offset(), record.length(), handler);
+      }
       return null;
     } catch (final MalformedBatchException e) {
       return describe(e);

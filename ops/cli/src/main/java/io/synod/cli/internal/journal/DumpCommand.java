@@ -9,6 +9,8 @@ import io.synod.cli.internal.Json;
 import io.synod.cli.internal.MessageText;
 import io.synod.codec.internal.log.EntryKind;
 import io.synod.paxos.internal.Ballot;
+import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.Member;
 import io.synod.server.internal.journal.JournalCorruption;
 import io.synod.server.internal.journal.JournalReader;
 import io.synod.server.internal.journal.JournalRecord;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.agrona.DirectBuffer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -71,7 +74,7 @@ final class DumpCommand implements Callable<Integer>, JournalVisitor {
 
   private ApplicationFormatter formatter;
   private final List<Map<String, Object>> commands = new ArrayList<>();
-  private final Commands reader = new Commands(new Entries());
+  private final Commands reader = new Commands(new Entries(), this::onChange);
   private PrintWriter out;
   private long clusterTimeNs;
   private long printed;
@@ -182,6 +185,35 @@ final class DumpCommand implements Callable<Integer>, JournalVisitor {
       line.append('\n');
     }
     out.print(line);
+  }
+
+  private void onChange(final Configuration change) {
+    if (filter.isOfSession()) {
+      return;
+    }
+    final Map<String, Object> entry = new LinkedHashMap<>();
+    entry.put("entry", "change");
+    entry.put("configuration", change.number());
+    entry.put(
+        "members",
+        change.members().stream().map(DumpCommand::describe).collect(Collectors.joining(",")));
+    entry.put("phase1", change.quorums().phase1());
+    entry.put("phase2", change.quorums().phase2());
+    entry.put("applicationVersion", change.terms().applicationVersion());
+    entry.put("formatVersion", change.terms().formatVersion());
+    entry.put("durability", Choice.word(change.terms().durability()));
+    entry.put("maxCommandLength", change.terms().maxCommandLength());
+    entry.put("leaseNs", change.terms().lease().durationNs());
+    commands.add(entry);
+  }
+
+  private static String describe(final Member member) {
+    final String roles =
+        member.roles().stream().sorted().map(Choice::word).collect(Collectors.joining("+"));
+    return member.id()
+        + "="
+        + member.address()
+        + (member.isServer() ? "" : "/" + (roles.isEmpty() ? "none" : roles));
   }
 
   private static String text(final String name, final Object value) {

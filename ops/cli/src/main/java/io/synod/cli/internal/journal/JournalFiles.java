@@ -4,6 +4,7 @@ import io.synod.cli.internal.FileProblem;
 import io.synod.cli.internal.UserException;
 import io.synod.server.internal.journal.JournalException;
 import io.synod.server.internal.journal.JournalReader;
+import io.synod.server.internal.journal.StoredMembership;
 import io.synod.server.internal.snapshot.SnapshotDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,6 +34,22 @@ final class JournalFiles {
       return new JournalReader(directory);
     } catch (final JournalException e) {
       throw new UserException(e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Returns the application version at instance 1.
+   *
+   * @throws UserException if the directory's manifest is unreadable.
+   */
+  int firstVersion() {
+    try {
+      return StoredMembership.read(directory).origin().terms().applicationVersion();
+    } catch (final JournalException e) {
+      throw new UserException(
+          e.getMessage()
+              + "; without it the first application version is unknown, so replay from a snapshot",
+          e);
     }
   }
 

@@ -3,6 +3,7 @@ package io.synod.cli.internal.journal;
 import io.synod.cli.internal.Choice;
 import io.synod.cli.internal.Progress;
 import io.synod.paxos.internal.Ballot;
+import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.VoteRanges;
 import io.synod.server.internal.journal.JournalCorruption;
 import io.synod.server.internal.journal.JournalReader;
@@ -39,9 +40,10 @@ final class JournalStats implements JournalVisitor {
   private final Histogram valueLengths = new Histogram(DIGITS);
   private final Histogram commandLengths = new Histogram(DIGITS);
   private final Histogram commandsPerValue = new Histogram(DIGITS);
-  private final Commands commands = new Commands(this::onCommand);
+  private final Commands commands = new Commands(this::onCommand, this::onChange);
   private long chosenThrough;
   private long noOps;
+  private long changes;
   private long malformed;
   private long commandsOfValue;
   private long firstTimeNs = Long.MAX_VALUE;
@@ -108,6 +110,7 @@ final class JournalStats implements JournalVisitor {
     ballots.forEach((ballot, count) -> byBallot.put(Ballot.format(ballot), count));
     fields.put("ballots", byBallot);
     fields.put("noOps", noOps);
+    fields.put("changes", changes);
     fields.put("malformedValues", malformed);
     fields.put("sessions", sessions.size());
     fields.put("commands", commandLengths.getTotalCount());
@@ -162,10 +165,11 @@ final class JournalStats implements JournalVisitor {
     line(
         out,
         "commands",
-        "%,d of %,d sessions; %,d no-ops, %,d malformed values",
+        "%,d of %,d sessions; %,d no-ops, %,d changes, %,d malformed values",
         commandLengths.getTotalCount(),
         sessions.size(),
         noOps,
+        changes,
         malformed);
     line(out, "commands per value", "%s", text(commandsPerValue));
     line(out, "value bytes", "%s", text(valueLengths));
@@ -198,6 +202,10 @@ final class JournalStats implements JournalVisitor {
     }
     held.record(record.instance(), Ballot.NONE, VoteRanges.VOTE);
     return true;
+  }
+
+  private void onChange(final Configuration change) {
+    changes += filter.isOfSession() ? 0 : 1;
   }
 
   private void onCommand(

@@ -3,6 +3,8 @@ package io.synod.cli.internal.journal;
 import io.synod.api.StateMachine;
 import io.synod.cli.internal.Progress;
 import io.synod.cli.internal.SnapshotCheck;
+import io.synod.paxos.internal.Ballot;
+import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.ValueView;
 import io.synod.server.internal.journal.JournalCorruption;
 import io.synod.server.internal.journal.JournalReader;
@@ -12,6 +14,7 @@ import io.synod.server.internal.journal.RecordKind;
 import io.synod.server.internal.rsm.CommandApplier;
 import io.synod.server.internal.rsm.MalformedBatchException;
 import io.synod.server.internal.rsm.ReplySink;
+import io.synod.server.internal.rsm.UnsupportedVersionException;
 import io.synod.server.internal.snapshot.SnapshotMetadata;
 import io.synod.server.internal.snapshot.SnapshotReader;
 import java.nio.file.Path;
@@ -34,6 +37,7 @@ final class LogReplay implements JournalVisitor {
   private final long until;
   private final ValueView view = new ValueView();
   private final Long2LongHashMap positions = new Long2LongHashMap(ABSENT);
+  private final Long2LongHashMap ballots = new Long2LongHashMap(ABSENT);
   private final Long2LongHashMap faultyOffsets = new Long2LongHashMap(ABSENT);
   private long restoredThrough;
   private long chosenThrough;
@@ -58,6 +62,12 @@ final class LogReplay implements JournalVisitor {
     applier = new CommandApplier(machine, replies, MAX_REPLY_LENGTH);
   }
 
+  /** Sets the application version of a replay that starts at instance 1. */
+  void startAt(final int version) {
+    final Configuration first = applier.configuration();
+    applier.restore(first.withTerms(first.terms().withApplicationVersion(version)));
+  }
+
   /** Loads a verified snapshot, so that the replay continues after its instance. */
   void load(final Path snapshot, final String application) {
     final SnapshotMetadata head = SnapshotReader.head(snapshot);
@@ -66,6 +76,7 @@ final class LogReplay implements JournalVisitor {
     restoredThrough = head.instance();
     chosenThrough = head.instance();
     applier.restore(head.clusterTimeNs());
+    applier.restore(head.configuration(applier.configuration()));
   }
 
   /** Returns the instance of the snapshot that was loaded, or 0. */
@@ -84,6 +95,7 @@ final class LogReplay implements JournalVisitor {
     if (includesUnchosen) {
       chosenThrough = highest;
       apply();
+      chosenThrough = Math.min(chosenThrough, lastPossible());
     }
     final long wanted = Math.min(until, chosenThrough);
     if (stop == null && appliedThrough < wanted) {
@@ -112,6 +124,7 @@ final class LogReplay implements JournalVisitor {
       final long instance = record.instance();
       if (record.isIntact()) {
         positions.put(instance, record.place());
+        ballots.put(instance, record.ballot());
         faultyOffsets.remove(instance);
         highest = Math.max(highest, instance);
         firstHeld = Math.min(firstHeld, instance);
@@ -166,6 +179,11 @@ final class LogReplay implements JournalVisitor {
     return applier.stateHash();
   }
 
+  /** Returns the application version that is active after the last applied instance. */
+  int applicationVersion() {
+    return applier.applicationVersion();
+  }
+
   /** Returns the cluster time of the last applied entry. */
   long clusterTimeNs() {
     return applier.clusterTimeNs();
@@ -181,7 +199,7 @@ final class LogReplay implements JournalVisitor {
     while (stop == null && appliedThrough < through) {
       final long instance = appliedThrough + 1;
       final long place = positions.get(instance);
-      if (place == ABSENT) {
+      if (place == ABSENT || isVoid(instance)) {
         // A later record may still supply this instance.
         return;
       }
@@ -194,10 +212,29 @@ final class LogReplay implements JournalVisitor {
       } catch (final MalformedBatchException e) {
         stop = Commands.describe(e);
         return;
+      } catch (final UnsupportedVersionException e) {
+        stop = e.getMessage();
+        return;
       }
       positions.remove(instance);
+      ballots.remove(instance);
       appliedThrough = instance;
     }
+  }
+
+  /** Whether the record of an instance is a vote that a change has made impossible to choose. */
+  private boolean isVoid(final long instance) {
+    return ballots.containsKey(instance)
+        && ballots.get(instance) < Ballot.floor(applier.configuration().number());
+  }
+
+  /** Returns the last instance whose record was applied or may still be chosen. */
+  private long lastPossible() {
+    long last = highest;
+    while (last > appliedThrough && (isVoid(last) || !ballots.containsKey(last))) {
+      last--;
+    }
+    return last;
   }
 
   private String describeGap(final long instance) {

@@ -23,7 +23,9 @@ final class RecordFilter {
       names = "--ballot",
       paramLabel = "ROUND.NODE",
       converter = BallotConverter.class,
-      description = "Only records of this ballot.")
+      description =
+          "Only records of this ballot. After a configuration change, ballots have the form"
+              + " CONFIGURATION:ROUND.NODE.")
   private Long ballot;
 
   @Option(
@@ -93,14 +95,16 @@ final class RecordFilter {
     }
   }
 
-  /** Parses ROUND.NODE. */
+  /** Parses ROUND.NODE or CONFIGURATION:ROUND.NODE. */
   static final class BallotConverter implements ITypeConverter<Long> {
     @Override
     public Long convert(final String text) {
+      final int colon = text.indexOf(':');
       final int dot = text.indexOf('.');
       try {
         return Ballot.of(
-            Long.parseLong(text.substring(0, Math.max(0, dot))),
+            colon < 0 ? 1 : Integer.parseInt(text.substring(0, colon)),
+            Long.parseLong(text.substring(colon + 1, Math.max(colon + 1, dot))),
             Integer.parseInt(text.substring(dot + 1)));
       } catch (final IllegalArgumentException e) {
         throw new TypeConversionException("'" + text + "' is not a ballot such as 3.1");

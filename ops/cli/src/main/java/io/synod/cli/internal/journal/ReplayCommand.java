@@ -108,6 +108,8 @@ final class ReplayCommand implements Callable<Integer> {
             new LogReplay(journal, files, machine, new ReplyPrinter(formatter), until, progress);
         if (snapshot != null) {
           replay.load(snapshot, application.name());
+        } else {
+          replay.startAt(firstVersion(machine));
         }
         replay.run(includesUnchosen);
       }
@@ -117,6 +119,18 @@ final class ReplayCommand implements Callable<Integer> {
       }
     }
     return 0;
+  }
+
+  private int firstVersion(final StateMachine machine) {
+    // Code that has never been upgraded can even replay a directory whose manifest is lost.
+    try {
+      return files.firstVersion();
+    } catch (final UserException e) {
+      if (machine.maxVersion() == 1) {
+        return 1;
+      }
+      throw e;
+    }
   }
 
   private String formatState(final ApplicationFormatter formatter, final StateMachine machine) {
@@ -169,6 +183,7 @@ final class ReplayCommand implements Callable<Integer> {
     if (json) {
       final Map<String, Object> fields = new LinkedHashMap<>();
       fields.put("application", application);
+      fields.put("applicationVersion", replay.applicationVersion());
       fields.put("instance", replay.appliedThrough());
       fields.put("snapshot", replay.restoredThrough());
       fields.put("chosenThrough", replay.chosenThrough());
@@ -179,6 +194,7 @@ final class ReplayCommand implements Callable<Integer> {
       out.print(Json.text(fields));
     } else {
       out.println("application   " + application);
+      out.println("version       " + replay.applicationVersion());
       out.println("instance      " + replay.appliedThrough());
       out.println(
           "from          " + (snapshot == null ? "instance 1" : "the snapshot " + snapshot));

@@ -41,7 +41,8 @@ final class VerifyCommand implements Callable<Integer>, JournalVisitor {
   @Option(names = "--json", description = "Print one JSON object.")
   private boolean json;
 
-  private final Commands commands = new Commands((i, t, s, n, buffer, offset, length) -> {});
+  private final Commands commands =
+      new Commands((i, t, s, n, buffer, offset, length) -> {}, change -> {});
   private final List<JournalCorruption> corruptions = new ArrayList<>();
 
   /**

@@ -73,11 +73,12 @@ final class ListCommand implements Callable<Integer> {
     final List<Path> files = SnapshotFiles.of(place);
     out.printf(
         Locale.ROOT,
-        "%14s%14s  %-28s%-18s%s%n",
+        "%14s%14s%9s  %-28s%-21s%s%n",
         "instance",
         "bytes",
+        "version",
         "cluster time",
-        "state hash",
+        "state hash/version",
         "file");
     int exitCode = 0;
     for (final Path file : files) {
@@ -85,11 +86,13 @@ final class ListCommand implements Callable<Integer> {
         final SnapshotMetadata head = SnapshotReader.head(file);
         out.printf(
             Locale.ROOT,
-            "%14d%14d  %-28s%016x  %s%n",
+            "%14d%14d%9d  %-28s%016x/%-3d %s%n",
             head.instance(),
             Files.size(file),
+            head.applicationVersion(),
             Instant.ofEpochMilli(TimeUnit.NANOSECONDS.toMillis(head.clusterTimeNs())),
             head.stateHash(),
+            head.hashVersion(),
             file.getFileName());
       } catch (final SnapshotException e) {
         out.println(e.getMessage());

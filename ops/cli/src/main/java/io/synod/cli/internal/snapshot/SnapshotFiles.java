@@ -20,11 +20,14 @@ final class SnapshotFiles {
   static Map<String, Object> fields(final SnapshotMetadata head) {
     final Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("application", head.application());
+    fields.put("applicationVersion", head.applicationVersion());
+    fields.put("configuration", head.change() == null ? 1 : head.change().number());
     fields.put("clusterId", head.clusterId());
     fields.put("instance", head.instance());
     fields.put("clusterTimeNs", head.clusterTimeNs());
     fields.put("logBytes", head.logBytes());
     fields.put("stateHash", String.format(Locale.ROOT, "%016x", head.stateHash()));
+    fields.put("hashVersion", head.hashVersion());
     return fields;
   }
 

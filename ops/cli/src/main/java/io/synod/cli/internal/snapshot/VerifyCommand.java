@@ -67,13 +67,16 @@ final class VerifyCommand implements Callable<Integer> {
       String line;
       try {
         final SnapshotMetadata head = SnapshotCheck.verify(file);
-        SnapshotCheck.checkLoads(file, head, loader);
+        final boolean isCompared = SnapshotCheck.checkLoads(file, head, loader);
         fields.putAll(SnapshotFiles.fields(head));
-        fields.put("stateHashChecked", loader.isSelected());
-        final String hash =
+        fields.put("stateHashChecked", isCompared);
+        final String unchecked =
             loader.isSelected()
-                ? "state hash matches"
+                ? "loaded, state hash not checked (code of version "
+                    + head.hashVersion()
+                    + " computed it)"
                 : "state hash not checked (needs --application)";
+        final String hash = isCompared ? "state hash matches" : unchecked;
         line = "intact: instance " + head.instance() + ", " + hash + ", " + file;
       } catch (final SnapshotException e) {
         fields.put("corruption", e.getMessage());

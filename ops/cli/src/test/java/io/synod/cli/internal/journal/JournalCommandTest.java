@@ -6,11 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.synod.api.CommandContext;
 import io.synod.api.Durability;
+import io.synod.api.SnapshotInput;
+import io.synod.api.SnapshotOutput;
+import io.synod.api.StateMachine;
 import io.synod.cli.internal.CommandRun;
 import io.synod.cli.internal.SumMachine;
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.ConfigurationCodec;
 import io.synod.paxos.internal.VoteStore;
 import io.synod.server.internal.journal.DiskQuota;
 import io.synod.server.internal.journal.Enrollment;
@@ -329,6 +334,83 @@ class JournalCommandTest {
     final CommandRun replay = run("replay");
     assertTrue(replay.out().contains("instance      " + INSTANCES), replay.out());
     assertTrue(replay.err().contains("cannot be applied: unknown schema"), replay.err());
+  }
+
+  /** Replies with the application version that each command sees. */
+  public static final class TwoVersions implements StateMachine {
+    @Override
+    public void onCommand(
+        final CommandContext context,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length) {
+      context.reply(SumMachine.command(context.applicationVersion()), 0, 1);
+    }
+
+    @Override
+    public void saveSnapshot(final SnapshotOutput output) {}
+
+    @Override
+    public void loadSnapshot(final SnapshotInput input) {}
+
+    @Override
+    public int maxVersion() {
+      return 2;
+    }
+  }
+
+  /** The change replaces the vote at its instance, and voids the old votes after it. */
+  @Test
+  void shouldUnderstandAChangeThatActivatesAVersion() {
+    final Configuration first = Configuration.servers(1);
+    final Configuration second =
+        first.next(
+            CHOSEN + 1,
+            first.members(),
+            first.quorums(),
+            first.terms().withApplicationVersion(2),
+            0);
+    final UnsafeBuffer change = new UnsafeBuffer(ConfigurationCodec.encode(second));
+    final BatchBuilder batch = new BatchBuilder(1024, 256);
+    batch.append(FIRST_SESSION, 0, CHOSEN + 1, 0, SumMachine.command(1), 0, Long.BYTES);
+    batch.finish(TIME_NS);
+    try (Journal journal = open(false)) {
+      journal.vote(CHOSEN + 1, Ballot.of(4, 1), change, 0, change.capacity());
+      journal.chosenThrough(CHOSEN + 1);
+      journal.vote(CHOSEN + 2, Ballot.of(2, 1, 1), batch.buffer(), 0, batch.length());
+    }
+
+    assertEquals(0, run("verify").exitCode());
+    assertContains(run("stats").out(), "1 changes, 0 malformed");
+    assertContains(
+        run("dump", "--ballot=4.1").out(),
+        "entry=change configuration=2 members=1= phase1=1 phase2=1 applicationVersion=2");
+    assertContains(run("dump", "--ballot=2:1.1").out(), "instance=192 ballot=2:1.1");
+
+    final CommandRun old = run("replay");
+    assertEquals(1, old.exitCode());
+    assertContains(old.out(), hash(toChosen));
+    assertContains(old.err(), "instance 191 of the log needs application version 2");
+
+    final CommandRun replay =
+        CommandRun.of(
+            "journal",
+            "replay",
+            directory.toString(),
+            "--replies",
+            "--include-unchosen",
+            "--application=" + TwoVersions.class.getName());
+    assertEquals(0, replay.exitCode(), replay.err());
+    assertContains(
+        replay.out(), "instance=190 session=" + FIRST_SESSION + " sequence=190 payload=01");
+    assertContains(
+        replay.out(), "instance=192 session=" + FIRST_SESSION + " sequence=191 payload=02");
+    assertContains(replay.out(), "version       2");
+    assertContains(replay.out(), "instance      192");
+  }
+
+  private static void assertContains(final String text, final String part) {
+    assertTrue(text.contains(part), () -> "no '" + part + "' in: " + text);
   }
 
   @Test

@@ -1,0 +1,78 @@
+package io.synod.examples.upgrade;
+
+import io.synod.api.CommandContext;
+import io.synod.api.EventContext;
+import io.synod.api.QueryContext;
+import io.synod.api.SnapshotInput;
+import io.synod.api.SnapshotOutput;
+import io.synod.api.StateMachine;
+import java.nio.charset.StandardCharsets;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * The second release of {@link AccountV1}. Application version 2 keeps the balance in cents, and
+ * charges a fee of one cent per dollar. Until an operator activates that version, this code gives
+ * the same replies and writes the same snapshots as the first release.
+ *
+ * <p>Run it with {@code --application account=io.synod.examples.upgrade.AccountV2}.
+ */
+public class AccountV2 implements StateMachine {
+  private final UnsafeBuffer bytes = new UnsafeBuffer(new byte[2 * Long.BYTES]);
+  private long balance; // dollars in version 1, and cents in version 2
+  private long fees; // always 0 in version 1
+
+  @Override
+  public int maxVersion() {
+    return 2;
+  }
+
+  @Override
+  public void onCommand(CommandContext context, DirectBuffer command, int offset, int length) {
+    long dollars = length == Long.BYTES ? command.getLong(offset) : 0;
+    if (context.applicationVersion() >= 2) {
+      balance += 99 * dollars;
+      fees += dollars;
+    } else {
+      balance += dollars;
+    }
+    DirectBuffer statement = statement(context.applicationVersion());
+    context.reply(statement, 0, statement.capacity());
+  }
+
+  @Override
+  public void onVersionActivated(EventContext context, int version) {
+    if (version == 2) {
+      balance *= 100;
+    }
+  }
+
+  @Override
+  public void saveSnapshot(SnapshotOutput output) {
+    bytes.putLong(0, balance);
+    bytes.putLong(Long.BYTES, fees);
+    output.write(bytes, 0, output.applicationVersion() >= 2 ? 2 * Long.BYTES : Long.BYTES);
+  }
+
+  @Override
+  public void loadSnapshot(SnapshotInput input) {
+    boolean hasFees = input.applicationVersion() >= 2;
+    input.read(bytes, 0, hasFees ? 2 * Long.BYTES : Long.BYTES);
+    balance = bytes.getLong(0);
+    fees = hasFees ? bytes.getLong(Long.BYTES) : 0;
+  }
+
+  @Override
+  public void onQuery(QueryContext context, DirectBuffer query, int offset, int length) {
+    DirectBuffer statement = statement(context.applicationVersion());
+    context.reply(statement, 0, statement.capacity());
+  }
+
+  private DirectBuffer statement(int version) {
+    String text =
+        version >= 2
+            ? "version=2 cents=" + balance + " fees=" + fees
+            : "version=1 dollars=" + balance;
+    return new UnsafeBuffer(text.getBytes(StandardCharsets.US_ASCII));
+  }
+}
