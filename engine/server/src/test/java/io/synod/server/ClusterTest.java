@@ -116,22 +116,6 @@ class ClusterTest {
     }
   }
 
-  @Test
-  void shouldAddAnObserverByARollingRestart() {
-    try (TestCluster cluster = TestCluster.ofServers(directory, BASE_PORT, 3)) {
-      final SynodClient client = connect(cluster, 1, 2, 3);
-      run(cluster, client, 200, 8);
-      cluster.add(4, "observer");
-      cluster.start(4, false, new EchoMachine());
-      for (int id = 1; id <= 3; id++) {
-        cluster.stop(id);
-        cluster.start(id, false, new EchoMachine());
-        run(cluster, client, 100, 8);
-      }
-      assertSameState(cluster, 1, 2, 3, 4);
-    }
-  }
-
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void shouldIgnoreANodeWithOtherQuorumsOrAnotherValueLimit(final boolean isShort) {

@@ -3,6 +3,8 @@ package io.synod.server;
 import io.synod.api.StateMachine;
 import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
+import io.synod.server.common.Membership;
+import io.synod.server.common.MembershipChangeException;
 import io.synod.server.common.StateHash;
 import io.synod.server.internal.metrics.Metric;
 import java.nio.file.Path;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -31,7 +34,7 @@ public final class TestCluster implements AutoCloseable {
 
   private final Path directory;
   private final int basePort;
-  private String members;
+  private final String members;
   private final Consumer<NodeContext> settings;
   private final Map<Integer, SynodNode> nodes = new TreeMap<>();
   private final Map<Integer, StateMachine> machines = new TreeMap<>();
@@ -73,30 +76,64 @@ public final class TestCluster implements AutoCloseable {
   }
 
   public NodeContext context(final int id) {
-    final NodeContext context =
-        new NodeContext()
-            .clusterId(CLUSTER_ID)
-            .nodeId(id)
-            .members(members)
-            .dataDirectory(directory.resolve("node-" + id))
-            .set("http.port", "off")
-            .set("segment.length", 8 << 20)
-            .set("term.length", 1 << 20);
+    return tuned(new NodeContext().clusterId(CLUSTER_ID).nodeId(id).members(members), id);
+  }
+
+  private NodeContext tuned(final NodeContext context, final int id) {
+    context
+        .dataDirectory(directory.resolve("node-" + id))
+        .set("http.port", "off")
+        .set("segment.length", 8 << 20)
+        .set("term.length", 1 << 20);
     settings.accept(context);
     return context;
   }
 
   public SynodNode start(final int id, final boolean bootstrap, final StateMachine machine) {
+    return start(id, context(id).bootstrap(bootstrap), machine);
+  }
+
+  public SynodNode start(final int id, final NodeContext context, final StateMachine machine) {
     machines.put(id, machine);
-    final SynodNode node =
-        SynodNode.launchOnCallerThread(context(id).bootstrap(bootstrap), machine);
+    final SynodNode node = SynodNode.launchOnCallerThread(context, machine);
     nodes.put(id, node);
     return node;
   }
 
-  /** Adds a member to the settings of every node that is started from now on. */
-  void add(final int id, final String role) {
-    members += "," + id + "=" + endpoint(id) + "/" + role;
+  /** Returns the settings of a node that joins at {@link #endpoint} of {@code place}. */
+  public NodeContext joinContext(final int place, final int seed) {
+    final NodeContext context = new NodeContext().join(endpoint(seed)).address(endpoint(place));
+    return tuned(context, place);
+  }
+
+  /**
+   * Starts or restarts a node that joins at {@link #endpoint} of its id. The cluster must have
+   * added that address, and the seed must run with {@code http.port=auto}.
+   */
+  public SynodNode join(final int id, final int seed, final StateMachine machine) {
+    return start(
+        id,
+        tuned(new NodeContext().nodeId(id).join(endpoint(seed)).address(endpoint(id)), id),
+        machine);
+  }
+
+  /** Sends a change to whichever node leads, until it has settled or proves to be invalid. */
+  public Membership change(final MembershipChange change) {
+    final long deadlineNs = System.nanoTime() + DEADLINE_NS;
+    while (true) {
+      await("a leader", () -> leader() != 0);
+      final CompletableFuture<Membership> result = nodes.get(leader()).changeMembership(change);
+      await("the outcome of a change", result::isDone);
+      try {
+        return result.join();
+      } catch (final CompletionException e) {
+        if (!(e.getCause() instanceof MembershipChangeException cause)
+            || cause.reason() == MembershipChangeException.Reason.INVALID
+            || System.nanoTime() - deadlineNs >= 0) {
+          throw e;
+        }
+      }
+    }
   }
 
   public void stop(final int id) {

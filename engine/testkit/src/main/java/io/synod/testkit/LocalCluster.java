@@ -2,9 +2,12 @@ package io.synod.testkit;
 
 import io.synod.api.StateMachine;
 import io.synod.client.ClientContext;
+import io.synod.server.MembershipChange;
 import io.synod.server.NodeContext;
 import io.synod.server.SynodNode;
 import io.synod.server.common.IdleStrategyType;
+import io.synod.server.common.Membership;
+import io.synod.server.common.MembershipChangeException;
 import io.synod.server.common.StateHash;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.host.NodeRunner;
@@ -48,9 +51,9 @@ import org.agrona.IoUtil;
  * }
  * }</pre>
  *
- * <p>Node ids run from 1 to {@link #size()}. Elections run in real time, so a pause of the host can
- * change the leader at any moment. This class is not thread-safe. {@link LocalClusterExtension}
- * starts and closes a cluster for JUnit.
+ * <p>The first nodes have the ids from 1, and an added node gets the next id. Elections run in real
+ * time, so a pause of the host can change the leader at any moment. This class is not thread-safe.
+ * {@link LocalClusterExtension} starts and closes a cluster for JUnit.
  */
 public final class LocalCluster implements AutoCloseable {
   /** The most nodes in a cluster. */
@@ -60,10 +63,12 @@ public final class LocalCluster implements AutoCloseable {
   private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(5);
   private static final int SNAPSHOT_ATTEMPTS = 10;
   private static final long SNAPSHOT_RETRY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final int PORTS_PER_NODE = MAX_SIZE + 2;
   private static final int SEGMENT_LENGTH = 8 << 20;
   private static final int TERM_LENGTH = 1 << 20;
 
-  private final int size;
+  private final String firstMembers;
+  private final int firstSize;
   private final Supplier<? extends StateMachine> machines;
   private final Consumer<NodeContext> settings;
   private final PortRange ports;
@@ -71,13 +76,19 @@ public final class LocalCluster implements AutoCloseable {
   private final Map<Integer, SynodNode> nodes = new TreeMap<>();
   private final Map<Integer, StateMachine> lastMachines = new TreeMap<>();
   private final Set<Integer> isolated = new HashSet<>();
+
+  /** For each member, the index of its ports within the range. */
+  private final Map<Integer, Integer> places = new TreeMap<>();
+
+  private int highestId;
   private boolean isClosed;
 
   private LocalCluster(
       final int size,
       final Supplier<? extends StateMachine> machines,
       final Consumer<NodeContext> settings) {
-    this.size = size;
+    firstSize = size;
+    highestId = size;
     this.machines = machines;
     this.settings = settings;
     ports = PortRange.reserve();
@@ -87,6 +98,8 @@ public final class LocalCluster implements AutoCloseable {
       ports.close();
       throw new UncheckedIOException(e);
     }
+    IntStream.rangeClosed(1, size).forEach(id -> places.put(id, id - 1));
+    firstMembers = ids().mapToObj(id -> id + "=" + endpoint(id)).collect(Collectors.joining(","));
   }
 
   /** Starts a cluster without further settings. See {@link #start(int, Supplier, Consumer)}. */
@@ -130,9 +143,14 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
-  /** Returns the number of nodes, including those that are stopped. */
+  /** Returns the number of members, including those that are stopped. */
   public int size() {
-    return size;
+    return places.size();
+  }
+
+  /** Returns the ids of the members in ascending order, including those that are stopped. */
+  public List<Integer> nodeIds() {
+    return List.copyOf(places.keySet());
   }
 
   /**
@@ -148,7 +166,7 @@ public final class LocalCluster implements AutoCloseable {
   /** Returns a node's {@code host:port}, for a client that should use only that node. */
   public String endpoint(final int nodeId) {
     checkId(nodeId);
-    return PortRange.HOST + ":" + (ports.first() + (nodeId - 1) * (size + 2));
+    return endpointAt(places.get(nodeId));
   }
 
   /**
@@ -201,7 +219,7 @@ public final class LocalCluster implements AutoCloseable {
     final SynodNode node = node(nodeId);
     for (int attempt = 1; ; attempt++) {
       try {
-        if (awaitLeader() == nodeId && size > 1) {
+        if (awaitLeader() == nodeId && size() > 1) {
           get(node.transferLeadership());
         }
         return get(node.takeSnapshot());
@@ -237,6 +255,46 @@ public final class LocalCluster implements AutoCloseable {
       stop(nodeId);
     }
     launch(nodeId, false);
+  }
+
+  /**
+   * Adds a server: starts a new node, waits until it has caught up, and lets it vote. The nodes
+   * need their admin API for this, which is on by default.
+   *
+   * @return the new node's id.
+   * @throws IllegalStateException if the cluster already has {@link #MAX_SIZE} members.
+   * @throws AssertionError if the change is invalid or has not settled after 60 seconds, for
+   *     example because too many nodes are stopped.
+   */
+  public int add() {
+    final int id = join();
+    change(new MembershipChange().promote(id));
+    return id;
+  }
+
+  /**
+   * Removes a member, which may be the leader or stopped. Its id is not valid afterwards.
+   *
+   * @throws AssertionError as {@link #add} does.
+   */
+  public void remove(final int nodeId) {
+    checkId(nodeId);
+    change(new MembershipChange().remove(nodeId));
+    forget(nodeId);
+  }
+
+  /**
+   * Replaces a member, which may be the leader or stopped, with a new server that starts empty.
+   * Exceptions are those of {@link #add}.
+   *
+   * @return the new node's id.
+   */
+  public int replace(final int nodeId) {
+    checkId(nodeId);
+    final int id = join();
+    change(new MembershipChange().promote(id).remove(nodeId));
+    forget(nodeId);
+    return id;
   }
 
   /**
@@ -282,14 +340,76 @@ public final class LocalCluster implements AutoCloseable {
         new NodeContext()
             .clusterId(clusterId())
             .nodeId(nodeId)
-            .members(ids().mapToObj(id -> id + "=" + endpoint(id)).collect(Collectors.joining(",")))
             .dataDirectory(directory.resolve("node-" + nodeId))
             .bootstrap(bootstrap)
             .idleStrategy(IdleStrategyType.BACK_OFF)
             .set(NodeSettings.SEGMENT_LENGTH.name(), SEGMENT_LENGTH)
             .set(NodeSettings.TERM_LENGTH.name(), TERM_LENGTH);
+    if (highestId > firstSize) {
+      context
+          .address(endpoint(nodeId))
+          .join(ids().mapToObj(this::endpoint).collect(Collectors.joining(",")));
+    } else {
+      context.members(firstMembers);
+    }
     settings.accept(context);
     nodes.put(nodeId, SynodNode.launch(context, newMachine(nodeId)));
+  }
+
+  /** Adds an observer on unused ports, and starts it. */
+  private int join() {
+    final int place =
+        IntStream.range(0, MAX_SIZE)
+            .filter(each -> !places.containsValue(each))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new IllegalStateException("the cluster already has " + MAX_SIZE + " members"));
+    final String address = endpointAt(place);
+    highestId =
+        change(new MembershipChange().addObserver(address)).memberAt(address).orElseThrow().id();
+    places.put(highestId, place);
+    launch(highestId, false);
+    return highestId;
+  }
+
+  /** Sends a change to whichever node leads, until it has settled. */
+  private Membership change(final MembershipChange change) {
+    final long startNs = System.nanoTime();
+    while (true) {
+      final SynodNode leader =
+          await(
+              "a leader",
+              () ->
+                  connectedIds().stream().map(nodes::get).filter(SynodNode::isLeader).findFirst());
+      try {
+        return get(leader.changeMembership(change));
+      } catch (final ExecutionException | TimeoutException e) {
+        final boolean isInvalid =
+            e.getCause() instanceof MembershipChangeException cause
+                && cause.reason() == MembershipChangeException.Reason.INVALID;
+        if (isInvalid || System.nanoTime() - startNs > TIMEOUT.toNanos()) {
+          throw new AssertionError("the change did not settle: " + e.getMessage() + describe(), e);
+        }
+        LockSupport.parkNanos(POLL_INTERVAL_NS);
+      }
+    }
+  }
+
+  /** Lets a removed node redirect its clients and end, unless it cannot learn of its removal. */
+  private void forget(final int nodeId) {
+    if (connectedIds().contains(nodeId)) {
+      final Future<Void> ended = nodes.get(nodeId).terminationFuture();
+      await("node " + nodeId + " to end", () -> Optional.of(ended).filter(Future::isDone));
+    }
+    if (nodes.containsKey(nodeId)) {
+      stop(nodeId);
+    }
+    places.remove(nodeId);
+  }
+
+  private String endpointAt(final int place) {
+    return PortRange.HOST + ":" + (ports.first() + place * PORTS_PER_NODE);
   }
 
   private StateMachine newMachine(final int nodeId) {
@@ -308,7 +428,7 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   private IntStream ids() {
-    return IntStream.rangeClosed(1, size);
+    return places.keySet().stream().mapToInt(Integer::intValue);
   }
 
   private List<Integer> connectedIds() {
@@ -415,8 +535,8 @@ public final class LocalCluster implements AutoCloseable {
     if (isClosed) {
       throw new IllegalStateException("the cluster is closed");
     }
-    if (nodeId < 1 || nodeId > size) {
-      throw new IllegalArgumentException("nodeId=" + nodeId + " must be from 1 to " + size);
+    if (!places.containsKey(nodeId)) {
+      throw new IllegalArgumentException("nodeId=" + nodeId + " must be one of " + nodeIds());
     }
   }
 

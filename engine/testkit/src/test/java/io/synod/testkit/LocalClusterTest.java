@@ -66,6 +66,23 @@ class LocalClusterTest {
   }
 
   @Test
+  void shouldKeepTheStateWhileMembersChange() {
+    try (LocalCluster cluster = LocalCluster.start(1, ScriptedMachine::new);
+        AsyncClient client = AsyncClient.launch(cluster.clientContext())) {
+      assertEquals("1", call(client, "add"));
+      assertEquals(List.of(2, 3), List.of(cluster.add(), cluster.add()));
+      cluster.stop(2);
+      assertEquals(4, cluster.replace(2));
+      cluster.remove(1);
+      cluster.restart(4);
+
+      assertEquals(List.of(3, 4), cluster.nodeIds());
+      assertEquals("2", call(client, "add"));
+      cluster.awaitSameState();
+    }
+  }
+
+  @Test
   void shouldRecoverAfterAllNodesHaveRestarted() {
     final List<Path> directories = new ArrayList<>();
     try (LocalCluster cluster =

@@ -25,7 +25,7 @@ final class NodeEntry {
   private static final long BOOTSTRAP_TIMEOUT_MS = 500;
 
   private static final long JOIN_TIMEOUT_MS = 1_000;
-  private static final long JOIN_INTERVAL_MS = 100;
+  private static final long JOIN_INTERVAL_MS = 200;
   private static final long REMINDER_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
 
   private final NodeConfig config;
@@ -113,7 +113,8 @@ final class NodeEntry {
     }
   }
 
-  private static boolean hasRun(final ConfigurationPage page, final int id) {
+  /** Returns true if a page shows that a node with this id has taken part in the cluster. */
+  static boolean hasRun(final ConfigurationPage page, final int id) {
     final Configuration latest = page.latest();
     return page.heard().contains(id)
         || (latest.number() > 1 && latest.hasRemoved(id))
