@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -62,7 +61,8 @@ class JoinTest {
         assertEquals("4", replacement.settings().get("node.id"));
       }
       cluster.start(4, cluster.joinContext(3, 1), new EchoMachine());
-      cluster.change(replace); commit(cluster, 1, 2, 4);
+      cluster.change(replace);
+      commit(cluster, 1, 2, 4);
       assertEquals(3, cluster.metric(4, Metric.CONFIGURATION));
       assertEquals(
           List.of(),
@@ -144,7 +144,9 @@ class JoinTest {
     }
   }
 
-  /** Makes one attempt. A replacement is rejected after its first step if the node is not running. */
+  /**
+   * Makes one attempt. A replacement is rejected after its first step if the node is not running.
+   */
   private static boolean tryChange(final TestCluster cluster, final MembershipChange change) {
     final int leader = cluster.awaitLeader();
     cluster.await("an outcome", cluster.node(leader).changeMembership(change)::isDone);

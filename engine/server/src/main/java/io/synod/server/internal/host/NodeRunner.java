@@ -114,7 +114,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   public static NodeRunner launch(
       final NodeConfig config, final StateMachine stateMachine, final BackgroundAgent background) {
     final NodeRunner node = new NodeRunner(config, stateMachine, Journal::new);
-    node.thread = new ThreadWorker("synod-" + config.nodeId(), false);
+    node.thread = new ThreadWorker("synod-" + node.config.nodeId(), false);
     node.thread.start(node::run);
     try {
       node.started.get();
@@ -131,7 +131,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     } catch (final InterruptedException e) {
       Thread.currentThread().interrupt();
       node.close();
-      throw new IllegalStateException("interrupted while starting node " + config.nodeId(), e);
+      throw new IllegalStateException("interrupted while starting node " + node.config.nodeId(), e);
     } catch (final RuntimeException e) {
       node.close();
       throw e;
