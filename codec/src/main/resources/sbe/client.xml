@@ -78,7 +78,7 @@
     <data name="credentials" id="10" type="varDataEncoding" description="Credentials that authenticate the client; may be empty"/>
   </sbe:message>
 
-  <sbe:message name="Commands" id="7" description="Consecutive commands of one session. They fill the rest of the message as NEXT_COMMAND entries in the format of the log">
+  <sbe:message name="Commands" id="7" semanticType="Prefix" description="Consecutive commands of one session. They fill the rest of the message as NEXT_COMMAND entries in the format of the log">
     <field name="frameHeader" id="100" type="FrameHeader"/>
     <field name="sessionId" id="1" type="int64" description="The client's session"/>
     <field name="sequence" id="2" type="int64" description="Number of the first command in its session, from 1"/>
@@ -95,7 +95,7 @@
     <field name="sessionId" id="1" type="int64" description="The client's session"/>
   </sbe:message>
 
-  <sbe:message name="Queries" id="20" blockLength="40" description="Queries, which are not written to the log. They fill the rest of the message in the same format as in Commands">
+  <sbe:message name="Queries" id="20" semanticType="Prefix" blockLength="40" description="Queries, which are not written to the log. They fill the rest of the message in the same format as in Commands">
     <field name="frameHeader" id="100" type="FrameHeader"/>
     <field name="sessionId" id="1" type="int64" description="The client's session"/>
     <field name="number" id="2" type="int64" description="Number of the first query; the others follow consecutively, and numbers are never reused"/>
@@ -137,7 +137,7 @@
     <data name="endpoints" id="6" type="varAsciiEncoding" description="Comma-separated ingress endpoints as host:port"/>
   </sbe:message>
 
-  <sbe:message name="Replies" id="13" description="Results for one session in one instance; a Reply follows for each command or query">
+  <sbe:message name="Replies" id="13" semanticType="Prefix" description="Results for one session in one instance; a Reply follows for each command or query">
     <field name="frameHeader" id="100" type="FrameHeader"/>
     <field name="sessionId" id="1" type="int64" description="The client's session"/>
     <field name="instance" id="2" type="int64" description="Instance that holds the commands"/>
@@ -147,7 +147,7 @@
     <field name="reserved2" id="6" type="uint16" description="0"/>
   </sbe:message>
 
-  <sbe:message name="Reply" id="16" description="Precedes each reply's payload, without a message header">
+  <sbe:message name="Reply" id="16" semanticType="Headerless" description="Precedes each reply's payload, without a message header">
     <field name="sequence" id="1" type="int64" description="Number of the command in its session, or of the query"/>
     <field name="payloadLength" id="2" type="int32" description="Bytes of payload that follow: the state machine's reply, without padding to the next multiple of 4"/>
   </sbe:message>
@@ -184,7 +184,7 @@
     <data name="payload" id="4" type="varDataEncoding" description="The message"/>
   </sbe:message>
 
-  <sbe:message name="Event" id="18" description="An event that the state machine published. The live feed sends one per message, and the response to GET /feed concatenates them">
+  <sbe:message name="Event" id="18" semanticType="Prefix" description="An event that the state machine published. The live feed sends one per message, and the response to GET /feed concatenates them">
     <field name="frameHeader" id="100" type="FrameHeader"/>
     <field name="number" id="1" type="int64" description="Number of the event in the cluster, from 1 and ascending by one"/>
     <field name="clusterTimeNs" id="2" type="int64" description="Cluster time of the event, in nanoseconds since 1970-01-01T00:00:00Z"/>

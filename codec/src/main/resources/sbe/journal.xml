@@ -38,7 +38,7 @@
     </composite>
   </types>
 
-  <sbe:message name="SegmentHeader" id="1" description="The first record of a segment">
+  <sbe:message name="SegmentHeader" id="1" semanticType="Prefix" description="The first record of a segment">
     <field name="record" id="1" type="Record"/>
     <field name="clusterId" id="2" type="int64" description="Cluster that the node belongs to"/>
     <field name="segment" id="3" type="int64" description="Segment number, which increases across incarnations"/>
@@ -46,23 +46,23 @@
     <field name="nodeId" id="5" type="int32" description="Node that wrote the segment"/>
   </sbe:message>
 
-  <sbe:message name="Promise" id="2" description="A promise never to accept a lower ballot">
+  <sbe:message name="Promise" id="2" semanticType="Prefix" description="A promise never to accept a lower ballot">
     <field name="record" id="1" type="Record"/>
   </sbe:message>
 
-  <sbe:message name="Vote" id="3" description="A vote. The value follows">
+  <sbe:message name="Vote" id="3" semanticType="Prefix" description="A vote. The value follows">
     <field name="record" id="1" type="Record"/>
   </sbe:message>
 
-  <sbe:message name="Learned" id="4" description="A value that another node reported as chosen. The value follows">
+  <sbe:message name="Learned" id="4" semanticType="Prefix" description="A value that another node reported as chosen. The value follows">
     <field name="record" id="1" type="Record"/>
   </sbe:message>
 
-  <sbe:message name="ChosenThrough" id="5" description="Records the end of the chosen prefix when no other record would">
+  <sbe:message name="ChosenThrough" id="5" semanticType="Prefix" description="Records the end of the chosen prefix when no other record would">
     <field name="record" id="1" type="Record"/>
   </sbe:message>
 
-  <sbe:message name="Installed" id="6" sinceVersion="2" description="An installed snapshot covers every instance up to chosenThrough. Earlier records above the previous chosenThrough need not hold the chosen values">
+  <sbe:message name="Installed" id="6" semanticType="Prefix" sinceVersion="2" description="An installed snapshot covers every instance up to chosenThrough. Earlier records above the previous chosenThrough need not hold the chosen values">
     <field name="record" id="1" type="Record"/>
   </sbe:message>
 </sbe:messageSchema>

@@ -43,27 +43,27 @@
     </enum>
   </types>
 
-  <sbe:message name="Batch" id="1" description="The entries of one instance">
+  <sbe:message name="Batch" id="1" semanticType="Prefix" description="The entries of one instance">
     <field name="clusterTimeNs" id="1" type="int64" description="The leader's time, in nanoseconds since 1970-01-01T00:00:00Z"/>
     <field name="entryCount" id="2" type="int32" description="Entries that follow, from 1"/>
     <field name="length" id="3" type="int32" description="Bytes of this batch with its header and all entries"/>
   </sbe:message>
 
-  <sbe:message name="Entry" id="2" description="Starts each entry, without a message header">
+  <sbe:message name="Entry" id="2" semanticType="Headerless" description="Starts each entry, without a message header">
     <field name="payloadLength" id="1" type="int32" description="Bytes of payload, without padding"/>
     <field name="kind" id="2" type="EntryKind" description="Kind of the entry"/>
     <field name="reserved1" id="3" type="uint8" description="0"/>
     <field name="reserved2" id="4" type="uint16" description="0"/>
   </sbe:message>
 
-  <sbe:message name="Origin" id="3" description="Follows the Entry of a COMMAND or REJECTED_COMMAND, without a message header">
+  <sbe:message name="Origin" id="3" semanticType="Headerless" description="Follows the Entry of a COMMAND or REJECTED_COMMAND, without a message header">
     <field name="sessionId" id="1" type="int64" description="Session of the command"/>
     <field name="sequence" id="2" type="int64" description="Number of the command in its session"/>
     <field name="confirmedThrough" id="3" type="int64" description="The client has received the replies to all commands up to this one"/>
     <field name="epoch" id="4" type="int64" description="Connection epoch in which the command was sent. The command is ignored after a SessionEvent with a higher epoch"/>
   </sbe:message>
 
-  <sbe:message name="SessionOpen" id="4" description="Follows the Entry of a SESSION_OPEN, without a message header">
+  <sbe:message name="SessionOpen" id="4" semanticType="Headerless" description="Follows the Entry of a SESSION_OPEN, without a message header">
     <field name="clientId" id="1" type="int64" description="First half of the client's random identity"/>
     <field name="nonce" id="2" type="int64" description="Second half of the identity; a client that repeats its request gets the same session"/>
     <field name="timeoutNs" id="3" type="int64" description="Silence after which the session may expire, in nanoseconds of cluster time"/>
@@ -72,7 +72,7 @@
     <field name="replyCacheBytes" id="6" type="int64" description="Limit on the cached replies of all sessions from this entry on, in bytes"/>
   </sbe:message>
 
-  <sbe:message name="SessionEvent" id="5" description="Follows the Entry of SESSION_CLOSE, SESSION_KEEP_ALIVE and SESSION_EXPIRE">
+  <sbe:message name="SessionEvent" id="5" semanticType="Headerless" description="Follows the Entry of SESSION_CLOSE, SESSION_KEEP_ALIVE and SESSION_EXPIRE">
     <field name="sessionId" id="1" type="int64" description="The session"/>
     <field name="epoch" id="2" type="int64" description="Epoch of the connection that caused the entry; 0 if the leader did"/>
   </sbe:message>

@@ -42,26 +42,26 @@
     <data name="configuration" id="6" type="varDataEncoding" description="The last Change at or before the instance; empty if there is none"/>
   </sbe:message>
 
-  <sbe:message name="SnapshotChunk" id="2" description="A part of a section. The payload follows">
+  <sbe:message name="SnapshotChunk" id="2" semanticType="Prefix" description="A part of a section. The payload follows">
     <field name="position" id="1" type="int64" description="File offset of this chunk"/>
     <field name="length" id="2" type="int32" description="Length of the payload in bytes"/>
     <field name="section" id="3" type="Section" description="Section that the payload belongs to"/>
     <field name="checksum" id="4" type="int32" description="CRC32C of all other bytes of the chunk, including its payload"/>
   </sbe:message>
 
-  <sbe:message name="SnapshotEnd" id="3" description="The end marker of the file">
+  <sbe:message name="SnapshotEnd" id="3" semanticType="Prefix" description="The end marker of the file">
     <field name="position" id="1" type="int64" description="File offset of this marker"/>
     <field name="contentChecksum" id="2" type="int32" description="CRC32C of the entire file before this marker"/>
     <field name="checksum" id="3" type="int32" description="CRC32C of all other bytes of this marker"/>
   </sbe:message>
 
-  <sbe:message name="SessionTable" id="4" description="Starts the SESSIONS section. It has no message header">
+  <sbe:message name="SessionTable" id="4" semanticType="Headerless" description="Starts the SESSIONS section. It has no message header">
     <field name="pushes" id="2" type="int64" description="Number of messages that the state machine has broadcast to all sessions"/>
     <field name="replyCacheBytes" id="3" type="int64" description="Limit on the cached replies of all sessions, in bytes"/>
     <field name="count" id="1" type="int32" description="Number of sessions that follow"/>
   </sbe:message>
 
-  <sbe:message name="Session" id="5" description="A client session, without a message header. Its principal in UTF-8 and its CachedReplies follow">
+  <sbe:message name="Session" id="5" semanticType="Headerless" description="A client session, without a message header. Its principal in UTF-8 and its CachedReplies follow">
     <field name="sessionId" id="1" type="int64" description="Session id, derived from the place in the log that opened the session"/>
     <field name="clientId" id="2" type="int64" description="First half of the client's random identifier"/>
     <field name="nonce" id="3" type="int64" description="Second half of the client's random identifier"/>
@@ -76,23 +76,23 @@
     <field name="principalLength" id="11" type="int32" description="Length of the principal in bytes"/>
   </sbe:message>
 
-  <sbe:message name="CachedReply" id="6" description="Precedes the payload of each cached reply. It has no message header">
+  <sbe:message name="CachedReply" id="6" semanticType="Headerless" description="Precedes the payload of each cached reply. It has no message header">
     <field name="instance" id="1" type="int64" description="Instance in which the command was chosen"/>
     <field name="length" id="2" type="int32" description="Length of the payload in bytes"/>
     <field name="rejected" id="3" type="uint8" description="1 if the command was rejected and the payload gives the reason; otherwise 0"/>
   </sbe:message>
 
-  <sbe:message name="TimerTable" id="7" description="Follows the sessions. It has no message header">
+  <sbe:message name="TimerTable" id="7" semanticType="Headerless" description="Follows the sessions. It has no message header">
     <field name="count" id="1" type="int32" description="Number of timers that follow"/>
   </sbe:message>
 
-  <sbe:message name="Timer" id="8" description="A timer of the state machine, without a message header">
+  <sbe:message name="Timer" id="8" semanticType="Headerless" description="A timer of the state machine, without a message header">
     <field name="timerId" id="1" type="int64" description="The state machine's id for the timer"/>
     <field name="deadlineNs" id="2" type="int64" description="Cluster time at which the timer is due"/>
     <field name="intervalNs" id="3" type="int64" description="Period in nanoseconds, or 0 for a one-shot timer"/>
   </sbe:message>
 
-  <sbe:message name="Feed" id="9" description="Follows the timers. It has no message header">
+  <sbe:message name="Feed" id="9" semanticType="Headerless" description="Follows the timers. It has no message header">
     <field name="published" id="1" type="int64" description="Sequence number of the last published event, or 0 if there is none"/>
   </sbe:message>
 </sbe:messageSchema>

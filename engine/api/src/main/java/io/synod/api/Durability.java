@@ -1,9 +1,9 @@
 package io.synod.api;
 
 /**
- * Determines when a node acknowledges a vote. All nodes of a cluster must use the same level. At
- * every level except {@link #MEMORY}, a node syncs its promises, its own ballots and its identity
- * to disk.
+ * Determines when a node acknowledges a vote. A cluster agrees on a level, and each node runs at
+ * that level or a stronger one. At every level except {@link #MEMORY}, a node syncs its promises,
+ * its own ballots and its identity to disk.
  */
 public enum Durability {
   /**

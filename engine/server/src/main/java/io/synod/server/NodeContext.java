@@ -168,13 +168,19 @@ public final class NodeContext {
     return this;
   }
 
-  /** Sets {@code durability}, which must be the same on every node. */
+  /**
+   * Sets {@code durability}, the level at which this node stores its votes. The node uses the level
+   * on which its cluster has agreed if that is stronger.
+   */
   public NodeContext durability(final Durability value) {
     builder().set(NodeSettings.DURABILITY, value);
     return this;
   }
 
-  /** Sets {@code max.command.length} in bytes, which must be the same on every node. */
+  /**
+   * Sets {@code max.command.length} in bytes: the limit of a new cluster, and afterwards the
+   * capacity of this node's buffers. {@link MembershipChange#set} changes the limit.
+   */
   public NodeContext maxCommandLength(final int value) {
     builder().set(NodeSettings.MAX_COMMAND_LENGTH, value);
     return this;
@@ -293,7 +299,7 @@ public final class NodeContext {
     return conclude().config;
   }
 
-  private NodeConfig.Builder builder() {
+  NodeConfig.Builder builder() {
     if (config != null) {
       throw new IllegalStateException(
           "the settings cannot be changed after conclude(): create another NodeContext");

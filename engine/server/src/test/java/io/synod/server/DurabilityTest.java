@@ -79,39 +79,14 @@ class DurabilityTest {
   }
 
   @Test
-  void shouldStopANodeWhoseDurabilityDiffersFromTheClusters() {
-    try (TestCluster cluster = cluster("server", "server", "server")) {
-      cluster.startAll(2);
-      cluster.awaitLeader();
-      final int leader = cluster.leader();
-      level = Durability.REPLICATED;
-      try (SynodNode third =
-          SynodNode.launchOnCallerThread(cluster.context(3).bootstrap(true), new EchoMachine())) {
-        assertThrows(
-            RuntimeException.class, () -> cluster.await("the refusal", () -> third.doWork() < 0));
-        assertTrue(
-            third
-                .failure()
-                .contains(
-                    "node "
-                        + leader
-                        + " leads the cluster at durability=DURABLE, but this node is set to"
-                        + " durability=REPLICATED"),
-            third::failure);
-      }
-      send(cluster, client(cluster));
-    }
-  }
-
-  @Test
-  void shouldElectNobodyWhenNoQuorumHasOneLevel() {
+  void shouldElectNobodyIfTheNodesAreBootstrappedAtDifferentLevels() {
     try (TestCluster cluster = cluster("server", "server")) {
       cluster.start(1, true, new EchoMachine());
       level = Durability.REPLICATED;
       cluster.start(2, true, new EchoMachine());
       final Metric dropped = Metric.PEER_MESSAGES_DROPPED;
-      cluster.await("refusals", () -> cluster.metric(1, dropped, "other_durability") > 2);
-      cluster.await("refusals", () -> cluster.metric(2, dropped, "other_durability") > 2);
+      cluster.await("refusals", () -> cluster.metric(1, dropped, "foreign_configuration") > 2);
+      cluster.await("refusals", () -> cluster.metric(2, dropped, "foreign_configuration") > 2);
       assertEquals(0, cluster.leader());
       assertEquals(0, cluster.metric(1, Metric.ELECTIONS));
     }

@@ -64,8 +64,8 @@ public final class NodeSettings {
               null,
               0,
               Long.MAX_VALUE,
-              "Identifies the cluster. Use the same value on all its nodes and clients, and a"
-                  + " different value for every other cluster."));
+              "Identifies the cluster. Use the same value on all its nodes and clients, and"
+                  + " a different value for every other cluster. It never changes."));
 
   public static final Setting<String> APPLICATION_NAME =
       add(
@@ -74,8 +74,9 @@ public final class NodeSettings {
               "name",
               "",
               NodeSettings::checkApplicationName,
-              "The name of the application. The node refuses data and peers of an application"
-                  + " with another name. If empty, the simple class name of the state machine is used."));
+              "The name of the application. The node refuses data and peers of an"
+                  + " application with another name. If empty, the simple class name of the state"
+                  + " machine is used. It never changes."));
 
   public static final Setting<Long> APPLICATION_VERSION =
       add(
@@ -217,9 +218,12 @@ public final class NodeSettings {
           choice(
               "durability",
               Durability.REPLICATED,
-              "When a vote is acknowledged: after it is written to the page cache (replicated)"
-                  + " or after fsync (durable). The level memory is only for benchmarks: nothing"
-                  + " survives a restart, not even promises. Use the same value on every node."));
+              "When a vote is acknowledged: after it is written to the page cache"
+                  + " (replicated) or after fsync (durable). The level memory is only for"
+                  + " benchmarks: nothing survives a restart, not even promises. Bootstrap every"
+                  + " node with the same value, and change it later with synod settings set. A"
+                  + " node runs at the agreed level if that is stronger. To raise the level, first"
+                  + " restart each node with it."));
 
   public static final Setting<Long> WINDOW_INSTANCES =
       add(
@@ -249,8 +253,11 @@ public final class NodeSettings {
               64 * KIB,
               1,
               ClientLimits.MAX_COMMAND_LENGTH,
-              "The maximum length of a command or query. Use the same value on every node, and"
-                  + " stop all nodes to change it."));
+              "The maximum length of a command or query. Bootstrap every node with the same"
+                  + " value, and change it later with synod settings set. After the bootstrap this"
+                  + " setting only sizes the node's buffers, which always hold the highest limit"
+                  + " that the cluster has had. To raise the limit, first restart each node with"
+                  + " it."));
 
   public static final Setting<Long> MAX_REPLY_LENGTH =
       add(
@@ -260,9 +267,10 @@ public final class NodeSettings {
               16 * KIB,
               0,
               MIB,
-              "The maximum length of a reply, push or event. Each client takes about 50 times"
-                  + " this much shared memory and can have 8 times this much in flight, so a value"
-                  + " below the default slows busy clients down."));
+              "The maximum length of a reply, push or event. Each client takes about 50"
+                  + " times this much shared memory and can have 8 times this much in flight, so a"
+                  + " value below the default slows busy clients down. Raise it by a rolling"
+                  + " restart before the state machine needs it."));
 
   public static final Setting<Long> HEARTBEAT_INTERVAL_MS =
       add(
@@ -306,9 +314,10 @@ public final class NodeSettings {
               0,
               HOUR_MS,
               "The duration of the leader lease, or 0 for no leases. After acknowledging a"
-                  + " heartbeat, a node elects no other leader for this long, so the leader can serve"
-                  + " lease reads without a round trip. It must not exceed election.timeout.ms. Use"
-                  + " the same value on every node, and stop all nodes to change it."));
+                  + " heartbeat, a node elects no other leader for this long, so the leader can"
+                  + " serve lease reads without a round trip. It must not exceed"
+                  + " election.timeout.ms. Bootstrap every node with the same value, and change it"
+                  + " later with synod settings set."));
 
   public static final Setting<Long> LEASE_DRIFT_PERCENT =
       add(
@@ -318,8 +327,9 @@ public final class NodeSettings {
               1L,
               0,
               LeaseTerms.MAX_DRIFT_PERCENT,
-              "How much faster or slower any node's monotonic clock may run. If a clock drifts"
-                  + " more, lease reads may be stale. Use the same value on every node."));
+              "How much faster or slower any node's monotonic clock may run. If a clock"
+                  + " drifts more, lease reads may be stale. Bootstrap every node with the same"
+                  + " value, and change it later with synod settings set."));
 
   public static final Setting<Long> MAX_CLOCK_SKEW_MS =
       add(
@@ -448,8 +458,9 @@ public final class NodeSettings {
               1024 * MIB,
               0,
               Long.MAX_VALUE,
-              "The growth of the log that triggers a snapshot, or 0 for no such trigger. The"
-                  + " nodes stagger their snapshots. Use the same value on every node."));
+              "The growth of the log that triggers a snapshot, or 0 for no such trigger."
+                  + " Nodes with the same value stagger their snapshots. A rolling restart changes"
+                  + " it safely."));
 
   public static final Setting<Long> SNAPSHOT_INTERVAL_ENTRIES =
       add(
@@ -490,8 +501,10 @@ public final class NodeSettings {
               65_536L,
               0,
               Long.MAX_VALUE,
-              "The interval at which the nodes compare their state hashes, or 0 for never. A"
-                  + " node that has diverged stops. Use the same value on every node."));
+              "The interval at which the nodes compare their state hashes, or 0 for never."
+                  + " A node that has diverged stops. Use the same value on every node. A rolling"
+                  + " restart changes it safely; meanwhile the nodes compare only at common"
+                  + " multiples."));
 
   public static final Setting<Long> DETERMINISM_CHECK_INTERVAL =
       add(
@@ -511,15 +524,19 @@ public final class NodeSettings {
               "key.file",
               "The file with the keys that sign every message, one per line. The first key"
                   + " signs and all keys are accepted. Use the same keys on every node and client."
-                  + " Only its owner may have access to the file. If empty, messages are not signed."));
+                  + " Rolling restarts rotate the keys, but turning signatures on or off needs a"
+                  + " stop of all nodes. Only its owner may have access to the file. If empty,"
+                  + " messages are not signed."));
 
   public static final Setting<String> CLIENTS_FILE =
       add(
           optionalPath(
               "clients.file",
-              "The file with a line name=secret for each client that may connect. Use the same"
-                  + " content on every node. Only its owner may have access to the file. If empty,"
-                  + " every client is admitted unless the application sets an authenticator."));
+              "The file with a line name=secret for each client that may connect. Use the"
+                  + " same content on every node. A rolling restart changes it safely, because the"
+                  + " node that admits a client decides. Only its owner may have access to the"
+                  + " file. If empty, every client is admitted unless the application sets an"
+                  + " authenticator."));
 
   public static final Setting<Long> SESSION_LIMIT =
       add(
@@ -564,8 +581,9 @@ public final class NodeSettings {
               ReplyCache.MAX_LIMIT,
               "The limit on the cached, unacknowledged replies of all sessions together, in"
                   + " direct memory. Above it, the sessions that hold the most lose their oldest"
-                  + " replies. Use the same value on every node: the leader's value applies when it"
-                  + " next opens a session."));
+                  + " replies. Use the same value on every node. A rolling restart changes it"
+                  + " safely, because the leader writes its value to the log when it next opens a"
+                  + " session."));
 
   public static final Setting<Long> REPLY_BUFFER_LENGTH =
       add(
@@ -616,7 +634,8 @@ public final class NodeSettings {
               "The channel on which live events are published. With auto, each node serves its"
                   + " own subscribers from the unused port in its range. With a channel that has an"
                   + " endpoint, such as a multicast group, the leader publishes; use the same value on"
-                  + " every node. The channel aeron:ipc requires feed.aeron.dir."));
+                  + " every node. A rolling restart changes it safely, because subscribers fetch"
+                  + " the events that they miss. The channel aeron:ipc requires feed.aeron.dir."));
 
   public static final Setting<String> FEED_AERON_DIR =
       add(

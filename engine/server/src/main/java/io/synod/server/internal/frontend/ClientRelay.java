@@ -3,6 +3,7 @@ package io.synod.server.internal.frontend;
 import io.synod.client.internal.protocol.MessageChannel;
 import io.synod.codec.internal.frame.ReplyBuilder;
 import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.wire.MessageKind;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.concurrent.NanoClock;
@@ -44,7 +45,7 @@ final class ClientRelay {
     maxEgressLength =
         Math.max(
             Math.max(MAX_CONTROL_LENGTH, config.mtu()),
-            ReplyBuilder.lengthOf(config.maxReplyLength()));
+            ReplyBuilder.lengthOf(config.maxReplyLength()) + MessageKind.MAX_EXTENSION);
   }
 
   /** Follows the leader, which is negative if none is known. A change closes all tunnels. */

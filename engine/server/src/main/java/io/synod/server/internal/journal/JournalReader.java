@@ -382,6 +382,7 @@ public final class JournalReader implements AutoCloseable {
   }
 
   private NodeManifest readManifest() {
+    StoredMembership.requireKnownFormat(directory);
     final Path file = directory.resolve(NodeManifest.FILE_NAME);
     try {
       final NodeManifest read = NodeManifest.read(directory);

@@ -1,5 +1,6 @@
 package io.synod.server.internal.journal;
 
+import io.synod.paxos.internal.ClusterTerms;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
 import io.synod.server.internal.config.NodeConfig;
@@ -51,6 +52,31 @@ public record StoredMembership(
       throw new JournalException(
           "the seal cannot be read: directory=" + directory + " reason=" + Directories.reason(ex),
           ex);
+    }
+  }
+
+  /**
+   * Keeps a tool from misreading a directory that a later release has written. The caller reports
+   * other faults.
+   *
+   * @throws JournalException if the format version is above this build's.
+   */
+  static void requireKnownFormat(final Path directory) {
+    final int version;
+    try {
+      version = read(directory).effective().terms().formatVersion();
+    } catch (final JournalException ex) {
+      return;
+    }
+    if (version > ClusterTerms.HIGHEST_FORMAT_VERSION) {
+      throw new JournalException(
+          "the data directory "
+              + directory
+              + " has format version "
+              + version
+              + ", but this build supports versions up to "
+              + ClusterTerms.HIGHEST_FORMAT_VERSION
+              + ": upgrade Synod");
     }
   }
 

@@ -53,6 +53,7 @@ public final class UnsafeRecovery implements AutoCloseable {
    */
   public static UnsafeRecovery open(
       final Path directory, final long coveredThrough, final RecoveryProgress progress) {
+    StoredMembership.requireKnownFormat(directory);
     final NodeManifest manifest = NodeManifest.read(directory);
     final Journal journal =
         new Journal(

@@ -90,10 +90,11 @@ final class ArrivalCounter implements DecoderListener {
                   found,
                   settings.clusterId());
           case FOREIGN_CONFIGURATION ->
-              "dropped a message because the sender's settings differ: application.name,"
-                  + " members, their roles, quorum.phase1, quorum.phase2, lease.ms,"
-                  + " lease.drift.percent and max.command.length (and mtu, if it is larger than"
-                  + " that) must be the same on every node; never lower max.command.length";
+              "dropped a message because the nodes' bootstrap settings differ: every node"
+                  + " needs the same application.name, application.version, format.version, members,"
+                  + " quorum.phase1, quorum.phase2, durability, lease.ms, lease.drift.percent and"
+                  + " max.command.length (and mtu, if it is larger than that). Correct them, and"
+                  + " bootstrap the odd node again in an empty directory";
           case OTHER_DURABILITY ->
               "dropped a message from a node with durability="
                   + level(found)

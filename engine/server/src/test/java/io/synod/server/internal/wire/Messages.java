@@ -59,7 +59,7 @@ public final class Messages {
   private final MessageHeaderEncoder header = new MessageHeaderEncoder();
   private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[4_096]);
 
-  byte[] message(final MessageKind kind) {
+  public byte[] message(final MessageKind kind) {
     final int length =
         switch (kind) {
           case LATEST_CONFIGURATION -> {
@@ -207,7 +207,7 @@ public final class Messages {
   }
 
   /** Writes the correct checksum, if the message is long enough to hold one. */
-  static byte[] seal(final byte[] message) {
+  public static byte[] seal(final byte[] message) {
     if (message.length >= CHECKSUM_END) {
       final CRC32C crc = new CRC32C();
       crc.update(message, 0, CHECKSUM_OFFSET);
