@@ -115,7 +115,7 @@ public final class ReplicaGroup implements AutoCloseable {
         new Replica(
             group.replica(), encoder, store, interceptor.replica(listener), env.random(), tracer);
     termsCheck = new TermsCheck(config.nodeId(), config.capabilities());
-    replica.sealCheck(termsCheck::checkFormat);
+
     frontend = new ClientFrontend(config, clients, tracer, log::onWarning);
     applier =
         new CommandApplier(
@@ -127,9 +127,7 @@ public final class ReplicaGroup implements AutoCloseable {
     peerClocks = new PeerClocks(members, config.nodeId(), env.wallClock(), env.clock(), encoder);
     final long maxSkewNs = TimeUnit.MILLISECONDS.toNanos(config.maxClockSkewMs());
     clusterClock = new ClusterClock(peerClocks, maxSkewNs, applier::clusterTimeNs, log::onWarning);
-    // Every node holds values of the first configuration's length, whatever its own mtu is.
-    final int batchLength = Math.min(group.batchLength(), members.terms().maxValueLength());
-    proposer = new CommandProposer(replica, clusterClock, batchLength, config.maxCommandLength());
+    proposer = createProposer(group);
     timers = new TimerService(applier.systemState().timers(), proposer, clusterClock);
     snapshots =
         new SnapshotManager(
@@ -174,6 +172,7 @@ public final class ReplicaGroup implements AutoCloseable {
 
   /** Recovers the replica from the store, and starts to load the newest snapshot. */
   public void start(final long nowNs) {
+    replica.sealCheck(termsCheck::checkFormat);
     final long restoredThrough = snapshots.restore();
     replica.start(nowNs, restoredThrough, applier.configuration());
     membership.start(config.latestConfiguration(), nowNs);
@@ -396,6 +395,13 @@ public final class ReplicaGroup implements AutoCloseable {
           new IllegalStateException(
               "node " + config.nodeId() + " is a witness and has no state machine"));
     }
+  }
+
+  private CommandProposer createProposer(final GroupConfig group) {
+    // Every node holds values of the first configuration's length, whatever its own mtu is.
+    final int maxLength = group.replica().configuration().terms().maxValueLength();
+    return new CommandProposer(
+        replica, clusterClock, Math.min(group.batchLength(), maxLength), config.maxCommandLength());
   }
 
   private QueryApplier createQueries(final StateMachine stateMachine, final Environment env) {
