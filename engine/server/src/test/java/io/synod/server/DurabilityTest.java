@@ -94,7 +94,7 @@ class DurabilityTest {
 
   @ParameterizedTest
   @EnumSource(Durability.class)
-  void shouldNameItsLevelInEveryReplyWhenItIsSetSo(final Durability durability) {
+  void shouldStateTheAgreedLevelInEveryReply(final Durability durability) {
     level = durability;
     final Map<String, String> heard = new TreeMap<>();
     try (TestCluster cluster = cluster("server");
@@ -110,6 +110,12 @@ class DurabilityTest {
                     .useConductorAgentInvoker(true)
                     .driverAgentInvoker(driver.sharedAgentInvoker()))) {
       cluster.startAll(1);
+      if (durability == Durability.REPLICATED) {
+        // A node that runs at a stronger level promises no more than its cluster has agreed on.
+        cluster.stop(1);
+        level = Durability.DURABLE;
+        cluster.start(1, false, new EchoMachine());
+      }
       cluster.awaitLeader();
       final RawClient raw = RawClient.open(aeron, cluster.endpoint(1));
       final Subscription egress = raw.egress();

@@ -129,20 +129,7 @@ public final class ReplicaGroup implements AutoCloseable {
     clusterClock = new ClusterClock(peerClocks, maxSkewNs, applier::clusterTimeNs, log::onWarning);
     proposer = createProposer(group);
     timers = new TimerService(applier.systemState().timers(), proposer, clusterClock);
-    snapshots =
-        new SnapshotManager(
-            group.snapshots(),
-            env.snapshots(),
-            stateMachine,
-            applier,
-            replica,
-            store::maxBytes,
-            store::outOfSpaceReason,
-            store::truncate,
-            encoder,
-            env.workers(),
-            snapshotRequests::poll,
-            log);
+    snapshots = createSnapshotManager(group, stateMachine, env);
     queries = createQueries(stateMachine, env);
     divergence = createDivergenceDetector(members, encoder, listener);
     transfer =
@@ -395,6 +382,23 @@ public final class ReplicaGroup implements AutoCloseable {
           new IllegalStateException(
               "node " + config.nodeId() + " is a witness and has no state machine"));
     }
+  }
+
+  private SnapshotManager createSnapshotManager(
+      final GroupConfig group, final StateMachine stateMachine, final Environment env) {
+    return new SnapshotManager(
+        group.snapshots(),
+        env.snapshots(),
+        stateMachine,
+        applier,
+        replica,
+        store::maxBytes,
+        store::outOfSpaceReason,
+        store::truncate,
+        encoder,
+        env.workers(),
+        snapshotRequests::poll,
+        log);
   }
 
   private CommandProposer createProposer(final GroupConfig group) {
