@@ -13,6 +13,9 @@ import io.synod.cli.internal.feed.FeedCommand;
 import io.synod.cli.internal.journal.JournalCommand;
 import io.synod.cli.internal.latency.LatencyCommand;
 import io.synod.cli.internal.leader.LeaderCommand;
+import io.synod.cli.internal.members.MembersCommand;
+import io.synod.cli.internal.members.SettingsCommand;
+import io.synod.cli.internal.members.VersionCommand;
 import io.synod.cli.internal.node.NodeCommand;
 import io.synod.cli.internal.recover.UnsafeRecoverCommand;
 import io.synod.cli.internal.snapshot.SnapshotCommand;
@@ -50,6 +53,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
       LatencyCommand.class,
       FeedCommand.class,
       UnsafeRecoverCommand.class,
+      MembersCommand.class,
+      VersionCommand.class,
+      SettingsCommand.class,
       LeaderCommand.class,
       SnapshotCommand.class,
       BackupCommand.class,

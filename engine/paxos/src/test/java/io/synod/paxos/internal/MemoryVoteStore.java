@@ -8,7 +8,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** A vote store in memory whose fsyncs, crashes and corruption are controlled by the test. */
-class MemoryVoteStore implements VoteStore {
+public class MemoryVoteStore implements VoteStore {
   /** Like the journal, the store records the chosen prefix only now and then. */
   private static final int CHOSEN_INTERVAL = 8;
 
@@ -41,7 +41,7 @@ class MemoryVoteStore implements VoteStore {
   private boolean mayHaveLostVotes;
 
   /** If {@code needsSync} is false, every record counts as durable at once. */
-  MemoryVoteStore(final boolean needsSync) {
+  public MemoryVoteStore(final boolean needsSync) {
     this(needsSync, BOOTSTRAP_DISK_ID);
   }
 

@@ -6,9 +6,13 @@ import io.synod.server.internal.config.ClusterMember;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.config.Setting;
+import io.synod.server.internal.journal.JournalException;
+import io.synod.server.internal.journal.StoredMembership;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import picocli.CommandLine.ArgGroup;
@@ -68,7 +72,7 @@ public final class ClusterOptions {
               + " settings file of one of its nodes");
     }
     if (source.nodes == null) {
-      return read(NodeConfig.Builder::parseMembers).stream().map(ClusterMember::endpoint).toList();
+      return configuredEndpoints();
     }
     try {
       final List<Endpoint> endpoints = source.nodes.stream().map(Endpoint::parse).toList();
@@ -98,6 +102,9 @@ public final class ClusterOptions {
               + source.config
               + "; set it to auto or a port");
     }
+    if (config() != null && isWaitingToJoin()) {
+      return endpoints();
+    }
     return port.equals(NodeSettings.AUTO)
         ? endpoints()
         : endpoints().stream()
@@ -114,7 +121,10 @@ public final class ClusterOptions {
     if (override != null) {
       return override;
     }
-    return config() == null ? DEFAULT_CLUSTER_ID : setting(NodeSettings.CLUSTER_ID);
+    if (config() == null) {
+      return DEFAULT_CLUSTER_ID;
+    }
+    return stored().map(NodeConfig::clusterId).orElseGet(() -> setting(NodeSettings.CLUSTER_ID));
   }
 
   /**
@@ -139,7 +149,7 @@ public final class ClusterOptions {
           spec.commandLine(),
           "--shared-memory needs CONFIG, the settings file of the node that runs on this host");
     }
-    final NodeConfig node = read(NodeConfig.Builder::build);
+    final NodeConfig node = stored().orElseGet(() -> read(NodeConfig.Builder::build));
     if (node.aeronDirectory().isEmpty()) {
       throw new UserException(
           "--shared-memory needs the directory of the node's media driver: set aeron.dir in "
@@ -147,6 +157,36 @@ public final class ClusterOptions {
               + ", for example to /dev/shm/synod-node, and restart the node");
     }
     return client.localNode(node.self().endpoint().toString(), Path.of(node.aeronDirectory()));
+  }
+
+  /** After the bootstrap, the data directory knows the members better than the settings do. */
+  private List<Endpoint> configuredEndpoints() {
+    if (isWaitingToJoin()) {
+      return Arrays.stream(setting(NodeSettings.JOIN).split(","))
+          .map(seed -> Endpoint.parse(seed.strip()))
+          .toList();
+    }
+    return stored()
+        .map(NodeConfig::clusterMembers)
+        .orElseGet(() -> read(NodeConfig.Builder::parseMembers))
+        .stream()
+        .map(ClusterMember::endpoint)
+        .toList();
+  }
+
+  private boolean isWaitingToJoin() {
+    return !setting(NodeSettings.JOIN).isEmpty() && stored().isEmpty();
+  }
+
+  /** Returns the settings with the identity in the node's data directory, if both can be read. */
+  private Optional<NodeConfig> stored() {
+    try {
+      final NodeConfig node = NodeConfig.builder().load(source.config).build();
+      return Optional.of(StoredMembership.read(node.dataDirectory()).applyTo(node));
+    } catch (final IllegalArgumentException | JournalException e) {
+      // The file may belong to another host, or the directory to another user.
+      return Optional.empty();
+    }
   }
 
   private Path config() {

@@ -62,7 +62,9 @@ public final class AdminAccess {
     final String operation =
         request.getMethod()
             + " "
-            + request.getHttpURI().getPath()
+            + (refusal == null
+                ? request.getHttpURI().getPathQuery()
+                : request.getHttpURI().getPath())
             + " from "
             + caller.getAddress().getHostAddress();
     if (refusal == null) {

@@ -8,6 +8,9 @@ import static org.eclipse.jetty.http.HttpStatus.OK_200;
 import static org.eclipse.jetty.http.HttpStatus.SERVICE_UNAVAILABLE_503;
 import static org.eclipse.jetty.http.HttpStatus.UNAUTHORIZED_401;
 
+import io.synod.server.common.Membership;
+import io.synod.server.common.MembershipChangeException;
+import io.synod.server.internal.group.ChangeRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -16,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -39,8 +43,8 @@ import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
 /**
  * A node's HTTP server.
  *
- * <p>Anybody may call {@code GET /status} and {@code GET /latency}. The following operations are
- * subject to {@link AdminAccess}:
+ * <p>Anybody may call {@code GET /status}, {@code GET /members} and {@code GET /latency}. The
+ * following operations are subject to {@link AdminAccess}:
  *
  * <ul>
  *   <li>{@code GET /state-hash} hashes the state on the node's thread.
@@ -48,6 +52,7 @@ import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
  *       written, and the caller should then repeat the request.
  *   <li>{@code GET /snapshot/INSTANCE} downloads a snapshot.
  *   <li>{@code POST /leader} and {@code POST /leader/ID} transfer leadership.
+ *   <li>{@code POST /members} changes the configuration.
  * </ul>
  *
  * <p>No thread waits for a caller or for the node, so slow callers cannot starve others.
@@ -60,15 +65,22 @@ public final class AdminServer implements AutoCloseable {
   private static final Duration HASH_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration MEMBERS_TIMEOUT = Duration.ofSeconds(35);
   private static final Pattern LATENCY_QUERY = Pattern.compile("after=[0-9]{1,18}");
   private static final Pattern ADMIN_OPERATION =
       Pattern.compile(
-          "GET /state-hash|POST /snapshot|GET /snapshot/[0-9]{1,18}|POST /leader(/[0-9]{1,5})?");
+          "GET /state-hash|POST /snapshot|GET /snapshot/[0-9]{1,18}|POST /leader(/[0-9]{1,5})?"
+              + "|POST /members");
   private static final AdminResponse NO_ANSWER =
       AdminResponse.error(SERVICE_UNAVAILABLE_503, "the node did not answer in time");
+  private static final MembershipChangeException UNANSWERED_CHANGE =
+      new MembershipChangeException(
+          MembershipChangeException.Reason.OUTCOME_UNKNOWN,
+          AdminSource.ANY,
+          "the node did not answer, so the outcome is unknown: repeat the same request");
   private static final String OPERATIONS =
-      "the operations are GET /status, /latency, /state-hash and /snapshot/INSTANCE, and POST"
-          + " /snapshot, /leader and /leader/ID";
+      "the operations are GET /status, /members, /configuration, /latency, /state-hash and"
+          + " /snapshot/INSTANCE, and POST /members, /snapshot, /leader and /leader/ID";
 
   private final Map<String, Function<String, AdminResponse>> pages = new ConcurrentHashMap<>();
   private final ConnectionBudget budget = new ConnectionBudget();
@@ -209,6 +221,8 @@ public final class AdminServer implements AutoCloseable {
       final boolean isGet = request.getMethod().equals("GET");
       if (isGet && page != null) {
         send(page.apply(request.getHttpURI().getQuery()));
+      } else if (isGet && "/members".equals(path)) {
+        listMembers(request.getHttpURI().getQuery());
       } else if (!ADMIN_OPERATION.matcher(request.getMethod() + " " + path).matches()) {
         send(AdminResponse.error(isGet ? NOT_FOUND_404 : METHOD_NOT_ALLOWED_405, OPERATIONS));
       } else {
@@ -231,6 +245,8 @@ public final class AdminServer implements AutoCloseable {
             snapshot().thenApply(instance -> "{\"instance\":" + instance + "}\n"),
             SNAPSHOT_TIMEOUT,
             AdminResponse.json(ACCEPTED_202, "{}\n"));
+      } else if (path.equals("/members")) {
+        changeMembers(request.getHttpURI().getQuery());
       } else if (path.startsWith("/snapshot/")) {
         sendSnapshot(Long.parseLong(argument));
       } else {
@@ -242,21 +258,73 @@ public final class AdminServer implements AutoCloseable {
       }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // Jetty reports the outcome to the callback.
+    private void listMembers(final String query) {
+      if (query == null) {
+        sendLater(
+            source.membership().thenApplyAsync(this::json, server.getThreadPool()),
+            MEMBERS_TIMEOUT,
+            NO_ANSWER);
+      } else if (query.equals("probe=false")) {
+        send(AdminResponse.json(OK_200, json(source.knownMembership())));
+      } else {
+        send(
+            AdminResponse.error(
+                BAD_REQUEST_400,
+                "the only parameter of GET /members is probe=false; use POST for a change"));
+      }
+    }
+
+    private void changeMembers(final String query) {
+      final ChangeRequest change;
+      try {
+        change = ChangeQuery.parse(query);
+      } catch (final IllegalArgumentException e) {
+        send(AdminResponse.error(BAD_REQUEST_400, e.getMessage()));
+        return;
+      }
+      sendLater(
+          source.changeMembership(change).thenApplyAsync(this::json, server.getThreadPool()),
+          MEMBERS_TIMEOUT,
+          error ->
+              MembersJson.failure(
+                  source,
+                  error instanceof MembershipChangeException failure
+                      ? failure
+                      : UNANSWERED_CHANGE));
+    }
+
+    private String json(final Membership membership) {
+      return MembersJson.of(source, membership);
+    }
+
     private void sendLater(
         final CompletableFuture<String> json,
         final Duration timeout,
         final AdminResponse onTimeout) {
+      sendLater(
+          json,
+          timeout,
+          error ->
+              error instanceof TimeoutException
+                  ? onTimeout
+                  : AdminResponse.error(
+                      SERVICE_UNAVAILABLE_503, String.valueOf(error.getMessage())));
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // Jetty reports the outcome to the callback.
+    private void sendLater(
+        final CompletableFuture<String> json,
+        final Duration timeout,
+        final Function<Throwable, AdminResponse> onError) {
       json.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
           .whenCompleteAsync(
               (body, error) -> {
                 if (error == null) {
                   send(AdminResponse.json(OK_200, body));
-                } else if (error instanceof TimeoutException) {
-                  send(onTimeout);
                 } else {
-                  final String reason = String.valueOf(error.getCause().getMessage());
-                  send(AdminResponse.error(SERVICE_UNAVAILABLE_503, reason));
+                  send(
+                      onError.apply(
+                          error instanceof CompletionException ? error.getCause() : error));
                 }
               },
               server.getThreadPool());

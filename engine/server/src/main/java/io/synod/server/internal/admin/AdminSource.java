@@ -1,6 +1,8 @@
 package io.synod.server.internal.admin;
 
+import io.synod.server.common.Membership;
 import io.synod.server.common.StateHash;
+import io.synod.server.internal.group.ChangeRequest;
 import io.synod.server.internal.latency.LatencyStats;
 import java.nio.file.Path;
 import java.util.List;
@@ -59,6 +61,19 @@ public interface AdminSource {
    *     leader or the transfer does not succeed.
    */
   CompletableFuture<Integer> transferLeadership(int transferee);
+
+  /** Returns the latest configuration that the node knows, at once and without any status. */
+  Membership knownMembership();
+
+  /** Requests the latest configuration with the status of each member that answers a probe. */
+  CompletableFuture<Membership> membership();
+
+  /**
+   * Requests a configuration change.
+   *
+   * @return a future that completes after the change has settled, or fails with the reason.
+   */
+  CompletableFuture<Membership> changeMembership(ChangeRequest request);
 
   /** Returns the path of the snapshot of an instance. The file may not exist. */
   Path snapshotFile(long instance);

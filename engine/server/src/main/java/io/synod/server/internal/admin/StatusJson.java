@@ -18,6 +18,8 @@ final class StatusJson {
         + object(source.metrics(), String::valueOf)
         + ",\"warnings\":"
         + source.warnings().stream().map(StatusJson::quoted).collect(joining(",", "[", "]"))
+        + ",\"role\":"
+        + quoted(role(source))
         + ",\"failure\":"
         + quoted(source.failure())
         + "}\n";
@@ -47,9 +49,22 @@ final class StatusJson {
     return quoted.append('"').toString();
   }
 
-  private static <V> String object(final Map<String, V> values, final Function<V, String> format) {
+  /** Spells a constant in lower case with hyphens. */
+  static String name(final Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  private static String role(final AdminSource source) {
+    return source
+        .knownMembership()
+        .member(Integer.parseInt(source.settings().getOrDefault("node.id", "0")))
+        .map(member -> name(member.role()))
+        .orElse("removed");
+  }
+
+  static <V> String object(final Map<?, V> values, final Function<V, String> format) {
     return values.entrySet().stream()
-        .map(entry -> quoted(entry.getKey()) + ':' + format.apply(entry.getValue()))
+        .map(entry -> quoted(entry.getKey().toString()) + ':' + format.apply(entry.getValue()))
         .collect(joining(",", "{", "}"));
   }
 }

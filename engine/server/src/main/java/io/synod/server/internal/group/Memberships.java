@@ -10,10 +10,11 @@ import java.util.Map;
 import java.util.Objects;
 
 /** Describes a configuration and the reports of its members with the types of the public API. */
-final class Memberships {
+public final class Memberships {
   private Memberships() {}
 
-  static Membership of(final Configuration configuration, final int leaderId) {
+  /** Describes a configuration without the status of any member. */
+  public static Membership of(final Configuration configuration, final int leaderId) {
     return of(configuration, leaderId, new Reports(Map.of(), false, 0));
   }
 

@@ -14,6 +14,7 @@ import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.group.ChangeRequest;
 import io.synod.server.internal.group.MembershipWatch;
+import io.synod.server.internal.group.Memberships;
 import io.synod.server.internal.group.NodeHealth;
 import io.synod.server.internal.journal.Host;
 import io.synod.server.internal.journal.Journal;
@@ -318,10 +319,21 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     return unlessEnded(agent.group().transferLeadership(transferee));
   }
 
+  @Override
+  public Membership
+      knownMembership() { // A node that has failed while it led must not present itself as the
+    // leader.
+    final int leaderId =
+        failure.isEmpty() ? agent.group().health().role().leaderId() : AdminSource.ANY;
+    return Memberships.of(agent.group().membership().view().latest(), leaderId);
+  }
+
+  @Override
   public CompletableFuture<Membership> membership() {
     return unlessEnded(agent.group().listMembers());
   }
 
+  @Override
   public CompletableFuture<Membership> changeMembership(final ChangeRequest request) {
     return unlessEnded(agent.group().changeMembership(request));
   }

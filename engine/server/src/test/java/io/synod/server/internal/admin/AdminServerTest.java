@@ -5,7 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.synod.paxos.internal.Configuration;
+import io.synod.server.common.Membership;
 import io.synod.server.common.StateHash;
+import io.synod.server.internal.group.ChangeRequest;
+import io.synod.server.internal.group.Memberships;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
@@ -39,7 +43,12 @@ class AdminServerTest implements AdminSource {
   private static final String TOKEN = "0123456789abcdef";
   static final List<String> ADMIN_OPERATIONS =
       List.of(
-          "GET /state-hash", "POST /snapshot", "GET /snapshot/7", "POST /leader", "POST /leader/2");
+          "GET /state-hash",
+          "POST /snapshot",
+          "GET /snapshot/7",
+          "POST /leader",
+          "POST /leader/2",
+          "POST /members?remove=3");
 
   @TempDir private Path directory;
 
@@ -225,6 +234,22 @@ class AdminServerTest implements AdminSource {
   public CompletableFuture<Integer> transferLeadership(final int successor) {
     operations.incrementAndGet();
     return CompletableFuture.completedFuture(2);
+  }
+
+  @Override
+  public Membership knownMembership() {
+    return Memberships.of(Configuration.servers(1, 2), 2);
+  }
+
+  @Override
+  public CompletableFuture<Membership> membership() {
+    return CompletableFuture.completedFuture(knownMembership());
+  }
+
+  @Override
+  public CompletableFuture<Membership> changeMembership(final ChangeRequest request) {
+    operations.incrementAndGet();
+    return membership();
   }
 
   @Override

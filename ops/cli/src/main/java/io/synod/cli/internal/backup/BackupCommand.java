@@ -9,6 +9,7 @@ import io.synod.cli.internal.SnapshotCheck;
 import io.synod.cli.internal.Termination;
 import io.synod.cli.internal.UserException;
 import io.synod.cli.internal.status.AdminToken;
+import io.synod.cli.internal.status.ClusterFinder;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.server.internal.journal.Directories;
 import io.synod.server.internal.snapshot.SnapshotReader;
@@ -59,7 +60,7 @@ public final class BackupCommand implements Callable<Integer> {
       names = "--nodes",
       paramLabel = "HOST:PORT",
       split = ",",
-      description = "The admin API addresses of all nodes, separated by commas.")
+      description = "The admin API addresses of any members, separated by commas.")
   private List<String> nodes = List.of();
 
   @Option(
@@ -85,7 +86,12 @@ public final class BackupCommand implements Callable<Integer> {
     final Backup backup =
         Termination.guard(
             () ->
-                new BackupRun(endpoints, token, directory, rate * MIB, spec.commandLine().getErr())
+                new BackupRun(
+                        ClusterFinder.adminApis(endpoints),
+                        token,
+                        directory,
+                        rate * MIB,
+                        spec.commandLine().getErr())
                     .run());
     print(spec, backup, json, "backup in ");
     return 0;

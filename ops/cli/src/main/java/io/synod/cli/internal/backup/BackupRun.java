@@ -90,8 +90,8 @@ final class BackupRun {
     throw new UserException(
         "none of "
             + endpoints
-            + " is the leader, so the commit position is unknown: list all nodes, and check"
-            + " that they are running");
+            + " is the leader, so the commit position is unknown: check that the"
+            + " cluster is running");
   }
 
   /**

@@ -6,6 +6,7 @@ import io.synod.cli.internal.Json;
 import io.synod.cli.internal.Terminal;
 import io.synod.cli.internal.Termination;
 import io.synod.cli.internal.UserException;
+import io.synod.cli.internal.status.ClusterFinder;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -86,7 +87,7 @@ public final class LatencyCommand implements Callable<Integer> {
           "--duration is more than " + MAX_INTERVALS + " times --interval: use a longer interval");
     }
     final List<LatencyPoller> pollers =
-        cluster.adminEndpoints().stream().map(LatencyPoller::new).toList();
+        ClusterFinder.adminApis(cluster.adminEndpoints()).stream().map(LatencyPoller::new).toList();
     final LatencyPlots plots = plot == null ? null : new LatencyPlots(plot);
     return Termination.guard(() -> measure(pollers, plots));
   }

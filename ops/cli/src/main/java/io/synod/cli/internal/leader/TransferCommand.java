@@ -4,6 +4,7 @@ import io.synod.cli.internal.Arguments;
 import io.synod.cli.internal.ClusterOptions;
 import io.synod.cli.internal.UserException;
 import io.synod.cli.internal.status.AdminToken;
+import io.synod.cli.internal.status.ClusterFinder;
 import io.synod.cli.internal.status.NodeStatus;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.server.internal.admin.AdminSource;
@@ -36,8 +37,7 @@ final class TransferCommand implements Callable<Integer> {
       paramLabel = "HOST:PORT",
       arity = "0..*",
       split = ",",
-      description =
-          "The admin API addresses of nodes, including the leader, or the settings file of one node.")
+      description = "The admin API addresses of any members, or the settings file of one node.")
   private List<String> nodes = new ArrayList<>();
 
   @Option(
@@ -79,20 +79,21 @@ final class TransferCommand implements Callable<Integer> {
   private NodeStatus leader() throws InterruptedException {
     long known = AdminSource.ANY;
     final List<String> unavailable = new ArrayList<>();
-    for (final String node : nodes) {
-      final Endpoint endpoint = Endpoint.parse(node);
+    final List<Endpoint> members =
+        ClusterFinder.adminApis(nodes.stream().map(Endpoint::parse).toList());
+    for (final Endpoint endpoint : members) {
       final NodeStatus status = NodeStatus.of(endpoint);
       if (status.metric(Metric.IS_LEADER) == 1) {
         return status;
       }
       known = Math.max(known, status.metric(Metric.LEADER_ID));
       if (!status.problem().isEmpty()) {
-        unavailable.add(node + " is " + status.problem());
+        unavailable.add(endpoint + " is " + status.problem());
       }
     }
     throw new UserException(
         "none of these nodes is the leader: "
-            + String.join(", ", nodes)
+            + String.join(", ", members.stream().map(Endpoint::toString).toList())
             + (known <= 0 ? "; they know of no leader" : "; node " + known + " is")
             + (unavailable.isEmpty() ? "" : " (" + String.join(", ", unavailable) + ")"));
   }

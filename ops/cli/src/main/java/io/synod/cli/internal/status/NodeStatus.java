@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
  *
  * @param endpoint the address of the node's admin API.
  * @param problem why the node did not answer or has failed, or an empty string if it is running.
+ * @param kind the node's role, such as server or observer, or an empty string if it did not answer.
  * @param settings the settings by name, or none if the node did not answer.
  * @param metrics the metrics by name, or none if the node did not answer.
  * @param warnings the current warnings, or none if the node did not answer.
@@ -35,10 +36,12 @@ import java.util.concurrent.TimeUnit;
 public record NodeStatus(
     Endpoint endpoint,
     String problem,
+    String kind,
     Map<String, String> settings,
     Map<String, Long> metrics,
     List<String> warnings) {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(4);
   private static final Duration TIMEOUT = Duration.ofSeconds(12);
   private static final Duration POST_TIMEOUT = Duration.ofSeconds(40);
   private static final int OK = 200;
@@ -84,6 +87,7 @@ public record NodeStatus(
       return new NodeStatus(
           endpoint,
           failure.isEmpty() ? "" : "has failed and no longer votes: " + failure,
+          answer.get("role").getAsString(),
           settings,
           metrics,
           warnings);
@@ -147,6 +151,15 @@ public record NodeStatus(
   }
 
   /**
+   * Sends {@code POST /members}, and returns the response, which has an error if it is a failure.
+   */
+  public static JsonObject changeMembers(
+      final Endpoint endpoint, final AdminToken token, final String query)
+      throws IOException, InterruptedException {
+    return parse(endpoint, sendPost(endpoint, token, "/members?" + query).body());
+  }
+
+  /**
    * Starts to download the snapshot of an instance. The caller must close the result.
    *
    * @throws IOException with the node's reason if it does not provide the snapshot.
@@ -181,28 +194,27 @@ public record NodeStatus(
     return metrics.getOrDefault(metric.key(), -1L);
   }
 
-  /** Returns the node's role in its own list of members: server, witness, observer or proposer. */
-  public String kind() {
-    final String self = settings.getOrDefault("node.id", "?") + "=";
-    for (final String member : settings.getOrDefault("members", "").split(",", -1)) {
-      final int slash = member.indexOf('/');
-      if (slash > 0 && member.strip().startsWith(self)) {
-        return member.substring(slash + 1).strip();
-      }
-    }
-    return "server";
-  }
-
   private static NodeStatus unavailable(final Endpoint endpoint, final String problem) {
-    return new NodeStatus(endpoint, problem, Map.of(), Map.of(), List.of());
+    return new NodeStatus(endpoint, problem, "", Map.of(), Map.of(), List.of());
   }
 
-  private static JsonObject get(final Endpoint endpoint, final AdminToken token, final String path)
+  /** Returns a node's response to {@code GET /members} without probes, which it gives at once. */
+  static JsonObject knownMembers(final Endpoint endpoint) throws IOException, InterruptedException {
+    return get(endpoint, new AdminToken(), "/members?probe=false", SHORT_TIMEOUT);
+  }
+
+  static JsonObject get(final Endpoint endpoint, final AdminToken token, final String path)
+      throws IOException, InterruptedException {
+    return get(endpoint, token, path, TIMEOUT);
+  }
+
+  private static JsonObject get(
+      final Endpoint endpoint, final AdminToken token, final String path, final Duration timeout)
       throws IOException, InterruptedException {
     final HttpRequest request =
         token
             .authorise(HttpRequest.newBuilder(HostLookup.httpUri(endpoint, path)))
-            .timeout(TIMEOUT)
+            .timeout(timeout)
             .build();
     final HttpResponse<String> response = HTTP.send(request, HttpResponse.BodyHandlers.ofString());
     if (response.statusCode() != OK) {
@@ -213,18 +225,24 @@ public record NodeStatus(
 
   private static JsonObject post(final Endpoint endpoint, final AdminToken token, final String path)
       throws IOException, InterruptedException {
+    final HttpResponse<String> response = sendPost(endpoint, token, path);
+    final JsonObject answer = parse(endpoint, response.body());
+    if (response.statusCode() != OK && response.statusCode() != ACCEPTED) {
+      throw new IOException(problem(answer, response.statusCode()));
+    }
+    return answer;
+  }
+
+  private static HttpResponse<String> sendPost(
+      final Endpoint endpoint, final AdminToken token, final String path)
+      throws IOException, InterruptedException {
     final HttpRequest request =
         token
             .authorise(HttpRequest.newBuilder(HostLookup.httpUri(endpoint, path)))
             .timeout(POST_TIMEOUT)
             .POST(HttpRequest.BodyPublishers.noBody())
             .build();
-    final HttpResponse<String> response = HTTP.send(request, HttpResponse.BodyHandlers.ofString());
-    final JsonObject answer = parse(endpoint, response.body());
-    if (response.statusCode() != OK && response.statusCode() != ACCEPTED) {
-      throw new IOException(problem(answer, response.statusCode()));
-    }
-    return answer;
+    return HTTP.send(request, HttpResponse.BodyHandlers.ofString());
   }
 
   private static String problem(final JsonObject answer, final int status) {

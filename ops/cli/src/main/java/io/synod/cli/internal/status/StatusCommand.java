@@ -29,7 +29,10 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "status",
-    description = {"Shows the status of every node. The exit code is 1 if any node is down."})
+    description = {
+      "Shows the status of every current member, which it finds through the given nodes. The exit"
+          + " code is 1 if any member is down."
+    })
 public final class StatusCommand implements Callable<Integer> {
   private static final int SOME_DOWN = 1;
   private static final String FORMAT = "%-22s%-6s%-21s%-9s%14s%14s%11s%11s%10s%14s%10s%13s%n";
@@ -68,7 +71,7 @@ public final class StatusCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     final List<NodeStatus> nodes = new ArrayList<>();
-    for (final Endpoint endpoint : cluster.adminEndpoints()) {
+    for (final Endpoint endpoint : ClusterFinder.adminApis(cluster.adminEndpoints())) {
       nodes.add(NodeStatus.of(endpoint));
     }
     final PrintWriter out = spec.commandLine().getOut();
@@ -115,7 +118,7 @@ public final class StatusCommand implements Callable<Integer> {
           role(node),
           ballot(node.metric(Metric.BALLOT)),
           node.metric(Metric.CHOSEN_INSTANCE),
-          node.kind().equals("witness") ? "-" : node.metric(Metric.APPLIED_INSTANCE),
+          node.kind().endsWith("witness") ? "-" : node.metric(Metric.APPLIED_INSTANCE),
           node.metric(Metric.IN_FLIGHT_INSTANCES),
           node.metric(Metric.ELECTIONS),
           node.metric(Metric.PEER_SENT_BYTES) >> 20,
@@ -228,6 +231,7 @@ public final class StatusCommand implements Callable<Integer> {
     fields.put("node", node.endpoint().toString());
     fields.put("up", node.isUp());
     if (node.isUp()) {
+      fields.put("role", node.kind());
       fields.put("settings", node.settings());
       fields.put("metrics", node.metrics());
       fields.put("warnings", node.warnings());

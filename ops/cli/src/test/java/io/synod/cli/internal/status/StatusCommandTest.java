@@ -31,10 +31,12 @@ class StatusCommandTest {
 
   @Test
   void shouldShowTheRolesOfNodesThatAreNotServers() {
-    final String members = "1=h:1, 2=h:2/witness,3=h:3/observer,4=h:4/proposer,12=h:5";
+    final Map<Integer, String> kinds = Map.of(2, "witness", 3, "observer", 4, "proposer");
     final StringWriter out = new StringWriter();
     StatusCommand.print(
-        IntStream.of(1, 2, 3, 4, 12).mapToObj(id -> member(id, members)).toList(),
+        IntStream.of(1, 2, 3, 4, 12)
+            .mapToObj(id -> member(id, kinds.getOrDefault(id, "server")))
+            .toList(),
         new PrintWriter(out, true));
     final List<String> lines = out.toString().lines().toList();
     assertTrue(lines.get(1).matches("127.0.0.1:1001 +1 +follower of 4 +- +9 +8 .*"), lines.get(1));
@@ -44,11 +46,12 @@ class StatusCommandTest {
     assertTrue(lines.get(5).matches("127.0.0.1:1012 +12 +follower of 4 .*"), lines.get(5));
   }
 
-  private static NodeStatus member(final int id, final String members) {
+  private static NodeStatus member(final int id, final String kind) {
     return new NodeStatus(
         Endpoint.parse("127.0.0.1:" + (1000 + id)),
         "",
-        Map.of("node.id", Integer.toString(id), "members", members),
+        kind,
+        Map.of("node.id", Integer.toString(id)),
         Map.of(
             Metric.IS_LEADER.key(),
             id == 4 ? 1L : 0L,
@@ -71,6 +74,7 @@ class StatusCommandTest {
     return new NodeStatus(
         Endpoint.parse("127.0.0.1:" + (1000 + id)),
         "",
+        "server",
         Map.of("node.id", Integer.toString(id)),
         Map.of(Metric.IS_LEADER.key(), leads, Metric.IS_RECOVERING_VOTES.key(), isRecoveringVotes),
         List.of());

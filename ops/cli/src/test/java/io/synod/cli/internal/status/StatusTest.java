@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.synod.cli.internal.CommandRun;
+import io.synod.server.common.Membership;
 import io.synod.server.common.StateHash;
 import io.synod.server.internal.admin.AdminAccess;
 import io.synod.server.internal.admin.AdminServer;
 import io.synod.server.internal.admin.AdminSource;
+import io.synod.server.internal.group.ChangeRequest;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -172,6 +174,21 @@ class StatusTest {
 
       @Override
       public CompletableFuture<Integer> transferLeadership(final int successor) {
+        return new CompletableFuture<>();
+      }
+
+      @Override
+      public Membership knownMembership() {
+        return new Membership(1, -1, List.of(), 1, 1, 1, 1, Map.of(), Map.of());
+      }
+
+      @Override
+      public CompletableFuture<Membership> membership() {
+        return new CompletableFuture<>();
+      }
+
+      @Override
+      public CompletableFuture<Membership> changeMembership(final ChangeRequest request) {
         return new CompletableFuture<>();
       }
 

@@ -1,0 +1,181 @@
+package io.synod.cli.internal.members;
+
+import com.google.gson.JsonObject;
+import io.synod.cli.internal.Progress;
+import io.synod.cli.internal.UserException;
+import io.synod.cli.internal.status.AdminToken;
+import io.synod.cli.internal.status.ClusterFinder;
+import io.synod.cli.internal.status.ClusterView;
+import io.synod.cli.internal.status.NodeStatus;
+import io.synod.client.internal.protocol.Endpoint;
+import io.synod.server.common.Membership;
+import io.synod.server.internal.admin.ChangeQuery;
+import io.synod.server.internal.group.ChangeRequest;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.ConnectException;
+import java.time.Duration;
+import org.agrona.CloseHelper;
+
+/**
+ * Sends one change to whichever node leads, and repeats it until the outcome is known. Every
+ * attempt has the same request id, so the change takes effect at most once.
+ */
+final class ChangeRun implements AutoCloseable {
+  private static final long RETRY_INTERVAL_MS = 100;
+  private static final int PERCENT = 100;
+
+  private final ClusterFinder finder;
+  private final AdminToken token;
+  private final boolean waitsForMembers;
+  private final PrintWriter out;
+  private final PrintWriter err;
+  private Membership shown;
+  private String obstacle = "";
+  private Progress catchUp;
+
+  /** Whether an attempt may have been proposed, and no leader has ruled that out since. */
+  private boolean isInDoubt;
+
+  /**
+   * Prepares a run.
+   *
+   * @param out receives the changes of the configuration as they are seen.
+   * @param err receives what the run is waiting for.
+   */
+  ChangeRun(
+      final ClusterFinder finder,
+      final AdminToken token,
+      final boolean waitsForMembers,
+      final PrintWriter out,
+      final PrintWriter err) {
+    this.finder = finder;
+    this.token = token;
+    this.waitsForMembers = waitsForMembers;
+    this.out = out;
+    this.err = err;
+  }
+
+  /**
+   * Returns the configuration in which the change is in effect, or null if the outcome is still
+   * unknown after the timeout.
+   *
+   * @throws UserException if the change is rejected.
+   */
+  ClusterView apply(final ChangeRequest request, final Duration timeout)
+      throws InterruptedException {
+    final long startNs = System.nanoTime();
+    shown = finder.find().membership();
+    final int firstNumber = shown.number();
+    while (true) {
+      final ClusterView leader = finder.leader().orElse(null);
+      if (leader == null) {
+        report(finder.describeProblems());
+      } else {
+        show(leader.membership());
+        final ClusterView result = send(leader.endpoint(), request);
+        if (result != null) {
+          show(result.membership());
+          if (shown.number() == firstNumber) {
+            out.println("configuration " + firstNumber + " already has this change");
+          }
+          return result;
+        }
+      }
+      if (Duration.ofNanos(System.nanoTime() - startNs).compareTo(timeout) >= 0) {
+        return giveUp();
+      }
+      Thread.sleep(RETRY_INTERVAL_MS);
+      finder.refresh();
+    }
+  }
+
+  @Override
+  public void close() {
+    CloseHelper.close(catchUp);
+    catchUp = null;
+  }
+
+  private ClusterView giveUp() {
+    if (!isInDoubt) {
+      throw new UserException("gave up after --timeout: " + obstacle);
+    }
+    close();
+    err.println("synod: the outcome is unknown, so repeat this command later: " + obstacle);
+    return null;
+  }
+
+  /** Returns null if the request must be repeated. */
+  private ClusterView send(final Endpoint leader, final ChangeRequest request)
+      throws InterruptedException {
+    try {
+      final JsonObject answer =
+          NodeStatus.changeMembers(leader, token, ChangeQuery.format(request));
+      if (!answer.has("error")) {
+        return ClusterView.parse(leader, answer);
+      }
+      final String error =
+          answer.get("error").getAsString().replace("--join SEED", "--join " + leader);
+      switch (answer.has("reason") ? answer.get("reason").getAsString() : "") {
+        case "not-leader" -> obstacle = error;
+        case "outcome-unknown" -> {
+          isInDoubt = true;
+          report(error);
+        }
+        case "not-ready" -> onNotReady(leader, error);
+        default -> throw new UserException("the change was rejected: " + error);
+      }
+    } catch (final IOException e) {
+      isInDoubt |= !(e instanceof ConnectException);
+      report(leader + ": " + NodeStatus.describe(e));
+    }
+    return null;
+  }
+
+  private void onNotReady(final Endpoint leader, final String error) throws InterruptedException {
+    // A leader that is cut off also rejects, so this answer does not end a doubt.
+    if (!waitsForMembers && !isInDoubt) {
+      throw new UserException("the change was rejected: " + error);
+    }
+    try {
+      final Membership membership = ClusterView.probe(leader).membership();
+      show(membership);
+      report(error);
+      membership.statuses().values().stream()
+          .filter(status -> !status.isCaughtUp())
+          .mapToLong(
+              status ->
+                  PERCENT * status.appliedThrough() / (status.appliedThrough() + status.lag()))
+          .min()
+          .ifPresent(this::showCatchUp);
+    } catch (final IOException e) {
+      report(error);
+    }
+  }
+
+  private void showCatchUp(final long percent) {
+    catchUp = catchUp == null ? Progress.ofSteps("catch-up", PERCENT) : catchUp;
+    catchUp.to(percent);
+  }
+
+  /** Prints an obstacle, unless it differs from the last one only in a lag. */
+  private void report(final String text) {
+    if (!text.replaceAll("by [0-9]+", "").equals(obstacle.replaceAll("by [0-9]+", ""))) {
+      close();
+      err.println("waiting: " + text);
+    }
+    obstacle = text;
+  }
+
+  private void show(final Membership membership) {
+    if (membership.number() > shown.number()) {
+      close();
+      out.println(
+          "configuration "
+              + membership.number()
+              + ": "
+              + String.join(", ", Differences.between(shown, membership)));
+      shown = membership;
+    }
+  }
+}

@@ -1,0 +1,52 @@
+package io.synod.cli.internal.members;
+
+import io.synod.cli.internal.Json;
+import io.synod.cli.internal.UserException;
+import io.synod.cli.internal.status.ClusterView;
+import io.synod.cli.internal.status.NodeStatus;
+import io.synod.client.internal.protocol.Endpoint;
+import io.synod.server.common.Membership;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The base of the commands that have the leader, or else any node, probe the members. */
+abstract class ListCommand implements Callable<Integer> {
+  static final String NO_ANSWER = "does not answer";
+
+  @Spec private CommandSpec spec;
+  @Mixin private SeedOptions seeds;
+
+  @Option(names = "--json", description = "Print the response of GET /members.")
+  private boolean json;
+
+  abstract void print(Membership membership, PrintWriter out);
+
+  @Override
+  public Integer call() throws InterruptedException {
+    final Endpoint endpoint = seeds.finder().find().endpoint();
+    final PrintWriter out = spec.commandLine().getOut();
+    try {
+      final ClusterView view = ClusterView.probe(endpoint);
+      if (json) {
+        out.print(Json.text(view.json()));
+      } else {
+        print(view.membership(), out);
+      }
+      return 0;
+    } catch (final IOException e) {
+      throw new UserException(
+          endpoint + " did not list the members (" + NodeStatus.describe(e) + "): try again", e);
+    }
+  }
+
+  /** Returns a constant as the admin API spells it. */
+  static String name(final Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}

@@ -1,0 +1,165 @@
+package io.synod.cli.internal.status;
+
+import io.synod.cli.internal.UserException;
+import io.synod.client.internal.protocol.Endpoint;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
+
+/**
+ * Finds a cluster's current members and its leader. The addresses that the user gives are only
+ * seeds: one of them must answer, and the others may have left the cluster. The finder remembers
+ * every member that it has seen, so it still reaches the cluster after all seeds are removed.
+ */
+public final class ClusterFinder {
+  private final List<Endpoint> seeds;
+  private final Set<Endpoint> known;
+  private final List<ClusterView> views = new ArrayList<>();
+  private final Map<Endpoint, String> problems = new LinkedHashMap<>();
+  private ClusterView first;
+
+  public ClusterFinder(final List<Endpoint> seeds) {
+    this.seeds = seeds;
+    known = new LinkedHashSet<>(seeds);
+  }
+
+  /**
+   * Returns the admin APIs of the current members. Seeds that answer are included even if they are
+   * not members, and so are all seeds if the membership has never changed or is not known.
+   */
+  public static List<Endpoint> adminApis(final List<Endpoint> seeds) throws InterruptedException {
+    final ClusterFinder finder = new ClusterFinder(seeds);
+    finder.askAll();
+    if (finder.views.isEmpty()) {
+      return seeds;
+    }
+    final ClusterView newest = finder.newest();
+    final Map<Integer, Endpoint> members = new LinkedHashMap<>(newest.adminApis());
+    // A seed may reach a member through a tunnel or on a port of its own.
+    for (final ClusterView view : finder.ofCluster()) {
+      if (seeds.contains(view.endpoint())) {
+        members.replace(view.nodeId(), view.endpoint());
+      }
+    }
+    final Set<Endpoint> result = new LinkedHashSet<>(members.values());
+    seeds.stream()
+        .filter(seed -> newest.membership().number() == 1 || !finder.problems.containsKey(seed))
+        .forEach(result::add);
+    return List.copyOf(result);
+  }
+
+  /**
+   * Asks all known nodes again.
+   *
+   * @return false if no node of the cluster answers.
+   * @throws UserException if the seeds belong to different clusters.
+   */
+  public boolean refresh() throws InterruptedException {
+    final boolean isFirst = first == null;
+    askAll();
+    for (final ClusterView view : views) {
+      if (isFirst && seeds.contains(view.endpoint()) && view.clusterId() != first.clusterId()) {
+        throw new UserException(
+            first.endpoint()
+                + " belongs to cluster "
+                + first.clusterId()
+                + ", but "
+                + view.endpoint()
+                + " to cluster "
+                + view.clusterId()
+                + ": name the nodes of one cluster");
+      }
+    }
+    return !ofCluster().isEmpty();
+  }
+
+  /**
+   * Asks all known nodes again, and returns {@link #newest}.
+   *
+   * @throws UserException if no node answers.
+   */
+  public ClusterView find() throws InterruptedException {
+    if (!refresh()) {
+      throw new UserException(describeProblems() + ": name a running member with --nodes");
+    }
+    return newest();
+  }
+
+  /** Returns the answer with the newest configuration, preferably that of the leader. */
+  public ClusterView newest() {
+    return ofCluster().stream()
+        .max(
+            Comparator.comparingInt((ClusterView view) -> view.membership().number())
+                .thenComparing(ClusterView::isLeader))
+        .orElseThrow();
+  }
+
+  /** Returns the leader of the newest configuration, if it has answered. */
+  public Optional<ClusterView> leader() {
+    return ofCluster().isEmpty()
+        ? Optional.empty()
+        : Optional.of(newest()).filter(ClusterView::isLeader);
+  }
+
+  /** Explains why {@link #leader} is empty. */
+  public String describeProblems() {
+    final String silent =
+        problems.entrySet().stream()
+            .map(each -> each.getKey() + ": " + each.getValue())
+            .collect(Collectors.joining(", ", " (", ")"));
+    return (ofCluster().isEmpty() ? "no node answers" : "no node that answers is the leader")
+        + (problems.isEmpty() ? "" : silent);
+  }
+
+  /** An address that a member has left may now belong to a node of another cluster. */
+  private List<ClusterView> ofCluster() {
+    return views.stream().filter(view -> view.clusterId() == first.clusterId()).toList();
+  }
+
+  private void askAll() throws InterruptedException {
+    views.clear();
+    problems.clear();
+    final Set<Endpoint> asked = new LinkedHashSet<>();
+    while (!asked.containsAll(known)) {
+      ask(known.stream().filter(asked::add).toList());
+      if (!ofCluster().isEmpty()) {
+        known.addAll(newest().adminApis().values());
+      }
+    }
+  }
+
+  /** Asks in parallel, so that several dead hosts cost one timeout. */
+  private void ask(final Collection<Endpoint> endpoints) throws InterruptedException {
+    final Map<Endpoint, FutureTask<ClusterView>> requests = new LinkedHashMap<>();
+    for (final Endpoint endpoint : endpoints) {
+      final FutureTask<ClusterView> request =
+          new FutureTask<>(() -> ClusterView.parse(endpoint, NodeStatus.knownMembers(endpoint)));
+      requests.put(endpoint, request);
+      final Thread thread = new Thread(request, "synod-find-" + endpoint);
+      thread.setDaemon(true);
+      thread.start();
+    }
+    for (final Map.Entry<Endpoint, FutureTask<ClusterView>> request : requests.entrySet()) {
+      try {
+        views.add(request.getValue().get());
+        first = first == null ? views.get(0) : first;
+      } catch (final ExecutionException e) {
+        problems.put(
+            request.getKey(),
+            e.getCause() instanceof IOException cause
+                ? NodeStatus.describe(cause)
+                : e.getCause().toString());
+      }
+    }
+  }
+}
