@@ -172,8 +172,7 @@ class JoinTest {
     final long commands =
         Arrays.stream(ids).mapToLong(id -> cluster.machine(id).commands()).max().orElseThrow();
     try (SynodClient client =
-        SynodClient.connect(
-            cluster.clientContext(1, 2, 3, 5, 7).keyFile(directory.resolve("keys")))) {
+        SynodClient.connect(cluster.clientContext(ids[0]).keyFile(directory.resolve("keys")))) {
       final UnsafeBuffer command = new UnsafeBuffer(new byte[8]);
       cluster.await("an offer", () -> client.poll() >= 0 && client.offer(command, 0, 8) > 0);
       cluster.await(

@@ -156,7 +156,7 @@ public final class ClusterOptions {
               + source.config
               + ", for example to /dev/shm/synod-node, and restart the node");
     }
-    return client.localNode(node.self().endpoint().toString(), Path.of(node.aeronDirectory()));
+    return client.localNode(node.ownEndpoint().toString(), Path.of(node.aeronDirectory()));
   }
 
   /** After the bootstrap, the data directory knows the members better than the settings do. */

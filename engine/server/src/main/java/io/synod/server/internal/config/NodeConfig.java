@@ -414,6 +414,12 @@ public final class NodeConfig {
     return override == null ? Endpoint.parse(member.address()) : override;
   }
 
+  /** Returns a member with the address that the settings impose on it, if they impose one. */
+  public Member located(final Member member) {
+    final Endpoint override = overrideOf(member.id());
+    return override == null ? member : member.withAddress(override.toString());
+  }
+
   /** Returns the address that the settings impose on a member, or null if they impose none. */
   public Endpoint overrideOf(final int id) {
     return identity != null && id == nodeId() && address() != null
@@ -425,6 +431,13 @@ public final class NodeConfig {
   public Endpoint address() {
     final String text = get(NodeSettings.ADDRESS);
     return text.isEmpty() ? null : ClusterMember.parseEndpoint(text);
+  }
+
+  /**
+   * This node's advertised address. Unlike {@link #self}, it is known before the node has joined.
+   */
+  public Endpoint ownEndpoint() {
+    return hasIdentity() ? self().endpoint() : address();
   }
 
   /** The cluster's first configuration. A node that has joined later is not a member of it. */

@@ -60,6 +60,7 @@ public final class OverruledSettings {
               + id
               + ", which the cluster does not know: add nodes with synod members add");
     } else if (latest.indexOf(id) >= 0
+        && config.overrideOf(id) == null
         && !config.endpointOf(latest.member(id)).equals(listed.endpoint())) {
       warnings.add(
           "members lists node "

@@ -13,17 +13,23 @@ import io.synod.server.internal.wire.MemberReport;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * Decides from the members' reports whether the cluster would stay available after a change. Any
  * change is safe, but a change ends the current leadership. The next configuration therefore needs
  * a phase-1 quorum at once, although a running leader needs only a phase-2 quorum.
  *
+ * @param locator applies the local address overrides to a member.
  * @param isDrained whether the leader has stopped taking commands. The voters that are counted must
  *     then hold the whole log; before that, they may lag slightly.
  */
 record ChangeCheck(
-    Configuration current, ChangePlanner.Plan plan, Reports reports, boolean isDrained) {
+    Configuration current,
+    ChangePlanner.Plan plan,
+    Reports reports,
+    UnaryOperator<Member> locator,
+    boolean isDrained) {
   /**
    * Checks all preconditions.
    *
@@ -104,7 +110,10 @@ record ChangeCheck(
     if (problem != null) {
       return problem;
     }
-    if (!member.address().equals(current.member(member.id()).address())) {
+    // A member that this node reaches at its new address through an override has already moved.
+    final Member now = current.member(member.id());
+    if (!member.address().equals(now.address())
+        && !member.address().equals(locator.apply(now).address())) {
       return "is down while it moves";
     }
     final MemberReport report = reports.of(member.id());

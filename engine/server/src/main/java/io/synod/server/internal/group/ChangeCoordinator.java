@@ -4,6 +4,7 @@ import static io.synod.server.internal.group.Rejections.invalid;
 import static io.synod.server.internal.group.Rejections.notReady;
 
 import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.Replica;
 import io.synod.paxos.internal.ReplicaSettings;
 import io.synod.server.common.Membership;
@@ -16,6 +17,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /**
  * Carries out configuration changes on the leader, and lists the members on any node. A request
@@ -51,6 +53,7 @@ final class ChangeCoordinator {
   private final long heartbeatIntervalNs;
   private final long electionTimeoutNs;
   private final List<Integer> preferred;
+  private final UnaryOperator<Member> locator;
   private final Replica replica;
   private final MemberSurvey survey;
   private final Queue<Pending> submitted = new ConcurrentLinkedQueue<>();
@@ -97,12 +100,14 @@ final class ChangeCoordinator {
   ChangeCoordinator(
       final ReplicaSettings settings,
       final List<Integer> preferred,
+      final UnaryOperator<Member> locator,
       final Replica replica,
       final MemberSurvey survey) {
     nodeId = settings.nodeId();
     heartbeatIntervalNs = settings.heartbeatIntervalNs();
     electionTimeoutNs = settings.electionTimeoutNs();
     this.preferred = preferred;
+    this.locator = locator;
     this.replica = replica;
     this.survey = survey;
   }
@@ -242,7 +247,7 @@ final class ChangeCoordinator {
     }
     final ChangePlanner.Plan plan =
         ChangePlanner.plan(current, pending.request, reports, replica.appliedThrough() + 1);
-    final ChangeCheck check = new ChangeCheck(current, plan, reports, isDrained);
+    final ChangeCheck check = new ChangeCheck(current, plan, reports, locator, isDrained);
     check.check();
     return check;
   }
@@ -276,6 +281,7 @@ final class ChangeCoordinator {
               planned.current(),
               planned.plan(),
               survey.reports(drainRound, stageSinceNs, nowNs),
+              locator,
               true);
       check.check();
       if (check.plan().next() == null

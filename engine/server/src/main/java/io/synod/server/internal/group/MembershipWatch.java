@@ -2,6 +2,7 @@ package io.synod.server.internal.group;
 
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Replica;
+import io.synod.server.internal.config.Remedies;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.metrics.Metrics;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.agrona.collections.IntHashSet;
 
 /**
@@ -39,6 +41,7 @@ public final class MembershipWatch {
 
   private final int nodeId;
   private final Replica replica;
+  private final Consumer<String> log;
   private final AtomicReference<Discovered> discovered = new AtomicReference<>();
   private final Queue<Configuration> unreported = new ArrayBlockingQueue<>(MAX_UNREPORTED);
   private final IntHashSet heardIds = new IntHashSet();
@@ -49,12 +52,20 @@ public final class MembershipWatch {
   private boolean isReleased;
   private boolean mayEnd;
 
-  MembershipWatch(final int nodeId, final Replica replica, final Metrics metrics) {
+  MembershipWatch(
+      final int nodeId, final Replica replica, final Metrics metrics, final Consumer<String> log) {
+    this.log = log;
     this.nodeId = nodeId;
     this.replica = replica;
     metrics.register(Metric.CONFIGURATION, () -> replica.configuration().number());
     metrics.register(Metric.MEMBERS, () -> replica.configuration().members().size());
     metrics.register(Metric.VOTERS, () -> replica.configuration().quorums().acceptors());
+  }
+
+  /** Tells an operator that a node has a foreign disk. The text follows the node's name. */
+  public static String describeForeignDisk(final int nodeId) {
+    return "neither votes nor leads, because the cluster knows it with another data directory: "
+        + Remedies.replace(nodeId);
   }
 
   /** Returns the view as of the last millisecond. Any thread may call this after the start. */
@@ -129,6 +140,9 @@ public final class MembershipWatch {
         || hasChanged
         || view.latest().number() != latest.number()
         || view.isSettled() != isSettled) {
+      if (replica.hasForeignDisk() && (view == null || !view.hasForeignDisk())) {
+        log.accept(describeForeignDisk(nodeId));
+      }
       view = new View(effective, latest, isSettled, replica.hasForeignDisk());
       // If an earlier change removed this node, that change was settled before the next was made.
       isReleased =

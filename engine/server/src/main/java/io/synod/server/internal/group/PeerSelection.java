@@ -1,6 +1,5 @@
 package io.synod.server.internal.group;
 
-import io.synod.client.internal.protocol.Endpoint;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.Replica;
@@ -63,12 +62,7 @@ final class PeerSelection {
     network.connect(
         Stream.concat(connected.members().stream(), removed)
             .filter(member -> member.id() != nodeId)
-            .map(this::withOverride)
+            .map(config::located)
             .toList());
-  }
-
-  private Member withOverride(final Member member) {
-    final Endpoint override = config.overrideOf(member.id());
-    return override == null ? member : member.withAddress(override.toString());
   }
 }

@@ -150,7 +150,7 @@ public final class ReplicaGroup implements AutoCloseable {
     decoder.foreignHelloHandler(applicationCheck::onForeignHello);
     changes = createChangeCoordinator(group.replica());
     peerSelection = new PeerSelection(config, replica, peers);
-    membership = new MembershipWatch(config.nodeId(), replica, metrics);
+    membership = new MembershipWatch(config.nodeId(), replica, metrics, log::onWarning);
     frontend.start(applier, proposer, queries, clusterClock, encoder, env.random());
     decoder.relayHandler(frontend.relayHandler());
     replicaMetrics = new ReplicaMetrics(metrics, replica);
@@ -445,7 +445,8 @@ public final class ReplicaGroup implements AutoCloseable {
     final MemberSurvey survey =
         new MemberSurvey(settings, store.incarnation(), replica, encoder, report);
     decoder.memberHandler(survey);
-    return new ChangeCoordinator(settings, config.preferredLeaders(), replica, survey);
+    return new ChangeCoordinator(
+        settings, config.preferredLeaders(), config::located, replica, survey);
   }
 
   private DivergenceDetector createDivergenceDetector(

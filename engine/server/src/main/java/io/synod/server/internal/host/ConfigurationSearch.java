@@ -9,6 +9,7 @@ import io.synod.server.internal.runtime.ThreadWorker;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /**
  * Asks other nodes for the membership over HTTP while this node knows no leader. A node that has
@@ -21,11 +22,17 @@ final class ConfigurationSearch implements AutoCloseable {
 
   private final NodeConfig config;
   private final ReplicaGroup group;
+  private final BooleanSupplier hasEnded;
   private final NodeLogger log;
   private final ThreadWorker worker;
 
-  /** Starts the thread. */
-  ConfigurationSearch(final NodeConfig config, final ReplicaGroup group, final NodeLogger log) {
+  /** Starts the thread, which runs until the node has ended or this object is closed. */
+  ConfigurationSearch(
+      final NodeConfig config,
+      final ReplicaGroup group,
+      final BooleanSupplier hasEnded,
+      final NodeLogger log) {
+    this.hasEnded = hasEnded;
     this.config = config;
     this.group = group;
     this.log = log;
@@ -43,7 +50,7 @@ final class ConfigurationSearch implements AutoCloseable {
     final Discovery discovery = new Discovery(config);
     boolean wasLeaderless = false;
     try {
-      while (true) {
+      while (!hasEnded.getAsBoolean()) {
         // This must not allocate while there is a leader, and Thread.sleep does on newer JVMs.
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(INTERVAL_MS));
         if (Thread.interrupted()) {

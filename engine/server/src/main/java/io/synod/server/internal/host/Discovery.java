@@ -65,7 +65,7 @@ final class Discovery {
       known.peers().forEach(peer -> members.add(new ClusterMember(peer, config.endpointOf(peer))));
     }
     final Set<Endpoint> nodes = new LinkedHashSet<>(config.seeds());
-    final Endpoint self = config.hasIdentity() ? config.self().endpoint() : config.address();
+    final Endpoint self = config.ownEndpoint();
     for (final ClusterMember member : members) {
       if (!config.httpPort().equals(NodeSettings.OFF) && !member.endpoint().equals(self)) {
         nodes.add(new Endpoint(member.endpoint().host(), EndpointCheck.httpPort(config, member)));

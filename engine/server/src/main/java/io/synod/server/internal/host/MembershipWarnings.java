@@ -3,19 +3,21 @@ package io.synod.server.internal.host;
 import io.synod.paxos.internal.Configuration;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.OverruledSettings;
-import io.synod.server.internal.config.Remedies;
 import io.synod.server.internal.group.MembershipWatch;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Describes the conditions of a node's membership that an operator should know about. */
 final class MembershipWarnings {
   private final NodeConfig config;
   private final List<String> overruledAtStart;
 
-  MembershipWarnings(final NodeConfig config) {
+  /** Logs the settings that the cluster overrules. */
+  MembershipWarnings(final NodeConfig config, final Consumer<String> log) {
     this.config = config;
     overruledAtStart = OverruledSettings.find(config, config.latestConfiguration());
+    overruledAtStart.forEach(log);
   }
 
   /** Returns the current warnings. Any thread may call this. */
@@ -33,9 +35,7 @@ final class MembershipWarnings {
       warnings.add("is joining: it is fetching the log up to the change that added it");
     }
     if (view.hasForeignDisk()) {
-      warnings.add(
-          "neither votes nor leads, because the cluster knows it with another data directory: "
-              + Remedies.replace(id));
+      warnings.add(MembershipWatch.describeForeignDisk(id));
     }
     final String own = config.self().endpoint().toString();
     if (latest.indexOf(id) >= 0 && !latest.member(id).address().equalsIgnoreCase(own)) {
@@ -44,7 +44,7 @@ final class MembershipWarnings {
               + own
               + ", but the cluster lists it at "
               + latest.member(id).address()
-              + ": restart it there with that address in the setting address, or run synod members move "
+              + ": restart it there with --address, or run synod members move "
               + id
               + " "
               + own);

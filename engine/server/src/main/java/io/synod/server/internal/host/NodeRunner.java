@@ -88,7 +88,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
             journals);
     log = agent.log();
     startupWarnings(config).forEach(log::onWarning);
-    membershipWarnings = new MembershipWarnings(config);
+    membershipWarnings = new MembershipWarnings(config, log::onWarning);
   }
 
   /** Takes the application's name and version from the state machine, unless they are set. */
@@ -441,9 +441,9 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   }
 
   private void startServices() {
-    membershipWarnings.of(watch().view()).forEach(log::onWarning);
+
     startAdminServer();
-    search = new ConfigurationSearch(config, agent.group(), log);
+    search = new ConfigurationSearch(config, agent.group(), ended::isDone, log);
   }
 
   private void startAdminServer() {

@@ -436,7 +436,10 @@ final class DataDirectory implements AutoCloseable {
       final SegmentOwner owner = SegmentOwner.read(segment.file());
       if (owner != null && owner.salt() != manifest.salt()) {
         throw new JournalException(
-            "a segment belongs to another data directory; remove the foreign file: file="
+            "a segment belongs to another data directory; remove the foreign file. If it has replaced"
+                + " one of this node's, "
+                + Remedies.replace(manifest.nodeId())
+                + ": file="
                 + segment.file()
                 + " "
                 + owner);

@@ -1,5 +1,6 @@
 package io.synod.server.internal.journal;
 
+import io.synod.server.internal.config.Remedies;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -82,7 +83,9 @@ final class DirectoryLock implements AutoCloseable {
           "the data directory "
               + file.getParent()
               + " is a copy of another one. If this node has run anywhere since the copy was"
-              + " made, the copy lacks its later promises and must not be used. If the"
+              + " made, the copy lacks its later promises and must not be used: "
+              + Remedies.replace("ID")
+              + ". If the"
               + " directory was only moved while the node was down, confirm that by deleting "
               + file);
     }

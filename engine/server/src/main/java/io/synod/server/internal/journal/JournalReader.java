@@ -2,6 +2,7 @@ package io.synod.server.internal.journal;
 
 import io.synod.codec.internal.journal.RecordDecoder;
 import io.synod.codec.internal.journal.SegmentHeaderDecoder;
+import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.ValueView;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 
 /**
@@ -109,6 +111,24 @@ public final class JournalReader implements AutoCloseable {
   /** Returns the application's name, or an empty string if the directory does not record one. */
   public String application() {
     return manifest == null ? "" : manifest.application();
+  }
+
+  /** Describes the configuration that is in effect on the node, as far as the files are intact. */
+  public String membership() {
+    try {
+      final StoredMembership stored = StoredMembership.read(directory);
+      return "number="
+          + stored.effective().number()
+          + " instance="
+          + stored.effective().instance()
+          + " members="
+          + stored.effective().members().stream().map(Member::id).toList()
+          + " diskId="
+          + HexFormat.of().toHexDigits(stored.diskId())
+          + (stored.isRemoved() ? " removed" : "");
+    } catch (final JournalException ex) {
+      return "unknown";
+    }
   }
 
   /** Whether the last incarnation shut down cleanly. This is false while the node is running. */

@@ -80,6 +80,15 @@ public record StoredMembership(
     }
   }
 
+  /**
+   * Returns a node's settings with the identity in its data directory, or unchanged if it has none.
+   *
+   * @throws JournalException as {@link #read} and {@link #applyTo} do.
+   */
+  public static NodeConfig resolve(final NodeConfig config) {
+    return exists(config.dataDirectory()) ? read(config.dataDirectory()).applyTo(config) : config;
+  }
+
   /** Returns the cluster's first configuration. */
   public Configuration origin() {
     return enrollment.origin();

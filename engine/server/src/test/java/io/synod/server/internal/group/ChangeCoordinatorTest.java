@@ -270,7 +270,7 @@ class ChangeCoordinatorTest {
               new CountingListener());
       final MemberSurvey survey = new MemberSurvey(settings, 1, replica, encoder, this::report);
       decoder.memberHandler(survey);
-      coordinator = new ChangeCoordinator(settings, List.of(), replica, survey);
+      coordinator = new ChangeCoordinator(settings, List.of(), member -> member, replica, survey);
       replica.start(nowNs);
     }
 

@@ -338,7 +338,7 @@ class ChangePlannerTest {
     final Reports reports = new Reports(answers, isSurveyComplete, MAX_LAG);
     final ChangePlanner.Plan plan =
         ChangePlanner.plan(current, ChangeRequest.of(REQUEST, edits), reports, TAIL + 1);
-    final ChangeCheck check = new ChangeCheck(current, plan, reports, isDrained);
+    final ChangeCheck check = new ChangeCheck(current, plan, reports, member -> member, isDrained);
     check.check();
     successor = plan.next() == null ? 0 : check.successor(1, preferred);
     return plan;

@@ -7,6 +7,8 @@ import io.synod.cli.internal.UserException;
 import io.synod.client.internal.driver.HostLimits;
 import io.synod.server.common.IdleStrategyType;
 import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.journal.JournalException;
+import io.synod.server.internal.journal.StoredMembership;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.FileStore;
@@ -106,8 +108,8 @@ public final class DoctorCommand implements Callable<Integer> {
   private NodeConfig load() {
     FileProblem.checkReadable("--config", config);
     try {
-      return NodeConfig.builder().load(config).build();
-    } catch (final IllegalArgumentException e) {
+      return StoredMembership.resolve(NodeConfig.builder().load(config).build());
+    } catch (final IllegalArgumentException | JournalException e) {
       throw new UserException("--config=" + config + ": " + e.getMessage(), e);
     }
   }

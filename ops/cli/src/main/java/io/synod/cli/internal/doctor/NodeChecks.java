@@ -72,7 +72,7 @@ final class NodeChecks {
     static Card of(final NodeConfig node) {
       try {
         final NetworkInterface network =
-            NetworkInterface.getByInetAddress(InetAddress.getByName(node.self().endpoint().host()));
+            NetworkInterface.getByInetAddress(InetAddress.getByName(node.ownEndpoint().host()));
         return network == null ? null : new Card(network.getName(), network.getMTU());
       } catch (final IOException e) {
         return null;
@@ -158,7 +158,8 @@ final class NodeChecks {
 
   private Finding disks() {
     final long here =
-        node.clusterMembers().stream().filter(member -> isLocal(member.endpoint().host())).count();
+        (node.hasIdentity() ? node.clusterMembers() : node.listedMembers())
+            .stream().filter(member -> isLocal(member.endpoint().host())).count();
     final String level = "durability=" + node.durability().name().toLowerCase(Locale.ROOT);
     return node.durability() != Durability.DURABLE || here < 2
         ? Finding.good(

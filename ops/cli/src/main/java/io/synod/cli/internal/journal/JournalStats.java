@@ -93,6 +93,7 @@ final class JournalStats implements JournalVisitor {
   Map<String, Object> fields(final JournalReader journal) {
     final Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("owner", journal.owner());
+    fields.put("configuration", journal.membership());
     fields.put("segments", journal.files().size());
     fields.put("bytes", journal.totalBytes());
     fields.put("cleanShutdown", journal.isCleanShutdown());
@@ -130,6 +131,7 @@ final class JournalStats implements JournalVisitor {
   /** Prints the statistics as text. */
   void print(final JournalReader journal, final PrintWriter out) {
     line(out, "owner", "%s", journal.owner());
+    line(out, "configuration", "%s", journal.membership());
     line(
         out,
         "files",
