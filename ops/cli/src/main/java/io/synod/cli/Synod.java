@@ -17,6 +17,7 @@ import io.synod.cli.internal.members.MembersCommand;
 import io.synod.cli.internal.members.SettingsCommand;
 import io.synod.cli.internal.members.VersionCommand;
 import io.synod.cli.internal.node.NodeCommand;
+import io.synod.cli.internal.recover.UnsafePromoteCommand;
 import io.synod.cli.internal.recover.UnsafeRecoverCommand;
 import io.synod.cli.internal.snapshot.SnapshotCommand;
 import io.synod.cli.internal.status.StatusCommand;
@@ -56,6 +57,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       MembersCommand.class,
       VersionCommand.class,
       SettingsCommand.class,
+      UnsafePromoteCommand.class,
       LeaderCommand.class,
       SnapshotCommand.class,
       BackupCommand.class,

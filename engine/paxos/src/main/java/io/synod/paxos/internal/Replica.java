@@ -452,6 +452,11 @@ public final class Replica implements PeerHandler {
     return transitions.isLeading();
   }
 
+  /** Returns true if the effective configuration lets this node lead. */
+  public boolean isProposer() {
+    return own.isProposer();
+  }
+
   /** Returns the id of the leader as far as this node knows, or {@link #NO_LEADER}. */
   public int leaderId() {
     if (isLeader()) {

@@ -17,6 +17,15 @@ final class UpstreamFeed {
   /** The length of a request that has no end for all practical purposes. */
   private static final long UNLIMITED = 1L << 48;
 
+  /** The first timeout repeats the request, which a restarted upstream answers in the second. */
+  private static final int SILENT_TIMEOUTS = 2;
+
+  /**
+   * The wait for the first value is longer, because a starting node has yet to open its links. It
+   * would otherwise fetch its first snapshot from whichever node answers first.
+   */
+  private static final int FIRST_SILENT_TIMEOUTS = 8;
+
   private final ReplicaSettings settings;
   private final Log log;
   private final PeerSender peers;
@@ -34,6 +43,7 @@ final class UpstreamFeed {
   /** When this member last heard the upstream or had no reason to expect a value. */
   private long heardNs;
 
+  private int silentTimeouts = FIRST_SILENT_TIMEOUTS;
   private boolean isWaiting;
   private boolean hasGap;
   private boolean isDown;
@@ -79,6 +89,7 @@ final class UpstreamFeed {
   void onValue(final int from, final long instance, final long nowNs) {
     if (from == upstream) {
       heardNs = nowNs;
+      silentTimeouts = SILENT_TIMEOUTS;
       isDown = false;
       hasGap = instance > log.chosenThrough() + 1;
       progressNs = hasGap ? progressNs : nowNs;
@@ -95,8 +106,7 @@ final class UpstreamFeed {
       heardNs = nowNs;
     }
     isWaiting = isLagging;
-    // The first timeout repeats the request, which a restarted upstream answers in the second.
-    isDown |= nowNs - heardNs >= 2 * settings.electionTimeoutNs();
+    isDown |= nowNs - heardNs >= silentTimeouts * settings.electionTimeoutNs();
 
     final long missing = log.chosenThrough() + 1;
     if (!isDue(missing, nowNs)) {

@@ -57,7 +57,8 @@ class UpstreamFeedTest {
 
     node.heartbeat(BALLOT, 1, 1, 1);
     assertEquals(0, node.replica.leaderSilenceNs());
-    assertTrue(node.pass(2 * TIMEOUT_NS + RETRY_NS + 1).contains("fetchChosen 1 1 1"));
+    assertFalse(node.pass(8 * TIMEOUT_NS).contains("fetchChosen 1 1 1"), "it may be starting");
+    assertTrue(node.pass(RETRY_NS + 1).contains("fetchChosen 1 1 1"));
     assertTrue(node.replica.isUpstreamDown());
     node.learn(1, 1, BALLOT, "a");
     assertEquals(List.of("2 from 2"), requests(node.pass(TIMEOUT_NS)));
@@ -68,6 +69,8 @@ class UpstreamFeedTest {
     node.heartbeat(BALLOT, 1, 3, 3);
     assertEquals(List.of(), node.pass(TIMEOUT_NS - 1));
     assertFalse(node.replica.isUpstreamDown());
+    node.pass(TIMEOUT_NS + 2);
+    assertTrue(node.replica.isUpstreamDown());
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.synod.cli.internal;
 
 import io.synod.api.CommandContext;
+import io.synod.api.QueryContext;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
@@ -22,6 +23,12 @@ public final class SumMachine implements StateMachine {
   public void onCommand(
       final CommandContext context, final DirectBuffer buffer, final int offset, final int length) {
     sum.putLong(0, sum.getLong(0) + buffer.getLong(offset));
+    context.reply(sum, 0, Long.BYTES);
+  }
+
+  @Override
+  public void onQuery(
+      final QueryContext context, final DirectBuffer buffer, final int offset, final int length) {
     context.reply(sum, 0, Long.BYTES);
   }
 

@@ -19,7 +19,7 @@ public record AdminResponse(int status, Map<String, String> headers, byte[] body
     return json(status, "{\"error\":" + StatusJson.quoted(reason) + "}\n");
   }
 
-  static AdminResponse json(final int status, final String json) {
+  public static AdminResponse json(final int status, final String json) {
     return new AdminResponse(status, JSON, json.getBytes(StandardCharsets.UTF_8));
   }
 }

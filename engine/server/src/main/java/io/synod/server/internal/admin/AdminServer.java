@@ -12,6 +12,7 @@ import io.synod.server.common.Membership;
 import io.synod.server.common.MembershipChangeException;
 import io.synod.server.internal.group.ChangeRequest;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -55,7 +56,8 @@ import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
  *   <li>{@code POST /members} changes the configuration.
  * </ul>
  *
- * <p>No thread waits for a caller or for the node, so slow callers cannot starve others.
+ * <p>Except during an authorised {@link Upload}, no thread waits for a caller or for the node, so
+ * slow callers cannot starve others.
  */
 public final class AdminServer implements AutoCloseable {
   private static final int MAX_THREADS = 6;
@@ -79,10 +81,24 @@ public final class AdminServer implements AutoCloseable {
           AdminSource.ANY,
           "the node did not answer, so the outcome is unknown: repeat the same request");
   private static final String OPERATIONS =
-      "the operations are GET /status, /members, /configuration, /latency, /state-hash and"
-          + " /snapshot/INSTANCE, and POST /members, /snapshot, /leader and /leader/ID";
+      "the operations are GET /status, /members, /configuration, /promotion, /latency, /state-hash and"
+          + " /snapshot/INSTANCE, and POST /members, /promotion, /snapshot, /leader and /leader/ID";
+
+  /** An admin operation that takes a POST request with a long body. */
+  public interface Upload {
+    /**
+     * Reads the body and performs the operation. This blocks one of the server's threads.
+     *
+     * @param query the query string, or null if there is none.
+     */
+    AdminResponse receive(String query, InputStream body);
+
+    /** Called after the answer was sent, or could not be sent. */
+    void onAnswered();
+  }
 
   private final Map<String, Function<String, AdminResponse>> pages = new ConcurrentHashMap<>();
+  private final Map<String, Upload> uploads = new ConcurrentHashMap<>();
   private final ConnectionBudget budget = new ConnectionBudget();
   private final AdminSource source;
   private final AdminAccess access;
@@ -142,6 +158,11 @@ public final class AdminServer implements AutoCloseable {
    */
   public void add(final String path, final Function<String, AdminResponse> page) {
     pages.put(path, page);
+  }
+
+  /** Adds an operation that is subject to {@link AdminAccess}. */
+  public void addUpload(final String path, final Upload upload) {
+    uploads.put(path, upload);
   }
 
   /** Returns the TCP port that the server listens on. */
@@ -223,6 +244,8 @@ public final class AdminServer implements AutoCloseable {
         send(page.apply(request.getHttpURI().getQuery()));
       } else if (isGet && "/members".equals(path)) {
         listMembers(request.getHttpURI().getQuery());
+      } else if (request.getMethod().equals("POST") && path != null && uploads.containsKey(path)) {
+        serveUpload(uploads.get(path));
       } else if (!ADMIN_OPERATION.matcher(request.getMethod() + " " + path).matches()) {
         send(AdminResponse.error(isGet ? NOT_FOUND_404 : METHOD_NOT_ALLOWED_405, OPERATIONS));
       } else {
@@ -234,6 +257,19 @@ public final class AdminServer implements AutoCloseable {
           send(refusal);
         }
       }
+    }
+
+    private void serveUpload(final Upload upload) {
+      final AdminResponse refusal = access.check(request);
+      if (refusal != null) {
+        send(refusal);
+        return;
+      }
+      budget.release(connection);
+      // The connection is idle while the operation works on a long body that has arrived.
+      request.addIdleTimeoutListener(timeout -> false);
+      Request.addCompletionListener(request, failure -> upload.onAnswered());
+      send(upload.receive(request.getHttpURI().getQuery(), Request.asInputStream(request)));
     }
 
     private void serveAdmin(final String path) throws IOException {

@@ -364,6 +364,14 @@ public final class NodeConfig {
     return copy;
   }
 
+  /** Returns a copy that restarts the node in the cluster to which it was promoted. */
+  public NodeConfig promotedTo(final long clusterId) {
+    final NodeConfig copy = new NodeConfig(this, applicationName(), indexableJournalBytes);
+    copy.values.put(NodeSettings.CLUSTER_ID.name(), clusterId);
+    copy.values.put(NodeSettings.BOOTSTRAP.name(), false);
+    return copy;
+  }
+
   /** Returns false until {@link #withIdentity} if the settings do not describe a new cluster. */
   public boolean hasIdentity() {
     return identity != null;

@@ -47,6 +47,9 @@ import org.agrona.concurrent.IdleStrategy;
  * agent. {@code SynodNode} is the public view of this class and documents its methods.
  */
 public final class NodeRunner implements AutoCloseable, AdminSource {
+  private static final String PROMOTED =
+      "was promoted by synod unsafe-promote and ends: its next start is in the new cluster";
+
   private final NodeConfig config;
   private final NodeAgent agent;
   private final NodeLogger log;
@@ -67,6 +70,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   private AdminServer adminServer;
   private ConfigurationSearch search;
   private volatile boolean hasLeft;
+  private volatile boolean isPromoted;
   private volatile BackgroundRunner background;
   private volatile boolean isRunning = true;
   private volatile String failure = "";
@@ -76,7 +80,9 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       final StateMachine stateMachine,
       final BiFunction<JournalSettings, RecoveryProgress, Journal> journals) {
     final NodeConfig named =
-        NodeEntry.resolve(withDefaultsOf(stateMachine, validated), NodeLogger::onUnidentified);
+        NodeEntry.resolve(
+            Promotion.beforeStart(withDefaultsOf(stateMachine, validated)),
+            NodeLogger::onUnidentified);
     NativeLibraries.load();
     config = named.withIndexableJournalBytes(new MemoryBudget(named, stateMachine).check());
     agent =
@@ -162,7 +168,10 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
               + config.nodeId()
               + " has a thread of its own: call doWork() only after launchOnCallerThread()");
     }
-    if (hasLeft) {
+    if (isPromoted) {
+      close();
+    }
+    if (hasLeft || isPromoted) {
       return 0;
     }
     try {
@@ -186,6 +195,11 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   /** Says that the node has ended because it was removed, or returns an empty string. */
   public String removal() {
     return hasLeft ? NodeEntry.describeRemoval(config) : "";
+  }
+
+  /** Returns true if the node has ended so that it can start again as part of a new cluster. */
+  public boolean isPromoted() {
+    return isPromoted;
   }
 
   MembershipWatch watch() {
@@ -250,6 +264,9 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       warnings.add("has no disk space for the next journal segment: " + outOfSpaceReason);
     }
     warnings.addAll(hasLeft ? List.of(removal()) : membershipWarnings.of(watch().view()));
+    if (isPromoted) {
+      warnings.add(PROMOTED);
+    }
     warnings.addAll(agent.transportWarnings());
     if (background != null && !background.problem().isEmpty()) {
       warnings.add(background.problem());
@@ -377,7 +394,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     Throwable failed = null;
     try {
       final IdleStrategy idle = config.idleStrategy().create();
-      while (isRunning && !agent.hasLeft()) {
+      while (isRunning && !isPromoted && !agent.hasLeft()) {
         idle.idle(agent.doWork());
       }
       hasLeft = agent.hasLeft();
@@ -460,10 +477,19 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
                   log::onAdminRequest,
                   log::onWarning));
       agent.feed().addTo(adminServer);
+      final Promotion promotion =
+          new Promotion(config, () -> watch().view().latest(), this::onPromoted);
+      adminServer.add(Promotion.PATH, query -> promotion.describe());
+      adminServer.addUpload(Promotion.PATH, promotion);
       adminServer.add(
           ConfigurationPage.PATH,
           query -> ConfigurationPage.of(config, watch()).answer(query, config.keys()));
     }
+  }
+
+  private void onPromoted() {
+    log.onWarning(PROMOTED);
+    isPromoted = true;
   }
 
   private static String describe(final Throwable failure) {

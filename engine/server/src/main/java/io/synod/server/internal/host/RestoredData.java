@@ -48,19 +48,31 @@ public final class RestoredData {
           "a new cluster needs an empty data.dir, and node.id and members instead of join");
     }
     final SnapshotMetadata origin = SnapshotReader.verify(snapshot, progress);
-    final long[] copied = {snapshot.toFile().length()};
-    final Path directory = config.dataDirectory().toAbsolutePath();
-    final Path part = Directories.staging(directory);
+
     final NodeConfig named =
         config
             .withDefaultApplicationName(origin.application())
             .withDefaultApplicationVersion(origin.applicationVersion());
-    check(named, origin, directory);
+    return write(named, origin, snapshot, progress);
+  }
+
+  /**
+   * Creates the directory from a verified snapshot, with settings that need no further defaults.
+   */
+  static SnapshotMetadata write(
+      final NodeConfig config,
+      final SnapshotMetadata origin,
+      final Path snapshot,
+      final LongConsumer progress) {
+    final long[] copied = {snapshot.toFile().length()};
+    final Path directory = config.dataDirectory().toAbsolutePath();
+    final Path part = Directories.staging(directory);
+    check(config, origin, directory);
     try {
       IoUtil.delete(part.toFile(), false);
-      createJournal(JournalSettings.of(named, part, true));
+      createJournal(JournalSettings.of(config, part, true));
       final SnapshotMetadata head =
-          origin.inNewCluster(config.clusterId(), named.applicationName());
+          origin.inNewCluster(config.clusterId(), config.applicationName());
       try (SnapshotReader reader = SnapshotReader.open(snapshot, origin.clusterId())) {
         new SnapshotDirectory(
                 part.resolve(SnapshotManager.DIRECTORY),

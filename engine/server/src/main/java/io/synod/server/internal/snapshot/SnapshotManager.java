@@ -219,7 +219,12 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
    */
   public void doSlowWork(final long nowNs) {
     this.nowNs = nowNs;
-    if (isSaving && replica.leaderId() == Replica.NO_LEADER && replica.hasCapacity()) {
+    // An operator needs the snapshot of an observer most after all leaders are lost.
+    final boolean mustFinish = waiting != null && !replica.isProposer();
+    if (isSaving
+        && !mustFinish
+        && replica.leaderId() == Replica.NO_LEADER
+        && replica.hasCapacity()) {
       // This node may have to become the leader, so the snapshot must not delay the election.
       task.abandon();
     }

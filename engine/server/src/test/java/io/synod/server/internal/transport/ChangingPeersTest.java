@@ -15,9 +15,11 @@ import io.synod.paxos.internal.Quorums;
 import io.synod.paxos.internal.Role;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The links of real transports follow the configuration. All messages are signed. */
+@Tag("slow")
 class ChangingPeersTest {
   private static final MessageKeys KEYS = new MessageKeys(List.of("a".repeat(64)));
   private static final int PORTS = 6;

@@ -54,6 +54,10 @@ import picocli.CommandLine.Spec;
     })
 public class NodeCommand implements Callable<Integer> {
   private static final int FAILED = 1;
+
+  /** Not an exit code: the node was promoted, and must start again in its new cluster. */
+  private static final int RESTART = -1;
+
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern(JvmSetup.LOG_TIME_FORMAT, Locale.ROOT);
 
@@ -112,6 +116,14 @@ public class NodeCommand implements Callable<Integer> {
   }
 
   private int run(final NodeConfig config, final Application application) {
+    int result = runOnce(config, application);
+    while (result == RESTART) {
+      result = runOnce(config, application);
+    }
+    return result;
+  }
+
+  private int runOnce(final NodeConfig config, final Application application) {
     final PrintWriter out = spec.commandLine().getOut();
     try (NodeRunner node = launch(config, application)) {
       final RoleReporter roles =
@@ -143,7 +155,7 @@ public class NodeCommand implements Callable<Integer> {
       final NodeRunner node, final NodeConfig config, final PrintWriter out) {
     try {
       node.terminationFuture().get();
-      return 0;
+      return node.isPromoted() ? RESTART : 0;
     } catch (final InterruptedException e) {
       return 0;
     } catch (final ExecutionException | CompletionException e) {

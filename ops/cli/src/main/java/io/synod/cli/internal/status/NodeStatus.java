@@ -184,6 +184,31 @@ public record NodeStatus(
         response.body(), response.headers().firstValueAsLong("Content-Length").orElse(0));
   }
 
+  /** Returns a JSON page that anybody may fetch. */
+  public static JsonObject page(final Endpoint endpoint, final String path)
+      throws IOException, InterruptedException {
+    return get(endpoint, new AdminToken(), path);
+  }
+
+  /**
+   * Posts a body of any length, and waits for the answer without a timeout.
+   *
+   * @throws IOException with the node's reason if it refuses the request.
+   */
+  public static void upload(
+      final Endpoint endpoint, final AdminToken token, final String path, final InputStream body)
+      throws IOException, InterruptedException {
+    final HttpRequest request =
+        token
+            .authorise(HttpRequest.newBuilder(HostLookup.httpUri(endpoint, path)))
+            .POST(HttpRequest.BodyPublishers.ofInputStream(() -> body))
+            .build();
+    final HttpResponse<String> response = HTTP.send(request, HttpResponse.BodyHandlers.ofString());
+    if (response.statusCode() != OK) {
+      throw new IOException(problem(parse(endpoint, response.body()), response.statusCode()));
+    }
+  }
+
   /** Returns whether the node answered and has not failed. */
   public boolean isUp() {
     return problem.isEmpty();

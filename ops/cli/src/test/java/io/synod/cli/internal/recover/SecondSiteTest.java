@@ -1,0 +1,285 @@
+package io.synod.cli.internal.recover;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.synod.api.ReadConsistency;
+import io.synod.cli.internal.CommandRun;
+import io.synod.cli.internal.SumMachine;
+import io.synod.client.ClientContext;
+import io.synod.client.SynodClient;
+import io.synod.server.MembershipChange;
+import io.synod.server.NodeContext;
+import io.synod.server.SynodNode;
+import io.synod.server.common.IdleStrategyType;
+import io.synod.server.internal.journal.StoredMembership;
+import io.synod.server.internal.metrics.Metric;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real nodes in two sites. Nodes 1 to 3 bootstrap the cluster, and all others join it. */
+@Tag("slow")
+class SecondSiteTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final int COMMAND_LENGTH = 16_000;
+  private static final int PORTS = 10;
+
+  @TempDir private Path temp;
+
+  private final int port = CommandRun.freePort();
+  private final Map<Integer, SynodNode> nodes = new TreeMap<>();
+  private final UnsafeBuffer command = new UnsafeBuffer(new byte[COMMAND_LENGTH]);
+  private long sum;
+
+  @AfterEach
+  void close() {
+    CloseHelper.closeAll(nodes.values());
+  }
+
+  @Test
+  void shouldFeedASecondSiteMoveThereAndSurviveItsLoss() throws IOException {
+    IntStream.rangeClosed(1, 3).forEach(this::start);
+    try (SynodClient client = connect(1, 1)) {
+      add(client, 1);
+      final int upstream = leader() % 3 + 1;
+      addObservers(4, upstream);
+      checkThatOnlyTheUpstreamSendsValues(client, upstream);
+      checkReads(client);
+      checkFallback(client, upstream);
+
+      change(new MembershipChange().promote(4).promote(5).promote(6).remove(1).remove(2).remove(3));
+      add(client, 5);
+      IntStream.rangeClosed(1, 3).forEach(id -> nodes.remove(id).close());
+
+      addObservers(7, (leader() - 3) % 3 + 4);
+      final CommandRun alive = promote();
+      assertTrue(alive.err().contains("the cluster is alive"), alive.err());
+      nodes.remove(9).close();
+      add(client, 5);
+      awaitLevel(7, 8);
+    }
+    loseTheVoters();
+    checkPromotion();
+  }
+
+  private void checkThatOnlyTheUpstreamSendsValues(final SynodClient client, final int upstream) {
+    final int leader = leader();
+    final long ballot = metric(leader, Metric.BALLOT);
+    final long sent = metric(leader, Metric.PEER_SENT_BYTES);
+    final long received = metric(4, Metric.PEER_RECEIVED_BYTES);
+    final long bytes = 50L * COMMAND_LENGTH;
+    add(client, 50);
+    awaitLevel(4, 5, 6);
+
+    // An Accept from the leader would be a second copy of each value.
+    assertTrue(metric(4, Metric.PEER_RECEIVED_BYTES) - received < bytes * 3 / 2);
+    for (int id = 4; id <= 6; id++) {
+      assertEquals(metric(id, Metric.CHOSEN_INSTANCE), metric(id, Metric.CATCH_UP_VALUES), 1);
+      assertEquals(0, metric(id, Metric.RESEND_REQUESTS));
+    }
+    if (leader != upstream && metric(leader, Metric.BALLOT) == ballot) {
+      // A broadcast counts once, so the leader has sent each value to its followers and no further.
+      assertTrue(metric(leader, Metric.PEER_SENT_BYTES) - sent < bytes * 3 / 2);
+    }
+    final CommandRun status = CommandRun.of("status", "--nodes=" + address(5));
+    assertTrue(status.out().contains("instances and last heard the leader"), status.out());
+  }
+
+  private void checkReads(final SynodClient client) {
+    try (SynodClient reader =
+        SynodClient.connect(
+            new ClientContext().clusterId(1).ingressEndpoints(address(5)).readOnly(true))) {
+      for (int i = 0; i < 5; i++) {
+        add(client, 1);
+        assertEquals(
+            sum, reader.query(command, 0, 1, ReadConsistency.LINEARIZABLE, TIMEOUT).getLong(0));
+      }
+    }
+    await("node 5 has answered", () -> metric(5, Metric.QUERIES_ANSWERED) > 0);
+  }
+
+  private void checkFallback(final SynodClient client, final int upstream) {
+    nodes.remove(upstream).close();
+    add(client, 5);
+    awaitLevel(4, 5, 6);
+    assertEquals(1, metric(4, Metric.IS_UPSTREAM_DOWN));
+
+    start(upstream);
+    await(
+        "node 4 returns to its upstream",
+        () -> {
+          add(client, 1);
+          return metric(4, Metric.IS_UPSTREAM_DOWN) == 0;
+        });
+  }
+
+  /** Leaves one voter running at first, which has no quorum but shows that the site exists. */
+  private void loseTheVoters() {
+    nodes.remove(5).close();
+    nodes.remove(6).close();
+    final CommandRun refused =
+        CommandRun.of("unsafe-promote", "--yes", "--nodes=" + address(7) + "," + address(8));
+    assertTrue(refused.err().contains("because node 4 at"), refused.err());
+    nodes.remove(4).close();
+    start(9);
+  }
+
+  private void checkPromotion() throws IOException {
+    final long instance = metric(7, Metric.APPLIED_INSTANCE);
+    assertTrue(metric(9, Metric.APPLIED_INSTANCE) < instance);
+
+    final Path obstacle = Files.createDirectory(directory(9).resolve("cluster-1"));
+    final CommandRun interrupted = promote();
+    assertTrue(interrupted.out().contains("node 8 is promoted"), interrupted.toString());
+    assertTrue(interrupted.err().contains("repeat the command"), interrupted.err());
+    Files.delete(obstacle);
+    restartPromoted(8);
+    final CommandRun other = promote("--cluster-id=5");
+    assertTrue(other.err().contains("has chosen cluster id 2"), other.err());
+
+    final CommandRun resumed = promote("--timeout=100ms");
+    assertTrue(resumed.err().contains("must be started again"), resumed.toString());
+    restartPromoted(7);
+    restartPromoted(9);
+    final CommandRun done = promote();
+    assertEquals(0, done.exitCode(), done.err());
+    assertTrue(done.out().contains("continues cluster 1 after instance " + instance), done.out());
+
+    try (SynodClient client = connect(2, 9)) {
+      add(client, 5);
+    }
+    awaitLevel(7, 8, 9);
+    assertEquals(
+        1, nodes.values().stream().map(node -> node.stateHash().join()).distinct().count());
+    assertEquals(1, StoredMembership.read(directory(9).resolve("cluster-1")).clusterId());
+    assertEquals(0, CommandRun.of("journal", "verify", directory(9) + "/cluster-1").exitCode());
+  }
+
+  private CommandRun promote(final String... more) {
+    final String listed = "--nodes=" + address(7) + "," + address(8) + "," + address(9);
+    return more.length == 0
+        ? CommandRun.of("unsafe-promote", "--yes", listed)
+        : CommandRun.of("unsafe-promote", "--yes", listed, more[0]);
+  }
+
+  private void restartPromoted(final int id) {
+    await("node " + id + " ends", nodes.get(id).terminationFuture()::isDone);
+    nodes.remove(id).close();
+    start(id);
+  }
+
+  /** Adds three observers. The first feeds the second, and a follower feeds the other two. */
+  private void addObservers(final int first, final int upstream) {
+    for (int id = first; id < first + 3; id++) {
+      change(new MembershipChange().addObserver(address(id), id == first + 1 ? first : upstream));
+      start(id);
+    }
+    awaitLevel(first, first + 1, first + 2);
+  }
+
+  private void change(final MembershipChange change) {
+    await(
+        "the change is settled",
+        () -> {
+          try {
+            nodes.get(leader()).changeMembership(change).join();
+            return true;
+          } catch (final CompletionException e) {
+            return false;
+          }
+        });
+  }
+
+  private void add(final SynodClient client, final int count) {
+    command.putLong(0, 1);
+    for (int i = 0; i < count; i++) {
+      assertEquals(++sum, client.call(command, 0, COMMAND_LENGTH, TIMEOUT).getLong(0));
+    }
+  }
+
+  private void awaitLevel(final int... ids) {
+    await(
+        "the nodes have applied the leader's log",
+        () -> {
+          final long last = nodes.get(leader()).stateHash().join().appliedThrough();
+          return IntStream.of(ids).allMatch(id -> metric(id, Metric.APPLIED_INSTANCE) == last);
+        });
+  }
+
+  private int leader() {
+    final int[] leader = {0};
+    await(
+        "there is a leader",
+        () -> {
+          nodes.forEach((id, node) -> leader[0] = node.isLeader() ? id : leader[0]);
+          return leader[0] != 0;
+        });
+    return leader[0];
+  }
+
+  private void await(final String what, final BooleanSupplier condition) {
+    final long startNs = System.nanoTime();
+    while (!condition.getAsBoolean()) {
+      assertTrue(
+          System.nanoTime() - startNs < TIMEOUT.toNanos(),
+          () ->
+              "timed out until "
+                  + what
+                  + nodes.values().stream().map(SynodNode::warnings).toList());
+      LockSupport.parkNanos(10_000_000);
+    }
+  }
+
+  private long metric(final int id, final Metric metric) {
+    return nodes.get(id).metric(metric.key(), -1);
+  }
+
+  /** A node always starts with the same settings, which name the first cluster. */
+  private void start(final int id) {
+    final NodeContext context =
+        new NodeContext()
+            .clusterId(1)
+            .dataDirectory(directory(id))
+            .idleStrategy(IdleStrategyType.BACK_OFF)
+            .sessionTimeoutMs(300_000)
+            .set("segment.length", 8 << 20)
+            .set("term.length", 1 << 20);
+    if (id <= 3) {
+      context
+          .nodeId(id)
+          .members("1=" + address(1) + ",2=" + address(2) + ",3=" + address(3))
+          .bootstrap(!Files.exists(directory(id)));
+    } else {
+      context.join(address(id <= 6 ? 1 : 4)).address(address(id));
+    }
+    nodes.put(id, SynodNode.launch(context, new SumMachine()));
+  }
+
+  private SynodClient connect(final long clusterId, final int id) {
+    return SynodClient.connect(
+        new ClientContext().clusterId(clusterId).ingressEndpoints(address(id)));
+  }
+
+  private Path directory(final int id) {
+    return temp.resolve("node-" + id);
+  }
+
+  /** Nodes 7 to 9 take the addresses of nodes 1 to 3. */
+  private String address(final int id) {
+    return "127.0.0.1:" + (port + (id - 1) % 6 * PORTS);
+  }
+}
