@@ -1,5 +1,6 @@
 package io.synod.cli.internal.backup;
 
+import io.synod.server.internal.snapshot.SnapshotMetadata;
 import io.synod.cli.internal.ApplicationLoader;
 import io.synod.cli.internal.ApplicationOptions;
 import io.synod.cli.internal.Arguments;
@@ -121,11 +122,11 @@ public final class BackupCommand implements Callable<Integer> {
 
   private static void print(
       final CommandSpec spec, final Backup backup, final boolean isJson, final String intro) {
-    final String application = SnapshotReader.head(backup.file()).application();
+    final SnapshotMetadata head = SnapshotReader.head(backup.file());
     if (isJson) {
       final Map<String, Object> fields = new LinkedHashMap<>();
       fields.put("directory", backup.directory().toString());
-      fields.put("application", application);
+      fields.put("application", head.application()); fields.put("applicationVersion", head.applicationVersion());
       fields.put("clusterId", backup.clusterId());
       fields.put("instance", backup.instance());
       fields.put("stateHash", String.format(Locale.ROOT, "%016x", backup.stateHash()));
@@ -139,15 +140,14 @@ public final class BackupCommand implements Callable<Integer> {
           .printf(
               Locale.ROOT,
               "%s%s: cluster %d as of instance %d, state hash %016x, %,d bytes, application %s,"
-                  + " from %s at %s%n",
+                  + " version %d, from %s at %s%n",
               intro,
               backup.directory(),
               backup.clusterId(),
               backup.instance(),
               backup.stateHash(),
               backup.bytes(),
-              application,
-              backup.source(),
+              head.application(), head.applicationVersion(), backup.source(),
               backup.takenAt());
     }
   }
