@@ -155,7 +155,10 @@ class ApplicationVersionTest {
             3,
             () -> release.get(),
             context -> {
-              context.applicationName("account").set("state.hash.interval", 1);
+              context
+                  .applicationName("account")
+                  .set("state.hash.interval", 1)
+                  .set("snapshot.retain.count", 1);
               directories.put(context.nodeId(), context.dataDirectory());
             })) {
       final Path oldBackup;
@@ -181,9 +184,9 @@ class ApplicationVersionTest {
 
         newBackup = refuseOtherReleases(cluster, directories.get(2));
         assertEquals("version=2 cents=798 fees=2", call(client, 1));
-        cluster.awaitSameState();
+        joinFromASnapshot(cluster);
       }
-      for (int id = 1; id <= 3; id++) {
+      for (final int id : cluster.nodeIds()) {
         assertEquals(0, cluster.node(id).metric(Metric.PEER_DIVERGED_INSTANCE.key(), -1));
         cluster.stop(id);
       }
@@ -212,6 +215,16 @@ class ApplicationVersionTest {
     final Path backup = backUp(cluster, 2, directoryOfNode2);
     restart(cluster, 2, WithoutVersion1::new);
     return backup;
+  }
+
+  /** The new node cannot apply the start of the log, and skips it and the activation. */
+  private void joinFromASnapshot(final LocalCluster cluster) {
+    cluster.awaitSameState();
+    cluster.nodeIds().forEach(cluster::takeSnapshot);
+    release = WithoutVersion1::new;
+    final int id = cluster.add();
+    cluster.awaitSameState();
+    assertEquals(1, cluster.node(id).metric(Metric.SNAPSHOTS_INSTALLED.key(), -1));
   }
 
   private void restoreOldBackup(final Path backup, final String endpoint) {

@@ -1,6 +1,5 @@
 package io.synod.cli.internal.backup;
 
-import io.synod.server.internal.snapshot.SnapshotMetadata;
 import io.synod.cli.internal.ApplicationLoader;
 import io.synod.cli.internal.ApplicationOptions;
 import io.synod.cli.internal.Arguments;
@@ -13,6 +12,7 @@ import io.synod.cli.internal.status.AdminToken;
 import io.synod.cli.internal.status.ClusterFinder;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.server.internal.journal.Directories;
+import io.synod.server.internal.snapshot.SnapshotMetadata;
 import io.synod.server.internal.snapshot.SnapshotReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -126,7 +126,8 @@ public final class BackupCommand implements Callable<Integer> {
     if (isJson) {
       final Map<String, Object> fields = new LinkedHashMap<>();
       fields.put("directory", backup.directory().toString());
-      fields.put("application", head.application()); fields.put("applicationVersion", head.applicationVersion());
+      fields.put("application", head.application());
+      fields.put("applicationVersion", head.applicationVersion());
       fields.put("clusterId", backup.clusterId());
       fields.put("instance", backup.instance());
       fields.put("stateHash", String.format(Locale.ROOT, "%016x", backup.stateHash()));
@@ -147,7 +148,9 @@ public final class BackupCommand implements Callable<Integer> {
               backup.instance(),
               backup.stateHash(),
               backup.bytes(),
-              head.application(), head.applicationVersion(), backup.source(),
+              head.application(),
+              head.applicationVersion(),
+              backup.source(),
               backup.takenAt());
     }
   }
