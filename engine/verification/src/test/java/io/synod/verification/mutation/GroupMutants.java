@@ -57,8 +57,8 @@ final class GroupMutants {
                   "the compared hash covers the state machine")
               .edit(
                   "ReplicaGroup",
-                  "divergence.record(instance, applier.stateHash());",
-                  "divergence.record(instance, applier.systemState().hash());"),
+                  "divergence.record(instance, applier.stateHash(),",
+                  "divergence.record(instance, applier.systemState().hash(),"),
           mutant("diverged node keeps running", "a node with a wrong state stops")
               .edit(
                   "ReplicaGroup",
