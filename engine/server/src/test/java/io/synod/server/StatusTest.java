@@ -67,7 +67,8 @@ class StatusTest {
       assertTrue(status.contains("\"cluster.id\":\"3\""), status);
       assertTrue(status.contains("\"synod_is_leader\":1"), status);
       assertTrue(status.contains("\"synod_commands_applied_total\":1"), status);
-      assertTrue(status.contains("\"warnings\":[],\"failure\":\"\""), status);
+      assertTrue(status.contains("\"warnings\":[]"), status);
+      assertTrue(status.contains("\"failure\":\"\""), status);
       assertEquals(404, get("/other").statusCode());
       final Map<String, Long> read = CountersFile.read(directory.resolve("counters.dat"));
       assertEquals(1, read.get(Metric.COMMANDS_RECEIVED.key()));
