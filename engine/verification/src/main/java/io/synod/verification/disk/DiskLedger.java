@@ -259,6 +259,21 @@ final class DiskLedger {
     return !isDurableLevel && (!raises(entry) || entry.ballot <= stablePromise);
   }
 
+  /** Checks that a seal has brought the records up to its change to stable storage. */
+  void sealed(final long through, final SimulatedFiles files) {
+    final List<SegmentRecords> reachable = redone.onStableStorage(files);
+    for (final Entry entry : newest.values()) {
+      if (entry.instance > truncatedThrough
+          && entry.instance <= through
+          && !entry.isCorrupt
+          && !entry.isLostBySync
+          && reachable.stream().noneMatch(at -> at.has(entry.incarnation, entry.number))) {
+        throw new SimulationFailure(
+            "sealed before the log was on stable storage: node=" + node + " " + entry);
+      }
+    }
+  }
+
   void truncated(final long through) {
     truncatedThrough = Math.max(truncatedThrough, through);
   }

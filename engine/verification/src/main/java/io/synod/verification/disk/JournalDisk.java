@@ -41,6 +41,7 @@ final class JournalDisk implements SimulatedDisk {
   private static final int MAX_VALUE_LENGTH = 16 * 1024;
   private static final int RECENT_INSTANCES = 16;
   private static final int BOUNDARIES_OF_A_CUT = 8;
+  private static final int BOUNDARIES_OF_A_SEAL = 16;
   private static final int BOUNDARIES_OF_A_SEGMENT = 40;
   private static final DiskQuota BOUNDS = new DiskQuota(0, 0, 1);
   private static final long CLUSTER_ID = 7;
@@ -64,6 +65,8 @@ final class JournalDisk implements SimulatedDisk {
   private byte[] restorable;
 
   private SimulatedHost host;
+  private Enrollment enrollment;
+  private int sealedNumber;
   private Journal journal;
   private AutoCloseable process;
   private SnapshotObserver snapshotObserver;
@@ -114,7 +117,10 @@ final class JournalDisk implements SimulatedDisk {
   }
 
   @Override
-  public void enroll(final Configuration origin, final Configuration joined, final int serial) {}
+  public void enroll(final Configuration origin, final Configuration joined, final int serial) {
+    enrollment =
+        joined == null ? Enrollment.bootstrap(origin) : new Enrollment(origin, joined, false);
+  }
 
   @Override
   public void observer(final SimulatedStore.Observer value) {
@@ -230,6 +236,18 @@ final class JournalDisk implements SimulatedDisk {
     mayRecoverVotes = false;
     check.judge(ledger, journal, files);
     ledger.recovered(journal.mayHaveLostVotes(), files);
+    final Configuration sealed = journal.sealed();
+    if ((sealed == null ? 0 : sealed.number()) < sealedNumber) {
+      throw new SimulationFailure("a seal was lost: node=" + node + " number=" + sealedNumber);
+    }
+    if (sealed != null) {
+      onSealed(sealed);
+    }
+  }
+
+  private void onSealed(final Configuration configuration) {
+    sealedNumber = configuration.number();
+    observer.onSealed(configuration);
   }
 
   @Override
@@ -300,7 +318,13 @@ final class JournalDisk implements SimulatedDisk {
 
   @Override
   public void seal(final Configuration configuration) {
-    journal.seal(configuration); // TODO(sim)
+    if (diesAtCuts && random.nextInt(4) == 0) {
+      boundariesToDeath = 1 + random.nextInt(BOUNDARIES_OF_A_SEAL);
+    }
+    act(() -> journal.seal(configuration));
+    ledger.sealed(configuration.instance(), files);
+    onSealed(configuration);
+    reachBoundary();
   }
 
   @Override
@@ -613,7 +637,7 @@ final class JournalDisk implements SimulatedDisk {
             directory,
             CLUSTER_ID,
             node,
-            Enrollment.bootstrap(Configuration.servers(node)),
+            enrollment,
             isDurableLevel ? Durability.DURABLE : Durability.REPLICATED,
             isBootstrap,
             JournalSettings.TINY_SEGMENT_LENGTH_BYTES,

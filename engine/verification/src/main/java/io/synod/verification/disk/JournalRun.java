@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -59,6 +61,8 @@ public final class JournalRun {
   public static SimulationRun of(final SimulationPlan plan) {
     try {
       final Path scratch = Scratch.create();
+      // A node that is wiped gets a disk with another seed, and so with another id.
+      final Map<Integer, Long> disks = new HashMap<>();
       return new SimulationRun(
           plan,
           node ->
@@ -67,7 +71,8 @@ public final class JournalRun {
                   scratch,
                   plan.isDurable(),
                   node == plan.fragile(),
-                  SeededRandom.mix(plan.seed() * 1009 + node)),
+                  SeededRandom.mix(
+                      plan.seed() * 1009 + node + ((disks.merge(node, 1L, Long::sum) - 1) << 40))),
           ForgedRecords::new);
     } catch (final IOException ex) {
       throw new UncheckedIOException(ex);

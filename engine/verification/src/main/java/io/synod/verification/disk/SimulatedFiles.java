@@ -332,7 +332,10 @@ final class SimulatedFiles implements AutoCloseable {
    */
   private static boolean isReplaced(final Path file) {
     final String name = file.getFileName().toString();
-    return !name.endsWith(".cq4") && !name.equals("sync-watermark") && !name.equals("redo");
+    return !name.endsWith(".cq4")
+        && !name.equals("sync-watermark")
+        && !name.equals("redo")
+        && !name.equals("seal");
   }
 
   private static FileChannel open(final Path file) throws IOException {

@@ -149,7 +149,7 @@ final class AdminRequests {
   }
 
   private SimulatedNode drawNode(final Predicate<Member> filter) {
-    return cluster.node(SimulationPlan.draw(plan.configuration(), filter, random));
+    return cluster.node(SimulationPlan.draw(cluster.configuration(), filter, random));
   }
 
   private static ReplicaGroup group(final SimulatedNode node) {

@@ -37,7 +37,7 @@ record ClientEnvironment(
 
   /** Returns the ids of the members that match, in the order of the configuration. */
   List<Integer> nodes(final Predicate<Member> which) {
-    return plan.configuration().members().stream().filter(which).map(Member::id).toList();
+    return cluster.configuration().members().stream().filter(which).map(Member::id).toList();
   }
 
   <T> T any(final List<T> choices) {

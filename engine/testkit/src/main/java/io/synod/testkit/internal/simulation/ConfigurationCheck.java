@@ -2,6 +2,8 @@ package io.synod.testkit.internal.simulation;
 
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.Member;
+import io.synod.paxos.internal.Replica;
 import io.synod.paxos.internal.Role;
 import io.synod.testkit.SimulationFailure;
 import java.util.HashMap;
@@ -30,15 +32,21 @@ final class ConfigurationCheck {
   /** The changes that were proposed and may still be chosen. */
   private final Set<Configuration> pending = new LinkedHashSet<>();
 
-  private Consumer<Configuration> listener = configuration -> {};
+  private final int preferredLeader;
+  private Consumer<Configuration> onProposed = change -> {};
+  private Consumer<Configuration> onChosen = change -> {};
 
-  ConfigurationCheck(final ConfigurationHistory history) {
+  ConfigurationCheck(final ConfigurationHistory history, final int preferredLeader) {
+    this.preferredLeader = preferredLeader;
     this.history = history;
   }
 
-  /** Sets the listener that receives each configuration when it is chosen. */
-  void listener(final Consumer<Configuration> value) {
-    listener = value;
+  /**
+   * Sets the listeners that receive each change when it is first proposed, and when it is chosen.
+   */
+  void listeners(final Consumer<Configuration> proposed, final Consumer<Configuration> chosen) {
+    onProposed = proposed;
+    onChosen = chosen;
   }
 
   Set<Configuration> pending() {
@@ -57,8 +65,10 @@ final class ConfigurationCheck {
           () -> "a change does not follow its configuration" + at(instance, ballot));
       changeInstances.put(ballot, instance);
       if (change.number() > history.latest().number()
-          && instance > lastChosen.getOrDefault(change.number() - 1, 0L)) {
-        pending.add(change);
+          && instance > lastChosen.getOrDefault(change.number() - 1, 0L)
+          && pending.add(change)) {
+        history.note(ChangeFeature.CHANGES_COMPETED, pending.size() > 1);
+        onProposed.accept(change);
       }
     }
   }
@@ -70,6 +80,7 @@ final class ConfigurationCheck {
     final Configuration change = ConfigurationHistory.parse(value);
     final boolean isNew = change != null && number == history.latest().number();
     if (isNew) {
+      noteFeatures(history.latest(), change, Ballot.nodeId(ballot));
       history.add(change);
     }
     if (history.governing(last).number() != number
@@ -85,7 +96,7 @@ final class ConfigurationCheck {
             each.number() <= history.latest().number()
                 || (each.number() == number + 1 && each.instance() == instance));
     if (isNew) {
-      listener.accept(change);
+      onChosen.accept(change);
     }
   }
 
@@ -126,6 +137,60 @@ final class ConfigurationCheck {
       require(
           history.contains(latest.configuration()),
           () -> "announced a configuration that is not chosen: node=" + node.id() + " " + message);
+    }
+  }
+
+  /** Checks that a node has entered the newest configuration of its chosen prefix. */
+  void onCycleEnd(final SimulatedNode node) {
+    final Replica replica = node.replica();
+    final Configuration newest = history.governing(replica.chosenThrough() + 1);
+    require(
+        replica.configuration().number() >= newest.number()
+            || replica.firstFaulty() <= newest.instance(),
+        () ->
+            "has not entered a configuration that it knows to be chosen: node="
+                + node.id()
+                + " instance="
+                + newest.instance());
+  }
+
+  /** Checks the configuration of a node's state after it has applied or restored an instance. */
+  void onApplied(final SimulatedNode node, final long instance, final Configuration applied) {
+    final Configuration expected = history.governing(instance + 1);
+    require(
+        expected.number() == 1 ? applied.number() == 1 : applied.equals(expected),
+        () ->
+            "the state has the wrong configuration: node="
+                + node.id()
+                + " instance="
+                + instance
+                + " number="
+                + applied.number());
+    history.note(
+        ChangeFeature.APPLYING_TWO_CHANGES_BEHIND,
+        node.sealedNumber() > applied.number() + 1
+            && node.memberOf(node.replica().configuration()).isAcceptor());
+  }
+
+  private void noteFeatures(final Configuration last, final Configuration next, final int leader) {
+    final int voters = next.quorums().acceptors();
+    history.note(ChangeFeature.LEADER_REMOVED, next.hasRemoved(leader));
+    history.note(
+        ChangeFeature.PREFERRED_LEADER_REMOVED,
+        preferredLeader != 0 && next.hasRemoved(preferredLeader));
+    history.note(
+        ChangeFeature.ALL_NODES_REPLACED,
+        next.members().get(0).id() > history.origin().highestId());
+    history.note(ChangeFeature.GROWN_FROM_ONE_VOTER, last.quorums().acceptors() == 1 && voters > 1);
+    history.note(ChangeFeature.SHRUNK_TO_ONE_VOTER, last.quorums().acceptors() > 1 && voters == 1);
+    history.note(ChangeFeature.LEASE_CHANGED, !last.terms().lease().equals(next.terms().lease()));
+    history.note(ChangeFeature.VERSION_ACTIVATED, next.terms().applicationVersion() > 1);
+    for (final Member member : next.members()) {
+      history.note(ChangeFeature.UPSTREAM_SET, member.upstream() != Member.NO_UPSTREAM);
+      if (member.id() > history.origin().highestId()) {
+        history.note(ChangeFeature.SLOT_REUSED, member.slot() < history.origin().members().size());
+        history.note(ChangeFeature.WITNESS_PROMOTED, member.isAcceptor() && !member.isLearner());
+      }
     }
   }
 

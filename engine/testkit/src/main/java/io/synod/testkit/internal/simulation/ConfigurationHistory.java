@@ -5,7 +5,9 @@ import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.ConfigurationCodec;
 import io.synod.testkit.SimulationFailure;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -14,6 +16,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class ConfigurationHistory {
   private final List<Configuration> chosen = new ArrayList<>();
+
+  private final Set<ChangeFeature> features = EnumSet.noneOf(ChangeFeature.class);
 
   ConfigurationHistory(final Configuration origin) {
     chosen.add(origin);
@@ -71,5 +75,16 @@ final class ConfigurationHistory {
 
   void add(final Configuration next) {
     chosen.add(next);
+  }
+
+  /** Records that a situation has occurred, if the condition holds. */
+  void note(final ChangeFeature feature, final boolean condition) {
+    if (condition) {
+      features.add(feature);
+    }
+  }
+
+  Set<ChangeFeature> features() {
+    return features;
   }
 }

@@ -26,10 +26,11 @@ final class DivergedNode {
     final SeededRandom random = new SeededRandom(SeededRandom.mix(plan.seed() ^ 0xD1FF));
     if (plan.stateHashInterval() == 0
         || plan.faults().isEmpty()
+        || plan.has(Fault.UPGRADE)
         || random.nextInt(RUNS_PER_DIVERGENCE) != 0) {
       return;
     }
-    final Configuration configuration = plan.configuration();
+    final Configuration configuration = cluster.configuration();
     final int id =
         SimulationPlan.draw(
             configuration, member -> member.isLearner() && !dead.contains(member.id()), random);
@@ -40,7 +41,7 @@ final class DivergedNode {
     if (correct <= servers.size() / 2 || !cluster.node(id).isUp()) {
       return;
     }
-    for (final SimulatedNode node : cluster.nodes()) {
+    for (final SimulatedNode node : cluster.members()) {
       if (node.isUp() && node.id() != id) {
         GroupProcess.of(node).expectDivergedPeer();
       }

@@ -31,7 +31,7 @@ final class DoubleRestart {
     final List<SimulatedNode> others =
         cluster.nodes().stream()
             .filter(node -> node.runs() && node != leader)
-            .filter(node -> plan.configuration().member(node.id()).isLearner())
+            .filter(node -> node.self().isLearner())
             .toList();
     if (leader == null || others.isEmpty() || clients.readers() == null) {
       return;

@@ -69,5 +69,21 @@ public enum Fault {
    */
   RECONFIGURATION,
   /** Some clients cannot reach the leader for a long time, and have a follower relay them. */
-  UNREACHABLE_LEADER
+  UNREACHABLE_LEADER,
+  /** Changes are proposed without the coordinator's checks of their availability. */
+  UNCHECKED_CHANGE,
+  /** Nodes restart with newer or older code, and the operator activates application versions. */
+  UPGRADE,
+  /** A node that the quorums can spare starts with a blank disk under its old id. */
+  WIPED_DISK,
+  /** Several leaders in turn leave changes and commands on a few acceptors. */
+  COMPETING_CHANGES,
+  /** The leader stops, a host crashes or a record is corrupted at some step of a change. */
+  INTERRUPTED_CHANGE,
+  /** A member is promoted or removed while it is cut off, and misses further changes. */
+  ABSENT_MEMBER,
+  /** New nodes join and take the place of some or all of the old ones. */
+  MIGRATION,
+  /** The coordinator is asked for changes that it must reject. */
+  RISKY_REQUEST
 }

@@ -1,18 +1,15 @@
 package io.synod.testkit.internal.simulation;
 
 import io.synod.paxos.internal.Configuration;
-import io.synod.paxos.internal.Quorums;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 /**
  * Injects the faults of a {@link SimulationPlan} at random. It is the simulator's nemesis, in
- * Jepsen's terms. It limits lasting damage to what the quorums tolerate, so that the cluster must
- * recover after the faults stop.
+ * Jepsen's terms. The {@link FaultBudget} limits the lasting damage.
  */
 final class FaultInjector {
   private static final long MILLISECOND = SimulationPlan.MILLISECOND;
@@ -21,12 +18,14 @@ final class FaultInjector {
   private static final double MAX_TAIL = 0.1;
 
   private final SimulationPlan plan;
-  private final Configuration configuration;
+  private final FaultBudget budget;
+  private final Operator operator;
+  private final ChangeNemesis changeNemesis;
   private final SimulatedCluster cluster;
   private final SimulatedClients clients;
   private final SafetyChecker checker;
   private final SeededRandom random;
-  private final Set<Integer> lost = new HashSet<>();
+  private final Set<Integer> lost;
   private final Map<Integer, Long> jumpedNs = new HashMap<>();
   private final boolean replaysFetches;
   private final PartitionedLeader partitionedLeader;
@@ -44,7 +43,10 @@ final class FaultInjector {
       final SafetyChecker checker,
       final SeededRandom random) {
     this.plan = plan;
-    configuration = plan.configuration();
+    budget = new FaultBudget(plan, cluster, checker);
+    lost = budget.lost();
+    operator = new Operator(plan, cluster, clients, checker, budget);
+    changeNemesis = new ChangeNemesis(plan, cluster, clients, budget, operator);
     this.cluster = cluster;
     this.clients = clients;
     this.checker = checker;
@@ -60,45 +62,12 @@ final class FaultInjector {
     cluster.network().remembers(plan.has(Fault.REPLAY) || plan.has(Fault.DUPLICATION));
   }
 
-  /**
-   * Returns how many more acceptors may fail, in addition to the fragile one and those that are
-   * recovering.
-   */
-  int spare() {
-    final Quorums quorums = configuration.quorums();
-    int count = quorums.acceptors() - Math.max(quorums.phase1(), quorums.phase2());
-    if (plan.fragile() > 0) {
-      count--;
-    }
-    for (final SimulatedNode node : cluster.nodes()) {
-      if (isRecoveringVotes(node.id())) {
-        count--;
-      }
-    }
-    return count;
+  FaultBudget budget() {
+    return budget;
   }
 
-  /** Returns true if a node is an acceptor whose disk records that it may have lost votes. */
-  boolean isRecoveringVotes(final int id) {
-    return configuration.member(id).isAcceptor() && cluster.node(id).disk().mayHaveLostVotes();
-  }
-
-  /**
-   * A recovering node cannot lead, so another server must remain even if the fragile node fails.
-   */
-  private boolean hasServerBeside(final int id) {
-    return configuration.members().stream()
-        .anyMatch(
-            member ->
-                SimulationPlan.serves(member)
-                    && member.id() != id
-                    && member.id() != plan.fragile()
-                    && !isRecoveringVotes(member.id()));
-  }
-
-  /** Returns the nodes whose disks are permanently lost. */
-  Set<Integer> lost() {
-    return lost;
+  Operator operator() {
+    return operator;
   }
 
   /** Draws the network, disk, clock and process conditions of the next round. */
@@ -133,6 +102,12 @@ final class FaultInjector {
   /** Injects the faults that happen at a single moment. */
   void disturb() {
     admin.attempt();
+    if (plan.has(Fault.RECONFIGURATION)) {
+      operator.attempt();
+      if (changeNemesis.attempt()) {
+        changeNetwork();
+      }
+    }
     sectorError.attempt();
     if (laggingSuccessor.attempt()) {
       changeNetwork();
@@ -155,8 +130,11 @@ final class FaultInjector {
     }
     if (plan.has(Fault.CRASH_HOST) && random.nextInt(3) == 0) {
       final SimulatedNode node =
-          cluster.node(SimulationPlan.draw(configuration, member -> true, random));
-      if (spare() > 0 && !lost.contains(node.id()) && hasServerBeside(node.id())) {
+          cluster.node(SimulationPlan.draw(cluster.configuration(), member -> true, random));
+      if (budget.spare() > 0
+          && node.diskId() != 0
+          && !lost.contains(node.id())
+          && budget.hasServerBeside(Set.of(node.id()))) {
         cluster.crashHost(node.id());
         cluster.network().bringBackTo(node.id());
       }
@@ -176,6 +154,10 @@ final class FaultInjector {
 
   /** Injects the run's final faults, and returns the nodes that must stay down afterwards. */
   Set<Integer> finish() {
+    if (plan.has(Fault.RECONFIGURATION)) {
+      // These faults assume that the members stay the same.
+      return Set.of();
+    }
     if (SimulationPlan.hasLaggingSuccessor(plan.seed())) {
       stop(lost);
       laggingSuccessor.finish();
@@ -184,13 +166,14 @@ final class FaultInjector {
       return Set.of();
     }
     stop(Set.of());
-    final int away = tornTail.attempt(spare());
+    final int away = tornTail.attempt(budget.spare());
     return away == 0 ? Set.of() : Set.of(away);
   }
 
   /** Stops all faults. The nodes in {@code dead} stay down or unreachable. */
   void stop(final Set<Integer> dead) {
     broken = drawBroken(dead);
+    operator.supervisor().keepRunning(dead);
     cluster
         .network()
         .delayNs(10_000, MILLISECOND)
@@ -308,7 +291,7 @@ final class FaultInjector {
   }
 
   private SimulatedNetwork.Filter drawPartition(final long side) {
-    final int one = SimulationPlan.draw(configuration, member -> true, random);
+    final int one = SimulationPlan.draw(cluster.configuration(), member -> true, random);
     return switch (random.nextInt(4)) {
       case 0 -> (from, to, message) -> bit(side, from) == bit(side, to);
       case 1 -> (from, to, message) -> !bit(side, from) || bit(side, to);
@@ -319,6 +302,7 @@ final class FaultInjector {
 
   /** In a ring every node reaches two others only. */
   private boolean isNeighbour(final int from, final int to) {
+    final Configuration configuration = cluster.configuration();
     final int size = configuration.members().size();
     final int distance =
         Math.floorMod(configuration.indexOf(from) - configuration.indexOf(to), size);

@@ -79,6 +79,7 @@ final class GroupObserver implements Interceptor {
     reactions.onCycleEnd(nowNs);
     leadership.onCycleEnd();
     counters.onCycleEnd();
+    checker.changes().onCycleEnd(node);
   }
 
   void onProposed(final long instance) {
@@ -97,7 +98,7 @@ final class GroupObserver implements Interceptor {
 
   /** Records the state when a snapshot of it begins. */
   void onSaving() {
-    checker.snapshots().onSaved(node.id(), node.appliedThrough(), state.hash(), state.save());
+    checker.snapshots().onSaved(node.id(), node.appliedThrough(), state, state.save());
   }
 
   /** Checks the state if the group has finished loading a snapshot. */
@@ -105,6 +106,7 @@ final class GroupObserver implements Interceptor {
     if (!group.isSnapshotInProgress() && machine.takeLoaded()) {
       final long instance = group.replica().appliedThrough();
       node.restored(instance);
+      checker.changes().onApplied(node, instance, group.applier().configuration());
       checker.onRestored(node, instance, state, state.save());
       if (group.applier().clusterTimeNs() != checker.executions().timeNs(instance)) {
         throw new SimulationFailure(
@@ -201,6 +203,7 @@ final class GroupObserver implements Interceptor {
 
   private void onApplied(final long instance) {
     checker.executions().onBatchApplied(node.id());
+    checker.changes().onApplied(node, instance, group.applier().configuration());
     replyCache.onApplied(instance);
     machine.check(instance);
     if (plan.hasCustomWorkload()) {
@@ -210,7 +213,7 @@ final class GroupObserver implements Interceptor {
       onSaving();
     } else if (instance % plan.checkpointInterval() == 0) {
       final byte[] snapshot = state.save();
-      checker.snapshots().onSaved(node.id(), instance, state.hash(), snapshot);
+      checker.snapshots().onSaved(node.id(), instance, state, snapshot);
       if (plan.reloads(node.id(), instance)) {
         state.reload(snapshot);
         checker.snapshots().onReloaded(node.id(), instance, state);

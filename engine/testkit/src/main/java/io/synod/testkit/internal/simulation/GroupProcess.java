@@ -8,6 +8,7 @@ import io.synod.server.internal.group.GroupConfig;
 import io.synod.server.internal.group.ReplicaGroup;
 import io.synod.server.internal.latency.CommitTracer;
 import io.synod.server.internal.metrics.Metrics;
+import io.synod.server.internal.rsm.UnsupportedVersionException;
 import io.synod.server.internal.runtime.ErrorLog;
 import io.synod.server.internal.snapshot.SnapshotDirectory;
 import io.synod.testkit.SimulationFailure;
@@ -57,7 +58,7 @@ final class GroupProcess implements NodeProcess, ErrorLog, CommitTracer {
         new ReplicaGroup(
             new GroupConfig(
                 config,
-                plan.replica(id),
+                node.settingsLike(plan.replica(node.origin().members().get(0).id())),
                 plan.snapshots(id),
                 node.peers().config(),
                 plan.batchLength()),
@@ -122,7 +123,7 @@ final class GroupProcess implements NodeProcess, ErrorLog, CommitTracer {
     try {
       group.start(nowNs);
     } catch (final RuntimeException e) {
-      throw node.disk().translate(e);
+      throw translate(e);
     }
     observer.onStarted(nowNs);
     slowWorkNs = nowNs;
@@ -148,7 +149,7 @@ final class GroupProcess implements NodeProcess, ErrorLog, CommitTracer {
       hasStoppedForDivergence = true;
       throw new CrashSignal();
     } catch (final RuntimeException e) {
-      throw node.disk().translate(e);
+      throw translate(e);
     }
   }
 
@@ -211,6 +212,18 @@ final class GroupProcess implements NodeProcess, ErrorLog, CommitTracer {
               + root,
           cause);
     }
+  }
+
+  /** A node must stop if its code is too old for the log. The operator then upgrades it. */
+  private RuntimeException translate(final RuntimeException failure) {
+    final int active = checker.cluster().configuration().terms().applicationVersion();
+    if (failure instanceof UnsupportedVersionException
+        && group.applier().supportedVersions().max() < active) {
+      checker.cluster().history().note(ChangeFeature.OLD_CODE_STOPPED, true);
+      node.release(Math.max(node.release(), active));
+      return new CrashSignal();
+    }
+    return node.disk().translate(failure);
   }
 
   private void doSlowWork(final long nowNs) {

@@ -4,7 +4,6 @@ import io.synod.client.internal.core.ConnectResponse;
 import io.synod.codec.internal.client.RejectCode;
 import io.synod.testkit.SimulationFailure;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 
 /**
@@ -16,7 +15,7 @@ final class Impostor extends HostileClient.Handler {
   private static final int CLIENT = 40;
 
   private final ClientEnvironment environment;
-  private final List<Integer> nodes;
+
   private final Set<Long> lyingEpochs = new HashSet<>();
   private final HostileClient client;
   private boolean hasSession;
@@ -25,7 +24,7 @@ final class Impostor extends HostileClient.Handler {
 
   Impostor(final ClientEnvironment environment) {
     this.environment = environment;
-    nodes = environment.nodes(SimulationPlan::serves);
+
     final ClientNetwork network = environment.network();
     client = new HostileClient(network, CLIENT, network.newId(), 0, 1, this);
   }
@@ -39,7 +38,10 @@ final class Impostor extends HostileClient.Handler {
   void connect() {
     final SeededRandom random = environment.random();
     final SimulatedNode leader = environment.cluster().leader();
-    final int next = leader != null && random.nextInt(4) > 0 ? leader.id() : environment.any(nodes);
+    final int next =
+        leader != null && random.nextInt(4) > 0
+            ? leader.id()
+            : environment.any(environment.nodes(SimulationPlan::serves));
     if (next != node || random.nextBoolean()) {
       node = next;
       client.open(node);

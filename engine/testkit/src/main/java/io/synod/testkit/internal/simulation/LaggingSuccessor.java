@@ -50,7 +50,7 @@ final class LaggingSuccessor {
   /** Injects the fault if two nodes can lead, and returns true if it did. */
   private boolean inject() {
     old = cluster.leader();
-    final Quorums quorums = plan.configuration().quorums();
+    final Quorums quorums = cluster.configuration().quorums();
     if (old == null
         || !old.runs()
         || Math.max(quorums.phase1(), quorums.phase2()) == quorums.acceptors()) {
@@ -59,7 +59,7 @@ final class LaggingSuccessor {
     final List<SimulatedNode> candidates =
         cluster.nodes().stream()
             .filter(node -> node != old && node.runs())
-            .filter(node -> SimulationPlan.serves(plan.configuration().member(node.id())))
+            .filter(node -> SimulationPlan.serves(cluster.member(node.id())))
             .toList();
     if (candidates.isEmpty()) {
       return false;

@@ -79,6 +79,7 @@ final class LeaderCheck implements PeerEndpoint.Observer {
     lastProposed = instance;
     hasAdoptedChange |=
         !replica.isLeader() && ConfigurationHistory.parse(node.disk().value(instance)) != null;
+    cluster.history().note(ChangeFeature.CHANGE_ADOPTED, hasAdoptedChange);
     lengths[slot(instance)] = UNKNOWN;
   }
 

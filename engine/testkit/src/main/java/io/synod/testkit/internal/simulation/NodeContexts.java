@@ -4,6 +4,7 @@ import io.synod.api.Durability;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
 import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.config.NodeIdentity;
 import io.synod.server.internal.config.NodeSettings;
 import java.util.HashMap;
 import java.util.Map;
@@ -23,9 +24,19 @@ final class NodeContexts {
   private final Principals principals;
   private final Map<Integer, NodeConfig> contexts = new HashMap<>();
 
+  /**
+   * The node that last had each port. A node that has moved still serves clients at its old one.
+   */
+  private final Map<Integer, Integer> owners = new HashMap<>();
+
+  private final Map<Integer, Integer> ports = new HashMap<>();
+  private int ranges;
+
   NodeContexts(final SimulationPlan plan) {
     this.plan = plan;
-    configuration = plan.configuration();
+    configuration = plan.origin();
+    configuration.members().forEach(this::bind);
+    ranges = configuration.members().size();
     principals = new Principals(plan);
   }
 
@@ -34,24 +45,51 @@ final class NodeContexts {
     return HOST + ":" + (FIRST_PORT + range * PORTS);
   }
 
+  /** Returns an address that no node has had. */
+  String newAddress() {
+    return address(ranges++);
+  }
+
+  /** Records the address that a chosen configuration gives to a member. */
+  void bind(final Member member) {
+    owners.put(portOf(member.address()), member.id());
+    ports.put(member.id(), portOf(member.address()));
+  }
+
   NodeConfig of(final int node) {
     return contexts.computeIfAbsent(node, this::create);
   }
 
+  /** Returns the settings of a starting node, with the identity that its disk records. */
+  NodeConfig of(final SimulatedNode node) {
+    return of(node.id())
+        .withIdentity(
+            new NodeIdentity(
+                ClientNetwork.CLUSTER_ID,
+                node.self().withAddress(node.address()),
+                node.origin(),
+                node.stored()));
+  }
+
   /** Returns the id of the node that serves clients at an endpoint. */
   int nodeAt(final String endpoint) {
-    final int port = Integer.parseInt(endpoint.substring(endpoint.indexOf(':') + 1));
-    return configuration.members().get((port - FIRST_PORT) / PORTS).id();
+    return owners.get(portOf(endpoint));
   }
 
   int port(final int node) {
-    return FIRST_PORT + configuration.indexOf(node) * PORTS;
+    return ports.get(node);
+  }
+
+  private static int portOf(final String endpoint) {
+    return Integer.parseInt(endpoint.substring(endpoint.indexOf(':') + 1));
   }
 
   private NodeConfig create(final int node) {
     return NodeConfig.builder()
         .set(NodeSettings.CLUSTER_ID, ClientNetwork.CLUSTER_ID)
-        .set(NodeSettings.NODE_ID, node)
+        .set(
+            NodeSettings.NODE_ID,
+            configuration.indexOf(node) < 0 ? configuration.members().get(0).id() : node)
         .set(
             NodeSettings.MEMBERS,
             configuration.members().stream().map(this::text).collect(Collectors.joining(",")))
@@ -79,7 +117,7 @@ final class NodeContexts {
   }
 
   private String text(final Member member) {
-    return member.id() + "=" + HOST + ":" + port(member.id()) + "/" + role(member);
+    return member.id() + "=" + member.address() + "/" + role(member);
   }
 
   private static String role(final Member member) {

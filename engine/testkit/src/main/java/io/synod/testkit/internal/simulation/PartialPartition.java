@@ -43,7 +43,7 @@ final class PartialPartition {
     this.faults = faults;
     this.dead = dead;
     this.commands = commands;
-    configuration = plan.configuration();
+    configuration = cluster.configuration();
     random = new SeededRandom(SeededRandom.mix(plan.seed() ^ 0x57A2));
     quorum = Math.max(configuration.quorums().phase1(), configuration.quorums().phase2());
     links = new boolean[configuration.members().size()][configuration.members().size()];
@@ -51,7 +51,7 @@ final class PartialPartition {
 
   void attempt() {
     final List<SimulatedNode> servers =
-        cluster.nodes().stream()
+        cluster.members().stream()
             .filter(node -> isHealthy(node.id()) && node != cluster.leader())
             .filter(node -> SimulationPlan.serves(configuration.member(node.id())))
             .toList();
@@ -69,7 +69,7 @@ final class PartialPartition {
     }
     drawLinks(hub, spokes, needed);
     final List<SimulatedNode> minority =
-        cluster.nodes().stream().filter(node -> !reachesQuorum(node.id())).toList();
+        cluster.members().stream().filter(node -> !reachesQuorum(node.id())).toList();
     final long elections = elections(minority);
     faults.restrict((from, to, message) -> isLinked(from, to));
     commands.commit(COMMANDS, "a partial partition in which node " + hub + " reaches a quorum");
@@ -128,7 +128,7 @@ final class PartialPartition {
 
   private List<Integer> healthyAcceptorsExcept(final int hub) {
     final List<Integer> ids = new ArrayList<>();
-    for (final SimulatedNode node : cluster.nodes()) {
+    for (final SimulatedNode node : cluster.members()) {
       if (node.id() != hub
           && isHealthy(node.id())
           && configuration.member(node.id()).isAcceptor()) {
@@ -158,7 +158,9 @@ final class PartialPartition {
   }
 
   private boolean isLinked(final int from, final int to) {
-    return links[configuration.indexOf(from)][configuration.indexOf(to)];
+    return configuration.indexOf(from) >= 0
+        && configuration.indexOf(to) >= 0
+        && links[configuration.indexOf(from)][configuration.indexOf(to)];
   }
 
   private static long elections(final List<SimulatedNode> nodes) {

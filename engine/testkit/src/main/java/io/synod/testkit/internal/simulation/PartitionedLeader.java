@@ -25,7 +25,7 @@ final class PartitionedLeader {
   private static final long ARRIVAL_NS = SimulationPlan.MILLISECOND / 2;
 
   private final SimulationPlan plan;
-  private final Configuration configuration;
+
   private final SimulatedCluster cluster;
   private final SimulatedClients clients;
   private final SeededRandom random;
@@ -39,7 +39,7 @@ final class PartitionedLeader {
       final SimulatedClients clients,
       final SeededRandom random) {
     this.plan = plan;
-    configuration = plan.configuration();
+
     this.cluster = cluster;
     this.clients = clients;
     this.random = random;
@@ -136,11 +136,12 @@ final class PartitionedLeader {
    * that can lead.
    */
   private boolean drawSides() {
+    final Configuration configuration = cluster.configuration();
     side.clear();
     side.add(old.id());
     final Quorums quorums = configuration.quorums();
     int spare = quorums.acceptors() - Math.max(quorums.phase1(), quorums.phase2());
-    spare -= configuration.member(old.id()).isAcceptor() ? 1 : 0;
+    spare -= cluster.member(old.id()).isAcceptor() ? 1 : 0;
     for (final Member member : configuration.members()) {
       final int needed = member.isAcceptor() ? 1 : 0;
       if (!side.contains(member.id()) && spare >= needed && random.nextInt(3) == 0) {
@@ -151,7 +152,7 @@ final class PartitionedLeader {
     final List<SimulatedNode> candidates =
         cluster.nodes().stream()
             .filter(node -> node.runs() && !side.contains(node.id()))
-            .filter(node -> SimulationPlan.serves(configuration.member(node.id())))
+            .filter(node -> SimulationPlan.serves(cluster.member(node.id())))
             .toList();
     next = candidates.isEmpty() ? null : candidates.get(random.nextInt(candidates.size()));
     return spare >= 0 && next != null;

@@ -50,6 +50,9 @@ final class PeerEndpoint extends MessageOutput
     void afterReceive(int from, Message message);
   }
 
+  /** The numbers of a sender start again if a change gives it another disk id. */
+  private record Source(int node, long diskId, PeerStream stream) {}
+
   static final long CLUSTER_ID = 1;
   private static final int MAX_VALUE_BYTES = 1 << 20;
   private static final int SIGNATURE_NUMBER_OFFSET = 16;
@@ -63,8 +66,8 @@ final class PeerEndpoint extends MessageOutput
   private final Queue<SimulatedNetwork.Envelope> inbox = new ArrayDeque<>();
   private final UnsafeBuffer arrived = new UnsafeBuffer(0, 0);
 
-  /** The highest signature number that has arrived, by sender and stream. */
-  private final Map<Integer, Long> newestNumbers = new HashMap<>();
+  /** The highest signature number that has arrived from each source. */
+  private final Map<Source, Long> newestNumbers = new HashMap<>();
 
   private final long[] dropped = new long[DropReason.COUNT];
   private Observer[] observers = {};
@@ -294,7 +297,12 @@ final class PeerEndpoint extends MessageOutput
       return false;
     }
     final long number = arrived.getLong(SIGNATURE_NUMBER_OFFSET, ByteOrder.LITTLE_ENDIAN);
-    final int key = envelope.from() << Byte.SIZE | envelope.stream().id();
+    final List<Member> peers = node.replica().latestConfiguration().peers();
+    final Source key =
+        new Source(
+            envelope.from(),
+            peers.get(Configuration.indexOf(peers, envelope.from())).diskId(),
+            envelope.stream());
     if (number <= newestNumbers.getOrDefault(key, Long.MIN_VALUE)) {
       return true;
     }

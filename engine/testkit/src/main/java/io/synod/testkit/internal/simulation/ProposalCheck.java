@@ -75,6 +75,7 @@ final class ProposalCheck {
       }
     }
     if (accept.value().length == 0 && isVoidChange(earlier, promised, cast, accept)) {
+      cluster.history().note(ChangeFeature.CHANGE_VOIDED, true);
       return true;
     }
     final Chosen decided = chosen.get(accept.instance());

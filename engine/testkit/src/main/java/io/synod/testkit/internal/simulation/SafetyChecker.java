@@ -96,7 +96,7 @@ final class SafetyChecker {
     this.plan = plan;
     this.cluster = cluster;
     history = cluster.history();
-    changes = new ConfigurationCheck(history);
+    changes = new ConfigurationCheck(history, plan.preferredLeader());
     answers = new ResponseLedger(history);
     promises = new PromiseCheck(votes, chosen);
     proposals = new ProposalCheck(cluster, promisers, votes, proposed, recorded, chosen);
@@ -563,6 +563,9 @@ final class SafetyChecker {
       final ServiceState state,
       final byte[] snapshot) {
     snapshots.onRestored(node.id(), instance, state, snapshot);
+    history.note(ChangeFeature.SNAPSHOT_BEFORE_CHANGE, history.isChange(instance + 1));
+    history.note(ChangeFeature.SNAPSHOT_AT_CHANGE, history.isChange(instance));
+    history.note(ChangeFeature.SNAPSHOT_AFTER_CHANGE, history.isChange(instance - 1));
     final Seen mine = seen.get(node.id());
     require(
         mine.appliedIncarnation != node.incarnation() || instance > mine.applied,

@@ -17,6 +17,11 @@ final class ServiceState {
     this.applier = applier;
   }
 
+  /** Only the hashes of state machines with the same newest version are comparable. */
+  int hashVersion() {
+    return machine.maxVersion();
+  }
+
   long hash() {
     return applier.stateHash();
   }

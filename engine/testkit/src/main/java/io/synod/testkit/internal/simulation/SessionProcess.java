@@ -5,6 +5,7 @@ import io.synod.client.PushListener;
 import io.synod.client.ReplyListener;
 import io.synod.client.SessionEndedException;
 import io.synod.client.internal.core.SessionToken;
+import io.synod.paxos.internal.Member;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -51,6 +52,7 @@ final class SessionProcess extends ClientProcess implements ReplyListener, PushL
   private long expectedOutcome;
   private long pushedThrough;
   private int node;
+  private List<Integer> learnedServers = List.of();
   private boolean hasSuccessor;
 
   /** The last command that had been applied when a successor was admitted. */
@@ -71,6 +73,11 @@ final class SessionProcess extends ClientProcess implements ReplyListener, PushL
   /** Returns the node that admitted this process last, or 0. */
   int node() {
     return node;
+  }
+
+  /** Returns the servers of the configuration in which this process was admitted last. */
+  List<Integer> learnedServers() {
+    return learnedServers;
   }
 
   /** Notes that another process is about to resume the session. */
@@ -126,6 +133,11 @@ final class SessionProcess extends ClientProcess implements ReplyListener, PushL
   @Override
   public void onConnected(final int leaderId, final long ballot) {
     node = leaderId;
+    learnedServers =
+        environment.cluster().history().ofBallot(ballot).members().stream()
+            .filter(SimulationPlan::serves)
+            .map(Member::id)
+            .toList();
     if (core().connectionCount() > 1) {
       return;
     }

@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 import org.agrona.BitUtil;
 
 /**
@@ -41,6 +43,10 @@ final class SimulatedClient {
 
   private int highestGeneration;
   private long highestStartNs;
+
+  /** The nodes whose endpoints the process was started with. */
+  private List<Integer> seeds;
+
   private long quietUntilNs;
   private int budget;
   private boolean keepsSession;
@@ -82,6 +88,23 @@ final class SimulatedClient {
             process.hasPendingQueries(),
             process.node(),
             process.core().connectionProblem());
+  }
+
+  void supply(final int commands) {
+    budget += commands;
+  }
+
+  /**
+   * Restarts the process if none of its seeds and none of the servers that it was told of is left.
+   */
+  void rescue(final IntPredicate isLiveMember) {
+    if (process != null
+        && !process.isStopped()
+        && !process.core().isConnected()
+        && Stream.concat(seeds.stream(), process.learnedServers().stream())
+            .noneMatch(isLiveMember::test)) {
+      restart(0, true);
+    }
   }
 
   void extend(final int commands) {
@@ -273,6 +296,7 @@ final class SimulatedClient {
         new ArrayList<>(environment.nodes(member -> knowsAll || SimulationPlan.serves(member)));
     final int first = firstNode == 0 ? random.nextInt(nodes.size()) : nodes.indexOf(firstNode);
     Collections.rotate(nodes, -first);
+    seeds = nodes;
     final String host = random.nextInt(8) == 0 ? "localhost" : NodeContexts.HOST;
     return nodes.stream().map(node -> host + ":" + environment.contexts().port(node)).toList();
   }

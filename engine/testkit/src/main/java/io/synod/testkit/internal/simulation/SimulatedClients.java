@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 
 /** Creates the clients and readers of a simulated cluster, and schedules their duty cycles. */
 final class SimulatedClients implements SimulatedCluster.EventSource {
@@ -124,6 +125,19 @@ final class SimulatedClients implements SimulatedCluster.EventSource {
   /** Returns true if any client believes that it is connected to a node. */
   boolean isConnected(final int node) {
     return clients.stream().anyMatch(client -> client.isConnectedTo(node));
+  }
+
+  /** Gives every client more commands to send while the faults last. */
+  void supply(final int commands) {
+    clients.forEach(client -> client.supply(commands));
+    if (readers != null) {
+      readers.supply(commands);
+    }
+  }
+
+  /** Gives the current endpoints to each client that cannot have heard of any live member. */
+  void rescue(final IntPredicate isLiveMember) {
+    clients.forEach(client -> client.rescue(isLiveMember));
   }
 
   /** Gives every client more commands to send. From now on, no client sleeps or crashes. */

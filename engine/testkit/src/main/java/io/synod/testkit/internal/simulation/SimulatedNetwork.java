@@ -231,6 +231,10 @@ public final class SimulatedNetwork {
     return this;
   }
 
+  Filter filter() {
+    return filter;
+  }
+
   /** Selects sends that are back-pressured in addition to the random ones. */
   SimulatedNetwork refuses(final BiPredicate<Integer, Message> refused) {
     this.refused = refused;

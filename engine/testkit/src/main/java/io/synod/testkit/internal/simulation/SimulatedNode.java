@@ -56,6 +56,8 @@ public final class SimulatedNode {
   private long diskId;
   private long starts;
   private int sealedNumber = 1;
+  private int release = 1;
+  private int newestRelease = 1;
 
   SimulatedNode(
       final int id,
@@ -132,6 +134,22 @@ public final class SimulatedNode {
     sealedNumber = configuration.number();
   }
 
+  /** Returns the newest application version that the node's installed code supports. */
+  int release() {
+    return release;
+  }
+
+  /** Installs other code, which runs from the next start. */
+  void release(final int value) {
+    release = value;
+    newestRelease = Math.max(newestRelease, value);
+  }
+
+  /** Returns the newest release that has ever been installed. */
+  int newestRelease() {
+    return newestRelease;
+  }
+
   /** Returns the address at which the node listens. */
   String address() {
     return address;
@@ -157,6 +175,8 @@ public final class SimulatedNode {
   void succeed(final SimulatedNode wiped) {
     starts = wiped.starts + wiped.incarnation();
     address = wiped.address;
+    release = wiped.release;
+    newestRelease = wiped.newestRelease;
   }
 
   /** Returns another node's settings with this node's id. */

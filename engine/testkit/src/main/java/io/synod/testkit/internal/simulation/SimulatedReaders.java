@@ -25,7 +25,7 @@ final class SimulatedReaders {
   private final SimulatedCluster cluster;
   private final SimulationPlan plan;
   private final SeededRandom random;
-  private final List<Integer> nodes;
+
   private final List<Reader> readers = new ArrayList<>();
 
   SimulatedReaders(final ClientEnvironment environment, final ClientNetwork.Scheduler scheduler) {
@@ -34,7 +34,7 @@ final class SimulatedReaders {
     cluster = environment.cluster();
     plan = environment.plan();
     random = environment.random();
-    nodes = environment.nodes(Member::isLearner);
+
     for (int i = 1 + random.nextInt(MAX_READERS); i > 0; i--) {
       final Reader reader = new Reader(plan.clients() + i);
       readers.add(reader);
@@ -45,6 +45,11 @@ final class SimulatedReaders {
   /** Gives every reader more queries to send. */
   void extend(final int queries) {
     readers.forEach(reader -> reader.budget = SimulationPlan.afterFaults(reader.budget) + queries);
+  }
+
+  /** Gives every reader more queries to send while the faults last. */
+  void supply(final int queries) {
+    readers.forEach(reader -> reader.budget += queries);
   }
 
   /** Makes all readers query one node, even if they are waiting for other results. */
@@ -72,6 +77,7 @@ final class SimulatedReaders {
 
   /** Chooses a node that believes it leads as often as any node. There may be several. */
   private int drawNode() {
+    final List<Integer> nodes = environment.nodes(Member::isLearner);
     if (random.nextBoolean()) {
       final List<Integer> leaders =
           nodes.stream()

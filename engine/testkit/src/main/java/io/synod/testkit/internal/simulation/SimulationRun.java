@@ -22,6 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -117,7 +118,7 @@ public final class SimulationRun {
       final UnaryOperator<CommandSource> commands) {
     this(
         plan,
-        () -> workloadMachine(plan),
+        () -> workloadMachine(plan, UnaryOperator.identity()),
         commands.apply(workloadOf(plan).commands(plan.clients(), plan.valuePadding())),
         plan.workload().queries(),
         machine -> null,
@@ -150,8 +151,12 @@ public final class SimulationRun {
             new GroupProcess(
                 node,
                 plan,
-                clients.contexts().of(node.id()),
-                new SimulatedMachine(node.id(), machines, invariant, checker.executions()),
+                clients.contexts().of(node),
+                new SimulatedMachine(
+                    node.id(),
+                    machinesOf(node.release(), machines),
+                    invariant,
+                    checker.executions()),
                 checker,
                 clients.network(),
                 endedMetrics,
@@ -172,6 +177,11 @@ public final class SimulationRun {
    */
   public Map<String, Long> metrics() {
     return endedMetrics;
+  }
+
+  /** Returns the number of configuration changes that have been chosen so far. */
+  public int changes() {
+    return cluster.configuration().number() - 1;
   }
 
   SimulatedClients clients() {
@@ -242,6 +252,7 @@ public final class SimulationRun {
         // A truncated run is checked as far as it got.
       }
       faults.admin().checkAnswers();
+      faults.operator().requests().checkAnswers();
       checkHistory();
       cluster.nodes().stream()
           .filter(SimulatedNode::isUp)
@@ -275,9 +286,18 @@ public final class SimulationRun {
     cluster.stop();
   }
 
-  private static StateMachine workloadMachine(final SimulationPlan plan) {
+  private Supplier<? extends StateMachine> machinesOf(
+      final int release, final Supplier<? extends StateMachine> machines) {
+    return plan.has(Fault.UPGRADE) && !plan.hasCustomWorkload()
+        ? () -> workloadMachine(plan, machine -> new VersionedMachine(machine, release))
+        : machines;
+  }
+
+  private static StateMachine workloadMachine(
+      final SimulationPlan plan, final UnaryOperator<StateMachine> versions) {
     final StateMachine workload = plan.workload().machine();
-    final StateMachine machine = plan.isEventful() ? new EventfulMachine(workload) : workload;
+    final StateMachine machine =
+        versions.apply(plan.isEventful() ? new EventfulMachine(workload) : workload);
     return plan.checksDeterminism()
         ? new DeterminismChecker(machine, DETERMINISM_CHECK_INTERVAL)
         : machine;
@@ -312,10 +332,13 @@ public final class SimulationRun {
     dead.addAll(away.isEmpty() ? drawDead() : away);
     faults.stop(dead);
     clients.extend(LAST_COMMANDS);
+    if (plan.has(Fault.RECONFIGURATION)) {
+      awaitLastChange();
+    }
     await(() -> clients.areDone() && isCaughtUp(), "the faults stopped");
     await(() -> faults.admin().areAnswered(dead), "an operator's request");
     final int preferred = plan.preferredLeader();
-    if (preferred != 0 && !dead.contains(preferred)) {
+    if (preferred != 0 && !dead.contains(preferred) && cluster.member(preferred).isServer()) {
       // The remaining checks would take the transfer to this node for a disruption.
       await(() -> cluster.leader() == cluster.node(preferred), "the preferred leader caught up");
       return;
@@ -329,6 +352,26 @@ public final class SimulationRun {
     await(this::isCaughtUp, "the partial partition ended");
     new WrongClock(plan, cluster, checker.executions(), dead, this::commit).attempt();
     DivergedNode.attempt(plan, cluster, clients, dead);
+  }
+
+  /** Waits for the final configuration. The later checks then treat wiped voters as dead. */
+  private void awaitLastChange() {
+    final Operator operator = faults.operator();
+    await(
+        () ->
+            isCaughtUp()
+                && cluster.leader().replica().isSettled()
+                && operator.supervisor().hasConverged()
+                && operator.requests().areAnswered(dead),
+        "the faults and changes stopped");
+    for (final SimulatedNode node : cluster.nodes()) {
+      if (!node.isInService() || (node.isUp() && node.replica().hasForeignDisk())) {
+        dead.add(node.id());
+        if (node.isUp()) {
+          cluster.crash(node.id());
+        }
+      }
+    }
   }
 
   private void commit(final int commands, final String event) {
@@ -368,14 +411,18 @@ public final class SimulationRun {
   }
 
   private Set<Integer> drawDead() {
-    final Set<Integer> drawn = new HashSet<>(faults.lost());
-    final int spare = faults.spare();
-    if (random.nextBoolean()) {
+    final Set<Integer> drawn = new HashSet<>(faults.budget().lost());
+    final int spare = faults.budget().spare();
+    if (random.nextBoolean() && (spare > 0 || !plan.has(Fault.RECONFIGURATION))) {
       final int needed = drawServer(drawn);
       for (int i = 0; i < spare; i++) {
-        final int id = SimulationPlan.draw(plan.configuration(), Member::isAcceptor, random);
-        if (id != needed && id != plan.fragile()) {
-          drawn.add(id);
+        final int id = SimulationPlan.draw(cluster.configuration(), Member::isAcceptor, random);
+        if (id != needed
+            && id != plan.fragile()
+            && drawn.add(id)
+            && plan.has(Fault.RECONFIGURATION)
+            && !faults.budget().hasServerBeside(drawn)) {
+          drawn.remove(id);
         }
       }
     }
@@ -384,11 +431,11 @@ public final class SimulationRun {
 
   private int drawServer(final Set<Integer> excluded) {
     return SimulationPlan.draw(
-        plan.configuration(),
+        cluster.configuration(),
         member ->
             SimulationPlan.serves(member)
                 && !excluded.contains(member.id())
-                && !faults.isRecoveringVotes(member.id()),
+                && !faults.budget().isRecoveringVotes(member.id()),
         random);
   }
 
@@ -428,14 +475,15 @@ public final class SimulationRun {
       }
       isInconclusive = result.verdict() == SearchResult.Verdict.UNDECIDED;
     }
-    final Map<Long, Long> hashes = new HashMap<>();
+    final Map<List<Long>, Long> hashes = new HashMap<>();
     for (final SimulatedNode node : cluster.nodes()) {
       if (node.isUp()
           && !dead.contains(node.id())
-          && plan.configuration().member(node.id()).isLearner()
+          && node.self().isLearner()
           && !GroupProcess.of(node).group().isSnapshotInProgress()) {
         final long mine = GroupProcess.of(node).group().applier().stateHash();
-        final Long other = hashes.putIfAbsent(node.appliedThrough(), mine);
+        final long hashVersion = GroupProcess.of(node).group().applier().supportedVersions().max();
+        final Long other = hashes.putIfAbsent(List.of(node.appliedThrough(), hashVersion), mine);
         if (other != null && other != mine) {
           throw new SimulationFailure(
               "state hashes differ at the end: node="
@@ -453,6 +501,13 @@ public final class SimulationRun {
       text.append("\n  node ").append(node.id());
       if (node.isUp()) {
         text.append(node.replica().isRecoveringVotes() ? " recovering" : "")
+            .append(dead.contains(node.id()) ? " unreachable" : "")
+            .append(" ")
+            .append(new TreeSet<>(cluster.member(node.id()).roles()))
+            .append(" configuration=")
+            .append(node.replica().configuration().number())
+            .append(" of ")
+            .append(node.replica().latestConfiguration().number())
             .append(" leads=")
             .append(node.replica().isLeader())
             .append(" ballot=")
@@ -464,7 +519,7 @@ public final class SimulationRun {
             .append(" tail=")
             .append(node.replica().tail());
       } else {
-        text.append(" is down");
+        text.append(node.isInService() ? " is down" : " is not in service");
       }
     }
     return text.toString();

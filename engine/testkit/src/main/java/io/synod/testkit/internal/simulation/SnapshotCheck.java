@@ -12,13 +12,20 @@ import java.util.Map;
 final class SnapshotCheck {
   private final Map<Long, Saved> saved = new HashMap<>();
   private final Map<Long, byte[]> files = new HashMap<>();
+  private final Map<Hashed, Long> hashes = new HashMap<>();
+
+  /** A file's header holds a state hash, so the files of different releases differ. */
+  private boolean hasMixedReleases;
 
   /** Called after a node has saved its state. */
-  void onSaved(final int node, final long instance, final long stateHash, final byte[] snapshot) {
-    final Saved first = saved.putIfAbsent(instance, new Saved(node, stateHash, snapshot));
+  void onSaved(
+      final int node, final long instance, final ServiceState state, final byte[] snapshot) {
+    hasMixedReleases |= state.hashVersion() > 1;
+    final Long hash = hashes.putIfAbsent(new Hashed(instance, state.hashVersion()), state.hash());
+    final Saved first = saved.putIfAbsent(instance, new Saved(node, snapshot));
     if (first != null) {
       final String where = ": nodes=" + first.node + "," + node + " instance=" + instance;
-      require(first.stateHash == stateHash, "state hashes differ" + where);
+      require(hash == null || hash == state.hash(), "state hashes differ" + where);
       require(Arrays.equals(first.snapshot, snapshot), "snapshots differ" + where);
     }
   }
@@ -34,7 +41,7 @@ final class SnapshotCheck {
         "a snapshot file holds a state that no node saved: node=" + node + " instance=" + instance);
     final byte[] first = files.putIfAbsent(instance, file);
     require(
-        first == null || Arrays.equals(first, file),
+        first == null || hasMixedReleases || Arrays.equals(first, file),
         "files of one snapshot differ: node=" + node + " instance=" + instance);
   }
 
@@ -51,7 +58,8 @@ final class SnapshotCheck {
   /** Checks that a loaded state has the hash of the state that was saved. */
   void onReloaded(final int node, final long instance, final ServiceState state) {
     final Saved taken = saved.get(instance);
-    if (taken.stateHash != state.hash()) {
+    final Long hash = hashes.putIfAbsent(new Hashed(instance, state.hashVersion()), state.hash());
+    if (hash != null && hash != state.hash()) {
       throw new SimulationFailure(
           "loading a snapshot gives a different state: node="
               + node
@@ -68,5 +76,7 @@ final class SnapshotCheck {
     }
   }
 
-  private record Saved(int node, long stateHash, byte[] snapshot) {}
+  private record Saved(int node, byte[] snapshot) {}
+
+  private record Hashed(long instance, int hashVersion) {}
 }

@@ -30,7 +30,7 @@ final class StableLeaderCheck {
       final FaultInjector faults,
       final Set<Integer> dead) {
     this.plan = plan;
-    configuration = plan.configuration();
+    configuration = cluster.configuration();
     this.cluster = cluster;
     this.faults = faults;
     this.dead = dead;
@@ -51,7 +51,7 @@ final class StableLeaderCheck {
   /** Partitions a node until its election timeout has expired, and then lets it rejoin. */
   void isolate(final SeededRandom random) {
     final List<SimulatedNode> dispensable =
-        cluster.nodes().stream().filter(this::isDispensable).toList();
+        cluster.members().stream().filter(this::isDispensable).toList();
     if (dispensable.isEmpty()) {
       return;
     }

@@ -46,7 +46,7 @@ final class WrongClock {
   }
 
   void attempt() {
-    if (random.nextInt(RUNS) != 0 || plan.configuration().quorums().acceptors() == 1) {
+    if (random.nextInt(RUNS) != 0 || cluster.configuration().quorums().acceptors() == 1) {
       return;
     }
     setClocks(COMMON_OFFSET_NS);
@@ -54,7 +54,7 @@ final class WrongClock {
     commitOnTime("all clocks stepped ahead");
 
     final List<SimulatedNode> live =
-        cluster.nodes().stream().filter(node -> !dead.contains(node.id())).toList();
+        cluster.members().stream().filter(node -> !dead.contains(node.id())).toList();
     final SimulatedNode wrong =
         cluster.leader() != null && random.nextInt(3) > 0
             ? cluster.leader()
@@ -104,6 +104,6 @@ final class WrongClock {
 
   private void setClocks(final long offsetNs) {
     correct.jump(cluster.nowNs(), 0, offsetNs);
-    cluster.nodes().forEach(node -> node.clock().jump(cluster.nowNs(), 0, offsetNs));
+    cluster.members().forEach(node -> node.clock().jump(cluster.nowNs(), 0, offsetNs));
   }
 }
