@@ -127,7 +127,7 @@ final class Draft {
     return this;
   }
 
-  /** Lets a member that neither votes nor leads fetch the log from one that the leader feeds. */
+  /** Lets a member that neither votes nor leads fetch the log from another one. */
   Draft upstream(final int id, final int upstream) {
     final Member member = members.get(id);
     final Member source = members.get(upstream);
@@ -137,8 +137,7 @@ final class Draft {
         && !member.isAcceptor()
         && !member.isProposer()
         && member.upstream() != upstream
-        && source.upstream() == Member.NO_UPSTREAM
-        && edited.add(id)) {
+        && !isFedBy(source, id) && edited.add(id)) {
       put(member.withUpstream(upstream));
       edits.add(new Edit.Upstream(id, upstream));
     }
@@ -190,6 +189,10 @@ final class Draft {
     final List<Edit> all = new ArrayList<>(edits);
     all.add(new Edit.QuorumSizes(quorums.phase1(), quorums.phase2()));
     return new ChangeRequest(id, base.number(), 0, all);
+  }
+
+  private boolean isFedBy(final Member member, final int id) {
+    return member.upstream() == id || (member.upstream() != Member.NO_UPSTREAM && isFedBy(members.get(member.upstream()), id));
   }
 
   private void put(final Member member) {

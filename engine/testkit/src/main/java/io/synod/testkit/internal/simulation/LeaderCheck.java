@@ -217,7 +217,7 @@ final class LeaderCheck implements PeerEndpoint.Observer {
     configuration = cluster.history().ofBallot(ballot);
     observers =
         configuration.members().stream()
-            .filter(member -> member.isLearner() && !member.isAcceptor() && member.id() != nodeId)
+            .filter(member -> member.id() != nodeId && member.upstream() == Member.NO_UPSTREAM).filter(member -> (member.isLearner() && !member.isAcceptor()) || feeds(member))
             .map(Member::id)
             .toList();
     final int ownVote = node.memberOf(configuration).isAcceptor() ? 1 : 0;
@@ -225,6 +225,10 @@ final class LeaderCheck implements PeerEndpoint.Observer {
         configuration.quorums().acceptors() - configuration.quorums().phase1() + 1 - ownVote;
     final LeaseTerms lease = configuration.terms().lease();
     leaseNs = lease.durationNs() * (100 - lease.driftPercent()) / (100 + lease.driftPercent());
+  }
+
+  private boolean feeds(final Member member) {
+    return configuration.members().stream().anyMatch(other -> other.upstream() == member.id());
   }
 
   private boolean isSealedAnywhere() {
