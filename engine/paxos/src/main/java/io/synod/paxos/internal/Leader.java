@@ -407,8 +407,8 @@ final class Leader {
     work += sendUnsent();
     work += findChosen(nowNs);
     lease.doWork(progress);
-// A heartbeat after the Resign would make the followers grant a lease again.
-return hasResigned() ? work : work + heartbeat(nowNs);
+    // A heartbeat after the Resign would make the followers grant a lease again.
+    return hasResigned() ? work : work + heartbeat(nowNs);
   }
 
   /**

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongPredicate;
+import java.util.function.LongFunction;
 
 /**
  * Runs a simulation campaign and reports its progress: on a terminal as one line that is updated in
@@ -27,7 +27,7 @@ final class CampaignRun {
   private final Campaign campaign;
   private final long first;
   private final String options;
-  private final LongPredicate hasJournals;
+  private final LongFunction<String> commands;
   private final Duration duration;
   private final int columns = Terminal.columns();
   private final long startNs = System.nanoTime();
@@ -40,7 +40,7 @@ final class CampaignRun {
    * @param first the campaign's first seed.
    * @param options the user's options without {@code --first}, for the command that continues the
    *     campaign.
-   * @param hasJournals tells whether a seed runs with the real journal.
+   * @param commands returns the command that repeats the run of a seed.
    * @param duration the time after which no further seed starts, or null for no limit.
    */
   CampaignRun(
@@ -48,10 +48,10 @@ final class CampaignRun {
       final Campaign campaign,
       final long first,
       final String options,
-      final LongPredicate hasJournals,
+      final LongFunction<String> commands,
       final Duration duration) {
     this.out = out;
-    this.hasJournals = hasJournals;
+    this.commands = commands;
     this.campaign = campaign;
     this.first = first;
     this.options = options;
@@ -82,6 +82,7 @@ final class CampaignRun {
 
   private void sumUp(final boolean isStopped) {
     say(statistics());
+    say(String.format(Locale.ROOT, "%,d configuration changes were chosen", campaign.changes()));
     say(String.format(Locale.ROOT, "trace hash of all runs %016x", campaign.fingerprint()));
     if (campaign.undecided() > 0) {
       say(
@@ -142,10 +143,7 @@ final class CampaignRun {
 
   /** Describes a failure with the command that reproduces it. */
   private String text(final Campaign.Failure failure) {
-    final long seed = failure.seed();
-    return "./ops/synod simulate --seed "
-        + seed
-        + (hasJournals.test(seed) ? " --journal" : "")
+    return commands.apply(failure.seed())
         + ": "
         + failure.violation().lines().findFirst().orElse("");
   }

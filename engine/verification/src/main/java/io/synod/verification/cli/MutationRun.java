@@ -15,7 +15,8 @@ import java.util.regex.Pattern;
 /** Runs the mutation tests with Maven. */
 final class MutationRun {
   private static final String PROJECT = "synod.project";
-  private static final List<String> TABLES = List.of("mutants.txt", "journal-mutants.txt");
+  private static final List<String> TABLES =
+      List.of("mutants.txt", "journal-mutants.txt", "reconfiguration-mutants.txt");
   private static final List<String> COMMAND =
       List.of(
           "mvn",
@@ -26,7 +27,7 @@ final class MutationRun {
           "-am",
           "test",
           "-Dspotless.check.skip=true",
-          "-Dtest=MutantsTest,JournalMutantsTest",
+          "-Dtest=MutantsTest,JournalMutantsTest,ReconfigurationMutantsTest",
           "-Dsurefire.failIfNoSpecifiedTests=false");
 
   /** Selects the lines of Maven's output to show, omitting its generic advice. */

@@ -13,6 +13,7 @@ import io.synod.testkit.internal.simulation.SimulationPlan;
 import io.synod.testkit.internal.simulation.SimulationRun;
 import io.synod.verification.disk.JournalRun;
 import io.synod.verification.scenario.Campaign;
+import io.synod.verification.workload.ReconfigurationRun;
 import io.synod.verification.workload.StandardWorkload;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -46,6 +47,7 @@ import picocli.CommandLine.Spec;
       "  ./ops/synod simulate --seed 42 --shrink",
       "  ./ops/synod simulate --model-check",
       "  ./ops/synod simulate --journal --seeds 100",
+      "  ./ops/synod simulate --reconfigure --seeds 100",
       "  ./ops/synod simulate --mutants"
     })
 public final class SimulateCommand implements Callable<Integer> {
@@ -79,6 +81,13 @@ public final class SimulateCommand implements Callable<Integer> {
           "Give every node the real journal, on files that lose unsynced pages in a crash."
               + " Otherwise only every 64th seed of --seeds and --duration uses it.")
   private boolean journal;
+
+  @Option(
+      names = "--reconfigure",
+      description =
+          "Change the members, quorums, addresses, leases and application versions during every"
+              + " run. Otherwise only every third seed of --seeds and --duration does.")
+  private boolean reconfigure;
 
   @Option(
       names = "--shrink",
@@ -163,6 +172,8 @@ public final class SimulateCommand implements Callable<Integer> {
         spec, shrink == null || hasSeeds, "--shrink is for --seed, --seeds and --duration");
     Arguments.check(spec, changes == null || extent.seed != null, "--with is for --seed");
     Arguments.check(spec, !journal || hasSeeds, "--journal is for --seed, --seeds and --duration");
+    Arguments.check(
+        spec, !reconfigure || hasSeeds, "--reconfigure is for --seed, --seeds and --duration");
     Arguments.checkRange(spec, "--threads", threads == null ? 1 : threads, 1, MAX_THREADS);
     Arguments.checkPositive(spec, "--seeds", extent.seeds);
     Arguments.check(
@@ -190,12 +201,13 @@ public final class SimulateCommand implements Callable<Integer> {
       final SimulationResult result = run.run();
       say(
           "%sno violations found: %,d events in %.3f simulated s, %,d instances chosen, %,d"
-              + " commands answered, trace hash %016x%s",
+              + " commands answered%s, trace hash %016x%s",
           Termination.isInProgress() ? "stopped early; " : "",
           result.events(),
           result.simulatedNs() / NS_PER_SECOND,
           result.chosen(),
           result.replies(),
+          reconfigure ? ", " + run.changes() + " configuration changes" : "",
           result.fingerprint(),
           result.isInconclusive()
               ? "; the linearizability search was inconclusive, but the history passed the"
@@ -232,7 +244,13 @@ public final class SimulateCommand implements Callable<Integer> {
   }
 
   private SimulationPlan plan(final long seed) {
-    return hasJournals(seed) ? JournalRun.draw(seed) : StandardWorkload.plan(seed);
+    final SimulationPlan plan =
+        hasJournals(seed) ? JournalRun.draw(seed) : StandardWorkload.plan(seed);
+    return reconfigures(seed) ? plan.withReconfiguration() : plan;
+  }
+
+  private boolean reconfigures(final long seed) {
+    return reconfigure || (extent.seed == null && ReconfigurationRun.isInCampaign(seed));
   }
 
   private int runMany() throws Exception {
@@ -241,7 +259,7 @@ public final class SimulateCommand implements Callable<Integer> {
     final int cores = Runtime.getRuntime().availableProcessors();
     final Campaign campaign = new Campaign(seed -> run(plan(seed), hasJournals(seed)), from, seeds);
     final CampaignRun run =
-        new CampaignRun(out, campaign, from, options(), this::hasJournals, extent.duration);
+        new CampaignRun(out, campaign, from, options(), seed -> command(seed, ""), extent.duration);
     Termination.guard(() -> run.run(threads == null ? cores : threads));
     if (campaign.failures().isEmpty()) {
       return 0;
@@ -293,9 +311,7 @@ public final class SimulateCommand implements Callable<Integer> {
     } catch (final SimulationFailure ex) {
       say("");
       say("%s", ex.getMessage());
-      say(
-          "to reproduce it: %s",
-          command(seed, hasJournals, PlanChanges.between(plan(seed), small)));
+      say("to reproduce it: %s", command(seed, PlanChanges.between(plan(seed), small)));
       say("");
       say("%s", trace.diagram(ex).render(SequenceDiagram.Format.TEXT));
     }
@@ -304,16 +320,17 @@ public final class SimulateCommand implements Callable<Integer> {
   private void report(final long seed, final SimulationFailure failure, final RunTrace trace) {
     say("violation: %s", failure.getMessage());
     if (shrink == null && changes == null) {
-      say("for a run that is small enough to read: %s --shrink", command(seed, journal, ""));
+      say("for a run that is small enough to read: %s --shrink", command(seed, ""));
     }
     say("");
     say("%s", trace.diagram(failure).render(SequenceDiagram.Format.TEXT));
   }
 
-  private static String command(final long seed, final boolean hasJournals, final String changes) {
+  private String command(final long seed, final String changes) {
     return "./ops/synod simulate --seed "
         + seed
-        + (hasJournals ? " --journal" : "")
+        + (hasJournals(seed) ? " --journal" : "")
+        + (reconfigures(seed) ? " --reconfigure" : "")
         + (changes.isEmpty() ? "" : " --with " + changes);
   }
 

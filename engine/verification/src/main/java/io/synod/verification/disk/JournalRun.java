@@ -26,6 +26,21 @@ public final class JournalRun {
 
   private final SimulationPlan plan;
 
+  /** The run of a seed in which the configuration changes. */
+  public static final class Reconfiguring {
+    private final long seed;
+
+    /** Selects the run of a seed. */
+    public Reconfiguring(final long seed) {
+      this.seed = seed;
+    }
+
+    /** Runs the simulation and its checkers, as {@link JournalRun#run} does. */
+    public SimulationResult run() {
+      return of(draw(seed).withReconfiguration()).run();
+    }
+  }
+
   /** Creates the run that a seed determines. */
   public JournalRun(final long seed) {
     plan = draw(seed);

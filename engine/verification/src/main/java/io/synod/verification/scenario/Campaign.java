@@ -37,6 +37,7 @@ public final class Campaign {
   private final AtomicLong simulatedNs = new AtomicLong();
   private final AtomicLong chosen = new AtomicLong();
   private final AtomicLong replies = new AtomicLong();
+  private final AtomicLong changes = new AtomicLong();
   private final AtomicLong undecided = new AtomicLong();
   private final AtomicLong fingerprint = new AtomicLong();
   private final List<Failure> failures = new CopyOnWriteArrayList<>();
@@ -97,6 +98,11 @@ public final class Campaign {
   /** Returns the number of instances chosen in all runs. */
   public long chosen() {
     return chosen.get();
+  }
+
+  /** Returns the number of configuration changes chosen in all runs. */
+  public long changes() {
+    return changes.get();
   }
 
   /** Returns the number of commands answered in all runs. */
@@ -162,7 +168,9 @@ public final class Campaign {
         return;
       }
       try {
-        final SimulationResult result = runs.apply(seed).run();
+        final SimulationRun run = runs.apply(seed);
+        final SimulationResult result = run.run();
+        changes.addAndGet(run.changes());
         events.addAndGet(result.events());
         simulatedNs.addAndGet(result.simulatedNs());
         chosen.addAndGet(result.chosen());

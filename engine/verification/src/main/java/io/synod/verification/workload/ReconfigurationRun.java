@@ -20,6 +20,11 @@ public final class ReconfigurationRun {
     return new SimulationRun(StandardWorkload.plan(seed).withReconfiguration());
   }
 
+  /** Prepares the run of a seed as a campaign does, with or without changes. */
+  public static SimulationRun inCampaign(final long seed) {
+    return isInCampaign(seed) ? of(seed) : InMemoryRun.of(seed);
+  }
+
   /** Returns true if a campaign runs a seed with changes of the configuration. */
   public static boolean isInCampaign(final long seed) {
     return seed % SHARE == 0;

@@ -15,7 +15,14 @@ class CampaignRunTest {
     final Campaign campaign = new Campaign(CampaignRunTest::run, 1, 4);
     final StringWriter out = new StringWriter();
 
-    new CampaignRun(new PrintWriter(out), campaign, 1, "--seeds 4", seed -> seed == 3, null).run(1);
+    new CampaignRun(
+            new PrintWriter(out),
+            campaign,
+            1,
+            "--seeds 4",
+            seed -> "./ops/synod simulate --seed " + seed + (seed == 3 ? " --journal" : ""),
+            null)
+        .run(1);
 
     final String text = out.toString();
     assertTrue(text.contains("2 of 4 seeds failed"), text);

@@ -18,6 +18,8 @@ class MutantCatalogueTest {
             MutantCatalogue.all(),
             JournalMutants.ALL,
             SnapshotFileMutants.ALL,
+            ReconfigurationMutants.IN_MEMORY,
+            ReconfigurationMutants.WITH_JOURNALS,
             CatchUpMutantsTest.ALL,
             List.of(DirectedMutantsTest.REJECTS_IGNORED, DirectedMutantsTest.TORN_TAIL_IGNORED))
         .flatMap(List::stream);

@@ -5,6 +5,7 @@ import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.Replica;
 import io.synod.paxos.internal.Role;
+import io.synod.paxos.internal.VoteRanges;
 import io.synod.testkit.SimulationFailure;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -124,6 +125,7 @@ final class ConfigurationCheck {
                   + next.instance()
                   + " "
                   + promise);
+      checkNoOldVotes(node, promise);
       checkRole(node, promise.ballot(), Role.ACCEPTOR, message);
     } else if (message instanceof Message.Accepted accepted) {
       checkRole(node, accepted.ballot(), Role.ACCEPTOR, message);
@@ -191,6 +193,22 @@ final class ConfigurationCheck {
         history.note(ChangeFeature.SLOT_REUSED, member.slot() < history.origin().members().size());
         history.note(ChangeFeature.WITNESS_PROMOTED, member.isAcceptor() && !member.isLearner());
       }
+    }
+  }
+
+  private void checkNoOldVotes(final SimulatedNode node, final Message.Promise promise) {
+    final Configuration configuration = history.ofBallot(promise.ballot());
+    final VoteRanges ranges = promise.ranges();
+    for (int i = 0; i < ranges.size(); i++) {
+      require(
+          ranges.state(i) != VoteRanges.VOTE
+              || ranges.last(i) <= configuration.instance()
+              || Ballot.configuration(ranges.ballot(i)) >= configuration.number(),
+          () ->
+              "a promise reports a vote that a change has voided: node="
+                  + node.id()
+                  + " "
+                  + promise);
     }
   }
 

@@ -137,7 +137,8 @@ final class Draft {
         && !member.isAcceptor()
         && !member.isProposer()
         && member.upstream() != upstream
-        && !isFedBy(source, id) && edited.add(id)) {
+        && !isFedBy(source, id)
+        && edited.add(id)) {
       put(member.withUpstream(upstream));
       edits.add(new Edit.Upstream(id, upstream));
     }
@@ -192,7 +193,8 @@ final class Draft {
   }
 
   private boolean isFedBy(final Member member, final int id) {
-    return member.upstream() == id || (member.upstream() != Member.NO_UPSTREAM && isFedBy(members.get(member.upstream()), id));
+    return member.upstream() == id
+        || (member.upstream() != Member.NO_UPSTREAM && isFedBy(members.get(member.upstream()), id));
   }
 
   private void put(final Member member) {

@@ -43,6 +43,7 @@ final class LeaderCheck implements PeerEndpoint.Observer {
   private long leaseNs;
 
   private boolean hasAdoptedChange;
+  private long resignedBallot;
   private long lastBroadcast;
   private final Set<Integer> uninformedObservers = new HashSet<>();
   private final List<Long> heartbeatTimesNs = new ArrayList<>();
@@ -90,6 +91,9 @@ final class LeaderCheck implements PeerEndpoint.Observer {
 
   @Override
   public void onSend(final int to, final Message message, final boolean isSent) {
+    if (message instanceof Message.Resign resign && isSent) {
+      resignedBallot = resign.ballot();
+    }
     if (message instanceof Message.Accept accept && to == PeerOutput.FOLLOWERS) {
       onAccept(accept, isSent);
     } else if (message instanceof Message.ReadIndex) {
@@ -122,6 +126,7 @@ final class LeaderCheck implements PeerEndpoint.Observer {
     }
     enterBallot();
     require(!hasAdoptedChange, "serves reads after re-proposing a change");
+    require(ballot != resignedBallot, "still leads after resigning");
     require(
         !replica.isReadByLease(nowNs) || !isSealedAnywhere(),
         "relies on a lease after its configuration has ended");
@@ -217,7 +222,8 @@ final class LeaderCheck implements PeerEndpoint.Observer {
     configuration = cluster.history().ofBallot(ballot);
     observers =
         configuration.members().stream()
-            .filter(member -> member.id() != nodeId && member.upstream() == Member.NO_UPSTREAM).filter(member -> (member.isLearner() && !member.isAcceptor()) || feeds(member))
+            .filter(member -> member.id() != nodeId && member.upstream() == Member.NO_UPSTREAM)
+            .filter(member -> (member.isLearner() && !member.isAcceptor()) || feeds(member))
             .map(Member::id)
             .toList();
     final int ownVote = node.memberOf(configuration).isAcceptor() ? 1 : 0;

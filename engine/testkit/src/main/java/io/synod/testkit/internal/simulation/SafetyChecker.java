@@ -175,6 +175,13 @@ final class SafetyChecker {
 
     @Override
     public void onVotesRecovered() {
+      require(
+          Ballot.configuration(seen.get(node.id()).durablePromise) < node.sealedNumber()
+              || node.sealedNumber() == 1
+              || voteRecovery.wasNamed(node),
+          () ->
+              "resumed voting without a leader, although it may have voted in this configuration: node="
+                  + node.id());
       final long lacking = voteRecovery.lacking(node);
       require(
           lacking == 0,

@@ -85,6 +85,12 @@ final class VoteRecoveryCheck {
     return 0;
   }
 
+  /** Returns true if a leader of the node's configuration has ever given it a goal. */
+  boolean wasNamed(final SimulatedNode node) {
+    return goals.containsKey(node)
+        && Ballot.configuration(goals.get(node).ballot) == node.sealedNumber();
+  }
+
   void onLearned(final SimulatedNode node, final long instance) {
     learned.computeIfAbsent(node, id -> new HashSet<>()).add(instance);
   }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.synod.codec.internal.frame.DropReason;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.verification.workload.InMemoryRun;
+import io.synod.verification.workload.ReconfigurationRun;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -38,6 +39,17 @@ class DefaultMixTest {
       missing.removeIf(key -> run.metrics().get(key) > 0);
     }
     assertEquals(Set.of(), missing, "these metrics stayed 0 in every run");
+  }
+
+  @Test
+  void shouldReachEverySituationOfAConfigurationChange() {
+    final Set<ChangeFeature> missing = EnumSet.allOf(ChangeFeature.class);
+    for (long seed = 1; seed <= MAX_SEEDS && !missing.isEmpty(); seed++) {
+      final SimulationRun run = ReconfigurationRun.of(seed);
+      run.run();
+      missing.removeAll(run.cluster().history().features());
+    }
+    assertEquals(Set.of(), missing, "no run reached these situations");
   }
 
   @Test

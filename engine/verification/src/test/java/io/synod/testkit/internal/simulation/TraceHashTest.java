@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import io.synod.verification.scenario.Campaign;
-import io.synod.verification.workload.InMemoryRun;
+import io.synod.verification.workload.ReconfigurationRun;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -19,7 +19,7 @@ class TraceHashTest {
 
   @Test
   void shouldGiveTheKeptTraceHashWhateverTheJdk() throws Exception {
-    final Campaign campaign = new Campaign(InMemoryRun::of, 1, SEEDS);
+    final Campaign campaign = new Campaign(ReconfigurationRun::inCampaign, 1, SEEDS);
     campaign.run(Runtime.getRuntime().availableProcessors(), () -> false);
     assertEquals(List.of(), campaign.failures());
     assertEquals(SEEDS, campaign.done());

@@ -1,0 +1,225 @@
+package io.synod.verification.mutation;
+
+import static io.synod.verification.mutation.Mutant.mutant;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Breaks the rules of configuration changes. Only runs that make changes can catch these mutants.
+ */
+final class ReconfigurationMutants {
+  private static final List<Mutant> PROTOCOL =
+      List.of(
+          mutant("value proposed after a change", "a change is the last value of its ballot")
+              .edit("Leader", "return !hasProposedChange() && open", "return open"),
+          mutant(
+                  "chosen change not sealed",
+                  "a node leaves a configuration as soon as it knows its end")
+              .edit("Log", "markChosen(through); sealIfChange(through);", "markChosen(through);"),
+          mutant(
+                  "values adopted after an adopted change",
+                  "an adopted change is the last value of its ballot")
+              .edit(
+                  "Leader",
+                  "return !hasProposedChange() && open",
+                  "return (isReproposing || !hasProposedChange()) && open")
+              .edit(
+                  "Leader",
+                  "reproposals.through() && !hasProposedChange()",
+                  "reproposals.through()"),
+          mutant("change voided by any later vote", "only a vote in a higher ballot voids a change")
+              .edit("ReproposalPlan", "ballots[i] > ballot", "ballots[i] != Ballot.NONE"),
+          mutant("change never voided", "a later vote in a higher ballot voids a change")
+              .edit("ReproposalPlan", "ballots[i] > ballot", "false"),
+          mutant(
+                  "adopting leader serves reads",
+                  "the next configuration may be far ahead of an adopted change")
+              .edit("Leader", "if (hasProposedChange()) {", "if (false) {"),
+          mutant(
+                  "rounds compared across configurations",
+                  "every ballot is above those of earlier configurations")
+              .edit(
+                  "Log",
+                  "records.removeOlder(Math.max(chosenThrough, configuration.instance()), sealedBallot);",
+                  "")
+              .edit(
+                  "Log",
+                  "records.ballot(held) >= ballot) { // Once",
+                  "Ballot.round(records.ballot(held)) >= Ballot.round(ballot)) { // Once"),
+          mutant("any change ends vote recovery", "only a seal that is the highest promise ends it")
+              .edit("VoteRecovery", "&& log.promised() == Ballot.floor(number)", ""),
+          mutant("old votes kept after a change", "a seal drops the votes above its change")
+              .edit(
+                  "Log",
+                  "records.removeOlder(Math.max(chosenThrough, configuration.instance()), sealedBallot);",
+                  ""),
+          mutant("disk id ignored", "only the disk that a change names may vote")
+              .edit("Replica", "&& log.isDiskOf(configuration.members().get(index))", "")
+              .caughtBy("took a role"),
+          mutant(
+                  "next configuration served early",
+                  "a node takes part only in the configuration of its seal")
+              .edit(
+                  "Replica",
+                  "return number == configuration().number();",
+                  "return number >= configuration().number();"),
+          mutant(
+                  "leader starts before its configuration",
+                  "a leader's first instance follows its change")
+              .edit("Leader", "settings.configuration().instance());", "0);"),
+          mutant(
+                  "seal not completed at a start",
+                  "a restart enters the newest chosen configuration")
+              .edit("Replica", "log.sealChosenChanges(restoredThrough);", ""),
+          mutant(
+                  "heartbeat after resigning for a change",
+                  "a leader that has resigned sends nothing more")
+              .edit("Leader", "hasResigned() ? work :", "false ? work :")
+              .caughtBy("after resigning"),
+          mutant(
+                  "leader stays after resigning for a change",
+                  "a leader gives up its lease with its Resign")
+              .edit("RoleTransitions", "leader.hasResigned() ||", ""),
+          mutant(
+                  "value learned past a hidden change",
+                  "a corrupt change is repaired before later values are learned")
+              .edit(
+                  "Learner", "Ballot.configuration(ballot) > log.configuration().number()", "false")
+              .edit("Learner", "&& !isChangeHidden()", "")
+              .edit("Learner", "&& log.isReadableIfChange(through)", ""),
+          mutant("learned change not sealed", "a fetched change takes effect like a voted one")
+              .edit(
+                  "Log",
+                  "seal(ConfigurationCodec.decode(value, offset, length)); sealChosenChanges(instance);",
+                  ""),
+          mutant("successor of a change waits for a timeout", "the successor campaigns at once")
+              .edit("Replica", "successorAfter == configuration().instance() &&", "false &&")
+              .caughtBy("did not campaign"),
+          mutant(
+                  "lease terms of the old configuration kept",
+                  "a grant lasts as long as its configuration says")
+              .edit("LeaseGrant", "terms = next;", ""),
+          mutant(
+                  "configuration of an installed snapshot ignored",
+                  "installing a snapshot enters its configuration")
+              .edit(
+                  "SnapshotManager",
+                  "replica.installed(head.instance(), head.change());",
+                  "replica.installed(head.instance(), null);"),
+          mutant(
+                  "configuration of a restored snapshot ignored",
+                  "a restart enters the snapshot's configuration")
+              .edit(
+                  "ReplicaGroup",
+                  "restoredThrough, applier.configuration());",
+                  "restoredThrough, null);"),
+          mutant(
+                  "snapshot holds the effective configuration",
+                  "a snapshot holds the configuration as of its instance")
+              .edit(
+                  "SnapshotManager",
+                  "final Configuration applied = applier.configuration();",
+                  "final Configuration applied = replica.configuration();"),
+          mutant("links not changed", "the network follows the latest configuration")
+              .edit(
+                  "PeerSelection",
+                  "connected == null || latest.number() != connected.number()",
+                  "connected == null"),
+          mutant(
+                  "removed node exits before the change is settled",
+                  "a removed node serves the log until then")
+              .edit("MembershipWatch", "(isSettled || Configuration", "(true || Configuration")
+              .caughtBy("still needs it"));
+
+  private static final List<Mutant> COORDINATOR =
+      List.of(
+          mutant("change needs only a phase-2 quorum", "a change needs the quorum of an election")
+              .edit(
+                  "ChangeCheck",
+                  "Math.max(next.quorums().phase1(), next.quorums().phase2())",
+                  "next.quorums().phase2()")
+              .caughtBy("nodes that are down"),
+          mutant(
+                  "number of a request ignored",
+                  "a request changes only the configuration that it names")
+              .edit("ChangeCoordinator", "pending.expectedNumber != 0 &&", "false &&")
+              .caughtBy("another configuration than it named"),
+          mutant(
+                  "change reported before it is settled",
+                  "a request succeeds after its configuration has chosen a value")
+              .edit(
+                  "ChangeCoordinator",
+                  "isSettled = replica.chosenThrough() > next.instance();",
+                  "isSettled = true;")
+              .caughtBy("reported as settled"),
+          mutant("proposed change reported as rejected", "a proposed change may still take effect")
+              .edit(
+                  "ChangeCoordinator",
+                  "|| replica.chosenThrough() >= next.instance()",
+                  "|| !replica.isLeader()")
+              .caughtBy("rejected change has taken effect"),
+          mutant(
+                  "version activated without support",
+                  "every member must support a version before it is activated")
+              .edit("ChangeCheck", "|| version > report.maxApplicationVersion()", "")
+              .caughtBy("never supported"));
+
+  private static final List<Mutant> VERSIONS_AND_UPSTREAMS =
+      List.of(
+          mutant("activation not delivered", "the state machine is told of each activation")
+              .edit("CommandApplier", "invoker.onVersionActivated(++version);", "++version;"),
+          mutant("version skipped in an activation", "each version is activated in turn")
+              .edit(
+                  "CommandApplier",
+                  "invoker.onVersionActivated(++version);",
+                  "version = target; invoker.onVersionActivated(version);"),
+          mutant("old code applies a new version", "a node that is too old for its log stops")
+              .edit(
+                  "CommandApplier",
+                  "versions.check(target, \"instance \" + instance + \" of the log\");",
+                  ""),
+          mutant(
+                  "version of a snapshot not restored",
+                  "the version of a snapshot is active after it is loaded")
+              .edit(
+                  "SnapshotManager",
+                  "applier.restore(head.configuration(settings.configuration()));",
+                  ""),
+          mutant("hashes of two releases compared", "hashes are compared only within one version")
+              .edit("DivergenceDetector", "reports & round.ofVersion(hashVersion)", "reports"),
+          mutant("upstream serves unchosen values", "a fed member receives only chosen values")
+              .edit(
+                  "CatchUpServer",
+                  "Math.min(chosenLast[index], log.chosenThrough())",
+                  "Math.min(chosenLast[index], isFed(index) ? log.lastInstance() : log.chosenThrough())"),
+          mutant("dead upstream awaited for ever", "a fed member falls back to other nodes")
+              .edit(
+                  "UpstreamFeed",
+                  "isDown |= nowNs - heardNs >= 2 * settings.electionTimeoutNs();",
+                  ""),
+          mutant("upstream waits for a heartbeat", "an upstream is told at once what is chosen")
+              .edit("Leader", "other.upstream() == member.id()", "false")
+              .caughtBy("was not told"));
+
+  /** The mutants that runs with disks in memory catch. */
+  static final List<Mutant> IN_MEMORY =
+      Stream.of(PROTOCOL, COORDINATOR, VERSIONS_AND_UPSTREAMS).flatMap(List::stream).toList();
+
+  /** The mutants that need the real journal. */
+  static final List<Mutant> WITH_JOURNALS =
+      List.of(
+          mutant("sealed before the log is synced", "a seal follows the records up to its change")
+              .edit(
+                  "Journal",
+                  "sync(); writeSeal(() -> directory.seal().write(",
+                  "writeSeal(() -> directory.seal().write("),
+          mutant("seal not synced", "a seal is on disk before the node takes its new roles")
+              .edit("SealFile", "disk.sync(file, channel);", ""),
+          mutant(
+                  "name of the seal not synced",
+                  "the seal's name is synced before the manifest vouches for it")
+              .edit("SealFile", "disk.sync(file.getParent());", ""));
+
+  private ReconfigurationMutants() {}
+}
