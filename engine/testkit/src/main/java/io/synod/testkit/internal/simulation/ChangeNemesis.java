@@ -16,9 +16,9 @@ import java.util.stream.Collectors;
  */
 final class ChangeNemesis {
   private static final int MAX_SCRIPTS = 4;
-  private static final int ATTEMPTS_PER_SCRIPT = 6;
+  private static final int ATTEMPTS_PER_SCRIPT = 4;
   private static final int TIMEOUTS = 4;
-  private static final int MAX_TURNS = 4;
+  private static final int COMMANDS_PER_TURN = 8;
   private static final int MAX_CAMPAIGNS = 50;
   private static final List<Fault> SCRIPTS =
       List.of(
@@ -27,6 +27,24 @@ final class ChangeNemesis {
           Fault.ABSENT_MEMBER,
           Fault.MIGRATION,
           Fault.RISKY_REQUEST);
+
+  /** What a leader proposes before it is replaced, and which acceptors of its quorum receive it. */
+  private enum Turn {
+    CHANGE_TO_NONE,
+    CHANGE_TO_SOME,
+    CHANGE_TO_ALL,
+    COMMANDS_TO_NONE,
+    LATER_COMMANDS_TO_ALL
+  }
+
+  private static final List<List<Turn>> CONTESTS =
+      List.of(
+          // Three changes of one configuration.
+          List.of(Turn.CHANGE_TO_NONE, Turn.CHANGE_TO_SOME, Turn.CHANGE_TO_SOME),
+          // A higher ballot goes past the change, which is therefore void.
+          List.of(Turn.CHANGE_TO_NONE, Turn.LATER_COMMANDS_TO_ALL),
+          // The change is chosen, and votes of a lower ballot follow it.
+          List.of(Turn.COMMANDS_TO_NONE, Turn.CHANGE_TO_ALL));
 
   private final SimulationPlan plan;
   private final SimulatedCluster cluster;
@@ -63,7 +81,13 @@ final class ChangeNemesis {
       cluster.note("the script " + script + " begins");
       switch (script) {
         case COMPETING_CHANGES -> compete(leader);
-        case INTERRUPTED_CHANGE -> interrupt(leader);
+        case INTERRUPTED_CHANGE -> {
+          if (plan.fragile() > 0 && random.nextBoolean()) {
+            corrupt(leader);
+          } else {
+            interrupt(leader);
+          }
+        }
         case ABSENT_MEMBER -> changeInAbsence(leader);
         case MIGRATION -> migrate(leader);
         default -> requestRiskily(leader);
@@ -73,90 +97,87 @@ final class ChangeNemesis {
   }
 
   /**
-   * Lets several leaders in turn leave a change or commands on a few acceptors. Each is elected by
-   * a bare quorum, usually without its predecessor, so the last finds votes of several ballots.
+   * Lets several leaders in turn leave a change or commands on some acceptors. Each is elected by a
+   * bare quorum without its predecessor, so the last one finds votes of several ballots.
    */
   private void compete(final SimulatedNode first) {
     final Configuration base = first.replica().configuration();
     SimulatedNode leader = first;
     Set<Integer> side = ids(cluster.members());
-    for (int turn = 0; turn < MAX_TURNS && leader != null; turn++) {
-      leaveVotes(leader, side);
-      cluster.runFor(plan.retryNs());
+    long lostThrough = 0;
+    final List<Turn> turns = any(CONTESTS);
+    for (int i = 0; i < turns.size(); i++) {
+      leaveVotes(leader, turns.get(i), side, lostThrough);
+      final boolean leavesGap =
+          i + 1 < turns.size() && turns.get(i + 1) == Turn.LATER_COMMANDS_TO_ALL;
+      lostThrough = leavesGap ? leader.replica().tail() : 0;
       final SimulatedNode previous = leader;
       final List<SimulatedNode> others =
           shuffled(
               cluster.nodes().stream()
                   .filter(
                       node ->
-                          node.runs()
-                              && node != previous
-                              && node.replica().configuration().number() == base.number())
+                          node.runs() && node != previous && node.sealedNumber() == base.number())
                   .toList());
+      if (others.remove(first)) {
+        others.add(random.nextInt(2) % (others.size() + 1), first);
+      }
       leader =
           others.stream()
               .filter(node -> SimulationPlan.serves(node.memberOf(base)))
               .findFirst()
               .orElse(null);
-      if (leader != null) {
-        side = quorumWith(leader, others, base);
-        side.add(side.size() < size(base) ? previous.id() : leader.id());
-        partition(side, (from, to, message) -> true);
-        leader = elect(leader) ? leader : null;
+      if (leader == null) {
+        return;
+      }
+      others.add(previous);
+      side = quorumWith(leader, others, base);
+      partition(side, losing(lostThrough));
+      if (!cluster.elect(leader, 2 * plan.electionNs())) {
+        break;
       }
     }
     askEveryNode();
   }
 
-  /** Makes a leader propose a change or two values, and loses some of the messages about them. */
-  private void leaveVotes(final SimulatedNode leader, final Set<Integer> side) {
-    final long reached = random.nextInt(3) == 0 ? 0 : random.nextLong() | random.nextLong();
-    final SimulatedNetwork.Filter hidden =
-        (from, to, message) ->
-            from != leader.id() || (message instanceof Message.Accept && (reached >>> to & 1) != 0);
-    if (random.nextBoolean()
-        && operator.propose(leader, operator.draw(leader), () -> partition(side, hidden))) {
-      return;
+  /** Makes a leader propose, and hides from the other nodes whether its proposals are chosen. */
+  private void leaveVotes(
+      final SimulatedNode leader,
+      final Turn turn,
+      final Set<Integer> side,
+      final long lostThrough) {
+    final long reached =
+        switch (turn) {
+          case CHANGE_TO_NONE, COMMANDS_TO_NONE -> 0;
+          case CHANGE_TO_SOME -> random.nextLong();
+          case CHANGE_TO_ALL, LATER_COMMANDS_TO_ALL -> -1;
+        };
+    final Runnable hide =
+        () ->
+            partition(
+                side,
+                (from, to, message) ->
+                    from != leader.id()
+                        || (message instanceof Message.Accept accept
+                            && accept.instance() > lostThrough
+                            && (reached >>> to & 1) != 0));
+    if (turn == Turn.COMMANDS_TO_NONE || turn == Turn.LATER_COMMANDS_TO_ALL) {
+      hide.run();
+      for (int i = 0; i < COMMANDS_PER_TURN && leader.runs() && leader.replica().isLeader(); i++) {
+        // No session has this id, so the entry has no effect.
+        cluster.act(leader, () -> GroupProcess.of(leader).group().proposer().expireSession(1));
+      }
+    } else if (leader.runs()) {
+      operator.propose(leader, operator.draw(leader), hide);
     }
-    loseFirstProposals(leader, side, hidden);
+    cluster.runFor(plan.retryNs());
   }
 
-  /** Leaves votes for later instances only, so that the next leader finds a gap before them. */
-  private void loseFirstProposals(
-      final SimulatedNode leader, final Set<Integer> side, final SimulatedNetwork.Filter hidden) {
-    if (!leader.runs()) {
-      return;
-    }
-    final long lostThrough = leader.replica().tail() + random.nextInt(2);
-    partition(
-        side,
-        (from, to, message) ->
-            hidden.passes(from, to, message)
-                && !(message instanceof Message.Accept accept && accept.instance() <= lostThrough));
-    for (int i = 1 + random.nextInt(4);
-        i > 0 && leader.runs() && leader.replica().isLeader();
-        i--) {
-      // No session has this id, so the entry has no effect.
-      cluster.act(leader, () -> GroupProcess.of(leader).group().proposer().expireSession(1));
-    }
-  }
-
-  /** Elects a node. Its first proposal is sometimes lost, although the later ones arrive. */
-  private boolean elect(final SimulatedNode node) {
-    final boolean losesFirst = random.nextInt(3) == 0;
-    final long ballot = node.replica().ballot();
-    final SimulatedNetwork.Filter partition = cluster.network().filter();
-    cluster
-        .network()
-        .filter(
-            (from, to, message) ->
-                partition.passes(from, to, message)
-                    && !(message instanceof Message.PreVote)
-                    && !(losesFirst
-                        && message instanceof Message.Accept accept
-                        && accept.ballot() > ballot
-                        && accept.instance() == accept.firstInstanceOfBallot()));
-    return cluster.elect(node, 2 * plan.electionNs());
+  /** Loses the proposals up to an instance, and all pre-votes, so that only the script elects. */
+  private static SimulatedNetwork.Filter losing(final long through) {
+    return (from, to, message) ->
+        !(message instanceof Message.PreVote)
+            && !(message instanceof Message.Accept accept && accept.instance() <= through);
   }
 
   /** Stops the leader, or crashes a host, at a random step of a change. */
@@ -185,7 +206,7 @@ final class ChangeNemesis {
                   || victim.sealedNumber() > number
                   || (isBefore && victim.replica().tail() >= instance),
           plan.electionNs());
-      damage(victim, instance, victim.sealedNumber() > number);
+      crash(victim, victim.sealedNumber() > number);
     }
     cluster.runFor(random.nextLong(3 * plan.electionNs()));
     askEveryNode();
@@ -196,16 +217,34 @@ final class ChangeNemesis {
     cluster.network().filter((from, to, message) -> from != node.id() || left[0]-- > 0);
   }
 
-  /** Corrupts the change on the fragile disk, and crashes a host as far as the budget allows. */
-  private void damage(final SimulatedNode victim, final long instance, final boolean hasSealed) {
+  /** Corrupts the change on the fragile disk before or after it is chosen. That node may lead. */
+  private void corrupt(final SimulatedNode current) {
     final SimulatedNode fragile = cluster.node(plan.fragile());
-    if (plan.has(Fault.DISK_CORRUPTION)
-        && fragile != null
-        && fragile.isUp()
-        && fragile.disk().value(instance) != null) {
-      fragile.disk().corrupt(instance);
-      cluster.history().note(ChangeFeature.CHANGE_CORRUPTED, true);
+    final boolean leads =
+        random.nextBoolean()
+            && cluster.member(fragile.id()).isProposer()
+            && cluster.elect(fragile, 2 * plan.electionNs());
+    final SimulatedNode leader = leads ? fragile : current;
+    if (!leader.runs() || !operator.propose(leader, operator.draw(leader), () -> {})) {
+      return;
     }
+    final long instance = leader.replica().tail();
+    if (cluster.runUntil(
+        () -> fragile.isUp() && fragile.disk().value(instance) != null, plan.retryNs())) {
+      cluster.runFor(random.nextInt(4) == 0 ? plan.retryNs() : 0);
+      if (fragile.isUp() && fragile.disk().value(instance) != null) {
+        fragile.disk().corrupt(instance);
+        cluster.history().note(ChangeFeature.CHANGE_CORRUPTED, true);
+      }
+      if (random.nextInt(3) == 0) {
+        restart(fragile);
+      }
+    }
+    cluster.runFor(random.nextLong(3 * plan.electionNs()));
+  }
+
+  /** Crashes a node's host if the budget allows it, and otherwise its process. */
+  private void crash(final SimulatedNode victim, final boolean hasSealed) {
     if (victim.isUp()) {
       if (budget.spare() > 0 && budget.hasServerBeside(Set.of(victim.id()))) {
         cluster

@@ -22,7 +22,12 @@ import java.util.function.Supplier;
  */
 final class ConfigurationCheck {
 
+  private static final int COMPETITORS = 3;
+
   private final ConfigurationHistory history;
+
+  /** How many different changes have been proposed for each number. */
+  private final Map<Integer, Integer> proposals = new HashMap<>();
 
   /** The highest instance that each configuration has chosen, by its number. */
   private final Map<Integer, Long> lastChosen = new HashMap<>();
@@ -68,7 +73,9 @@ final class ConfigurationCheck {
       if (change.number() > history.latest().number()
           && instance > lastChosen.getOrDefault(change.number() - 1, 0L)
           && pending.add(change)) {
-        history.note(ChangeFeature.CHANGES_COMPETED, pending.size() > 1);
+        history.note(
+            ChangeFeature.CHANGES_COMPETED,
+            proposals.merge(change.number(), 1, Integer::sum) >= COMPETITORS);
         onProposed.accept(change);
       }
     }

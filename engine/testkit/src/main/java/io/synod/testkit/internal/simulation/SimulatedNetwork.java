@@ -231,10 +231,6 @@ public final class SimulatedNetwork {
     return this;
   }
 
-  Filter filter() {
-    return filter;
-  }
-
   /** Selects sends that are back-pressured in addition to the random ones. */
   SimulatedNetwork refuses(final BiPredicate<Integer, Message> refused) {
     this.refused = refused;
