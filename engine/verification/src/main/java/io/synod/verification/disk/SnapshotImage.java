@@ -41,7 +41,7 @@ record SnapshotImage(long instance, byte[] state, byte[] file) {
     final ByteArrayOutputStream state = new ByteArrayOutputStream();
     final ByteArrayOutputStream sessions = new ByteArrayOutputStream();
     final SnapshotChunkDecoder chunk = new SnapshotChunkDecoder();
-    int at = first;
+    int at = header.length();
     while (at < end) {
       chunk.wrap(buffer, at + HEAD_LENGTH, SnapshotChunkDecoder.BLOCK_LENGTH, 0);
       at += HEAD_LENGTH + SnapshotChunkDecoder.BLOCK_LENGTH;
