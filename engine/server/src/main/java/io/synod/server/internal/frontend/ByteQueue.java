@@ -26,7 +26,10 @@ final class ByteQueue {
   /** A queue doubles until it would grow by more than this. */
   private static final int MAX_SPARE_BYTES = 32 << 10;
 
-  private final UnsafeBuffer buffer = new UnsafeBuffer(EMPTY);
+  /** A queue of at most this capacity is never trimmed. */
+private static final int SMALL_CAPACITY = 512;
+
+private final UnsafeBuffer buffer = new UnsafeBuffer(EMPTY);
   private final Budget budget;
   private int head;
   private int tail;
@@ -87,7 +90,7 @@ final class ByteQueue {
 
   /** Frees an empty queue if memory is scarce. Otherwise it is kept, to avoid allocation. */
   void trim() {
-    if (size() == 0 && budget.used > budget.limit / 2) {
+    if (size() == 0 && buffer.capacity() > SMALL_CAPACITY && budget.used > budget.limit / 2) {
       free();
     }
   }

@@ -181,6 +181,7 @@ final class ClientConnection {
     release();
     epoch = newEpoch;
     latestKnownEpoch = 0;
+    pushedThrough = 0;
     lastHeardNs = nowNs;
     response = Response.NONE;
   }
@@ -396,6 +397,17 @@ final class ClientConnection {
       onKeepAlive(nowNs);
     }
     wasBackPressured = false;
+  }
+
+  /**
+   * Acknowledges a relayed client in place of the leader while the tunnel is busy. The leader's own
+   * acknowledgement waits behind a long message, and the client would give up on that message.
+   */
+  void acknowledgeIfTunnelIsBusy() {
+    if (tunnel != null && tunnel.takeProgress()) {
+      isKeepAliveAckDue = true;
+      listener.onWorkPending(this);
+    }
   }
 
   /** Records the commands to skip when a partly accepted message is offered again. */

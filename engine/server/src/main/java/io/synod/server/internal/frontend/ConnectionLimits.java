@@ -12,7 +12,7 @@ public final class ConnectionLimits {
   public static final long AUTHENTICATION_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
 
   /** The heap in bytes that the tunnels of all relayed clients together may use on one node. */
-  public static final int RELAY_BUFFER_BUDGET = 16 << 20;
+  public static final int RELAY_BUFFER_BUDGET = 6 << 20;
 
   static final int MAX_ENDPOINT_LENGTH = 300;
 

@@ -211,6 +211,7 @@ final class ConnectionTable implements ClientConnection.Listener {
         evict(connection);
       } else {
         connection.acknowledgeIfBackPressured(nowNs);
+        connection.acknowledgeIfTunnelIsBusy();
         replies.trim();
       }
     }

@@ -28,17 +28,21 @@ final class Tunnel implements MessageChannel {
   }
 
   /** The bytes that a direction buffers at each end, unless a single message is longer. */
-  static final int WINDOW = 32 << 10;
+  static final int WINDOW = 128 << 10;
 
   /** A tunnel is closed if the other end is silent for this long. */
   static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
 
-  private static final long MIN_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(10);
+  /** The transport repairs most losses itself, so this is long enough for a link between sites. */
+  private static final long MIN_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(40);
 
   /**
    * The longest retransmission timeout, and the interval at which an idle end shows that it lives.
    */
   private static final long MAX_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(200);
+
+  /** Keep-alives alone take many seconds to move this many bytes. */
+  private static final int PROGRESS_BYTES = 8 << 10;
 
   private static final int PREFIX = Integer.BYTES;
 
@@ -52,6 +56,7 @@ final class Tunnel implements MessageChannel {
   private long nonce;
   private boolean isClosed;
   private long heardNs;
+  private long reportedBytes;
 
   // The outbound stream. Its queue starts at the acknowledged position.
   private long acknowledged;
@@ -76,14 +81,13 @@ final class Tunnel implements MessageChannel {
       final int peer,
       final long nonce,
       final int maxReceivedLength,
-      final ByteQueue.Budget budget,
+      final ByteQueue outbound, final ByteQueue inbound,
       final long nowNs) {
     this.id = id;
     this.peer = peer;
     this.nonce = nonce;
     this.maxReceivedLength = maxReceivedLength;
-    outbound = new ByteQueue(budget);
-    inbound = new ByteQueue(budget);
+    this.outbound = outbound; this.inbound = inbound;
     heardNs = nowNs;
     progressNs = nowNs;
   }
@@ -99,6 +103,15 @@ final class Tunnel implements MessageChannel {
   /** Returns true if no message can be sent until the other end has taken earlier ones. */
   boolean isFull() {
     return outbound.size() >= WINDOW;
+  }
+
+  /** Returns true if many bytes have crossed the tunnel since this method last returned true. */
+  boolean takeProgress() {
+    if (acknowledged + received - reportedBytes < PROGRESS_BYTES) {
+      return false;
+    }
+    reportedBytes = acknowledged + received;
+    return true;
   }
 
   /** Handles a segment from the other end. */
@@ -152,7 +165,7 @@ final class Tunnel implements MessageChannel {
     if (nowNs - heardNs > TIMEOUT_NS) {
       close();
     }
-    final boolean isWaiting = sent > acknowledged;
+    outbound.trim(); inbound.trim(); final boolean isWaiting = sent > acknowledged;
     if (nowNs - progressNs < (isWaiting ? retryNs : MAX_RETRY_NS)) {
       return false;
     }
@@ -160,8 +173,7 @@ final class Tunnel implements MessageChannel {
     progressNs = nowNs;
     sent = acknowledged;
     isAckDue = true;
-    outbound.trim();
-    inbound.trim();
+    
     return isWaiting;
   }
 

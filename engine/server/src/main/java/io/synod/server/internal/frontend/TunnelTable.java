@@ -28,8 +28,11 @@ final class TunnelTable implements RelayHandler {
 
   private final Long2ObjectHashMap<Tunnel> byId = new Long2ObjectHashMap<>();
   private final List<Tunnel> tunnels = new ArrayList<>();
-  private final ByteQueue.Budget budget =
-      new ByteQueue.Budget(ConnectionLimits.RELAY_BUFFER_BUDGET);
+  
+// With a single budget, two nodes could fill it with bytes that the other has no space to receive.
+private final ByteQueue.Budget outbound = new ByteQueue.Budget(ConnectionLimits.RELAY_BUFFER_BUDGET / 2);
+private final ByteQueue.Budget inbound = new ByteQueue.Budget(ConnectionLimits.RELAY_BUFFER_BUDGET / 2);
+
   private final RelaySegment segment = new RelaySegment();
   private final DirectBuffer noBytes = new UnsafeBuffer(new byte[0]);
   private final RelaySender sender;
@@ -72,7 +75,7 @@ final class TunnelTable implements RelayHandler {
 
   /** Returns the capacity in bytes of the buffers of all tunnels. */
   long bufferBytes() {
-    return budget.used();
+    return outbound.used() + inbound.used();
   }
 
   /** Opens a tunnel, whose receiver the caller must set. Returns null if there are too many. */
@@ -147,7 +150,7 @@ final class TunnelTable implements RelayHandler {
       counts.overLimit++;
       return null;
     }
-    final Tunnel tunnel = new Tunnel(id, peer, nonce, maxReceivedLength, budget, clock.nanoTime());
+    final Tunnel tunnel = new Tunnel(id, peer, nonce, maxReceivedLength, new ByteQueue(outbound), new ByteQueue(inbound), clock.nanoTime());
     tunnels.add(tunnel);
     byId.put(id, tunnel);
     return tunnel;

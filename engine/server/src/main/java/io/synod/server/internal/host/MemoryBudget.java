@@ -121,6 +121,7 @@ public final class MemoryBudget {
             (int) values.applyAsLong(NodeSettings.MAX_COMMAND_LENGTH));
     return List.of(
         new Item("the engine", BASE_HEAP + 16L * config.maxReplyLength()),
+        new Item("relayed clients", ConnectionLimits.RELAY_BUFFER_BUDGET),
         new Item("the state machine's maxHeapBytes()", machineBytes),
         new Item("the state machine's maxTimers()", 2 * Timers.maxHeapBytes(maxTimers)),
         item(

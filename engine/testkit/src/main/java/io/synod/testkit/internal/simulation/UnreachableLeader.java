@@ -64,7 +64,7 @@ final class UnreachableLeader {
     if (!plan.has(Fault.UNREACHABLE_LEADER) || leader == null || !hasRelay(leader, dead)) {
       return;
     }
-    // If a clock has jumped ahead, cluster time stands still and abandoned sessions do not expire.
+    // With a tiny window, the keep-alives of idle sessions can crowd out the expiry of others.
     final int open = GroupProcess.of(leader).group().applier().sessions().size();
     if (open + processes().stream().filter(Objects::isNull).count() > plan.sessionLimit()) {
       return;
