@@ -68,7 +68,8 @@ class RelayTest {
     final int leader = cluster.awaitLeader();
     block(leader, true);
     sendUntil("a relay", client::isRelayed);
-    for (int i = 0; i < 2; i++) { cluster.await("space for a long command", () -> offer(LONGEST));
+    for (int i = 0; i < 2; i++) {
+      cluster.await("space for a long command", () -> offer(LONGEST));
     }
     cluster.await("the long replies", () -> replied == sent);
     assertEquals(LONGEST, lastReplyLength);

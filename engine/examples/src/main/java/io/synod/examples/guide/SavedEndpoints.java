@@ -1,11 +1,10 @@
 package io.synod.examples.guide;
 
-import java.nio.file.Files;
-import java.io.IOException;
-import io.synod.client.ClientContext;
 import io.synod.client.AsyncClient;
+import io.synod.client.ClientContext;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 
 /** Keeps a cluster's endpoints in a file, so that a client finds the cluster after it has moved. */
 final class SavedEndpoints {

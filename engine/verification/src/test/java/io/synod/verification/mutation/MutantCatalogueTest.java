@@ -21,6 +21,7 @@ class MutantCatalogueTest {
             ReconfigurationMutants.IN_MEMORY,
             ReconfigurationMutants.WITH_JOURNALS,
             CatchUpMutantsTest.ALL,
+            RelayMutantsTest.ALL,
             List.of(DirectedMutantsTest.REJECTS_IGNORED, DirectedMutantsTest.TORN_TAIL_IGNORED))
         .flatMap(List::stream);
   }

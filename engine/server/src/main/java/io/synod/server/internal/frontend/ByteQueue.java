@@ -27,9 +27,9 @@ final class ByteQueue {
   private static final int MAX_SPARE_BYTES = 32 << 10;
 
   /** A queue of at most this capacity is never trimmed. */
-private static final int SMALL_CAPACITY = 512;
+  private static final int SMALL_CAPACITY = 512;
 
-private final UnsafeBuffer buffer = new UnsafeBuffer(EMPTY);
+  private final UnsafeBuffer buffer = new UnsafeBuffer(EMPTY);
   private final Budget budget;
   private int head;
   private int tail;

@@ -81,13 +81,15 @@ final class Tunnel implements MessageChannel {
       final int peer,
       final long nonce,
       final int maxReceivedLength,
-      final ByteQueue outbound, final ByteQueue inbound,
+      final ByteQueue outbound,
+      final ByteQueue inbound,
       final long nowNs) {
     this.id = id;
     this.peer = peer;
     this.nonce = nonce;
     this.maxReceivedLength = maxReceivedLength;
-    this.outbound = outbound; this.inbound = inbound;
+    this.outbound = outbound;
+    this.inbound = inbound;
     heardNs = nowNs;
     progressNs = nowNs;
   }
@@ -165,7 +167,9 @@ final class Tunnel implements MessageChannel {
     if (nowNs - heardNs > TIMEOUT_NS) {
       close();
     }
-    outbound.trim(); inbound.trim(); final boolean isWaiting = sent > acknowledged;
+    outbound.trim();
+    inbound.trim();
+    final boolean isWaiting = sent > acknowledged;
     if (nowNs - progressNs < (isWaiting ? retryNs : MAX_RETRY_NS)) {
       return false;
     }
@@ -173,7 +177,7 @@ final class Tunnel implements MessageChannel {
     progressNs = nowNs;
     sent = acknowledged;
     isAckDue = true;
-    
+
     return isWaiting;
   }
 

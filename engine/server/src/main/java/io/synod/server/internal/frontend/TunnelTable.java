@@ -28,10 +28,13 @@ final class TunnelTable implements RelayHandler {
 
   private final Long2ObjectHashMap<Tunnel> byId = new Long2ObjectHashMap<>();
   private final List<Tunnel> tunnels = new ArrayList<>();
-  
-// With a single budget, two nodes could fill it with bytes that the other has no space to receive.
-private final ByteQueue.Budget outbound = new ByteQueue.Budget(ConnectionLimits.RELAY_BUFFER_BUDGET / 2);
-private final ByteQueue.Budget inbound = new ByteQueue.Budget(ConnectionLimits.RELAY_BUFFER_BUDGET / 2);
+
+  // With a single budget, two nodes could fill it with bytes that the other has no space to
+  // receive.
+  private final ByteQueue.Budget outbound =
+      new ByteQueue.Budget(ConnectionLimits.RELAY_BUFFER_BUDGET / 2);
+  private final ByteQueue.Budget inbound =
+      new ByteQueue.Budget(ConnectionLimits.RELAY_BUFFER_BUDGET / 2);
 
   private final RelaySegment segment = new RelaySegment();
   private final DirectBuffer noBytes = new UnsafeBuffer(new byte[0]);
@@ -150,7 +153,15 @@ private final ByteQueue.Budget inbound = new ByteQueue.Budget(ConnectionLimits.R
       counts.overLimit++;
       return null;
     }
-    final Tunnel tunnel = new Tunnel(id, peer, nonce, maxReceivedLength, new ByteQueue(outbound), new ByteQueue(inbound), clock.nanoTime());
+    final Tunnel tunnel =
+        new Tunnel(
+            id,
+            peer,
+            nonce,
+            maxReceivedLength,
+            new ByteQueue(outbound),
+            new ByteQueue(inbound),
+            clock.nanoTime());
     tunnels.add(tunnel);
     byId.put(id, tunnel);
     return tunnel;

@@ -111,15 +111,16 @@ class TunnelTest {
     final byte[] longest = new byte[LONGEST];
     waiting.removeIf(end -> end.offer(longest));
     assertFalse(waiting.isEmpty());
-waiting.addAll(accepted);
-for (int i = 0; i < 5_000; i++) {
+    waiting.addAll(accepted);
+    for (int i = 0; i < 5_000; i++) {
       waiting.removeIf(end -> end.offer(longest));
       run(1);
       assertTrue(tables[FOLLOWER].bufferBytes() <= ConnectionLimits.RELAY_BUFFER_BUDGET);
       assertTrue(tables[LEADER].bufferBytes() <= ConnectionLimits.RELAY_BUFFER_BUDGET);
     }
     accepted.forEach(end -> assertEquals(2, end.messages.size()));
-    ends.forEach(end -> assertEquals(1, end.messages.size())); ends.forEach(end -> end.tunnel.close());
+    ends.forEach(end -> assertEquals(1, end.messages.size()));
+    ends.forEach(end -> end.tunnel.close());
     run(3);
     assertEquals(0, tables[FOLLOWER].bufferBytes() + tables[LEADER].bufferBytes());
   }

@@ -395,6 +395,7 @@ final class ClientNetwork {
         keys == null ? null : MessageSigner.withRandomEpoch(keys, CLUSTER_ID, random);
     private ClientFrontend frontend;
     private int term;
+    private long corrupted;
 
     void start(final ClientFrontend newFrontend) {
       frontend = newFrontend;
@@ -402,11 +403,15 @@ final class ClientNetwork {
 
     @Override
     public int poll(final long nowNs) {
+      if (frontend.counts().corrupted != corrupted) {
+        throw new SimulationFailure("a tunnel delivered a message that was never sent");
+      }
       while (!ended.isEmpty()) {
         frontend.onStreamEnded(ended.remove().ingress.id);
       }
       frontend.beginPoll();
       final int count = inbox.poll();
+      corrupted = frontend.counts().corrupted;
       frontend.flush();
       return count;
     }

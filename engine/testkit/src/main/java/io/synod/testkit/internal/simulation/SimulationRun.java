@@ -163,7 +163,7 @@ public final class SimulationRun {
                 seeded),
         clients);
     faults = new FaultInjector(plan, cluster, clients, checker, random.split());
-    unreachableLeader = new UnreachableLeader(plan, cluster, clients);
+    unreachableLeader = new UnreachableLeader(plan, cluster, clients, faults);
     logOrder = new LogOrderCheck(machines, principals::name);
   }
 

@@ -15,6 +15,8 @@ import java.util.function.IntPredicate;
  */
 final class UnreachableLeader {
   private static final int COMMANDS = 3;
+  private static final int UNRELIABLE_COMMANDS = 15;
+  private static final double FAULT_SHARE = 0.1;
 
   /** With a shorter client timeout, the search alone may take as long as a session lives. */
   private static final long MIN_CLIENT_TIMEOUT_NS = 100 * SimulationPlan.MILLISECOND;
@@ -24,10 +26,15 @@ final class UnreachableLeader {
   private final SimulationPlan plan;
   private final SimulatedCluster cluster;
   private final SimulatedClients clients;
+  private final FaultInjector faults;
   private final SeededRandom random;
 
   UnreachableLeader(
-      final SimulationPlan plan, final SimulatedCluster cluster, final SimulatedClients clients) {
+      final SimulationPlan plan,
+      final SimulatedCluster cluster,
+      final SimulatedClients clients,
+      final FaultInjector faults) {
+    this.faults = faults;
     this.plan = plan;
     this.cluster = cluster;
     this.clients = clients;
@@ -87,6 +94,19 @@ final class UnreachableLeader {
       throw new SimulationFailure("a client lost its session although it could reach a follower");
     }
     clients.all().forEach(client -> client.keepSession(false));
+    relayUnreliably(leader, load);
+  }
+
+  /** Loses segments of the tunnels and back-pressures the relays, but leaves the leader alone. */
+  private void relayUnreliably(final SimulatedNode leader, final ClientLoad load) {
+    block((client, node) -> node == leader.id());
+    faults.restrict(
+        (from, to, message) -> !(message instanceof Message.Relay) || !random.chance(FAULT_SHARE));
+    clients.network().faults(0, 0, FAULT_SHARE, 0);
+    load.commit(UNRELIABLE_COMMANDS, "the tunnels began to lose segments");
+    clients.network().faults(0, 0, 0, 0);
+    faults.rejoin();
+    stop();
   }
 
   /** Every client knows the servers, but not necessarily the other members. */
