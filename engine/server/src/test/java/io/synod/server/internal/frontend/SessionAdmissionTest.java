@@ -40,7 +40,7 @@ class SessionAdmissionTest {
   private ConnectionTable connections;
   private SessionAdmission admission;
   private CommandApplier applier;
-  private long instance;
+  private long instance; private int window = WINDOW;
 
   @BeforeEach
   void start() {
@@ -312,7 +312,37 @@ class SessionAdmissionTest {
     assertEquals(5, connection.admission().previousEpoch());
   }
 
-  private ClientConnection admit() {
+  @Test
+void shouldAdmitAReaderOnlyWhileTheNodeIsACaughtUpMember() {
+  window = 0;
+  admission.onConfiguration(2, false);
+  admission.isCatchingUp(true);
+  final ClientConnection reader = connect(0, 1, STREAM);
+  assertEquals(Response.REDIRECT, reader.response());
+  assertTrue(reader.areEndpointsDue());
+
+  admission.isCatchingUp(false);
+  assertTrue(connect(0, 1, STREAM).isConnected());
+  reader.onEndpointsSent();
+
+  admission.onConfiguration(3, true);
+  assertFalse(reader.isConnected());
+  assertEquals(Response.REDIRECT, reader.response());
+  assertTrue(reader.areEndpointsDue());
+  assertFalse(connect(0, 2, STREAM).isConnected());
+}
+
+@Test
+void shouldStopServingASessionIfTheNodeIsRemovedWhileItStillLeads() {
+  final ClientConnection connection = admit();
+
+  admission.onConfiguration(2, true);
+
+  assertFalse(connection.isConnected());
+  assertEquals(State.IDLE, connect(SESSION_ID, 2, STREAM).state());
+}
+
+private ClientConnection admit() {
     final ClientConnection connection = connect(0, 1, STREAM);
     applyOpen();
     assertEquals(List.of(connection), connections.pushRecipients());
@@ -328,9 +358,7 @@ class SessionAdmissionTest {
             CLIENT_ID,
             NONCE,
             sessionId,
-            epoch,
-            WINDOW,
-            true,
+            epoch, window, true,
             "client",
             0,
             new byte[0],
