@@ -1,8 +1,8 @@
 package io.synod.client.internal.core;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.Collections;
 import java.util.List;
@@ -38,27 +38,27 @@ class EndpointSelectorTest {
   }
 
   @Test
-void shouldAdoptOnlyNewerMembersAndKeepTheSeedsAsAFallback() {
-  final EndpointSelector selector = new EndpointSelector(List.of("a", "b"), List.of(), null, 0);
-  assertTrue(selector.onEndpoints(new Endpoints(1, 3, "b", List.of("c", "b", "d"), 2), false));
-  assertFalse(selector.onEndpoints(new Endpoints(1, 3, "a", List.of("x"), 1), false));
-  assertFalse(selector.onEndpoints(new Endpoints(1, 2, "a", List.of("x"), 1), false));
-  selector.onSilent("a");
-  selector.onSilent("c");
+  void shouldAdoptOnlyNewerMembersAndKeepTheSeedsAsAFallback() {
+    final EndpointSelector selector = new EndpointSelector(List.of("a", "b"), List.of(), null, 0);
+    assertTrue(selector.onEndpoints(new Endpoints(1, 3, "b", List.of("c", "b", "d"), 2), false));
+    assertFalse(selector.onEndpoints(new Endpoints(1, 3, "a", List.of("x"), 1), false));
+    assertFalse(selector.onEndpoints(new Endpoints(1, 2, "a", List.of("x"), 1), false));
+    selector.onSilent("a");
+    selector.onSilent("c");
 
-  assertEquals(List.of("b", "c", "d"), selector.current());
-  assertEquals(List.of("b", "c", "d", "a"), next(selector, true));
-  assertEquals(List.of("b", "c", "b", "c"), next(selector, false));
+    assertEquals(List.of("b", "c", "d"), selector.current());
+    assertEquals(List.of("b", "c", "d", "a"), next(selector, true));
+    assertEquals(List.of("b", "c", "b", "c"), next(selector, false));
 
-  assertTrue(selector.onEndpoints(new Endpoints(1, 4, "c", List.of("c"), 1), true));
-  assertEquals(List.of("a", "b", "c"), selector.current(), "the seeds may be port mappings");
-}
+    assertTrue(selector.onEndpoints(new Endpoints(1, 4, "c", List.of("c"), 1), true));
+    assertEquals(List.of("a", "b", "c"), selector.current(), "the seeds may be port mappings");
+  }
 
-private static List<String> next(final EndpointSelector selector, final boolean isSearching) {
-  return Stream.generate(() -> selector.next(isSearching, 0)).limit(4).toList();
-}
+  private static List<String> next(final EndpointSelector selector, final boolean isSearching) {
+    return Stream.generate(() -> selector.next(isSearching, 0)).limit(4).toList();
+  }
 
-private List<String> asked(final long nowNs) {
+  private List<String> asked(final long nowNs) {
     return clients.stream().map(each -> each.next(true, nowNs)).filter(Objects::nonNull).toList();
   }
 }

@@ -40,7 +40,8 @@ class SessionAdmissionTest {
   private ConnectionTable connections;
   private SessionAdmission admission;
   private CommandApplier applier;
-  private long instance; private int window = WINDOW;
+  private long instance;
+  private int window = WINDOW;
 
   @BeforeEach
   void start() {
@@ -313,36 +314,36 @@ class SessionAdmissionTest {
   }
 
   @Test
-void shouldAdmitAReaderOnlyWhileTheNodeIsACaughtUpMember() {
-  window = 0;
-  admission.onConfiguration(2, false);
-  admission.isCatchingUp(true);
-  final ClientConnection reader = connect(0, 1, STREAM);
-  assertEquals(Response.REDIRECT, reader.response());
-  assertTrue(reader.areEndpointsDue());
+  void shouldAdmitAReaderOnlyWhileTheNodeIsACaughtUpMember() {
+    window = 0;
+    admission.onConfiguration(2, false);
+    admission.isCatchingUp(true);
+    final ClientConnection reader = connect(0, 1, STREAM);
+    assertEquals(Response.REDIRECT, reader.response());
+    assertTrue(reader.areEndpointsDue());
 
-  admission.isCatchingUp(false);
-  assertTrue(connect(0, 1, STREAM).isConnected());
-  reader.onEndpointsSent();
+    admission.isCatchingUp(false);
+    assertTrue(connect(0, 1, STREAM).isConnected());
+    reader.onEndpointsSent();
 
-  admission.onConfiguration(3, true);
-  assertFalse(reader.isConnected());
-  assertEquals(Response.REDIRECT, reader.response());
-  assertTrue(reader.areEndpointsDue());
-  assertFalse(connect(0, 2, STREAM).isConnected());
-}
+    admission.onConfiguration(3, true);
+    assertFalse(reader.isConnected());
+    assertEquals(Response.REDIRECT, reader.response());
+    assertTrue(reader.areEndpointsDue());
+    assertFalse(connect(0, 2, STREAM).isConnected());
+  }
 
-@Test
-void shouldStopServingASessionIfTheNodeIsRemovedWhileItStillLeads() {
-  final ClientConnection connection = admit();
+  @Test
+  void shouldStopServingASessionIfTheNodeIsRemovedWhileItStillLeads() {
+    final ClientConnection connection = admit();
 
-  admission.onConfiguration(2, true);
+    admission.onConfiguration(2, true);
 
-  assertFalse(connection.isConnected());
-  assertEquals(State.IDLE, connect(SESSION_ID, 2, STREAM).state());
-}
+    assertFalse(connection.isConnected());
+    assertEquals(State.IDLE, connect(SESSION_ID, 2, STREAM).state());
+  }
 
-private ClientConnection admit() {
+  private ClientConnection admit() {
     final ClientConnection connection = connect(0, 1, STREAM);
     applyOpen();
     assertEquals(List.of(connection), connections.pushRecipients());
@@ -358,7 +359,9 @@ private ClientConnection admit() {
             CLIENT_ID,
             NONCE,
             sessionId,
-            epoch, window, true,
+            epoch,
+            window,
+            true,
             "client",
             0,
             new byte[0],

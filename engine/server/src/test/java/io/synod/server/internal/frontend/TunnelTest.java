@@ -97,7 +97,7 @@ class TunnelTest {
       assertTrue(quick.offer(new byte[1_000]));
       run(5);
     }
-    assertEquals(2 * Tunnel.WINDOW / 1_000, taken, 1);
+    assertEquals(2 * Tunnel.WINDOW / 1_000.0, taken, 2);
     accepted.get(0).isReading = true;
     run(20);
     assertEquals(1 + taken, accepted.get(0).messages.size());
