@@ -16,7 +16,8 @@ import java.util.regex.Pattern;
 final class MutationRun {
   private static final String PROJECT = "synod.project";
   private static final List<String> TABLES =
-      List.of("mutants.txt", "journal-mutants.txt", "reconfiguration-mutants.txt");
+      List.of(
+          "mutants.txt", "journal-mutants.txt", "reconfiguration-mutants.txt", "relay-mutants.txt");
   private static final List<String> COMMAND =
       List.of(
           "mvn",
@@ -27,7 +28,7 @@ final class MutationRun {
           "-am",
           "test",
           "-Dspotless.check.skip=true",
-          "-Dtest=MutantsTest,JournalMutantsTest,ReconfigurationMutantsTest",
+          "-Dtest=MutantsTest,JournalMutantsTest,ReconfigurationMutantsTest,RelayMutantsTest",
           "-Dsurefire.failIfNoSpecifiedTests=false");
 
   /** Selects the lines of Maven's output to show, omitting its generic advice. */

@@ -6,8 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.synod.verification.workload.RelayRun;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,6 +54,13 @@ class RelayMutantsTest {
   private static final String RUN = RelayRun.class.getName();
   private static final int SEEDS = Integer.getInteger("synod.test.relayMutantSeeds", 300);
 
+  private static final List<SeedSearch.Finding> FINDINGS = new ArrayList<>();
+
+  @AfterAll
+  static void writeTable() throws IOException {
+    MutationTesting.write("relay-mutants", FINDINGS);
+  }
+
   @TestFactory
   Stream<DynamicTest> shouldCatchEachMutant() {
     return ALL.stream()
@@ -60,7 +70,7 @@ class RelayMutantsTest {
                     mutant.name(),
                     () -> {
                       final SeedSearch.Finding finding = SeedSearch.again(mutant, RUN, SEEDS);
-                      System.out.println(KnownSeeds.text(List.of(finding)).strip());
+                      FINDINGS.add(finding);
                       assertTrue(finding.isFound(), mutant.rule());
                     }));
   }

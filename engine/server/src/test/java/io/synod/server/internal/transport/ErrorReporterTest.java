@@ -1,0 +1,36 @@
+package io.synod.server.internal.transport;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.aeron.ErrorCode;
+import io.aeron.exceptions.ControlProtocolException;
+import io.synod.server.internal.runtime.ErrorLog;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ErrorReporterTest {
+  @Test
+  void shouldNotReportAClientThatLeavesWhileItsReplyStreamIsOpened() {
+    final List<String> errors = new ArrayList<>();
+    final ErrorReporter reporter =
+        new ErrorReporter(
+            "driver",
+            new ErrorLog() {
+              @Override
+              public void onWarning(final String message) {}
+
+              @Override
+              public void onError(final String message, final Throwable cause) {
+                errors.add(message);
+              }
+            });
+
+    reporter.onError(new IllegalArgumentException("image.correlationId=14 not found"));
+    reporter.onError(
+        new ControlProtocolException(ErrorCode.UNKNOWN_PUBLICATION, "unknown publication: 15"));
+    reporter.onError(new IllegalStateException("other"));
+
+    assertEquals(List.of("driver: other"), errors);
+  }
+}
