@@ -194,7 +194,12 @@ public final class Simulation<M extends StateMachine> {
     if (commands == null) {
       throw new IllegalStateException("the clients have nothing to send: call commands(…) first");
     }
-    return new SimulationRun(plan, machines, commands, queries, this::violatedInvariant);
+    return new SimulationRun(
+        plan.withApplicationVersion(machines.get().maxVersion()),
+        machines,
+        commands,
+        queries,
+        this::violatedInvariant);
   }
 
   private String hint(final SimulationPlan plan) {

@@ -11,9 +11,12 @@ import io.synod.examples.orderbook.OrderBookCommands;
 import io.synod.examples.orderbook.OrderBookMachine;
 import io.synod.examples.orderbook.codec.Side;
 import io.synod.examples.orderbook.codec.TimeInForce;
+import io.synod.examples.upgrade.AccountV2;
 import io.synod.testkit.internal.simulation.CounterMachine;
 import io.synod.testkit.internal.simulation.PlanChanges;
 import io.synod.testkit.internal.simulation.SimulationPlan;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -42,6 +45,31 @@ class SimulationTest {
       replies += simulation.run(seed).replies();
     }
     assertTrue(replies > 600, "replies=" + replies);
+  }
+
+  @Test
+  void shouldRunTheNewestVersionOfAStateMachine() {
+    final Supplier<AccountV2> onlyVersion2 =
+        () ->
+            new AccountV2() {
+              @Override
+              public int minVersion() {
+                return 2;
+              }
+            };
+    final Simulation<AccountV2> simulation =
+        Simulation.of(onlyVersion2)
+            .commands(
+                (random, client, sequence) ->
+                    ByteBuffer.allocate(Long.BYTES)
+                        .order(ByteOrder.LITTLE_ENDIAN)
+                        .putLong(sequence)
+                        .array());
+    long replies = 0;
+    for (long seed = 1; seed <= 5; seed++) {
+      replies += simulation.run(seed).replies();
+    }
+    assertTrue(replies > 0);
   }
 
   @Test

@@ -9,7 +9,10 @@ import java.util.Map;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Calls a state machine as a node would, and captures its replies. */
+/**
+ * Calls a state machine as a node would, and captures its replies. Its newest application version
+ * is active.
+ */
 final class Replay implements CommandContext, QueryContext {
   private static final byte[] EMPTY = new byte[0];
 
@@ -18,15 +21,11 @@ final class Replay implements CommandContext, QueryContext {
   private AppliedCommand applied;
   private String principal = "";
   private byte[] reply;
-  private int version = 1;
-
-  /** Sets the version at which the cluster starts. The default is 1. */
-  void startAt(final int initialVersion) {
-    version = initialVersion;
-  }
+  private int version;
 
   /** Applies a command and returns the reply, which is empty if the state machine gave none. */
   byte[] apply(final StateMachine machine, final AppliedCommand command) {
+    version = machine.maxVersion();
     applied = command;
     principal = principals.getOrDefault(command.session(), "");
     reply = null;
@@ -37,6 +36,7 @@ final class Replay implements CommandContext, QueryContext {
 
   /** Delivers a timer expiry or a session event. */
   void hear(final StateMachine machine, final AppliedEvent event) {
+    version = machine.maxVersion();
     applied =
         new AppliedCommand(event.instance(), event.position(), event.clusterTimeNs(), 0, 0, EMPTY);
     switch (event.kind()) {
@@ -53,6 +53,7 @@ final class Replay implements CommandContext, QueryContext {
   /** Runs a query as of an instance and returns the result. */
   byte[] ask(
       final StateMachine machine, final String sender, final long instance, final byte[] query) {
+    version = machine.maxVersion();
     principal = sender;
     applied = new AppliedCommand(instance, 0, clusterTimeNs(), 0, 0, query);
     reply = null;

@@ -1,9 +1,8 @@
 package io.synod.testkit.internal.history;
 
-import io.synod.api.SnapshotInput;
 import io.synod.api.StateMachine;
+import io.synod.server.internal.rsm.SnapshotBytes;
 import java.util.Arrays;
-import org.agrona.MutableDirectBuffer;
 
 /** A state machine's snapshot as an immutable value. Equal states have equal bytes. */
 public final class StateBytes {
@@ -16,7 +15,7 @@ public final class StateBytes {
   }
 
   void load(final StateMachine machine) {
-    machine.loadSnapshot(new Input());
+    SnapshotBytes.load(machine, machine.maxVersion(), bytes);
   }
 
   @Override
@@ -29,24 +28,5 @@ public final class StateBytes {
   @Override
   public int hashCode() {
     return hash;
-  }
-
-  private final class Input implements SnapshotInput {
-    private int position;
-
-    @Override
-    public void read(final MutableDirectBuffer buffer, final int offset, final int length) {
-      if (length < 0 || length > bytes.length - position) {
-        throw new IllegalArgumentException(
-            "read beyond the end of the snapshot: length="
-                + bytes.length
-                + " position="
-                + position
-                + " read="
-                + length);
-      }
-      buffer.putBytes(offset, bytes, position, length);
-      position += length;
-    }
   }
 }

@@ -1,12 +1,13 @@
 package io.synod.testkit.internal.history;
 
 import io.synod.api.StateMachine;
+import io.synod.server.internal.rsm.SnapshotBytes;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Uses a state machine as its own sequential specification, with its snapshots as the states. Its
@@ -79,14 +80,8 @@ public class StateMachineModel implements Model<StateBytes> {
   protected void blank(final MutableDirectBuffer snapshot) {}
 
   private StateBytes save() {
-    final ExpandableArrayBuffer bytes = new ExpandableArrayBuffer(256);
-    final int[] length = new int[1];
-    machine.saveSnapshot(
-        (buffer, offset, count) -> {
-          bytes.putBytes(length[0], buffer, offset, count);
-          length[0] += count;
-        });
-    blank(bytes);
-    return new StateBytes(Arrays.copyOf(bytes.byteArray(), length[0]));
+    final byte[] bytes = SnapshotBytes.save(machine, machine.maxVersion());
+    blank(new UnsafeBuffer(bytes));
+    return new StateBytes(bytes);
   }
 }

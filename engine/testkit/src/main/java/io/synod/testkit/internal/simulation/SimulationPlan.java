@@ -202,7 +202,21 @@ public record SimulationPlan(
         .withTerms(
             ClusterTerms.DEFAULT
                 .withLengths(MAX_COMMAND_LENGTH, BatchBuilder.lengthOf(MAX_COMMAND_LENGTH))
-                .withLease(lease()));
+                .withLease(lease())
+                .withApplicationVersion(configuration.terms().applicationVersion()));
+  }
+
+  /** Returns a copy whose cluster starts at an application version. */
+  public SimulationPlan withApplicationVersion(final int version) {
+    return with(
+        seed,
+        workload,
+        configuration.withTerms(configuration.terms().withApplicationVersion(version)),
+        clients,
+        clientWindow,
+        commandsPerClient,
+        rounds,
+        faults);
   }
 
   /** Returns the lease terms. A third of the runs use no leases. */
