@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.agrona.IoUtil;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,17 +30,29 @@ class SafetyStopTest {
   @TempDir private Path directory;
 
   @Test
+  @Tag("slow")
   void shouldRefuseEveryRestartOfAWipedNodeThatHasStopped() {
-    try (TestCluster cluster = TestCluster.ofServers(directory, BASE_PORT, 3)) {
+    // Only the leader that has heard the second incarnation notices the wipe, so it must stay.
+    try (TestCluster cluster =
+        new TestCluster(
+            directory,
+            BASE_PORT,
+            context -> context.electionTimeoutMs(TestCluster.LONG_ELECTION_TIMEOUT_MS),
+            "server",
+            "server",
+            "server")) {
+      cluster.startAll(3);
       final int wiped = cluster.awaitLeader() % 3 + 1;
       final int other = wiped % 3 + 1;
       cluster.stop(wiped);
       cluster.start(wiped, false, new EchoMachine());
+      cluster.awaitLeader();
       // With the third node down, a commit shows that the leader has heard the second incarnation.
       cluster.stop(other);
       cluster.connect(cluster.clientContext(1, 2, 3));
       cluster.await("a commit", () -> cluster.metric(wiped, Metric.SESSIONS) > 0);
       cluster.start(other, false, new EchoMachine());
+      cluster.awaitLeader();
       cluster.stop(wiped);
       IoUtil.delete(cluster.context(wiped).dataDirectory().toFile(), false);
 
@@ -51,7 +64,7 @@ class SafetyStopTest {
         assertRefused(
             () -> cluster.start(wiped, bootstrap, new EchoMachine()),
             "later incarnation of this node",
-            "never vote again");
+            "synod members replace");
       }
     }
   }
