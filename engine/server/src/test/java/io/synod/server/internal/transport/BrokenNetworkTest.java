@@ -125,6 +125,7 @@ class BrokenNetworkTest {
   void shouldNameTheMtuAndFallBackToItWithoutDisturbingTheOtherPeer() throws IOException {
     try (UdpRelay relay = relay();
         TestCluster cluster = cluster(3, relayed(3)).startAll()) {
+      awaitNoWarning(cluster);
       relay.dropLongerThan(1_372);
       assertAcceptsArrive(cluster, 2, 10);
       awaitWarning(cluster, 1, "or set mtu=1344");
