@@ -36,7 +36,7 @@ public final class NodeFeed implements AutoCloseable {
     return config.feedMaxBytes() > 0 && config.self().member().isLearner();
   }
 
-  /** A node does not receive from itself, so the port at its own index carries the live feed. */
+  /** A node does not receive from itself, so the port of its own slot carries the live feed. */
   static Endpoint liveEndpoint(final NodeConfig config, final Endpoint base) {
     return ClusterMember.peerEndpoint(base, config.self().member().slot());
   }
