@@ -196,7 +196,7 @@ final class ReconfigurationMutants {
           mutant("dead upstream awaited for ever", "a fed member falls back to other nodes")
               .edit(
                   "UpstreamFeed",
-                  "isDown |= nowNs - heardNs >= 2 * settings.electionTimeoutNs();",
+                  "isDown |= nowNs - heardNs >= silentTimeouts * settings.electionTimeoutNs();",
                   ""),
           mutant("upstream waits for a heartbeat", "an upstream is told at once what is chosen")
               .edit("Leader", "other.upstream() == member.id()", "false")
