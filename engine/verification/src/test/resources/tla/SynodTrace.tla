@@ -14,7 +14,7 @@
 EXTENDS Synod, TLC, Behaviour
 
 \* BehaviourModule generates the module Behaviour. It defines Trace (the entries), Requested
-\* (the client values) and TraceOwner (the owner of each ballot).
+\* (the client values), TraceBallot and TraceConfigurations.
 
 VARIABLE at     \* the index of the next entry to match
 
@@ -26,10 +26,12 @@ Toward(e) ==
     LET n == e.node IN
     /\ promised'[n] <= e.promised
     /\ chosen'[n] <= e.chosen
+    /\ sealed'[n] <= e.sealed
     /\ disk'[n].promised <= e.durable
     \* Only a candidate's own promise may be missing from the recorded messages.
     /\ IF promises' = promises \/ role[n] = "CANDIDATE" THEN TRUE ELSE e.promises # {}
-    /\ \A i \in Instances :
+    \* A seal that is yet to come drops the records after its change.
+    /\ \A i \in IF sealed'[n] = e.sealed THEN Instances ELSE 1 .. e.sealedAt :
          LET r == records'[n][i]
              d == disk'[n].records[i]
          IN
@@ -43,6 +45,7 @@ Reached(e) ==
     LET n == e.node IN
     /\ promised[n] = e.promised
     /\ chosen[n] = e.chosen
+    /\ sealed[n] = e.sealed
     /\ disk[n].promised = e.durable
     /\ \A i \in Instances :
          /\ records[n][i].ballot = e.records[i].ballot

@@ -3,6 +3,7 @@ package io.synod.verification.cli;
 import io.synod.cli.internal.Termination;
 import io.synod.cli.internal.UserException;
 import io.synod.verification.modelcheck.Bounds;
+import io.synod.verification.modelcheck.ChangeModel;
 import io.synod.verification.modelcheck.ModelChecker;
 import io.synod.verification.modelcheck.Result;
 import io.synod.verification.modelcheck.StepGranularity;
@@ -24,7 +25,12 @@ final class ExplorationRun {
           new Bounds(3, 2, 1, 1, 0, 1, StepGranularity.WHOLE, MAX_STATES),
           new Bounds(3, 2, 1, 1, 0, 0, StepGranularity.FINE, MAX_STATES),
           new Bounds(3, 2, 2, 0, 1, 0, StepGranularity.WHOLE, MAX_STATES),
-          new Bounds(3, 2, 2, 1, 0, 0, StepGranularity.WHOLE, MAX_STATES));
+          new Bounds(3, 2, 2, 1, 0, 0, StepGranularity.WHOLE, MAX_STATES),
+          new Bounds(
+              3, 2, 1, 1, 1, 0, ChangeModel.REMOVE_LEADER, StepGranularity.WHOLE, MAX_STATES),
+          new Bounds(3, 2, 2, 0, 0, 0, ChangeModel.SHRINK, StepGranularity.WHOLE, MAX_STATES),
+          new Bounds(3, 2, 3, 1, 0, 0, ChangeModel.OVERTAKEN, StepGranularity.WHOLE, MAX_STATES),
+          new Bounds(3, 2, 3, 3, 0, 0, ChangeModel.STALE_VOTES, StepGranularity.WHOLE, MAX_STATES));
 
   private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
 
@@ -43,7 +49,7 @@ final class ExplorationRun {
           String.format(
               Locale.ROOT,
               "model %d of %d: %d acceptors, %d proposers; elections %d, extra values %d,"
-                  + " crashes %d, retries %d; steps %s",
+                  + " crashes %d, retries %d; steps %s; change %s",
               i + 1,
               MODELS.size(),
               bounds.acceptors(),
@@ -52,7 +58,8 @@ final class ExplorationRun {
               bounds.proposals(),
               bounds.crashes(),
               bounds.ticks(),
-              bounds.granularity().name().toLowerCase(Locale.ROOT)));
+              bounds.granularity().name().toLowerCase(Locale.ROOT),
+              bounds.change().name().toLowerCase(Locale.ROOT)));
       final long[] lastTimestampNs = {System.nanoTime()};
       final Result result =
           new ModelChecker(bounds)

@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
     name = "trace",
     description = {
       "Runs a protocol flow in the simulator and prints its messages as a sequence diagram.",
-      "b is the ballot (round.node), and I is the instance."
+      "b is the ballot (round.node, or configuration:round.node after a change), and I is the instance."
     })
 public final class TraceCommand implements Callable<Integer> {
   private static final String ALL = "all";

@@ -1,5 +1,6 @@
 package io.synod.verification.modelcheck;
 
+import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.ElectionTimes;
 import io.synod.paxos.internal.Member;
@@ -31,8 +32,9 @@ import org.agrona.DirectBuffer;
  * behave identically from then on.
  *
  * <p>The digest omits counters, state that only election timeouts read (none expires here), scratch
- * buffers and the state of inactive roles. Everything else is included. A field of an unknown type
- * is an error, so that new state cannot be overlooked.
+ * buffers, the state of inactive roles, whatever follows from the configurations, and state that
+ * matters only for corrupt records or upstreams. Everything else is included. A field of an unknown
+ * type is an error, so that new state cannot be overlooked.
  */
 final class CoreDigest {
   private static final List<Class<?>> LEFT_OUT_TYPES =
@@ -53,7 +55,7 @@ final class CoreDigest {
   /** The fields, by class, that have no effect if no election times out. */
   private static final Map<String, Set<String>> LEFT_OUT_FIELDS =
       Map.of(
-          "Replica", Set.of("nowNs"),
+          "Replica", Set.of("nowNs", "earlyBallot", "earlyAttempt"),
           "Candidate", Set.of("startedNs", "position"),
           "LeadershipTransfer", Set.of("startedNs"),
           "Leader", Set.of("progressNs", "heldAtLastProgress", "lengths", "inFlightBytes"),
@@ -67,6 +69,8 @@ final class CoreDigest {
   private long durable;
   private long promised;
   private long chosenThrough;
+  private long nowNs;
+  private boolean hasChanged;
 
   /**
    * Creates a digester.
@@ -82,7 +86,14 @@ final class CoreDigest {
     durable = disk.durablePosition();
     promised = disk.promised();
     chosenThrough = replica.chosenThrough();
+    nowNs = number(replica, "nowNs");
+    hasChanged = replica.latestConfiguration().number() > 1;
     seen.clear();
+    digest.add(replica.configuration()).add(replica.latestConfiguration());
+    final long earlyBallot = number(replica, "earlyBallot");
+    if (Ballot.configuration(earlyBallot) > replica.configuration().number()) {
+      digest.add(earlyBallot).add(number(replica, "earlyAttempt"));
+    }
     object(replica);
   }
 
@@ -99,7 +110,12 @@ final class CoreDigest {
       case "ReproposalPlan" -> reproposals(object);
       case "DurableProgress" -> durableProgress(object);
       case "CatchUpServer" -> catchUpServer(object);
-      case "Election" -> digest.add(Math.max(promised, number(object, "highestSeen")));
+      case "ConfigurationGossip" -> gossip(object);
+      case "Election" -> {
+        digest.add(Math.max(promised, number(object, "highestSeen")));
+        // The only acceptor of a configuration campaigns without a timeout.
+        digest.add(number(object, "deadlineNs") <= nowNs ? 1 : 0);
+      }
       case "Learner" -> learner(object);
       case "Log" -> {
         position(object, "lastPosition");
@@ -159,6 +175,17 @@ final class CoreDigest {
     digest.add(Math.max(0, number(object, name) - durable));
   }
 
+  /**
+   * The rate limit is omitted. It only suppresses a message that was sent before, and such a
+   * message stays in the network.
+   */
+  private void gossip(final Object gossip) {
+    if (!isClockFrozen && hasChanged) {
+      value(of(gossip, "isAnnouncing"));
+      value(of(gossip, "announcedNs"));
+    }
+  }
+
   private void learner(final Object learner) {
     digest.add(number(learner, "ballot")).add(number(learner, "base"));
     digest.add(Math.max(chosenThrough, number(learner, "announced")));
@@ -172,14 +199,18 @@ final class CoreDigest {
   }
 
   /**
-   * An inactive leader contributes only the members' incarnations, because it resets everything
-   * else when it starts again.
+   * An inactive leader contributes only the members' incarnations and the successor for its change,
+   * because it resets everything else when it starts again.
    */
   private void leader(final Object leader) {
     if (truth(leader, "active")) {
       all(leader);
     } else {
       value(of(of(leader, "progress"), "incarnations"));
+      final long change = number(leader, "changeInstance");
+      if (change != 0 && change == number(leader, "chosenThrough")) {
+        digest.add(change).add(number(leader, "successor"));
+      }
     }
   }
 

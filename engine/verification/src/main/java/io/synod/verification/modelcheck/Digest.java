@@ -1,5 +1,6 @@
 package io.synod.verification.modelcheck;
 
+import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.VoteRanges;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -60,6 +61,11 @@ final class Digest {
     return this;
   }
 
+  /** A model has one change, so its number and instance identify a configuration. */
+  Digest add(final Configuration configuration) {
+    return add(configuration.number()).add(configuration.instance());
+  }
+
   Digest add(final VoteRanges ranges) {
     add(ranges.size());
     for (int i = 0; i < ranges.size(); i++) {
@@ -68,7 +74,10 @@ final class Digest {
     return this;
   }
 
-  /** Adds all components of a record: numbers, booleans, bytes, ranges and lists of these. */
+  /**
+   * Adds all components of a record: numbers, booleans, bytes, ranges, configurations and lists of
+   * these.
+   */
   Digest addRecord(final Record values) {
     add(values.getClass().getName());
     for (final Method accessor : ACCESSORS.computeIfAbsent(values.getClass(), Digest::accessors)) {
@@ -86,6 +95,8 @@ final class Digest {
       add(bytes);
     } else if (component instanceof VoteRanges ranges) {
       add(ranges);
+    } else if (component instanceof Configuration configuration) {
+      add(configuration);
     } else if (component instanceof List<?> list) {
       add(list.size());
       list.forEach(this::addComponent);

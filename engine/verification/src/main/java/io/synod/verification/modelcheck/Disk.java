@@ -77,8 +77,8 @@ final class Disk implements VoteStore {
 
   /**
    * Adds the state that distinguishes two disks. For the durable prefix, that is the promise, the
-   * newest record of each instance, the chosen mark and all votes ever cast. The unsynced records
-   * are added in order.
+   * newest record of each instance, the chosen mark, the seal and all votes ever cast. The unsynced
+   * records are added in order.
    */
   void add(final Digest digest) {
     final Map<Long, Entry> newest = new TreeMap<>();
@@ -95,6 +95,7 @@ final class Disk implements VoteStore {
         mark = entry.instance();
       }
     }
+    digest.add(sealed == null ? 0 : sealed.instance());
     digest.add(durablePromise()).add(mark).add(newest.size());
     newest.values().forEach(entry -> entry.add(digest));
     digest.add(votes.size());
@@ -154,7 +155,8 @@ final class Disk implements VoteStore {
 
   @Override
   public void seal(final Configuration configuration) {
-    sealed = configuration; // TODO(model): sync first
+    sync();
+    sealed = configuration;
   }
 
   @Override

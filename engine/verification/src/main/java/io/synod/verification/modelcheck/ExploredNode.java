@@ -29,6 +29,9 @@ final class ExploredNode {
   private static final int WINDOW = 16;
   private static final int MAX_CYCLES = 32;
 
+  /** A proposer that every change keeps. */
+  private static final int SUCCESSOR = 2;
+
   private final int id;
   private final Bounds bounds;
   private final Hooks hooks;
@@ -124,6 +127,8 @@ final class ExploredNode {
         proposals++;
         propose();
       }
+      case Input.CHANGE ->
+          replica.proposeChange(bounds.next(replica.appliedThrough() + 1), SUCCESSOR);
       case Input.TICK -> {
         ticks++;
         nowNs += RETRY_NS + 1;

@@ -82,6 +82,10 @@ record Facts(
         accepted.add(new Accepted(answer.ballot(), answer.acceptedThrough()));
       } else if (message instanceof Message.Heartbeat heartbeat) {
         claimed = Math.max(claimed, heartbeat.chosenThrough());
+      } else if (message instanceof Message.Resign resign) {
+        claimed = Math.max(claimed, resign.chosenThrough());
+      } else if (message instanceof Message.LatestConfiguration latest) {
+        claimed = Math.max(claimed, latest.configuration().instance());
       } else if (message instanceof Message.Learn learn) {
         learned.add(new Vote(learn.instance(), 0, Values.text(learn.value())));
       }

@@ -23,6 +23,9 @@ final class Input {
   /** No input. This is used only in combination with a crash. */
   static final int NOTHING = -6;
 
+  /** The leader proposes the configuration change. */
+  static final int CHANGE = -7;
+
   /** The maximum number of records that a crash loses in one step. */
   static final int MAX_LOST = 3;
 
@@ -71,6 +74,7 @@ final class Input {
           case SYNC -> "syncs its records to disk";
           case CAMPAIGN -> "starts a campaign";
           case PROPOSE -> "is given a client's value";
+          case CHANGE -> "proposes the configuration change";
           case TICK -> "waits for one retry interval";
           case NOTHING -> "does nothing";
           default -> "receives message " + plain(input);

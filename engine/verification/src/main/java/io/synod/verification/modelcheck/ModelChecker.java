@@ -1,14 +1,10 @@
 package io.synod.verification.modelcheck;
 
 import io.synod.paxos.internal.Configuration;
-import io.synod.paxos.internal.Member;
-import io.synod.paxos.internal.Quorums;
-import io.synod.paxos.internal.Role;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.ToIntFunction;
@@ -56,8 +52,12 @@ public final class ModelChecker {
   /** Creates a checker in which hooks decorate each replica's dependencies. */
   public ModelChecker(final Bounds bounds, final Hooks hooks) {
     this.bounds = bounds;
-    configuration = configuration(bounds);
-    rules = new Rules(configuration.quorums().phase2());
+    configuration = bounds.origin();
+    rules =
+        new Rules(
+            bounds.change() == ChangeModel.NONE
+                ? List.of(configuration)
+                : List.of(configuration, bounds.next(1)));
     bits = KEY_BITS / bounds.acceptors();
     nodes = new NodeStates[bounds.acceptors()];
     final Map<Facts, Integer> numbers = new HashMap<>();
@@ -80,7 +80,7 @@ public final class ModelChecker {
    */
   public Result run() {
     levels.add(new LongArrayList());
-    visit(0);
+    visit(opening());
     boolean complete = false;
     while (violation == null && visited.size() < bounds.maxStates() && !complete) {
       final LongArrayList level = levels.get(levels.size() - 1);
@@ -95,6 +95,43 @@ public final class ModelChecker {
       listener.accept(result(false));
     }
     return result(complete && violation == null && visited.size() < bounds.maxStates());
+  }
+
+  /** Returns the state from which the search starts. See {@link ChangeModel}. */
+  private long opening() {
+    if (bounds.change() == ChangeModel.NONE) {
+      return 0;
+    }
+    long state = after(0, 1, Input.CAMPAIGN);
+    state = roundTrip(roundTrip(state, 1, 2), 1, 2);
+    state = roundTrip(state, 1, 3);
+    if (bounds.change() == ChangeModel.STALE_VOTES) {
+      for (int i = 0; i < 3; i++) {
+        state = after(state, 1, Input.PROPOSE);
+      }
+      return roundTrip(roundTrip(after(state, 2, Input.CAMPAIGN), 2, 3), 2, 3);
+    }
+    if (bounds.change() == ChangeModel.OVERTAKEN) {
+      return roundTrip(after(after(state, 1, Input.CHANGE), 2, Input.CAMPAIGN), 2, 3);
+    }
+    return state;
+  }
+
+  private long roundTrip(final long clusterState, final int from, final int to) {
+    return deliver(deliver(clusterState, from, to), to, from);
+  }
+
+  private long deliver(final long clusterState, final int from, final int to) {
+    long state = clusterState;
+    for (final int message : nodes[from - 1].get(stateOf(state, from - 1)).sentTo(to - 1)) {
+      state = after(state, to, message);
+    }
+    return state;
+  }
+
+  private long after(final long clusterState, final int id, final int input) {
+    final int state = stateOf(clusterState, id - 1);
+    return moved(clusterState, id - 1, state, nodes[id - 1].next(state, input));
   }
 
   NodeStates[] nodes() {
@@ -299,16 +336,5 @@ public final class ModelChecker {
 
   private int stateOf(final long clusterState, final int node) {
     return (int) ((clusterState >>> (node * bits)) & ((1L << bits) - 1));
-  }
-
-  private static Configuration configuration(final Bounds bounds) {
-    final List<Member> members = new ArrayList<>();
-    for (int id = 1; id <= bounds.acceptors(); id++) {
-      members.add(
-          id <= bounds.proposers()
-              ? Member.server(id)
-              : new Member(id, Set.of(Role.ACCEPTOR, Role.LEARNER)));
-    }
-    return new Configuration(1, members, Quorums.majority(bounds.acceptors()));
   }
 }

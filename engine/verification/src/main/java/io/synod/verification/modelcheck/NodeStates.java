@@ -170,8 +170,16 @@ final class NodeStates {
     if (node.disk().unsynced() > 0) {
       inputs.add(Input.SYNC);
     }
-    if (configuration.member(id).isProposer()) {
+    final Configuration effective = node.replica().configuration();
+    if (effective.indexOf(id) >= 0
+        && effective.member(id).isProposer()
+        && bounds.change().mayCampaign(id)) {
       inputs.add(Input.CAMPAIGN);
+    }
+    if (bounds.change() != ChangeModel.NONE
+        && effective.number() == 1
+        && node.replica().mayProposeChange()) {
+      inputs.add(Input.CHANGE);
     }
     if (bounds.proposals() > 0 && node.mayPropose()) {
       inputs.add(Input.PROPOSE);

@@ -1,6 +1,8 @@
 package io.synod.verification.modelcheck;
 
 import io.synod.paxos.internal.Ballot;
+import io.synod.paxos.internal.Configuration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,10 +14,11 @@ import java.util.Map;
 final class Rules {
   private record Place(long instance, long ballot) {}
 
-  private final int phase2;
+  private final List<Configuration> configurations;
 
-  Rules(final int phase2) {
-    this.phase2 = phase2;
+  /** Creates the rules for the given configurations, which are listed by number. */
+  Rules(final List<Configuration> configurations) {
+    this.configurations = configurations;
   }
 
   /** Returns a description of a violated invariant, or null if all hold. */
@@ -57,14 +60,38 @@ final class Rules {
 
   private String findChosen(final List<Facts> nodes, final Map<Long, String> chosen) {
     final Map<Facts.Vote, Integer> votes = new HashMap<>();
-    for (final Facts node : nodes) {
-      for (final Facts.Vote vote : node.durable()) {
-        if (votes.merge(vote, 1, Integer::sum) == phase2) {
+    final List<Facts.Vote> quorate = new ArrayList<>();
+    for (int i = 0; i < nodes.size(); i++) {
+      for (final Facts.Vote vote : nodes.get(i).durable()) {
+        final Configuration configuration =
+            configurations.get(Ballot.configuration(vote.ballot()) - 1);
+        if (configuration.indexOf(i + 1) >= 0
+            && votes.merge(vote, 1, Integer::sum) == configuration.quorums().phase2()) {
+          quorate.add(vote);
           final String other = chosen.putIfAbsent(vote.instance(), vote.value());
           if (other != null && !other.equals(vote.value())) {
             return "two values chosen: instance=" + vote.instance();
           }
         }
+      }
+    }
+    return inWrongConfiguration(quorate);
+  }
+
+  /** The first configuration governs the instances up to its change, and the second all others. */
+  private static String inWrongConfiguration(final List<Facts.Vote> chosen) {
+    final long change =
+        chosen.stream()
+            .filter(vote -> Values.isChange(vote.value()))
+            .mapToLong(Facts.Vote::instance)
+            .min()
+            .orElse(Long.MAX_VALUE);
+    for (final Facts.Vote vote : chosen) {
+      if (Ballot.configuration(vote.ballot()) != (vote.instance() > change ? 2 : 1)) {
+        return "chosen by the wrong configuration: instance="
+            + vote.instance()
+            + " ballot="
+            + Ballot.format(vote.ballot());
       }
     }
     return null;

@@ -1,7 +1,9 @@
 package io.synod.verification.modelcheck;
 
+import io.synod.paxos.internal.ConfigurationCodec;
 import java.nio.charset.StandardCharsets;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /** Converts values to and from strings that have one character for each byte. */
 final class Values {
@@ -17,6 +19,10 @@ final class Values {
 
   static byte[] bytes(final String text) {
     return text.getBytes(StandardCharsets.ISO_8859_1);
+  }
+
+  static boolean isChange(final String text) {
+    return ConfigurationCodec.isChange(new UnsafeBuffer(bytes(text)), 0, text.length());
   }
 
   static byte[] copy(final DirectBuffer buffer, final int offset, final int length) {

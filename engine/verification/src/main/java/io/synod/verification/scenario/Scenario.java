@@ -3,6 +3,7 @@ package io.synod.verification.scenario;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.Quorums;
+import io.synod.paxos.internal.Replica;
 import io.synod.paxos.internal.ReplicaSettings;
 import io.synod.paxos.internal.Role;
 import io.synod.testkit.internal.simulation.Message;
@@ -60,6 +61,12 @@ public enum Scenario {
   LAGGING_FOLLOWER(
       "lagging-follower",
       "Catch-up: a partitioned follower fetches the chosen values that it missed",
+      false),
+
+  /** A configuration change that removes the leader. */
+  RECONFIGURATION(
+      "reconfiguration",
+      "Reconfiguration: the leader removes itself, and the next configuration elects its successor",
       false);
 
   private static final String CLIENT = "Client";
@@ -96,6 +103,7 @@ public enum Scenario {
       case TAKEOVER_WITH_GAPS -> takeoverWithGaps(run);
       case DEPOSED_LEADER -> deposedLeader(run);
       case DUEL -> duel(run);
+      case RECONFIGURATION -> reconfiguration(run);
       case LAGGING_FOLLOWER -> laggingFollower(run);
     }
     return run.diagram;
@@ -194,6 +202,19 @@ public enum Scenario {
     run.request(1, "x=4");
     run.cluster.settle();
     run.cluster.runUntil(() -> run.cluster.node(3).replica().chosenThrough() == 4, LONG_NS);
+    run.cluster.settle();
+  }
+
+  private static void reconfiguration(final Run run) {
+    run.quietly(() -> basic(run));
+    run.diagram.note("configuration 2 consists of servers 2 and 3");
+    final Configuration first = run.configuration;
+    final List<Member> members = List.of(first.member(2), first.member(3));
+    final Replica leader = run.cluster.node(1).replica();
+    leader.proposeChange(first.next(2, members, Quorums.majority(2), first.terms(), 0), 2);
+    run.cluster.settle();
+    run.diagram.note("instance 3 settles configuration 2, so server 1 is no longer needed");
+    run.request(2, "x=2");
     run.cluster.settle();
   }
 

@@ -22,8 +22,8 @@ class ModelCheckerTest {
 
   /**
    * Returns the bounds to explore. The default takes about a minute. Set other bounds with {@code
-   * -Dsynod.exploration=campaigns,proposals,crashes,ticks,granularity}, and separate several with
-   * semicolons.
+   * -Dsynod.exploration=campaigns,proposals,crashes,ticks,granularity[,change]}, and separate
+   * several with semicolons.
    */
   private static Stream<String> sizes() {
     final String given = System.getProperty("synod.exploration", "");
@@ -34,7 +34,9 @@ class ModelCheckerTest {
             "1,1,0,1,WHOLE",
             "1,0,1,0,SYNC_APART",
             "1,1,0,0,SYNC_APART",
-            "1,0,0,0,FINE")
+            "1,0,0,0,FINE",
+            "1,0,1,0,WHOLE,REMOVE_LEADER",
+            "2,0,0,0,WHOLE,SHRINK")
         : Arrays.stream(given.split(";"));
   }
 
@@ -49,6 +51,7 @@ class ModelCheckerTest {
     assertNull(result.violation(), () -> String.valueOf(result.violation()));
     assertTrue(result.complete());
     assertTrue(result.instances() >= bounds.proposals() + 1, result.toString());
+    assertTrue(bounds.change() == ChangeModel.NONE || result.instances() >= 3, result.toString());
   }
 
   /**
@@ -82,7 +85,12 @@ class ModelCheckerTest {
   }
 
   private static Stream<String> walkedSizes() {
-    return Stream.of("2,0,0,0,WHOLE", "1,1,1,0,WHOLE", "1,1,0,1,WHOLE", "1,1,0,0,SYNC_APART");
+    return Stream.of(
+        "2,0,0,0,WHOLE",
+        "1,1,1,0,WHOLE",
+        "1,1,0,1,WHOLE",
+        "1,1,0,0,SYNC_APART",
+        "1,0,0,1,WHOLE,REMOVE_LEADER");
   }
 
   @Test
@@ -119,6 +127,7 @@ class ModelCheckerTest {
         numbers[1],
         numbers[2],
         numbers[3],
+        parts.length > 5 ? ChangeModel.valueOf(parts[5]) : ChangeModel.NONE,
         StepGranularity.valueOf(parts[4]),
         MAX_STATES);
   }

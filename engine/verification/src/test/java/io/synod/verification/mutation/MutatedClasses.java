@@ -1,5 +1,6 @@
 package io.synod.verification.mutation;
 
+import java.util.List;
 import java.util.stream.Stream;
 
 /** Gives other tests a copy of the project's classes with a mutant applied. */
@@ -13,7 +14,11 @@ public final class MutatedClasses {
    */
   public static ClassLoader with(final String name) {
     final Mutant selected =
-        Stream.concat(Stream.of(MutantCatalogue.NO_BUG), MutantCatalogue.all().stream())
+        Stream.of(
+                List.of(MutantCatalogue.NO_BUG),
+                MutantCatalogue.all(),
+                ReconfigurationMutants.IN_MEMORY)
+            .flatMap(List::stream)
             .filter(mutant -> mutant.name().equals(name))
             .findFirst()
             .orElseThrow(() -> new MutationException("the catalogue has no such mutant: " + name));

@@ -57,7 +57,8 @@ class ScenarioTest {
             "multi-steady",
             "collapsed",
             "collapsed-steady",
-            "takeover-with-gaps"),
+            "takeover-with-gaps",
+            "reconfiguration"),
         DIAGRAM.matcher(expected).results().map(diagram -> diagram.group(1)).toList());
   }
 

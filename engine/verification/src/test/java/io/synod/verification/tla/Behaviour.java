@@ -36,6 +36,8 @@ record Behaviour(String module, String configuration) {
         switch (run) {
           case "takeover" -> RecordedRun.takeover();
           case "steady" -> RecordedRun.steady();
+          case "adopted change" -> RecordedRun.adoptedChange();
+          case "void change" -> RecordedRun.voidChange();
           default -> throw new IllegalArgumentException("no such run: " + run);
         };
     final Behaviour written = of(turns);

@@ -1,16 +1,23 @@
 package io.synod.verification.tla;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.synod.paxos.internal.Ballot;
+import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.ConfigurationCodec;
+import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.VoteRanges;
 import io.synod.testkit.internal.simulation.Message;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Writes a recorded run as a TLA+ module. Ballots are replaced by their ranks, because the protocol
@@ -20,6 +27,9 @@ final class BehaviourModule {
   private final List<Turn> turns;
   private final int instances;
   private final List<Long> ballots;
+
+  /** The origin and all proposed changes, ordered by number. */
+  private final List<Configuration> configurations;
 
   BehaviourModule(final List<Turn> turns) {
     this.turns = turns;
@@ -32,6 +42,12 @@ final class BehaviourModule {
     }
     seen.remove(Ballot.NONE);
     ballots = new ArrayList<>(seen);
+    configurations =
+        Stream.concat(
+                Stream.of(turns.get(0).sealed()),
+                values().map(BehaviourModule::change).filter(Objects::nonNull))
+            .sorted(Comparator.comparingInt(Configuration::number))
+            .toList();
   }
 
   /**
@@ -45,6 +61,7 @@ final class BehaviourModule {
             || message instanceof Message.Accept
             || message instanceof Message.Accepted
             || message instanceof Message.Heartbeat
+            || message instanceof Message.Resign
             || message instanceof Message.Learn;
     if (!specified) {
       return "";
@@ -64,17 +81,26 @@ final class BehaviourModule {
   /** Returns the text of the module, which is named Behaviour. */
   String text() {
     final String trace = turns.stream().map(this::entry).collect(Collectors.joining(",\n  "));
-    final String owners =
+    final List<String> owned =
         ballots.stream()
-            .map(ballot -> String.valueOf(Ballot.nodeId(ballot)))
-            .collect(Collectors.joining(", "));
-    return "---- MODULE Behaviour ----\n\nTraceOwner == <<"
-        + owners
-        + ">>\n\nRequested == {"
-        + requested()
-        + "}\n\nTrace == <<\n  "
-        + trace
-        + "\n>>\n====\n";
+            .map(
+                ballot -> "<<" + Ballot.configuration(ballot) + ", " + Ballot.nodeId(ballot) + ">>")
+            .toList();
+    return """
+        ---- MODULE Behaviour ----
+        TraceBallot == %s
+        TraceConfigurations == %s
+        Requested == {%s}
+        Trace == <<
+          %s
+        >>
+        ====
+        """
+        .formatted(
+            tuple(owned),
+            tuple(configurations.stream().map(BehaviourModule::quorums).toList()),
+            requested(),
+            trace);
   }
 
   /**
@@ -85,18 +111,18 @@ final class BehaviourModule {
     return """
         SPECIFICATION Run
         CONSTANTS
-          Nodes = {1, 2, 3}
-          Owner <- TraceOwner
+          Nodes = {%s}
+          Ballot <- TraceBallot
+          Configurations <- TraceConfigurations
           LastInstance = %d
-          Quorum1 = 2
-          Quorum2 = 2
           MaxCrashes = 0
           Broken = "none"
           Fresh <- RequestedIn
         INVARIANTS NotAccepted OneChosenValue ChosenOnlyByQuorumInOneBallot AppliedNeverPastChosen
+          NothingAfterAChange NothingBeforeAChange
         CHECK_DEADLOCK FALSE
         """
-        .formatted(instances);
+        .formatted(list(turns.stream().map(Turn::node)), instances);
   }
 
   private String entry(final Turn turn) {
@@ -114,6 +140,10 @@ final class BehaviourModule {
         + rank(turn.durable())
         + ", chosen |-> "
         + turn.chosen()
+        + ", sealed |-> "
+        + index(turn.sealed())
+        + ", sealedAt |-> "
+        + turn.sealed().instance()
         + ",\n   records |-> "
         + tuple(turn.records().stream().map(this::record).toList())
         + ", synced |-> "
@@ -122,13 +152,41 @@ final class BehaviourModule {
         + "]";
   }
 
-  private String requested() {
+  private Stream<String> values() {
     return turns.stream()
         .flatMap(turn -> turn.records().stream())
         .filter(held -> held.ballot() != Ballot.NONE)
-        .map(held -> value(held.value()))
-        .distinct()
-        .collect(Collectors.joining(", "));
+        .map(Turn.Held::value)
+        .distinct();
+  }
+
+  private String requested() {
+    return list(values().filter(text -> change(text) == null).map(this::value));
+  }
+
+  /** Returns the configuration that a value holds, or null if the value is not a change. */
+  static Configuration change(final String text) {
+    final byte[] bytes = text.getBytes(ISO_8859_1);
+    return ConfigurationCodec.isChange(new UnsafeBuffer(bytes), 0, bytes.length)
+        ? ConfigurationCodec.decode(bytes)
+        : null;
+  }
+
+  private int index(final Configuration configuration) {
+    return configurations.indexOf(configuration) + 1;
+  }
+
+  private static String quorums(final Configuration configuration) {
+    return "[number |-> %d, servers |-> {%s}, quorum1 |-> %d, quorum2 |-> %d]"
+        .formatted(
+            configuration.number(),
+            list(configuration.members().stream().filter(Member::isServer).map(Member::id)),
+            configuration.quorums().phase1(),
+            configuration.quorums().phase2());
+  }
+
+  private static String list(final Stream<?> elements) {
+    return elements.distinct().map(String::valueOf).collect(Collectors.joining(", "));
   }
 
   private String messages(final Turn turn) {
@@ -179,7 +237,7 @@ final class BehaviourModule {
         + ", instance |-> "
         + accept.instance()
         + ", value |-> "
-        + value(new String(accept.value(), US_ASCII))
+        + value(new String(accept.value(), ISO_8859_1))
         + "]";
   }
 
@@ -207,6 +265,9 @@ final class BehaviourModule {
     if (message instanceof Message.Accept accept) {
       return through(accept.ballot(), accept.chosenThrough());
     }
+    if (message instanceof Message.Resign resign) {
+      return through(resign.ballot(), resign.chosenThrough());
+    }
     return message instanceof Message.Heartbeat beat
         ? through(beat.ballot(), beat.chosenThrough())
         : "";
@@ -222,7 +283,7 @@ final class BehaviourModule {
         + ", ballot |-> "
         + rank(learn.ballot())
         + ", value |-> "
-        + value(new String(learn.value(), US_ASCII))
+        + value(new String(learn.value(), ISO_8859_1))
         + "]";
   }
 
@@ -237,7 +298,10 @@ final class BehaviourModule {
     return message instanceof Message.Prepare prepare ? prepare.ballot() : Ballot.NONE;
   }
 
-  private static String value(final String text) {
+  private String value(final String text) {
+    if (change(text) != null) {
+      return "<<\"change\", " + index(change(text)) + ">>";
+    }
     return text.isEmpty() ? "<<>>" : "<<\"" + text + "\">>";
   }
 

@@ -1,7 +1,9 @@
 package io.synod.verification.tla;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.synod.paxos.internal.Ballot;
+import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.ValueView;
 import io.synod.testkit.internal.simulation.Message;
 import io.synod.testkit.internal.simulation.SimulatedCluster;
@@ -70,9 +72,10 @@ final class BehaviourRecorder {
 
   private Turn turn(final SimulatedNode node) {
     final SimulatedStore store = node.store();
+    final Configuration sealed = node.replica().configuration();
     final List<Turn.Held> records = new ArrayList<>();
     for (int i = 1; i <= instances; i++) {
-      records.add(held(store, i));
+      records.add(held(store, i, sealed));
     }
     if (node.replica().tail() > instances) {
       throw new IllegalStateException("the run exceeded its instance limit: " + instances);
@@ -85,16 +88,22 @@ final class BehaviourRecorder {
         store.durablePromise(),
         records,
         node.replica().chosenThrough(),
+        sealed,
         messages == null ? List.of() : List.copyOf(messages));
   }
 
-  private static Turn.Held held(final SimulatedStore store, final long instance) {
+  /**
+   * The store keeps the votes that a seal drops, so they are left out here. If the replica did not
+   * drop them, its promises would report them and the run would be rejected.
+   */
+  private static Turn.Held held(
+      final SimulatedStore store, final long instance, final Configuration sealed) {
     final long ballot = store.read(instance, new ValueView());
-    return ballot == 0
+    return ballot == 0 || (instance > sealed.instance() && ballot < Ballot.floor(sealed.number()))
         ? Turn.Held.NONE
         : new Turn.Held(
             ballot,
-            new String(store.value(instance), US_ASCII),
+            new String(store.value(instance), ISO_8859_1),
             store.durableBallot(instance) == ballot);
   }
 }

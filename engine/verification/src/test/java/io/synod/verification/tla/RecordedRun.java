@@ -3,15 +3,20 @@ package io.synod.verification.tla;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.Member;
+import io.synod.paxos.internal.Quorums;
+import io.synod.paxos.internal.Replica;
 import io.synod.paxos.internal.ReplicaSettings;
+import io.synod.paxos.internal.Role;
 import io.synod.testkit.internal.simulation.Message;
 import io.synod.testkit.internal.simulation.SimulatedCluster;
 import io.synod.testkit.internal.simulation.SimulatedNode;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
-/** Short runs of three real replicas, recorded for validation against the TLA+ specification. */
+/** Short runs of real replicas, recorded for validation against the TLA+ specification. */
 final class RecordedRun {
   private static final int INSTANCES = 8;
   private static final long MILLISECOND = 1_000_000;
@@ -124,6 +129,133 @@ final class RecordedRun {
       run.runFor(random.nextLong(3 * MILLISECOND));
     }
     return run.recorder.turns();
+  }
+
+  /** One change adds node 4 as an observer, and another promotes it and removes the leader. */
+  static List<Turn> replacement() {
+    final RecordedRun run = new RecordedRun(false, 1);
+    run.lead(1);
+    final Replica first = run.replica(1);
+    final Member two = first.configuration().member(2);
+    final Member three = first.configuration().member(3);
+    final Member observer = new Member(4, Set.of(Role.LEARNER)).withSlot(3);
+    run.change(1, 1, List.of(first.configuration().member(1), two, three, observer));
+    run.until(() -> first.configuration().number() == 2);
+    final SimulatedNode joiner = run.cluster.join(4, first.configuration());
+    run.cluster.start(4);
+    run.untilAllKnow(3);
+    run.change(
+        1,
+        4,
+        List.of(two, three, observer.withRoles(two.roles()).withDiskId(joiner.disk().diskId())));
+    run.until(() -> run.replica(4).isLeader());
+    run.request(4, "a");
+    run.untilAllKnow(6);
+    return run.recorder.turns();
+  }
+
+  /**
+   * Node 2 chooses a change in instance 3 and crashes. Node 3 must adopt the change and drop node
+   * 1's older vote in instance 4. Node 1 must not report that vote to the next configuration.
+   */
+  static List<Turn> adoptedChange() {
+    final RecordedRun run = new RecordedRun(false, 1);
+    run.lead(1);
+    run.untilAllKnow(1);
+    run.cluster.network().filter((from, to, message) -> from != 1 && to != 1);
+    run.request(1, "a", "b", "c");
+    run.settle();
+    run.lead(2);
+    run.change(2, 3, run.demoted(2, 2));
+    run.cluster
+        .network()
+        .filter(
+            (from, to, message) ->
+                from == 3 ? to == 2 : to == 3 && message instanceof Message.Accept);
+    run.until(() -> run.replica(2).configuration().number() == 2);
+    run.crash(2);
+    run.cluster.network().filter((from, to, message) -> true);
+    run.replica(3).campaign();
+    run.runFor(50 * MILLISECOND);
+    return run.recorder.turns();
+  }
+
+  /**
+   * Only node 1 votes for its change in instance 2. Node 2 takes over and crashes, and leaves a
+   * vote in instance 3 on node 3. Node 3 finds both votes, and must replace the change with a
+   * no-op.
+   */
+  static List<Turn> voidChange() {
+    final RecordedRun run = new RecordedRun(false, 1);
+    run.lead(1);
+    run.untilAllKnow(1);
+    run.cluster
+        .network()
+        .filter(
+            (from, to, message) ->
+                from != 1
+                    && to != 1
+                    && !(message instanceof Message.Accept accept && accept.instance() == 2));
+    run.change(1, 1, run.demoted(1, 3));
+    run.lead(2);
+    run.settle();
+    run.request(2, "a");
+    run.settle();
+    run.crash(2);
+    run.cluster.network().filter((from, to, message) -> true);
+    run.replica(3).campaign();
+    run.runFor(50 * MILLISECOND);
+    return run.recorder.turns();
+  }
+
+  /** Lets leaders demote and promote servers amid random losses, crashes and campaigns. */
+  static List<Turn> randomChanges(final long seed) {
+    final RecordedRun run = new RecordedRun(true, seed);
+    final SplittableRandom random = new SplittableRandom(seed);
+    run.cluster.network().delayNs(10_000, 2 * MILLISECOND).faults(0.2, 0.2, 0.05, 0);
+    for (int i = 0; i < 400 && run.hasCapacity(); i++) {
+      final int id = 1 + random.nextInt(3);
+      final int other = id % 3 + 1;
+      if (!run.cluster.node(id).isUp()) {
+        run.recorder.restart(id);
+      } else if (run.replica(id).mayProposeChange()) {
+        run.change(id, other, run.demoted(id, other % 3 + 1));
+      } else if (random.nextInt(20) == 0) {
+        run.crash(id);
+      } else if (random.nextInt(15) == 0 && run.replica(id).configuration().member(id).isServer()) {
+        run.replica(id).campaign();
+      } else {
+        run.sync();
+      }
+      run.runFor(random.nextLong(3 * MILLISECOND));
+    }
+    return run.recorder.turns();
+  }
+
+  /** Returns the leader's members, with one as an observer and the others as servers. */
+  private List<Member> demoted(final int leader, final int observer) {
+    return replica(leader).configuration().members().stream()
+        .map(
+            member ->
+                member.withRoles(
+                    member.id() == observer ? Set.of(Role.LEARNER) : Set.of(Role.values())))
+        .toList();
+  }
+
+  private void change(final int leader, final int successor, final List<Member> members) {
+    final Replica replica = replica(leader);
+    until(replica::mayProposeChange);
+    final Configuration now = replica.configuration();
+    final Quorums quorums =
+        Quorums.majority((int) members.stream().filter(Member::isServer).count());
+    replica.proposeChange(
+        now.next(replica.appliedThrough() + 1, members, quorums, now.terms(), replica.ballot()),
+        successor);
+    recorder.observe();
+  }
+
+  private Replica replica(final int id) {
+    return cluster.node(id).replica();
   }
 
   private boolean hasCapacity() {

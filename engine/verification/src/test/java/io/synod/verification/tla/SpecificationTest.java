@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.verification.tla.Tlc.Outcome;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks with TLC that the specification satisfies its invariants, and that removing any one rule
@@ -20,6 +22,15 @@ class SpecificationTest {
   private static final String INVARIANTS =
       "OneValuePerBallot OneChosenValue ChosenOnlyByQuorumInOneBallot AppliedNeverPastChosen"
           + " PromiseNeverBack AcceptedOnlyWhenDurable BallotsUnique RecordsAreSound";
+
+  /** The models with a configuration change, by the situation that they contain. */
+  private static final Map<String, String> CHANGES =
+      Map.of(
+          "move", change("TwoThenOne", "Move", 1, "1, 2, 3", "1, 2, 3", 2, ""),
+          "lost votes", change("OneThenTwo", "Grow", 1, "1, 2, 3", "2, 3", 1, "3"),
+          "overtaken", change("ThreeBallots", "Shrink", 1, "3", "", 2, ""),
+          "stale votes", change("ThreeBallots", "Shrink", 2, "3", "", 2, ""),
+          "rounds only", change("OrderedByRound", "Shrink", 3, "3", "1, 3", 2, ""));
 
   @TempDir private Path directory;
 
@@ -87,6 +98,54 @@ class SpecificationTest {
     System.out.println("rejected as expected: " + broken + " breaks " + invariant);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"move", "lost votes", "overtaken", "stale votes"})
+  void shouldKeepItsInvariantsAcrossAChange(final String model) throws Exception {
+    final Outcome outcome =
+        check(
+            "FromALeader",
+            CHANGES.get(model),
+            "none",
+            INVARIANTS + " NothingAfterAChange NothingBeforeAChange ReadsAreCurrent");
+    assertTrue(outcome.complete(), outcome::output);
+    System.out.println(
+        "every invariant holds: " + model + " states=" + outcome.states() + " complete");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "value after a new change, OneChosenValue, move",
+    "no seal, NothingAfterAChange, move",
+    "reads after an adopted change, ReadsAreCurrent, move",
+    "any seal ends recovery, OneChosenValue, lost votes",
+    "change never void, NothingAfterAChange, overtaken",
+    "change void before any vote, OneChosenValue, stale votes",
+    "value after an adopted change, NothingAfterAChange, stale votes",
+    "rounds only, AppliedNeverPastChosen, rounds only"
+  })
+  void shouldRefuseAChangeWithoutTheRule(
+      final String broken, final String invariant, final String model) throws Exception {
+    final Outcome outcome = check("FromALeader", CHANGES.get(model), broken, invariant);
+    assertEquals(invariant, outcome.violated(), outcome::output);
+    System.out.println("rejected as expected: " + broken + " breaks " + invariant);
+  }
+
+  /** Returns the constants of a model with two instances. SynodModel.tla explains them. */
+  private static String change(
+      final String ballots,
+      final String configurations,
+      final int changer,
+      final String voters,
+      final String learners,
+      final int lastLearned,
+      final String forgetful) {
+    return """
+        Ballot <- %s Configurations <- %s LastInstance = 2 Changers = {%d} Voters = {%s}
+        Learners = {%s} LastLearned = %d MaxCrashes = 1 Frail = {} Forgetful = {%s}
+        """
+        .formatted(ballots, configurations, changer, voters, learners, lastLearned, forgetful);
+  }
+
   private Outcome check(
       final String start,
       final String ballots,
@@ -97,23 +156,28 @@ class SpecificationTest {
       final String broken,
       final String invariants)
       throws Exception {
+    final String constants =
+        """
+        Ballot <- %s Configurations <- Fixed LastInstance = %d Changers = {} Voters = {1, 2, 3}
+        Learners = %s LastLearned = %d MaxCrashes = %d Frail = %s Forgetful = {}
+        """
+            .formatted(ballots, instances, learners, instances, crashes, frail);
+    return check(start, constants, broken, invariants);
+  }
+
+  private Outcome check(
+      final String start, final String constants, final String broken, final String invariants)
+      throws Exception {
     final String configuration =
         """
         SPECIFICATION %s
         CONSTANTS
-          Nodes = {1, 2, 3}
-          Owner <- %s
-          LastInstance = %d
-          Quorum1 = 2
-          Quorum2 = 2
-          MaxCrashes = %d
-          Frail = %s
-          Learners = %s
-          Broken = "%s"
+        Nodes = {1, 2, 3} Requests <- BoundedRequests Broken = "%s"
+        %s
         INVARIANTS %s
         CHECK_DEADLOCK FALSE
         """
-            .formatted(start, ballots, instances, crashes, frail, learners, broken, invariants);
+            .formatted(start, broken, constants, invariants);
     return new Tlc(directory, DEADLINE_SECONDS).check("SynodModel", "model", configuration);
   }
 }

@@ -3,6 +3,8 @@ package io.synod.verification.tla;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.paxos.internal.Ballot;
+import io.synod.paxos.internal.Configuration;
 import io.synod.testkit.internal.simulation.Message;
 import io.synod.verification.tla.Tlc.Outcome;
 import java.io.IOException;
@@ -46,14 +48,47 @@ class TraceValidationTest {
   @ParameterizedTest
   @MethodSource("runs")
   void shouldAcceptRunsOfTheRealReplica(final Supplier<List<Turn>> run) throws Exception {
-    final List<Turn> turns = run.get();
-    final Outcome outcome = validate(turns);
-    assertEquals("NotAccepted", outcome.violated(), () -> stoppedAt(turns, outcome));
-    System.out.println(
-        "accepted as a behaviour of the specification: turns="
-            + turns.size()
-            + " states="
-            + outcome.states());
+    assertAccepted(run.get());
+  }
+
+  @Test
+  void shouldAcceptChangesThatAddAndRemoveNodes() throws Exception {
+    final List<Turn> turns = RecordedRun.replacement();
+    assertEquals(List.of("1.1 C2"), proposals(turns, 2));
+    assertEquals(List.of("2:1.1 C3"), proposals(turns, 4));
+    assertEquals(List.of("3:1.4 a"), proposals(turns, 6));
+    assertTrue(turns.stream().anyMatch(turn -> turn.sealed().hasRemoved(turn.node())));
+    assertAccepted(turns);
+  }
+
+  @Test
+  void shouldAcceptAnAdoptedChange() throws Exception {
+    final List<Turn> turns = RecordedRun.adoptedChange();
+    assertEquals(List.of("1.1 b", "2.2 C2", "3.3 C2"), proposals(turns, 3));
+    assertEquals(List.of("1.1 c", "2:1.3 "), proposals(turns, 4));
+    assertAccepted(turns);
+  }
+
+  @Test
+  void shouldAcceptAVoidChange() throws Exception {
+    final List<Turn> turns = RecordedRun.voidChange();
+    assertEquals(List.of("1.1 C2", "2.2 ", "3.3 "), proposals(turns, 2));
+    assertEquals(List.of("2.2 a", "3.3 a"), proposals(turns, 3));
+    assertTrue(
+        turns.stream()
+            .flatMap(turn -> turn.sent().stream())
+            .anyMatch(
+                message ->
+                    message instanceof Message.Promise promise
+                        && promise.ranges().toString().equals("[1..2@1.1]")));
+    assertAccepted(turns);
+  }
+
+  @Test
+  void shouldAcceptChangesAmidRandomFaults() throws Exception {
+    final List<Turn> turns = RecordedRun.randomChanges(8);
+    assertTrue(turns.stream().anyMatch(turn -> turn.sealed().number() > 2 && turn.lives() > 0));
+    assertAccepted(turns);
   }
 
   /** The recording is changed so that Accepted is sent before the vote is durable. */
@@ -102,6 +137,9 @@ class TraceValidationTest {
     "phase-1 quorum one short, steady",
     "phase-2 quorum one short, steady",
     "no-op over a vote, takeover",
+    "change never voided, void change",
+    "change voided by any later vote, adopted change",
+    "old votes kept after a change, adopted change",
   })
   void shouldRejectTheRunOfAMutant(final String mutant, final String run) throws Exception {
     final Outcome outcome = validate(Behaviour.ofMutant(mutant, run));
@@ -116,9 +154,34 @@ class TraceValidationTest {
     assertEquals("NotAccepted", validate(Behaviour.ofMutant("no bug", run)).violated());
   }
 
+  /**
+   * Returns the ballot and value of each proposal for an instance. A change is C and its number.
+   */
+  private static List<String> proposals(final List<Turn> turns, final int instance) {
+    return turns.stream()
+        .map(turn -> turn.records().get(instance - 1))
+        .filter(held -> held.ballot() != Ballot.NONE)
+        .map(
+            held -> {
+              final Configuration change = BehaviourModule.change(held.value());
+              return Ballot.format(held.ballot())
+                  + " "
+                  + (change == null ? held.value() : "C" + change.number());
+            })
+        .distinct()
+        .toList();
+  }
+
   private static Turn lower(final Turn turn, final long promised) {
     return new Turn(
-        turn.node(), turn.lives(), promised, promised, turn.records(), turn.chosen(), List.of());
+        turn.node(),
+        turn.lives(),
+        promised,
+        promised,
+        turn.records(),
+        turn.chosen(),
+        turn.sealed(),
+        List.of());
   }
 
   private static boolean answersForAVote(final Turn turn) {
@@ -157,6 +220,16 @@ class TraceValidationTest {
       }
     }
     throw new AssertionError("the run has no such turn");
+  }
+
+  private void assertAccepted(final List<Turn> turns) throws Exception {
+    final Outcome outcome = validate(turns);
+    assertEquals("NotAccepted", outcome.violated(), () -> stoppedAt(turns, outcome));
+    System.out.println(
+        "accepted as a behaviour of the specification: turns="
+            + turns.size()
+            + " states="
+            + outcome.states());
   }
 
   private void assertRefused(final List<Turn> turns, final int at) throws Exception {

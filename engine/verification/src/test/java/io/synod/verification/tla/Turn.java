@@ -1,5 +1,6 @@
 package io.synod.verification.tla;
 
+import io.synod.paxos.internal.Configuration;
 import io.synod.testkit.internal.simulation.Message;
 import java.util.List;
 
@@ -12,6 +13,7 @@ import java.util.List;
  * @param durable its highest durably promised ballot.
  * @param records the newest record of each instance, starting at instance 1.
  * @param chosen the end of its chosen prefix.
+ * @param sealed its effective configuration.
  * @param sent the messages, without duplicates.
  */
 record Turn(
@@ -21,13 +23,14 @@ record Turn(
     long durable,
     List<Held> records,
     long chosen,
+    Configuration sealed,
     List<Message> sent) {
 
   /**
    * A node's newest record of an instance.
    *
    * @param ballot the record's ballot, or 0 if there is no record.
-   * @param value the value, which is empty for a no-op.
+   * @param value the value with one character for each byte, which is empty for a no-op.
    * @param synced true if the record is durable.
    */
   record Held(long ballot, String value, boolean synced) {
@@ -40,10 +43,11 @@ record Turn(
         && promised == other.promised
         && durable == other.durable
         && chosen == other.chosen
+        && sealed.equals(other.sealed)
         && records.equals(other.records);
   }
 
   Turn with(final List<Held> changedRecords, final List<Message> changedSent) {
-    return new Turn(node, lives, promised, durable, changedRecords, chosen, changedSent);
+    return new Turn(node, lives, promised, durable, changedRecords, chosen, sealed, changedSent);
   }
 }
