@@ -104,7 +104,10 @@ final class SafetyChecker {
     leaseGrant = new LeaseGrantCheck(cluster);
     cluster.forEachNode(
         node -> {
-          seen.put(node.id(), new Seen());
+          // The replies of a node that was wiped may still be in flight.
+          final Seen fresh = new Seen();
+          fresh.everApplied = seen.getOrDefault(node.id(), fresh).everApplied;
+          seen.put(node.id(), fresh);
           node.disk().observer(new Disk(node));
         });
     cluster.network().observer(this::onSent);
