@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.testkit.SimulationResult;
+import io.synod.testkit.internal.simulation.SimulationRun;
 import io.synod.verification.scenario.Campaign;
 import java.io.IOException;
 import java.io.InputStream;
@@ -42,6 +43,14 @@ class JournalRunTest {
 
     assertEquals(hash, hash(run(1, HASHED_SEEDS)), "the same seeds, another run");
     assertEquals(kept(), hash, "on Java " + Runtime.version());
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {2, 3, 4, 5})
+  void shouldKeepEveryRuleWhileTheConfigurationChanges(final long seed) {
+    final SimulationRun run = JournalRun.of(JournalRun.draw(seed).withReconfiguration());
+    run.run();
+    assertTrue(run.changes() > 0, "no change was chosen");
   }
 
   /** Regression seeds, each of which once violated a different invariant. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import io.synod.verification.MainCode;
+import io.synod.verification.workload.ReconfigurationRun;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class SimulationCoverageTest {
   private static final int SEEDS = Integer.getInteger("synod.test.coverageSeeds", 120);
+  private static final int RECONFIGURATION_SEEDS = 40;
   private static final int JOURNAL_SEEDS = 10;
   private static final double MIN_COVERAGE = 0.9;
 
@@ -72,6 +74,7 @@ class SimulationCoverageTest {
     try {
       final ClassLoader loader = new MutantLoader(instrumented);
       run(new SeedRunner(SeedRunner.IN_MEMORY, loader), SEEDS);
+      run(new SeedRunner(ReconfigurationRun.class.getName(), loader), RECONFIGURATION_SEEDS);
       run(new SeedRunner(SeedRunner.WITH_JOURNALS, loader), JOURNAL_SEEDS);
       final ExecutionDataStore executions = new ExecutionDataStore();
       data.collect(executions, new SessionInfoStore(), false);

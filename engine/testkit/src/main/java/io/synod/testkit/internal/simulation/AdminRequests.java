@@ -90,7 +90,7 @@ final class AdminRequests {
                     member ->
                         member.id() != node.id()
                             || random.nextInt(8) == 0
-                            || cluster.nodes().size() == 1)
+                            || cluster.members().size() == 1)
                 .id();
     watch(
         node,

@@ -131,7 +131,10 @@ final class LeaderCheck implements PeerEndpoint.Observer {
         !replica.isReadByLease(nowNs) || !isSealedAnywhere(),
         "relies on a lease after its configuration has ended");
     // A node sends no proposals if it has no peers, or if all of them have an upstream.
-    if (replica.latestConfiguration().peers().stream().allMatch(peer -> peer.id() == nodeId || peer.upstream() != Member.NO_UPSTREAM)) { return; }
+    if (replica.latestConfiguration().peers().stream()
+        .allMatch(peer -> peer.id() == nodeId || peer.upstream() != Member.NO_UPSTREAM)) {
+      return;
+    }
     require(replica.leaderId() == nodeId, "a leader names another node as the leader");
     require(
         uninformedObservers.isEmpty() || wasHeartbeatRefused,

@@ -1,5 +1,6 @@
 package io.synod.testkit.internal.simulation;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.synod.codec.internal.frame.DropReason;
@@ -10,6 +11,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class DefaultMixTest {
   private static final int MAX_SEEDS = 200;
+  private static final int RECONFIGURATION_SEEDS = 100;
 
   @Test
   void shouldExerciseEveryFeatureOfTheGroup() {
@@ -41,15 +44,24 @@ class DefaultMixTest {
     assertEquals(Set.of(), missing, "these metrics stayed 0 in every run");
   }
 
+  /**
+   * These runs are also the campaign with changes. The seeds are independent, so they run in
+   * parallel.
+   */
   @Test
-  void shouldReachEverySituationOfAConfigurationChange() {
+  void shouldKeepEveryRuleInEverySituationOfAConfigurationChange() {
     final Set<ChangeFeature> missing = EnumSet.allOf(ChangeFeature.class);
-    for (long seed = 1; seed <= MAX_SEEDS && !missing.isEmpty(); seed++) {
-      final SimulationRun run = ReconfigurationRun.of(seed);
-      run.run();
-      missing.removeAll(run.cluster().history().features());
-    }
+    LongStream.rangeClosed(1, RECONFIGURATION_SEEDS)
+        .parallel()
+        .mapToObj(DefaultMixTest::situationsOf)
+        .forEachOrdered(missing::removeAll);
     assertEquals(Set.of(), missing, "no run reached these situations");
+  }
+
+  private static Set<ChangeFeature> situationsOf(final long seed) {
+    final SimulationRun run = ReconfigurationRun.of(seed);
+    assertDoesNotThrow(run::run, () -> "./ops/synod simulate --reconfigure --seed " + seed);
+    return run.cluster().history().features();
   }
 
   @Test
