@@ -94,7 +94,9 @@ final class EndpointSelector {
     passive = members.subList(announced.candidates(), members.size());
     final Stream<String> preferred =
         seeds.stream().filter(seed -> isAlias || members.contains(seed));
-    current = Stream.concat(preferred, members.stream()).distinct().toList();
+    final List<String> next = Stream.concat(preferred, members.stream()).distinct().toList();
+    // AsyncClient compares the list in every duty cycle, which allocates unless it is the same one.
+    current = next.equals(current) ? current : next;
     endpoints = Stream.concat(current.stream(), seeds.stream()).distinct().toList();
     index = -1;
     return true;

@@ -2,6 +2,7 @@ package io.synod.client.internal.core;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Collections;
@@ -52,6 +53,10 @@ class EndpointSelectorTest {
 
     assertTrue(selector.onEndpoints(new Endpoints(1, 4, "c", List.of("c"), 1), true));
     assertEquals(List.of("a", "b", "c"), selector.current(), "the seeds may be port mappings");
+
+    final List<String> before = selector.current();
+    assertTrue(selector.onEndpoints(new Endpoints(1, 5, "c", List.of("c"), 1), true));
+    assertSame(before, selector.current(), "comparing two equal lists would allocate");
   }
 
   private static List<String> next(final EndpointSelector selector, final boolean isSearching) {
