@@ -12,6 +12,7 @@ import io.synod.bench.scenario.CatchUpScenario;
 import io.synod.bench.scenario.CommitScenario;
 import io.synod.bench.scenario.FailoverScenario;
 import io.synod.bench.scenario.FollowerScenario;
+import io.synod.bench.scenario.MembershipScenario;
 import io.synod.bench.scenario.ReadScenario;
 import io.synod.bench.scenario.RecoveryScenario;
 import io.synod.bench.scenario.SnapshotScenario;
@@ -86,10 +87,10 @@ public final class BenchCommand implements Callable<Integer> {
   @Option(
       names = "--mib",
       paramLabel = "N",
-      defaultValue = "512",
       description =
-          "With catch-up: size of the log and of the snapshot (default: ${DEFAULT-VALUE}).")
-  private int mib;
+          "With catch-up: size of the log and of the snapshot (default: 512). With membership: size"
+              + " of the log (default: 1024, or 32 with --quick).")
+  private Integer mib;
 
   @Option(
       names = "--json",
@@ -111,7 +112,7 @@ public final class BenchCommand implements Callable<Integer> {
         "--processes applies only to the commit benchmark");
     Arguments.check(spec, !durable || processes, "--durable needs commit --processes");
     Arguments.checkRange(spec, "--rate", rate, 1, Pacing.MAX_RATE);
-    Arguments.checkRange(spec, "--mib", mib, 32, 1 << 20);
+    Arguments.checkRange(spec, "--mib", mibOr(32), 32, 1 << 20);
     // Without --processes, "commit" names the JMH suite.
     final List<NamedScenario> scenarios =
         scenarios().stream()
@@ -174,7 +175,11 @@ public final class BenchCommand implements Callable<Integer> {
         new NamedScenario(
             "catch-up",
             "Catch-up speed against a plain Aeron stream",
-            new CatchUpScenario(port, mib, rate, quick ? 1 : 3)),
+            new CatchUpScenario(port, mibOr(512), rate, quick ? 1 : 3)),
+        new NamedScenario(
+            "membership",
+            "Client wait for a membership change, and throughput while a new node catches up",
+            new MembershipScenario(port, quick ? 3 : 20, mibOr(quick ? 32 : 1024), quick ? 0 : 15)),
         new NamedScenario(
             "snapshot",
             "Commit latency while a follower snapshots a large order book",
@@ -183,6 +188,10 @@ public final class BenchCommand implements Callable<Integer> {
             "recovery",
             "Journal recovery against reading the same files once",
             new RecoveryScenario(quick ? 1L << 26 : 1L << 30, quick ? 3 : 7)));
+  }
+
+  private int mibOr(final int fallback) {
+    return mib == null ? fallback : mib;
   }
 
   private void list() {

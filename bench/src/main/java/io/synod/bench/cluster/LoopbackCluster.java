@@ -115,7 +115,10 @@ public final class LoopbackCluster implements AutoCloseable {
                 id, factory.apply(NodeContext.load(cluster.writeSettings(id)))));
   }
 
-  /** Starts or restarts a node. */
+  /**
+   * Starts or restarts a node. A node that is not one of the first members joins the cluster, which
+   * must list its {@link #endpoint} under this id.
+   */
   public void start(final int id) {
     starter.accept(id);
   }
@@ -244,13 +247,19 @@ public final class LoopbackCluster implements AutoCloseable {
     final Map<String, String> all = new LinkedHashMap<>();
     all.put("cluster.id", Long.toString(CLUSTER_ID));
     all.put("node.id", Integer.toString(id));
-    all.put(
-        "members",
-        IntStream.rangeClosed(1, members)
-            .mapToObj(each -> each + "=" + endpoint(each) + (each > servers ? "/observer" : ""))
-            .collect(Collectors.joining(",")));
+    if (id > members) {
+      all.put(
+          "join", endpoints().stream().map(Endpoint::toString).collect(Collectors.joining(",")));
+      all.put("address", endpoint(id).toString());
+    } else {
+      all.put(
+          "members",
+          IntStream.rangeClosed(1, members)
+              .mapToObj(each -> each + "=" + endpoint(each) + (each > servers ? "/observer" : ""))
+              .collect(Collectors.joining(",")));
+      all.put("bootstrap", Boolean.toString(!Files.exists(dataDirectory(id))));
+    }
     all.put("data.dir", dataDirectory(id).toString());
-    all.put("bootstrap", Boolean.toString(!Files.exists(dataDirectory(id))));
     all.put("mtu", Integer.toString(MTU));
     all.put("aeron.dir", buffers.path().resolve("node-" + id).toString());
     all.putAll(settings);

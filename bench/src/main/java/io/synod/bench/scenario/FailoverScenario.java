@@ -12,10 +12,7 @@ import io.synod.bench.report.Table;
 import io.synod.bench.run.Scenario;
 import io.synod.cli.internal.Durations;
 import io.synod.cli.internal.Progress;
-import io.synod.cli.internal.UserException;
-import io.synod.cli.internal.status.AdminToken;
 import io.synod.cli.internal.status.NodeStatus;
-import io.synod.server.internal.admin.AdminSource;
 import io.synod.server.internal.latency.HiccupMeter;
 import io.synod.server.internal.latency.LatencyEvent;
 import io.synod.server.internal.latency.LatencyEventLog;
@@ -26,7 +23,6 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -35,14 +31,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class FailoverScenario implements Scenario {
   private static final int LENGTH = 64;
-  private static final int MIN_PAUSE_MS = 500;
-  private static final int MAX_TRANSFER_ATTEMPTS = 5;
-  private static final long GAP_RESET_MS = 5;
-  private static final long TIMEOUT_S = 60;
   private static final long SETTLE_S = 10;
-
-  /** The apparent lag, in instances, of a caught-up node that is queried before the leader. */
-  private static final long CAUGHT_UP_LAG = 4096;
 
   private static final String KILLED = "leader killed";
   private static final String REDIRECT = "- redirect";
@@ -62,14 +51,13 @@ public final class FailoverScenario implements Scenario {
   private final int port;
   private final int rounds;
   private final Map<String, List<Double>> waitsMs = new LinkedHashMap<>();
-  private final Random random = new Random(1);
   private final LatencyEventLog hiccups = new LatencyEventLog(0);
   private long lastHiccup;
   private long worstTransferNs;
   private long worstTransferHiccupUs;
   private LoopbackCluster cluster;
   private SynodConnection connection;
-  private LoadRun load;
+  private ClientWait wait;
 
   public FailoverScenario(final int port, final int rounds) {
     this.port = port;
@@ -85,20 +73,20 @@ public final class FailoverScenario implements Scenario {
             LoopbackCluster.processes(
                 directory.path(), port, Map.of(), List.of("--application=echo"));
         SynodConnection client = new SynodConnection(nodes.client());
-        LoadRun run =
+        LoadRun load =
             LoadRun.start(client, CommandSource.echo(LENGTH), Pacing.closed(1), Idle.YIELD);
         HiccupMeter ignored = new HiccupMeter(0, hiccups);
         Progress progress = Progress.ofSteps("failovers", 3L * rounds)) {
       cluster = nodes;
       connection = client;
-      load = run;
+      wait = new ClientWait(cluster, connection, load, LoopbackCluster.NODES);
       load.awaitFirstReply();
       // A JVM that has just started keeps the host busy. Wait for the first three, and measure
       // transfers before any node is restarted.
       TimeUnit.SECONDS.sleep(SETTLE_S);
       for (int i = 1; i <= rounds; i++) {
         settle();
-        transfer();
+        recordTransfer(TRANSFERRED, wait.transfer());
         progress.to(i);
       }
       for (int i = 1; i <= rounds; i++) {
@@ -114,11 +102,10 @@ public final class FailoverScenario implements Scenario {
   }
 
   private void kill() throws InterruptedException {
-    final int leader = connection.leaderId();
-    final long replied = beginGap();
+    final int leader = wait.begin();
     final long killedNs = System.nanoTime();
     cluster.kill(leader);
-    final long gapNs = awaitNewLeader(leader, replied);
+    final long gapNs = wait.awaitNewLeader(leader);
     record(KILLED, gapNs);
 
     final NodeStatus newLeader = NodeStatus.of(cluster.endpoint(connection.leaderId()));
@@ -132,30 +119,10 @@ public final class FailoverScenario implements Scenario {
     cluster.start(leader);
   }
 
-  private void transfer() throws InterruptedException {
-    for (int attempt = 1; ; attempt++) {
-      final int leader = connection.leaderId();
-      final long replied = beginGap();
-      try {
-        NodeStatus.transferLeadership(cluster.endpoint(leader), new AdminToken(), AdminSource.ANY);
-        recordTransfer(TRANSFERRED, awaitNewLeader(leader, replied));
-        return;
-      } catch (final IOException e) {
-        if (attempt == MAX_TRANSFER_ATTEMPTS) {
-          throw new UserException(
-              "node " + leader + " did not transfer its leadership: " + e.getMessage(), e);
-        }
-        // On a busy host the transferee may be too slow, and the old leader continues.
-        settle();
-      }
-    }
-  }
-
   private void stop() throws InterruptedException {
-    final int leader = connection.leaderId();
-    final long replied = beginGap();
+    final int leader = wait.begin();
     cluster.stop(leader);
-    recordTransfer(STOPPED, awaitNewLeader(leader, replied));
+    recordTransfer(STOPPED, wait.awaitNewLeader(leader));
     cluster.start(leader);
   }
 
@@ -177,59 +144,11 @@ public final class FailoverScenario implements Scenario {
     }
   }
 
-  /**
-   * Restarts the measurement of the longest gap between replies, and returns the number of replies
-   * so far.
-   */
-  private long beginGap() throws InterruptedException {
+  /** Prepares the next event, and discards the host's earlier pauses. */
+  private void settle() throws InterruptedException {
+    wait.settle();
     for (final LatencyEvent hiccup : hiccups.after(lastHiccup)) {
       lastHiccup = hiccup.number();
-    }
-    load.generator().resetLongestGap();
-    TimeUnit.MILLISECONDS.sleep(GAP_RESET_MS);
-    return load.generator().replied();
-  }
-
-  /** Returns the longest gap between replies in nanoseconds. */
-  private long awaitNewLeader(final int leader, final long replied) throws InterruptedException {
-    load.await(
-        "another leader",
-        TIMEOUT_S,
-        () ->
-            connection.leaderId() != leader
-                && connection.leaderId() != SynodConnection.NO_LEADER
-                && load.generator().replied() > replied);
-    // The replies so far may have come from the old leader.
-    final long before = load.generator().replied();
-    load.await(
-        "replies from the new leader", TIMEOUT_S, () -> load.generator().replied() > before + 1);
-    return load.generator().longestGapNs();
-  }
-
-  /** Waits until all nodes have caught up, then pauses randomly to avoid the heartbeat's rhythm. */
-  private void settle() throws InterruptedException {
-    for (int id = 1; id <= LoopbackCluster.NODES; id++) {
-      final int node = id;
-      load.await("node " + id + " to catch up", TIMEOUT_S, () -> isCaughtUp(node));
-    }
-    TimeUnit.MILLISECONDS.sleep(MIN_PAUSE_MS + random.nextInt(MIN_PAUSE_MS));
-  }
-
-  private boolean isCaughtUp(final int id) {
-    final int leader = connection.leaderId();
-    if (leader == SynodConnection.NO_LEADER) {
-      return false;
-    }
-    try {
-      // Query the node before the leader, so that its lag is never underestimated.
-      final NodeStatus node = NodeStatus.of(cluster.endpoint(id));
-      return node.isUp()
-          && NodeStatus.of(cluster.endpoint(leader)).metric(Metric.CHOSEN_INSTANCE)
-                  - node.metric(Metric.CHOSEN_INSTANCE)
-              < CAUGHT_UP_LAG;
-    } catch (final InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new UserException("interrupted", e);
     }
   }
 

@@ -1,0 +1,131 @@
+package io.synod.bench.scenario;
+
+import io.synod.bench.cluster.LoopbackCluster;
+import io.synod.bench.load.LoadRun;
+import io.synod.bench.load.SynodConnection;
+import io.synod.cli.internal.UserException;
+import io.synod.cli.internal.status.AdminToken;
+import io.synod.cli.internal.status.NodeStatus;
+import io.synod.server.internal.admin.AdminSource;
+import io.synod.server.internal.metrics.Metric;
+import java.io.IOException;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Measures how long an event in a cluster of processes makes a client wait. The client keeps one
+ * command in flight, so its wait is the longest gap between two replies.
+ */
+final class ClientWait {
+  /** The least time between two events. The client restores its standby links in less. */
+  private static final int MIN_PAUSE_MS = 500;
+
+  private static final int MAX_TRANSFER_ATTEMPTS = 5;
+  private static final long GAP_RESET_MS = 5;
+  private static final long TIMEOUT_S = 60;
+
+  /** The apparent lag, in instances, of a caught-up node that is queried before the leader. */
+  private static final long CAUGHT_UP_LAG = 4096;
+
+  private final LoopbackCluster cluster;
+  private final SynodConnection connection;
+  private final LoadRun load;
+  private final int nodes;
+  private final Random random = new Random(1);
+
+  /** Creates a meter for the nodes 1 to {@code nodes}. */
+  ClientWait(
+      final LoopbackCluster cluster,
+      final SynodConnection connection,
+      final LoadRun load,
+      final int nodes) {
+    this.cluster = cluster;
+    this.connection = connection;
+    this.load = load;
+    this.nodes = nodes;
+  }
+
+  /** Waits until the client is connected to a leader, and returns the leader's id. */
+  static int awaitLeader(final SynodConnection connection, final LoadRun load)
+      throws InterruptedException {
+    int leader = connection.leaderId();
+    while (leader == SynodConnection.NO_LEADER) {
+      load.await("a leader", TIMEOUT_S, () -> connection.leaderId() != SynodConnection.NO_LEADER);
+      leader = connection.leaderId();
+    }
+    return leader;
+  }
+
+  /** Waits until all nodes have caught up, then pauses randomly to avoid the heartbeat's rhythm. */
+  void settle() throws InterruptedException {
+    for (int id = 1; id <= nodes; id++) {
+      final int node = id;
+      load.await("node " + id + " to catch up", TIMEOUT_S, () -> isCaughtUp(node));
+    }
+    TimeUnit.MILLISECONDS.sleep(MIN_PAUSE_MS + random.nextInt(MIN_PAUSE_MS));
+  }
+
+  /** Starts a measurement, and returns the id of the leader. */
+  int begin() throws InterruptedException {
+    final int leader = awaitLeader(connection, load);
+    load.generator().resetLongestGap();
+    TimeUnit.MILLISECONDS.sleep(GAP_RESET_MS);
+    return leader;
+  }
+
+  /** Waits for replies from another leader, and returns the client's wait in nanoseconds. */
+  long awaitNewLeader(final int leader) throws InterruptedException {
+    load.await(
+        "another leader",
+        TIMEOUT_S,
+        () -> {
+          final int current = connection.leaderId();
+          return current != leader && current != SynodConnection.NO_LEADER;
+        });
+    return awaitReplies();
+  }
+
+  /** Waits for the reply to a new command, and returns the client's wait in nanoseconds. */
+  long awaitReplies() throws InterruptedException {
+    // The reply to the command in flight may have been sent before the event.
+    final long before = load.generator().replied();
+    load.await("replies", TIMEOUT_S, () -> load.generator().replied() > before + 1);
+    return load.generator().longestGapNs();
+  }
+
+  /** Transfers the leadership, and returns the client's wait in nanoseconds. */
+  long transfer() throws InterruptedException {
+    for (int attempt = 1; ; attempt++) {
+      final int leader = begin();
+      try {
+        NodeStatus.transferLeadership(cluster.endpoint(leader), new AdminToken(), AdminSource.ANY);
+        return awaitNewLeader(leader);
+      } catch (final IOException e) {
+        if (attempt == MAX_TRANSFER_ATTEMPTS) {
+          throw new UserException(
+              "node " + leader + " did not transfer its leadership: " + e.getMessage(), e);
+        }
+        // On a busy host the transferee may be too slow, and the old leader continues.
+        settle();
+      }
+    }
+  }
+
+  private boolean isCaughtUp(final int id) {
+    final int leader = connection.leaderId();
+    if (leader == SynodConnection.NO_LEADER) {
+      return false;
+    }
+    try {
+      // Query the node before the leader, so that its lag is never underestimated.
+      final NodeStatus node = NodeStatus.of(cluster.endpoint(id));
+      return node.isUp()
+          && NodeStatus.of(cluster.endpoint(leader)).metric(Metric.CHOSEN_INSTANCE)
+                  - node.metric(Metric.CHOSEN_INSTANCE)
+              < CAUGHT_UP_LAG;
+    } catch (final InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new UserException("interrupted", e);
+    }
+  }
+}
