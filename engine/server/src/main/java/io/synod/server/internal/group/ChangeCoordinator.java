@@ -240,7 +240,10 @@ final class ChangeCoordinator {
     if (!replica.isSettled() || replica.isTransferringLeadership()) {
       throw notReady("the leader is busy with an earlier change or a transfer: try again");
     }
-    if (pending.expectedNumber != 0 && pending.expectedNumber != current.number()) {
+    // A repeated replacement may find the configuration that its own first step has created.
+    final boolean isResumed =
+        current.requestId() != 0 && current.requestId() == pending.request.firstStepId();
+    if (pending.expectedNumber != 0 && pending.expectedNumber != current.number() && !isResumed) {
       throw invalid(
           "the cluster is in configuration %d, not in %d: see synod members list, and decide again",
           current.number(), pending.expectedNumber);

@@ -80,7 +80,7 @@ final class ChangePlanner {
       // Removals come first, so that a new member can take the address of a removed one.
       edits.stream().filter(Edit.Remove.class::isInstance).forEach(planner::apply);
       edits.stream().filter(edit -> !(edit instanceof Edit.Remove)).forEach(planner::apply);
-      return planner.finish(instance, request.id());
+      return planner.finish(instance, planner.isLastStep ? request.id() : request.firstStepId());
     } catch (final IllegalArgumentException e) {
       throw invalid("%s", e.getMessage());
     }
@@ -252,9 +252,7 @@ final class ChangePlanner {
         && terms.equals(current.terms())) {
       return new Plan(null, Set.of(), true);
     }
-    final Configuration next =
-        current.next(instance, nextMembers, quorums, terms, isLastStep ? requestId : 0);
-    checkUpstreams();
+    final Configuration next = current.next(instance, nextMembers, quorums, terms, requestId);
     if (hasNewAddress) {
       checkPorts(next);
       checkAddressesAreFree(next);
@@ -290,21 +288,6 @@ final class ChangePlanner {
           now.phase1(), now.phase2(), voters);
     }
     return new Quorums(voters, now.phase1(), now.phase2());
-  }
-
-  private void checkUpstreams() {
-    for (final Member member : members.values()) {
-      int upstream = member.upstream();
-      for (int hops = 0; upstream != Member.NO_UPSTREAM; hops++) {
-        if (hops == members.size()) {
-          throw invalid(
-              "the upstreams of node %d form a cycle, so the log would never reach it: choose"
-                  + " another upstream",
-              member.id());
-        }
-        upstream = members.get(upstream).upstream();
-      }
-    }
   }
 
   /** Every node listens on two ports for clients and on one port for each slot. */

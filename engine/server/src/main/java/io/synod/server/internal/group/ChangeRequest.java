@@ -22,4 +22,12 @@ public record ChangeRequest(long id, int expectedNumber, long timeoutNs, List<Ed
   public static ChangeRequest of(final long id, final Edit... edits) {
     return new ChangeRequest(id, 0, 0, List.of(edits));
   }
+
+  /**
+   * Returns the id that the first step of a replacement stores. It differs from {@link #id},
+   * because the request is not finished, and is far from the small ids that people choose.
+   */
+  long firstStepId() {
+    return id == 0 ? 0 : id ^ (1L << 62);
+  }
 }

@@ -107,6 +107,19 @@ class ChangeCoordinatorTest {
   }
 
   @Test
+  void shouldContinueAReplacementThatExpectedTheNumberBeforeItsFirstStep() {
+    final List<Edit> edits = List.of(new Edit.Replace(3, "d:1"));
+    final ChangeRequest request = new ChangeRequest(7, 1, 0, edits);
+    // Node 4 is never started, so every attempt ends after the first step.
+    assertEquals(Reason.NOT_READY, failure(submit(1, request)).reason());
+    assertEquals(2, replica(1).configuration().number());
+
+    final MembershipChangeException repeated = failure(submit(1, request));
+    assertTrue(repeated.getMessage().contains("node 4 does not answer"), repeated.getMessage());
+    assertEquals(Reason.INVALID, failure(submit(1, new ChangeRequest(8, 1, 0, edits))).reason());
+  }
+
+  @Test
   void shouldPointToTheLeader() {
     final MembershipChangeException e = failure(submit(2, ChangeRequest.of(7, new Edit.Remove(3))));
     assertEquals(Reason.NOT_LEADER, e.reason());

@@ -272,7 +272,7 @@ class ChangePlannerTest {
     isSurveyComplete = true;
 
     assertFalse(change(replace).isLastStep());
-    assertEquals(0, current.requestId());
+    assertEquals(ChangeRequest.of(REQUEST).firstStepId(), current.requestId());
     assertEquals(-1, current.indexOf(3));
     assertTrue(change(replace).isLastStep());
     assertEquals(new Member(4, Set.of(Role.values()), 3, "h3:9000", 104, 0), current.member(4));
