@@ -116,6 +116,11 @@ public final class ChildProcess implements AutoCloseable {
     }
   }
 
+  /** Returns true if the child has exited with code 0. */
+  public boolean hasSucceeded() {
+    return !process.isAlive() && process.exitValue() == 0;
+  }
+
   /** Sends SIGKILL and waits for the child to exit. */
   public void kill() {
     process.destroyForcibly();

@@ -73,6 +73,7 @@ final class Campaign {
               "  passed: %,d commands and %,d reads are linearizable, and the state hashes match",
               result.commands(),
               result.reads()));
+      print("  each command was applied exactly once, and no session was lost");
       deleteLogs(directory);
     } else {
       failedRounds++;
@@ -91,9 +92,9 @@ final class Campaign {
   }
 
   /** Prints the summary, saves everything that was printed, and returns whether all went well. */
-  boolean finish(final List<Fault> faults) throws IOException {
+  boolean finish(final List<?> faults) throws IOException {
     print("");
-    Summary.lines(faults, results).forEach(this::print);
+    Summary.lines(faults.stream().map(Object::toString).toList(), results).forEach(this::print);
     failures.forEach(this::print);
     final boolean isPassed = failedRounds == 0 && !Termination.isInProgress();
     final String verdict = isPassed ? "PASSED" : failedRounds == 0 ? "INTERRUPTED" : "FAILED";
@@ -121,7 +122,7 @@ final class Campaign {
       return Json.read(directory.resolve(RoundResult.FILE), RoundResult.class);
     }
     final String failure = "the round itself exited with code " + exitCode;
-    return new RoundResult(plan.topology(), plan.seed(), List.of(), 0, 0, List.of(failure));
+    return new RoundResult(plan.topology(), plan.seed(), List.of(), 0, 0, 0, 0, List.of(failure));
   }
 
   private void deleteLogs(final Path directory) {
@@ -137,9 +138,11 @@ final class Campaign {
         Stream.of(Fault.values()).filter(fault -> !plan.faults().contains(fault)).toList();
     return ("./ops/synod chaos --topology " + plan.topology() + " --seed " + plan.seed())
         + (" --rate " + plan.rate() + " --max-gap " + plan.maxGapMs() + "ms")
-        + (skipped.size() < plan.faults().size()
-            ? option(" --skip ", skipped)
-            : option(" --fault ", plan.faults()));
+        + (plan.isMembership()
+            ? " --membership"
+            : skipped.size() < plan.faults().size()
+                ? option(" --skip ", skipped)
+                : option(" --fault ", plan.faults()));
   }
 
   private static String option(final String name, final List<Fault> faults) {

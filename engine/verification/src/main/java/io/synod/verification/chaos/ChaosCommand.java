@@ -40,7 +40,8 @@ import picocli.CommandLine.Spec;
     footer = {
       "  synod chaos --duration 1h",
       "  synod chaos --topology five --seed 7",
-      "  synod chaos --topology three --fault kill-leader,send-errors --rounds 5"
+      "  synod chaos --topology three --fault kill-leader,send-errors --rounds 5",
+      "  synod chaos --membership --topology three"
     },
     exitCodeList = {
       "0:all rounds passed",
@@ -90,6 +91,13 @@ public final class ChaosCommand implements Callable<Integer> {
   private List<Fault> skippedFaults = List.of();
 
   @Option(
+      names = "--membership",
+      description =
+          "Instead of the faults: replace all three nodes, grow to five, shrink to three and upgrade"
+              + " the state machine, with a kill in every step. Uses only topologies of three servers.")
+  private boolean isMembership;
+
+  @Option(
       names = "--seed",
       paramLabel = "N",
       description = "Seed of the first round; each later round adds one (default: random).")
@@ -136,7 +144,7 @@ public final class ChaosCommand implements Callable<Integer> {
       return unavailable(
           "it needs Linux, root or user namespaces, iproute2 and nftables: " + e.getMessage());
     }
-    faults.removeIf(fault -> !isAvailable(fault, sandbox));
+    faults.removeIf(fault -> !isMembership && !isAvailable(fault, sandbox));
     if (topologiesFor(faults).isEmpty()) {
       return unavailable("none of the selected faults is available");
     }
@@ -160,14 +168,33 @@ public final class ChaosCommand implements Callable<Integer> {
       final Topology topology = cycle.get(i % cycle.size());
       campaign.run(
           new RoundPlan(
-              topology, seed + i, faults, rate, maxGap.toMillis(), leftMs, hasLoopDevices));
+              topology,
+              seed + i,
+              isMembership,
+              faults,
+              rate,
+              maxGap.toMillis(),
+              leftMs,
+              hasLoopDevices));
     }
-    return campaign.finish(faults) ? 0 : FAILED;
+    return campaign.finish(isMembership ? List.of(MembershipScenario.Step.values()) : faults)
+        ? 0
+        : FAILED;
   }
 
   private void checkArguments(final List<Fault> faults) {
     Arguments.checkPositive(spec, "--rounds", rounds);
     Arguments.checkRange(spec, "--rate", rate, 1, MAX_RATE);
+    if (isMembership) {
+      Arguments.check(
+          spec,
+          faults.size() == Fault.values().length,
+          "--membership has its own faults: leave out --fault and --skip");
+      Arguments.check(
+          spec,
+          !topologiesFor(faults).isEmpty(),
+          "--membership starts with three servers: choose --topology three, durable-three or signed");
+    }
     if (topologiesFor(faults).isEmpty()) {
       throw new ParameterException(
           spec.commandLine(),
@@ -179,6 +206,8 @@ public final class ChaosCommand implements Callable<Integer> {
 
   private List<Topology> topologiesFor(final List<Fault> faults) {
     return topologies.stream()
+        .filter(
+            topology -> !isMembership || (topology.servers == 3 && topology.nodes().size() == 3))
         .filter(topology -> faults.stream().anyMatch(fault -> fault.isSurvivedBy(topology)))
         .toList();
   }

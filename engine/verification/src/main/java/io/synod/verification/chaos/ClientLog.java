@@ -86,6 +86,10 @@ final class ClientLog {
     return events.stream().filter(e -> e.kind == Kind.REPLY).mapToLong(Event::timeNs).toArray();
   }
 
+  List<Event> events() {
+    return events;
+  }
+
   /** Merges the events for the checkers. Each client has one session, named by the client's id. */
   History toHistory() {
     final History history = new History();
@@ -93,7 +97,7 @@ final class ClientLog {
     events.sort(Comparator.comparingLong(Event::timeNs));
     for (final Event e : events) {
       final Call call = new Call(e.client, e.kind == Kind.QUERY || e.kind == Kind.ANSWER, e.number);
-      final byte[] text = e.text.getBytes(StandardCharsets.ISO_8859_1);
+      final byte[] text = UpgradeCheck.withoutSerial(e.text).getBytes(StandardCharsets.ISO_8859_1);
       switch (e.kind) {
         case COMMAND ->
             operations.put(call, history.invoke(e.client, e.client, e.number, e.timeNs, text));

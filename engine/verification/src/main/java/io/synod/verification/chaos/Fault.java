@@ -26,7 +26,9 @@ enum Fault {
   MTU_BLACK_HOLE(Action.DROP_LONG),
   CLOCK_STEP(Action.STEP_CLOCK),
   FULL_DISK(Action.FILL_DISK),
-  KILL_CLIENT(Action.KILL);
+  KILL_CLIENT(Action.KILL),
+  UNREACHABLE_LEADER(Action.DROP),
+  REPLACE_DISK(Action.WIPE_DISK);
 
   /** What is done to the targets. */
   enum Action {
@@ -35,6 +37,7 @@ enum Fault {
     STOP,
     CUT_POWER,
     FILL_DISK,
+    WIPE_DISK,
     STEP_CLOCK,
     DROP,
     DROP_SOME,

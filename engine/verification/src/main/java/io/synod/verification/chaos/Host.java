@@ -1,6 +1,7 @@
 package io.synod.verification.chaos;
 
 import io.synod.bench.cluster.ChildProcess;
+import io.synod.cli.internal.UserException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,10 +45,12 @@ final class Host {
   private final String name;
   private final Path directory;
   private final Path log;
-  private final List<String> arguments;
+
   private final WallClock clock;
   private ChildProcess process;
+  private List<String> arguments;
   private boolean shouldRun;
+  private boolean mayExit;
 
   /**
    * Connects a host to the bridge.
@@ -87,6 +90,11 @@ final class Host {
     Files.createDirectory(directory.resolve("shm"));
   }
 
+  /** Sets the arguments of the {@code synod} command for the next start. */
+  void setArguments(final List<String> value) {
+    arguments = value;
+  }
+
   void start(final String... extraArguments) {
     final List<String> launcher = new ArrayList<>(enterNetwork());
     // As a slave, the mount namespace releases another node's disk when the round unmounts it.
@@ -120,14 +128,30 @@ final class Host {
     process.awaitEnd(STOP_TIMEOUT_S);
   }
 
+  /** From now on the process may exit with code 0, as a node does after its removal. */
+  void allowExit() {
+    mayExit = true;
+  }
+
+  boolean hasSucceeded() {
+    return process.hasSucceeded();
+  }
+
   long pid() {
     return process.pid();
   }
 
   /** Throws a UserException with the end of the log if the process has exited by itself. */
   void checkAlive() {
-    if (shouldRun) {
+    if (!shouldRun) {
+      return;
+    }
+    try {
       process.checkAlive();
+    } catch (final UserException e) {
+      if (!mayExit || !hasSucceeded()) {
+        throw e;
+      }
     }
   }
 

@@ -17,9 +17,11 @@ final class Injector {
           + " add rule ip chaos in ip saddr { %s } %s drop";
 
   private final Testbed testbed;
+  private final Operator operator;
   private final Set<Integer> filteringHosts = new HashSet<>();
 
-  Injector(final Testbed testbed) {
+  Injector(final Testbed testbed, final Operator operator) {
+    this.operator = operator;
     this.testbed = testbed;
   }
 
@@ -35,6 +37,7 @@ final class Injector {
       }
       case CUT_POWER -> cutPower(ids);
       case FILL_DISK -> forEach(ids, id -> testbed.disk(id).fill());
+      case WIPE_DISK -> forEach(ids, testbed::wipe);
       case STEP_CLOCK ->
           forEach(ids, id -> testbed.host(id).clock().setOffset(disruption.amount()));
       case DROP -> filter(links, "");
@@ -51,6 +54,7 @@ final class Injector {
       case PAUSE -> signal("CONT", ids);
       case CUT_POWER -> forEach(ids, this::restorePower);
       case FILL_DISK -> forEach(ids, id -> testbed.disk(id).free());
+      case WIPE_DISK -> forEach(ids, id -> operator.replace(id, id, Operator.Interference.NONE));
       case STEP_CLOCK -> forEach(ids, id -> testbed.host(id).clock().setOffset(0));
       case DROP, DROP_SOME, DROP_LONG -> filter(List.of(), "");
       case FAIL_SENDS -> route("del", disruption.links());
@@ -60,7 +64,7 @@ final class Injector {
   /** Stops all processes first, so that none of them sees the others die. */
   private void kill(final List<Integer> ids) throws IOException, InterruptedException {
     signal("STOP", ids);
-    forEach(ids, id -> testbed.host(id).kill());
+    forEach(ids, testbed::crash);
   }
 
   private void signal(final String name, final List<Integer> ids) throws InterruptedException {

@@ -36,7 +36,7 @@ final class Monitor {
     this.clients = clients;
   }
 
-  /** The leader at the end of the last {@link #awaitRecovery}. */
+  /** The leader's host at the end of the last {@link #awaitRecovery}. */
   int leader() {
     return leader;
   }
@@ -80,15 +80,26 @@ final class Monitor {
   void awaitRecovery() throws IOException, InterruptedException {
     final long sinceNs = System.nanoTime();
     for (final int id : Schedule.CLIENTS) {
-      require(() -> clients.isServedSince(id, sinceNs) ? "" : "client " + id + " is not served");
+      awaitService(id, sinceNs);
     }
     long chosen = 0;
-    for (final int id : topology.nodes()) {
-      require(() -> status(id).isUp() ? "" : "node " + id + " does not answer");
+    for (final int id : testbed.nodes()) {
+      awaitAnswer(id);
       chosen = Math.max(chosen, status(id).metric(Metric.CHOSEN_INSTANCE));
     }
     final long target = chosen;
     require(() -> obstacleToRecovery(target));
+  }
+
+  /** Waits until a client receives a reply or an answer after the given time. */
+  void awaitService(final int client, final long sinceNs) throws IOException, InterruptedException {
+    require(
+        () -> clients.isServedSince(client, sinceNs) ? "" : "client " + client + " is not served");
+  }
+
+  /** Waits until a node answers on its HTTP port. */
+  void awaitAnswer(final int node) throws IOException, InterruptedException {
+    require(() -> status(node).isUp() ? "" : "node " + node + " does not answer");
   }
 
   /** Waits until all learners have applied the same instances, and compares their states. */
@@ -98,7 +109,7 @@ final class Monitor {
     require(
         () -> {
           hashes.clear();
-          for (final int id : topology.nodes().stream().filter(topology::isLearner).toList()) {
+          for (final int id : testbed.nodes().stream().filter(topology::isLearner).toList()) {
             try {
               hashes.add(NodeStatus.hashOf(Testbed.endpoint(id), token));
             } catch (final IOException e) {
@@ -135,11 +146,12 @@ final class Monitor {
     }
   }
 
-  private void require(final Condition condition) throws IOException, InterruptedException {
+  /** Polls until the condition holds, and fails the round after a generous timeout. */
+  void require(final Condition condition) throws IOException, InterruptedException {
     final String obstacle = poll(RECOVERY_TIMEOUT, condition);
     if (!obstacle.isEmpty()) {
       // A node that has failed explains more than the symptom does, and status() throws for it.
-      for (final int id : topology.nodes()) {
+      for (final int id : testbed.nodes()) {
         status(id);
       }
       throw new UserException(obstacle + " after " + RECOVERY_TIMEOUT.toSeconds() + " s");
@@ -147,11 +159,16 @@ final class Monitor {
   }
 
   private String obstacleToRecovery(final long chosen) throws InterruptedException {
-    leader = (int) status(1).metric(Metric.LEADER_ID);
-    for (final int id : topology.nodes()) {
+    final List<Integer> nodes = testbed.nodes();
+    final long leaderId = status(nodes.get(0)).metric(Metric.LEADER_ID);
+    leader = 0;
+    for (final int id : nodes) {
       final NodeStatus status = status(id);
-      if (leader < 1 || status.metric(Metric.LEADER_ID) != leader) {
+      leader = status.metric(Metric.IS_LEADER) == 1 ? id : leader;
+      if (leaderId < 1 || status.metric(Metric.LEADER_ID) != leaderId) {
         return "node " + id + " does not follow a common leader";
+      } else if (status.metric(Metric.MEMBERS) != nodes.size()) {
+        return "node " + id + " does not have " + nodes.size() + " members";
       } else if (status.metric(Metric.IS_RECOVERING_VOTES) == 1
           || status.metric(Metric.JOURNAL_HAS_CAPACITY) == 0) {
         return "node " + id + " does not vote";
@@ -159,7 +176,7 @@ final class Monitor {
         return "node " + id + " has not caught up";
       }
     }
-    return "";
+    return leader == 0 ? "no node leads" : "";
   }
 
   private static NodeStatus status(final int id) throws InterruptedException {

@@ -2,7 +2,8 @@ package io.synod.verification.chaos;
 
 import io.synod.cli.internal.Json;
 import io.synod.cli.internal.UserException;
-import io.synod.testkit.internal.history.History;
+import io.synod.server.common.Membership;
+import io.synod.server.common.Membership.Role;
 import io.synod.testkit.internal.history.Operation;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,7 +22,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Runs one round inside a {@link Sandbox}: a new cluster, each fault once, then the checks. */
+/**
+ * Runs one round inside a {@link Sandbox}: a new cluster, each fault once or the {@link
+ * MembershipScenario}, then the checks.
+ */
 @Command(name = "chaos-round", hidden = true)
 public final class RoundCommand implements Callable<Integer> {
   private static final Duration CALM = Duration.ofSeconds(1);
@@ -40,7 +44,10 @@ public final class RoundCommand implements Callable<Integer> {
   private RoundPlan plan;
   private ClientLog clients;
   private Monitor monitor;
+  private Operator operator;
   private Injector injector;
+  private MembershipScenario scenario;
+  private int changes;
   private String activity = "start-up";
 
   @Override
@@ -49,11 +56,12 @@ public final class RoundCommand implements Callable<Integer> {
       throw new UserException("a round needs its own namespaces: run synod chaos instead");
     }
     plan = Json.read(directory.resolve(RoundPlan.FILE), RoundPlan.class);
-    final Testbed testbed =
-        new Testbed(plan.topology(), plan.seed(), directory, plan.rate(), plan.hasLoopDevices());
+    final Testbed testbed = new Testbed(plan, directory);
     clients = new ClientLog(directory);
     monitor = new Monitor(plan.topology(), testbed, clients);
-    injector = new Injector(testbed);
+    operator = new Operator(testbed, monitor, directory.resolve("operator.log"));
+    injector = new Injector(testbed, operator);
+    scenario = new MembershipScenario(testbed, monitor, operator, plan.seed());
     try {
       run(testbed);
     } catch (final UserException e) {
@@ -61,7 +69,7 @@ public final class RoundCommand implements Callable<Integer> {
     }
     testbed.killAll();
     clients.poll();
-    report(clients.toHistory());
+    report(testbed);
     if (!failures.isEmpty()) {
       testbed.saveData();
     }
@@ -73,6 +81,50 @@ public final class RoundCommand implements Callable<Integer> {
     monitor.awaitRecovery();
     print("the cluster serves all clients after " + elapsedMs() / 1000 + " s");
     monitor.sleep(CALM);
+    if (plan.isMembership()) {
+      for (final MembershipScenario.Step step : MembershipScenario.Step.values()) {
+        runStep(step);
+      }
+    } else {
+      runFaults();
+    }
+    activity = "final comparison";
+    Schedule.CLIENTS.forEach(id -> testbed.host(id).kill());
+    monitor.checkStateHashes();
+  }
+
+  /** A quorum is connected throughout a step, so the whole step counts for the gap. */
+  private void runStep(final MembershipScenario.Step step)
+      throws IOException, InterruptedException {
+    final String time = TIME.format(LocalTime.now(ZoneId.systemDefault()));
+    activity = step + " (" + step.description + ")";
+    final long beginNs = System.nanoTime();
+    try {
+      scenario.run(step);
+      awaitRecovery();
+    } finally {
+      final long endNs = System.nanoTime();
+      judge(
+          new Episode(step.toString(), beginNs, endNs, beginNs, endNs),
+          time + "  " + pad(step, 19) + pad(step.description, 58));
+    }
+  }
+
+  /** Also checks that every new node has received the vote of the node that it replaces. */
+  private void awaitRecovery() throws IOException, InterruptedException {
+    monitor.awaitRecovery();
+    final Membership membership = operator.membership();
+    changes = membership.number() - 1;
+    final long nonVoters =
+        membership.members().stream()
+            .filter(member -> member.role() != Role.SERVER && member.role() != Role.WITNESS)
+            .count();
+    if (nonVoters != plan.topology().observers) {
+      throw new UserException("the members have the wrong roles: " + membership.members());
+    }
+  }
+
+  private void runFaults() throws IOException, InterruptedException {
     final Schedule schedule = new Schedule(plan.topology(), plan.seed());
     for (final Fault fault : schedule.order(plan.faults())) {
       final List<Disruption> phases = schedule.plan(fault, monitor.leader());
@@ -81,9 +133,6 @@ public final class RoundCommand implements Callable<Integer> {
         runEpisode(fault, phases);
       }
     }
-    activity = "final comparison";
-    Schedule.CLIENTS.forEach(id -> testbed.host(id).kill());
-    monitor.checkStateHashes();
   }
 
   private void runEpisode(final Fault fault, final List<Disruption> phases)
@@ -107,13 +156,17 @@ public final class RoundCommand implements Callable<Integer> {
       quorumNs = Math.min(quorumNs, System.nanoTime());
       monitor.awaitRecovery();
       monitor.sleep(CALM);
-      monitor.awaitRecovery();
+      awaitRecovery();
     } finally {
       final long endNs = System.nanoTime();
       final Episode episode =
           new Episode(
-              fault, injectedNs, Math.min(healedNs, endNs), Math.min(quorumNs, endNs), endNs);
-      judge(episode, time + "  " + pad(fault, 18) + pad(targets, 58));
+              fault.toString(),
+              injectedNs,
+              Math.min(healedNs, endNs),
+              Math.min(quorumNs, endNs),
+              endNs);
+      judge(episode, time + "  " + pad(fault, 19) + pad(targets, 58));
     }
   }
 
@@ -127,6 +180,10 @@ public final class RoundCommand implements Callable<Integer> {
       awaitOutOfSpace(phase);
     }
     monitor.sleep(phase.duration());
+    if (phase.fault() == Fault.UNREACHABLE_LEADER) {
+      // The other writer's commits would hide that no follower relays for this one.
+      monitor.awaitService(Schedule.FIRST_WRITER, System.nanoTime());
+    }
     if (phase.leavesQuorum(plan.topology())) {
       monitor.awaitCommit(Duration.ofMillis(plan.maxGapMs()));
     }
@@ -150,26 +207,34 @@ public final class RoundCommand implements Callable<Integer> {
     clients.poll();
     final long gapMs = TimeUnit.NANOSECONDS.toMillis(episode.longestGapNs(clients.commitTimesNs()));
     episodes.add(episode);
-    gaps.add(new RoundResult.Gap(episode.fault(), gapMs));
+    gaps.add(new RoundResult.Gap(episode.name(), gapMs));
     print(String.format(Locale.ROOT, "%s gap %,6d ms", line, gapMs));
     if (gapMs > plan.maxGapMs()) {
       fail(activity + ": no commit for " + gapMs + " ms while a quorum was connected");
     }
   }
 
-  private void report(final History history) throws IOException {
-    final SafetyCheck safety = SafetyCheck.of(history, directory, plan.topology().nodes());
+  private void report(final Testbed testbed) throws IOException {
+    final SafetyCheck safety =
+        SafetyCheck.of(clients, directory, testbed.allNodes(), scenario.upgradeCheck());
     safety.violations().forEach(this::fail);
     if (!safety.isSearchDecided()) {
       print("note: the search gave up, so the history was only checked against the log");
     }
     final List<Operation> completed =
-        history.operations().stream().filter(Operation::isCompleted).toList();
+        clients.toHistory().operations().stream().filter(Operation::isCompleted).toList();
     final long reads = completed.stream().filter(Operation::isQuery).count();
     Json.write(
         directory.resolve(RoundResult.FILE),
         new RoundResult(
-            plan.topology(), plan.seed(), gaps, completed.size() - reads, reads, failures));
+            plan.topology(),
+            plan.seed(),
+            gaps,
+            completed.size() - reads,
+            reads,
+            changes,
+            testbed.kills(),
+            failures));
     final String title = plan.topology().describe() + "; seed " + plan.seed();
     Timeline.write(directory.resolve(Timeline.FILE), title, completed, episodes);
   }

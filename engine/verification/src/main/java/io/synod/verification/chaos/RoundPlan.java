@@ -5,6 +5,8 @@ import java.util.List;
 /**
  * The input of a round, as written to its plan.json.
  *
+ * @param isMembership whether the round is the {@link MembershipScenario}, which ignores the faults
+ *     and the time limit.
  * @param faults the selected faults, in any order.
  * @param rate the operations per second of each client.
  * @param maxGapMs the longest acceptable gap in commits while a quorum is connected.
@@ -14,6 +16,7 @@ import java.util.List;
 record RoundPlan(
     Topology topology,
     long seed,
+    boolean isMembership,
     List<Fault> faults,
     int rate,
     long maxGapMs,

@@ -7,6 +7,8 @@ import java.util.List;
  *
  * @param commands the acknowledged commands that were checked.
  * @param reads the answered reads that were checked.
+ * @param changes the changes of the configuration that took effect.
+ * @param kills the times that a node was killed.
  * @param failures empty if the round passed.
  */
 record RoundResult(
@@ -15,9 +17,11 @@ record RoundResult(
     List<Gap> gaps,
     long commands,
     long reads,
+    int changes,
+    int kills,
     List<String> failures) {
   static final String FILE = "result.json";
 
-  /** The longest gap in commits that one injected fault caused while a quorum was connected. */
-  record Gap(Fault fault, long millis) {}
+  /** The longest gap in commits that one fault or step caused while a quorum was connected. */
+  record Gap(String name, long millis) {}
 }

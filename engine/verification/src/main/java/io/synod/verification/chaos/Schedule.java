@@ -103,11 +103,12 @@ final class Schedule {
         case KILL_NODE, PAUSE_NODE, STOP_NODE, POWER_LOSS_NODE -> onHosts(others.subList(0, 1));
         case KILL_LEADER, PAUSE_LEADER, STOP_LEADER, POWER_LOSS_LEADER -> onHosts(minority());
         case KILL_ALL, PAUSE_ALL, STOP_ALL, POWER_LOSS_ALL -> onHosts(nodes);
-        case LONG_PAUSE, FULL_DISK -> onHosts(anyNode());
+        case LONG_PAUSE, FULL_DISK, REPLACE_DISK -> onHosts(anyNode());
         case KILL_CLIENT -> onHosts(List.of(FIRST_WRITER));
         case PARTITION -> partition();
         case ONE_WAY_PARTITION -> oneWayPartition();
         case PARTIAL_PARTITION -> partialPartition();
+        case UNREACHABLE_LEADER -> unreachableLeader();
         case PACKET_LOSS -> packetLoss();
         case SEND_ERRORS -> sendErrors();
         case MTU_BLACK_HOLE -> mtuBlackHole();
@@ -147,6 +148,11 @@ final class Schedule {
               isLeaderCut ? concat(star, between(hub, List.of(leader))) : star,
               0,
               "then it alone reaches a quorum"));
+    }
+
+    private List<Disruption> unreachableLeader() {
+      final List<Integer> pair = List.of(FIRST_WRITER, leader);
+      return onLinks(between(pair, pair), 0, "no link between " + names(pair));
     }
 
     private List<Disruption> packetLoss() {

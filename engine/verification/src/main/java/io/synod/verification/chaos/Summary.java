@@ -11,8 +11,8 @@ final class Summary {
 
   private Summary() {}
 
-  /** One row for each selected fault, then the totals. */
-  static List<String> lines(final List<Fault> faults, final List<RoundResult> rounds) {
+  /** One row for each selected fault or step, then the totals. */
+  static List<String> lines(final List<String> faults, final List<RoundResult> rounds) {
     final List<String> lines = new ArrayList<>();
     lines.add(row("fault", "count", "topologies", "longest gap", "in"));
     faults.forEach(fault -> lines.add(faultRow(fault, rounds)));
@@ -20,19 +20,22 @@ final class Summary {
     lines.add(
         String.format(
             Locale.ROOT,
-            "rounds: %d, faults: %d, commands checked: %,d, reads checked: %,d",
+            "rounds: %d, faults: %d, changes: %d, kills: %d, commands checked: %,d,"
+                + " reads checked: %,d",
             rounds.size(),
             rounds.stream().mapToInt(round -> round.gaps().size()).sum(),
+            rounds.stream().mapToInt(RoundResult::changes).sum(),
+            rounds.stream().mapToInt(RoundResult::kills).sum(),
             rounds.stream().mapToLong(RoundResult::commands).sum(),
             rounds.stream().mapToLong(RoundResult::reads).sum()));
     return lines;
   }
 
-  private static String faultRow(final Fault fault, final List<RoundResult> rounds) {
+  private static String faultRow(final String fault, final List<RoundResult> rounds) {
     final List<Injection> injections = new ArrayList<>();
     for (final RoundResult round : rounds) {
       round.gaps().stream()
-          .filter(gap -> gap.fault() == fault)
+          .filter(gap -> gap.name().equals(fault))
           .forEach(gap -> injections.add(new Injection(round, gap.millis())));
     }
     return injections.stream()

@@ -12,18 +12,28 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.agrona.IoUtil;
 
 /**
- * The hosts of one round, connected by a bridge. This changes the network and the mounts of the
- * calling process, so it may only be created inside a {@link Sandbox}.
+ * The hosts of one round, connected by a bridge. The campaign names a node by the number of its
+ * host, which is also its member id until it is replaced. This changes the network and the mounts
+ * of the calling process, so it may only be created inside a {@link Sandbox}.
  */
 final class Testbed {
   static final long CLUSTER_ID = 29;
 
   private static final int PORT = 9000;
   private static final int BRIDGE_ID = 254;
+
+  /** The session of a killed client must outlive any restart. */
+  private static final int SESSION_TIMEOUT_MS = 300_000;
+
+  /** Much shorter than the scenario, so that a client that fails to follow loses its session. */
+  private static final int MEMBERSHIP_SESSION_TIMEOUT_MS = 30_000;
 
   private static final String SET_UP =
       """
@@ -37,7 +47,7 @@ final class Testbed {
 
   /**
    * Small files and windows make every round roll and delete segments, take snapshots, and catch up
-   * across more than one window. The session of a killed client outlives any restart.
+   * across more than one window.
    */
   private static final String SETTINGS =
       """
@@ -51,40 +61,39 @@ final class Testbed {
       state.hash.interval=512
       session.limit=16
       session.window=1024
-      session.timeout.ms=300000
       latency.tracing.enabled=false
       """;
 
+  private final RoundPlan plan;
   private final Topology topology;
   private final Path output;
   private final Path scratch;
   private final Map<Integer, Host> hosts = new TreeMap<>();
   private final Map<Integer, Disk> disks = new TreeMap<>();
+  private final Set<Integer> nodes = new TreeSet<>();
+  private int kills;
 
   /**
    * Creates the hosts and does not start their processes.
    *
    * @param output takes the settings, logs and histories.
-   * @param rate the operations per second of each client.
    */
-  Testbed(
-      final Topology topology,
-      final long seed,
-      final Path output,
-      final int rate,
-      final boolean hasLoopDevices)
-      throws IOException, InterruptedException {
-    this.topology = topology;
+  Testbed(final RoundPlan plan, final Path output) throws IOException, InterruptedException {
+    this.plan = plan;
+    topology = plan.topology();
     this.output = output;
     scratch = Files.createDirectories(output.resolve("hosts"));
     Shell.run(SET_UP, scratch, Host.address(BRIDGE_ID));
     writeSecret(keyFile());
     writeSecret(adminTokenFile());
-    for (final int id : topology.nodes()) {
-      addNode(id, hasLoopDevices);
+    installRelease(1);
+    nodes.addAll(topology.nodes());
+    for (final int id : nodes) {
+      addNode(id);
+      Files.write(settingsFile(id), bootstrapSettings(id));
     }
     for (final int id : Schedule.CLIENTS) {
-      addClient(id, seed, rate);
+      addClient(id);
     }
   }
 
@@ -98,6 +107,61 @@ final class Testbed {
 
   Disk disk(final int node) {
     return disks.get(node);
+  }
+
+  /** The hosts of the current members. */
+  List<Integer> nodes() {
+    return List.copyOf(nodes);
+  }
+
+  /** The hosts that have ever run a node. */
+  List<Integer> allNodes() {
+    return List.copyOf(disks.keySet());
+  }
+
+  /** The addresses of the current members, separated by commas. */
+  String addresses() {
+    return nodes.stream().map(id -> endpoint(id).toString()).collect(Collectors.joining(","));
+  }
+
+  /** The number of times that {@link #crash} has killed a node. */
+  int kills() {
+    return kills;
+  }
+
+  /** Selects the release of the state machine for all nodes that start from now on. */
+  void installRelease(final int release) throws IOException {
+    Files.writeString(releaseFile(), Integer.toString(release));
+  }
+
+  /** Starts a node with {@code --join} on a new or wiped host. It waits until it is added. */
+  void join(final int id) throws IOException, InterruptedException {
+    if (!hosts.containsKey(id)) {
+      addNode(id);
+    }
+    nodes.remove(id);
+    Files.write(settingsFile(id), localSettings(id));
+    host(id).setArguments(nodeArguments(id, "--join=" + addresses(), "--address=" + endpoint(id)));
+    host(id).start();
+    nodes.add(id);
+  }
+
+  /** Records that the node on a host is no longer a member. */
+  void leave(final int id) {
+    nodes.remove(id);
+  }
+
+  /** Kills a node or a client as a fault. */
+  void crash(final int id) {
+    host(id).kill();
+    kills += disks.containsKey(id) ? 1 : 0;
+  }
+
+  /** Kills a node and deletes its data directory. */
+  void wipe(final int id) throws IOException {
+    crash(id);
+    IoUtil.delete(dataDirectory(id).toFile(), false);
+    host(id).reboot();
   }
 
   /** Bootstraps the cluster and starts the clients. */
@@ -116,7 +180,7 @@ final class Testbed {
 
   /** Copies the data directories to the output, because the disks vanish with the round. */
   void saveData() throws InterruptedException {
-    for (final int id : topology.nodes()) {
+    for (final int id : allNodes()) {
       Shell.run(
           "[ ! -d \"$1\" ] || cp -a --sparse=always \"$1\" \"$2\"",
           dataDirectory(id),
@@ -124,16 +188,21 @@ final class Testbed {
     }
   }
 
-  private void addNode(final int id, final boolean hasLoopDevices)
-      throws IOException, InterruptedException {
-    final Path settings = output.resolve("node-" + id + ".properties");
-    final String applied = AppliedLog.file(output, id).toString();
-    addHost(id, "node", List.of("chaos-node", settings.toString(), "--applied", applied));
-    disks.put(id, new Disk(scratch.resolve(id + "/disk"), hasLoopDevices));
-    Files.write(settings, settings(id));
+  private void addNode(final int id) throws IOException, InterruptedException {
+    addHost(id, "node", nodeArguments(id));
+    disks.put(id, new Disk(scratch.resolve(id + "/disk"), plan.hasLoopDevices()));
   }
 
-  private List<String> settings(final int id) {
+  private List<String> nodeArguments(final int id, final String... options) {
+    final List<String> arguments =
+        new ArrayList<>(List.of("chaos-node", settingsFile(id).toString()));
+    arguments.addAll(
+        List.of("--applied=" + AppliedLog.file(output, id), "--release=" + releaseFile()));
+    arguments.addAll(List.of(options));
+    return arguments;
+  }
+
+  private List<String> bootstrapSettings(final int id) {
     final String members =
         topology.nodes().stream()
             .map(node -> node + "=" + endpoint(node) + topology.roleSuffix(node))
@@ -142,31 +211,37 @@ final class Testbed {
         "cluster.id=" + CLUSTER_ID,
         "node.id=" + id,
         "members=" + members,
-        "data.dir=" + dataDirectory(id),
         "quorum.phase1=" + topology.phase1,
         "quorum.phase2=" + topology.phase2,
+        String.join("\n", localSettings(id)));
+  }
+
+  private List<String> localSettings(final int id) {
+    return List.of(
+        "data.dir=" + dataDirectory(id),
+        "session.timeout.ms="
+            + (plan.isMembership() ? MEMBERSHIP_SESSION_TIMEOUT_MS : SESSION_TIMEOUT_MS),
         "durability=" + Choice.word(topology.durability),
         "key.file=" + (topology.isSigned ? keyFile() : ""),
         "admin.token.file=" + adminTokenFile(),
         SETTINGS);
   }
 
-  private void addClient(final int id, final long seed, final int rate)
-      throws IOException, InterruptedException {
+  private void addClient(final int id) throws IOException, InterruptedException {
     final List<String> arguments = new ArrayList<>(List.of("chaos-client", "--id=" + id));
-    arguments.addAll(List.of("--seed=" + seed, "--rate=" + rate));
+    arguments.addAll(List.of("--seed=" + plan.seed(), "--rate=" + plan.rate()));
     arguments.add("--history=" + ClientLog.file(output, id));
     if (topology.isSigned) {
       arguments.add("--key=" + keyFile());
     }
-    final List<Integer> nodes = new ArrayList<>(topology.nodes());
+    final List<Integer> seeds = new ArrayList<>(topology.nodes());
     if (id == Schedule.READER) {
       // A read-only client uses the first node that answers, so it starts with the observer.
-      nodes.removeIf(node -> !topology.isLearner(node));
-      Collections.reverse(nodes);
+      seeds.removeIf(node -> !topology.isLearner(node));
+      Collections.reverse(seeds);
       arguments.add("--read-only");
     }
-    nodes.forEach(node -> arguments.add(endpoint(node).toString()));
+    seeds.forEach(node -> arguments.add(endpoint(node).toString()));
     addHost(id, "client", arguments);
   }
 
@@ -183,6 +258,14 @@ final class Testbed {
 
   Path adminTokenFile() {
     return scratch.resolve("admin-token");
+  }
+
+  private Path settingsFile(final int node) {
+    return output.resolve("node-" + node + ".properties");
+  }
+
+  private Path releaseFile() {
+    return scratch.resolve("release");
   }
 
   private Path keyFile() {

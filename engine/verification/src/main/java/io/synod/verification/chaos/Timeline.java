@@ -30,7 +30,7 @@ final class Timeline {
     }
     for (final Episode episode : episodes) {
       plot.addFault(
-          episode.fault().toString(),
+          episode.name(),
           episode.startNs() - zeroNs,
           episode.healedNs() - zeroNs,
           episode.quorumNs() - zeroNs);

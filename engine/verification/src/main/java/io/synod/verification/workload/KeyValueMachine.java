@@ -30,7 +30,7 @@ public final class KeyValueMachine implements StateMachine {
       final CommandContext context, final DirectBuffer buffer, final int offset, final int length) {
     final byte[] command = new byte[length];
     buffer.getBytes(offset, command);
-    final byte[] reply = Text.encode(apply(Text.words(command)));
+    final byte[] reply = Text.encode(execute(command));
     context.reply(new UnsafeBuffer(reply), 0, reply.length);
   }
 
@@ -89,6 +89,11 @@ public final class KeyValueMachine implements StateMachine {
       hash = hash * 0x9E37_79B9_7F4A_7C15L + b;
     }
     return hash;
+  }
+
+  /** Applies a command and returns its reply. */
+  public String execute(final byte[] command) {
+    return apply(Text.words(command));
   }
 
   private String apply(final String[] words) {

@@ -26,6 +26,16 @@ class ChaosCommandTest {
   }
 
   @Test
+  void shouldRejectOptionsThatTheMembershipScenarioCannotFollow() {
+    final CommandRun five = CommandRun.of("chaos", "--membership", "--topology=five");
+    assertEquals(2, five.exitCode());
+    assertTrue(five.err().contains("starts with three servers"), five.err());
+    final CommandRun skip = CommandRun.of("chaos", "--membership", "--skip=kill-all");
+    assertEquals(2, skip.exitCode());
+    assertTrue(skip.err().contains("has its own faults"), skip.err());
+  }
+
+  @Test
   void shouldNotRunARoundOutsideASandbox() {
     final CommandRun run = CommandRun.of("chaos-round", directory.toString());
     assertEquals(1, run.exitCode());

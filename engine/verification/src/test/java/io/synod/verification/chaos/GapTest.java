@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class GapTest {
-  private static final Episode CONNECTED = new Episode(Fault.KILL_LEADER, 100, 150, 100, 200);
+  private static final Episode CONNECTED = new Episode("kill-leader", 100, 150, 100, 200);
 
   @Test
   void shouldFindTheLongestGapAmongTheCommitsOfAllClients() {
@@ -23,9 +23,8 @@ class GapTest {
 
   @Test
   void shouldNotCountTheTimeWithoutAQuorum() {
-    assertEquals(
-        25, new Episode(Fault.KILL_ALL, 0, 150, 160, 200).longestGapNs(new long[] {1, 185}));
-    assertEquals(0, new Episode(Fault.KILL_ALL, 0, 200, 200, 200).longestGapNs(new long[] {1}));
+    assertEquals(25, new Episode("kill-all", 0, 150, 160, 200).longestGapNs(new long[] {1, 185}));
+    assertEquals(0, new Episode("kill-all", 0, 200, 200, 200).longestGapNs(new long[] {1}));
   }
 
   @Test
@@ -41,12 +40,12 @@ class GapTest {
             "kill-leader            3           2     1,200 ms  five, seed 2",
             "full-disk              0           0            -",
             "",
-            "rounds: 3, faults: 3, commands checked: 3,000, reads checked: 60"),
-        Summary.lines(List.of(Fault.KILL_LEADER, Fault.FULL_DISK), rounds));
+            "rounds: 3, faults: 3, changes: 6, kills: 12, commands checked: 3,000, reads checked: 60"),
+        Summary.lines(List.of("kill-leader", "full-disk"), rounds));
   }
 
   private static RoundResult round(final Topology topology, final long seed, final long gapMs) {
-    final List<Gap> gaps = List.of(new Gap(Fault.KILL_LEADER, gapMs));
-    return new RoundResult(topology, seed, gaps, 1000, 20, List.of());
+    final List<Gap> gaps = List.of(new Gap("kill-leader", gapMs));
+    return new RoundResult(topology, seed, gaps, 1000, 20, 2, 4, List.of());
   }
 }

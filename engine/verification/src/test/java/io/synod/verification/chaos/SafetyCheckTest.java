@@ -15,13 +15,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks the path from the files that clients and nodes write to the checkers' verdict. */
 class SafetyCheckTest {
   @TempDir private Path directory;
+  private UpgradeCheck upgrade = UpgradeCheck.NEVER_ACTIVATED;
 
   @BeforeEach
   void writeTwoCommands() throws IOException {
     client(101, "10 101 COMMAND 1 0 put k a", "20 101 REPLY 1 5 ok");
     client(102, "30 102 COMMAND 1 0 put k b", "40 102 REPLY 1 6 ok");
-    node(1, "5 0 101 1 put k a");
-    node(2, "6 0 102 1 put k b");
+    node(1, "5 0 101 1 101 0 put k a");
+    node(2, "6 0 102 1 102 0 put k b");
   }
 
   @Test
@@ -44,8 +45,44 @@ class SafetyCheckTest {
 
   @Test
   void shouldFindNodesThatDisagree() throws IOException {
-    node(1, "6 0 101 2 put j c");
+    node(1, "6 0 101 2 101 0 put j c");
     assertViolations("but node 2 applied instance=6");
+  }
+
+  @Test
+  void shouldFindACommandThatWasAppliedTwice() throws IOException {
+    node(2, "7 0 102 1 102 0 put k b");
+    assertViolations("APPLIED_TWICE");
+  }
+
+  @Test
+  void shouldFindAClientThatContinuesInAnotherSession() throws IOException {
+    client(101, "50 101 COMMAND 2 0 put j c", "60 101 REPLY 2 7 ok");
+    node(1, "7 0 101 2 999 0 put j c");
+    assertViolations("lost session 101");
+  }
+
+  @Test
+  void shouldAcceptTheNewBehaviourOnlyFromTheActivation() throws IOException {
+    client(101, "50 101 COMMAND 2 0 put j c", "60 101 REPLY 2 7 ok #1");
+    node(1, "7 0 101 2 101 1 put j c");
+    assertViolations("before the activation, but ran in version 2");
+    upgrade = new UpgradeCheck(22, 25);
+    assertViolations("after the activation, but ran in version 1");
+    upgrade = new UpgradeCheck(22, 45);
+    assertViolations();
+    client(101, "70 101 COMMAND 3 0 put j d", "80 101 REPLY 3 8 ok #1");
+    node(1, "8 0 101 3 101 2 put j d");
+    assertViolations("should be ok #2");
+    client(101, "90 101 COMMAND 4 0 put j e");
+    node(1, "9 0 101 4 101 0 put j e");
+    assertViolations("follows serial number 2");
+  }
+
+  @Test
+  void shouldFindAnOldCommandThatWasReplayedWithTheNewBehaviour() throws IOException {
+    node(2, "6 0 102 1 102 1 put k b");
+    assertViolations("serial=0, but node 2 applied");
   }
 
   @Test
@@ -77,7 +114,7 @@ class SafetyCheckTest {
   private List<String> violations() throws IOException {
     final ClientLog clients = new ClientLog(directory);
     clients.poll();
-    return SafetyCheck.of(clients.toHistory(), directory, List.of(1, 2)).violations();
+    return SafetyCheck.of(clients, directory, List.of(1, 2), upgrade).violations();
   }
 
   private void client(final int id, final String... lines) throws IOException {
