@@ -93,6 +93,10 @@ class MembersCommandTest {
         list.matches(
             "(?s).*\n3 .* server .* leader\n4 .* non-voting-witness +3 .* does not answer\n"),
         list);
+    assertTrue(
+        CommandRun.of("members", "wait", "--timeout=100ms", "--nodes", address(3))
+            .err()
+            .contains("node 4 does not answer"));
     succeeds("removed node 4", "members remove 4");
     checkOtherCommands();
   }

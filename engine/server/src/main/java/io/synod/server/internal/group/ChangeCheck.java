@@ -118,7 +118,7 @@ record ChangeCheck(
     }
     final MemberReport report = reports.of(member.id());
     if (report.configuration() != current.number()) {
-      return "is in configuration " + report.configuration() + " instead of " + current.number();
+      return "has not caught up with configuration " + current.number();
     }
     final long lag =
         isDrained
@@ -135,7 +135,7 @@ record ChangeCheck(
           member.id(), reports.lag(member));
     }
     if (problem != null) {
-      throw notReady("node %d %s: try again after that has changed", member.id(), problem);
+      throw notReady("node %d is not ready, because it %s", member.id(), problem);
     }
   }
 

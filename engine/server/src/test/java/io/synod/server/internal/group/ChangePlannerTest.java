@@ -180,7 +180,7 @@ class ChangePlannerTest {
     rejected(NOT_READY, "synod members replace 2", remove);
     nodes.clear();
     node(2).missedChanges = 1;
-    rejected(NOT_READY, "node 2 is in configuration", remove);
+    rejected(NOT_READY, "node 2 has not caught up with", remove);
     nodes.clear();
     rejected(NOT_READY, "node 2 is down while it moves", remove, new Edit.Move(2, "d:1"));
     node(2).stored = TAIL - 1;
@@ -301,7 +301,7 @@ class ChangePlannerTest {
     change(new Edit.Add("d:9000", false, 2));
     change(new Edit.Replace(4, "e:9000"));
     node(5).isDown = true;
-    rejected(NOT_READY, "node 5 does not answer", new Edit.Replace(4, "e:9000"));
+    rejected(NOT_READY, "because it does not answer", new Edit.Replace(4, "e:9000"));
     node(5).isDown = false;
     change(new Edit.Replace(4, "e:9000"));
     node(5).isDown = true;

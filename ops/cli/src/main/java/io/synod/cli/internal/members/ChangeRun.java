@@ -34,7 +34,7 @@ final class ChangeRun implements AutoCloseable {
   private String obstacle = "";
   private Progress catchUp;
 
-  /** Whether an attempt may have been proposed, and no leader has ruled that out since. */
+  /** Whether an earlier attempt may have been proposed. */
   private boolean isInDoubt;
 
   /**

@@ -24,6 +24,7 @@ import picocli.CommandLine.Parameters;
     },
     subcommands = {
       MembersCommand.ListMembers.class,
+      WaitCommand.class,
       MembersCommand.Add.class,
       MembersCommand.Promote.class,
       MembersCommand.Demote.class,
