@@ -198,6 +198,10 @@ public final class ClientFrontend implements AutoCloseable {
    */
   public boolean onMessage(
       final int stream, final DirectBuffer buffer, final int offset, final int length) {
+    if (transport.owns(stream)) {
+      counts.unknownSession++;
+      return true;
+    }
     return ingress.onMessage(stream, buffer, offset, length);
   }
 
@@ -208,7 +212,9 @@ public final class ClientFrontend implements AutoCloseable {
 
   /** Reports that a stream has ended or has lost a message. Its client must connect again. */
   public void onStreamEnded(final int stream) {
-    ingress.onStreamEnded(stream);
+    if (!transport.owns(stream)) {
+      ingress.onStreamEnded(stream);
+    }
   }
 
   /** Sends the answers that have been batched. */

@@ -297,7 +297,9 @@ final class Tunnel implements MessageChannel {
 
   /** Returns the bytes that the oldest inbound message takes, or 0 if that is not known yet. */
   private int headBytes() {
-    return inbound.size() < PREFIX ? 0 : PREFIX + Math.min(nextLength(), maxReceivedLength);
+    return inbound.size() < PREFIX
+        ? 0
+        : PREFIX + Math.max(0, Math.min(nextLength(), maxReceivedLength));
   }
 
   private int nextLength() {

@@ -27,9 +27,16 @@ final class TunnelTransport implements ClientTransport {
     return endpoint.startsWith(PREFIX);
   }
 
+  /**
+   * Returns true if a stream id belongs to a tunnel. A direct sender chooses its own id and may
+   * guess this one, so its messages must be dropped. Otherwise it could act for the relayed client.
+   */
+  boolean owns(final int stream) {
+    return !byStream.isEmpty() && byStream.containsKey(stream);
+  }
+
   /** Returns the receiver that passes the messages of a new tunnel to the frontend. */
   Tunnel.Receiver accept(final Tunnel tunnel, final IngressAdapter ingress) {
-    // Like Aeron's session ids, the id is random, so another client cannot claim the stream.
     final int stream = (int) tunnel.nonce();
     byStream.put(stream, tunnel);
     return new Tunnel.Receiver() {

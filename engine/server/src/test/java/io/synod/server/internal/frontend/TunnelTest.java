@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.internal.protocol.ClientLimits;
 import io.synod.server.internal.wire.RelaySegment;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -163,6 +164,22 @@ class TunnelTest {
     accepted.get(0).offer(new byte[LONGEST + 1]);
     run(3);
     assertTrue(follower.isClosed);
+  }
+
+  @Test
+  void shouldCloseIfAMessageHasANegativeLength() {
+    final RelaySegment segment = new RelaySegment();
+    final UnsafeBuffer bytes = new UnsafeBuffer(new byte[1_000]);
+    bytes.putInt(0, Integer.MIN_VALUE, ByteOrder.LITTLE_ENDIAN);
+    segment.buffer = bytes;
+    for (final int length : new int[] {8, 1_000}) {
+      segment.length = length;
+      tables[LEADER].onRelay(FOLLOWER, segment);
+      segment.position += length;
+    }
+
+    tables[LEADER].poll();
+    assertTrue(accepted.get(0).isClosed);
   }
 
   private End open() {
