@@ -118,9 +118,14 @@ final class EndpointSelector {
         || (endpoints.contains(endpoint) && !passive.contains(endpoint));
   }
 
+  /** Returns true if the latest announced configuration does not have an endpoint. */
+  boolean isOutsider(final String endpoint) {
+    return hasMembers() && !members.contains(endpoint);
+  }
+
   /** A seed that is not a member and does not answer is probably gone, and becomes a fallback. */
   void onSilent(final String endpoint) {
-    if (hasMembers() && !members.contains(endpoint)) {
+    if (isOutsider(endpoint)) {
       exclude(endpoint);
     }
   }

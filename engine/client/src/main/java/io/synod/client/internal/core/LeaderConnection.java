@@ -327,7 +327,8 @@ final class LeaderConnection {
       // The node rejects the client, or is the leader under another name.
       closeLink(link);
       selector.exclude(link.endpoint());
-    } else {
+    } else if (code != RejectCode.OTHER_CLUSTER || !selector.isOutsider(link.endpoint())) {
+      // The address of a removed node may have been reused, which says nothing about this cluster.
       isPermanentlyRejected = PERMANENT.contains(code) && (leader == null || link == leader);
       rejectedNs = nowNs;
       noteProblem(reason);

@@ -1,11 +1,13 @@
 package io.synod.client.internal.core;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.ConnectionListener;
 import io.synod.client.Credentials;
 import io.synod.client.internal.protocol.MessageChannel;
+import io.synod.codec.internal.client.RejectCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -42,6 +44,31 @@ class ClientCoreTest {
     assertEquals(opened.size(), closed);
   }
 
+  /** The search during a failover also asks the seeds, whose addresses may have been reused. */
+  @Test
+  void shouldNotGiveUpIfTheAddressOfARemovedNodeBelongsToAnotherCluster() {
+    final ConnectionEpochs epochs = new ConnectionEpochs(0, 0, new Random(1));
+    final LeaderConnection connection =
+        new LeaderConnection(
+            config(Credentials.NONE),
+            new DeadNetwork(),
+            () -> nowNs,
+            epochs,
+            null,
+            null,
+            new Ignoring());
+    connection.onEndpoints(new Endpoints(0, 2, "b:1", List.of("b:1"), 1));
+    while (opened.size() < 2) {
+      nowNs += MILLISECOND;
+      connection.doWork(nowNs);
+    }
+
+    connection.onRejected(0, 1 + opened.indexOf("a:1"), RejectCode.OTHER_CLUSTER, "");
+    assertFalse(connection.isPermanentlyRejected());
+    connection.onRejected(0, 1 + opened.indexOf("b:1"), RejectCode.OTHER_CLUSTER, "");
+    assertTrue(connection.isPermanentlyRejected());
+  }
+
   private void pollFor(final ClientCore client, final int milliseconds) {
     for (int i = 0; i < milliseconds; i++) {
       nowNs += MILLISECOND;
@@ -49,27 +76,45 @@ class ClientCoreTest {
     }
   }
 
+  private static ClientConfig config(final Credentials credentials) {
+    return new ClientConfig(
+        1,
+        List.of("a:1", "b:1"),
+        64,
+        8,
+        1024,
+        100 * MILLISECOND,
+        400 * MILLISECOND,
+        credentials,
+        null,
+        null,
+        0,
+        false,
+        true);
+  }
+
   private ClientCore newClient(final Credentials credentials) {
     return new ClientCore(
-        new ClientConfig(
-            1,
-            List.of("a:1", "b:1"),
-            64,
-            8,
-            1024,
-            100 * MILLISECOND,
-            400 * MILLISECOND,
-            credentials,
-            null,
-            null,
-            0,
-            false,
-            true),
+        config(credentials),
         new ClientListeners(null, null, null, ConnectionListener.NONE),
         new DeadNetwork(),
         () -> nowNs,
         () -> nowNs,
         new Random(1));
+  }
+
+  private static final class Ignoring implements LeaderConnection.Listener {
+    @Override
+    public void onAdmitted(final ConnectResponse response) {}
+
+    @Override
+    public void onDisconnected(final String reason) {}
+
+    @Override
+    public void onSessionEnded(final String reason) {}
+
+    @Override
+    public void onEndpointsChanged(final List<String> endpoints) {}
   }
 
   private final class DeadNetwork implements Connector {
