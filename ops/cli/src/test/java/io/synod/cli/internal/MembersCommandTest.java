@@ -84,6 +84,7 @@ class MembersCommandTest {
 
     seed = 3;
     succeeds("already has this change", "members replace 2");
+    fails(1, "already replaced", "members replace 2 --address " + address(4));
     succeeds("lease.ms=100", "settings set lease.ms=100");
     fails(1, "supports application versions 1 to 1", "version activate 2");
     succeeds("node 4 is fed by node 3", "members add --witness --upstream 3 " + address(4));

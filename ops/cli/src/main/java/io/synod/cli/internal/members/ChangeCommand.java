@@ -5,6 +5,7 @@ import io.synod.cli.internal.DurationConverter;
 import io.synod.cli.internal.Json;
 import io.synod.cli.internal.status.AdminToken;
 import io.synod.cli.internal.status.ClusterView;
+import io.synod.server.common.Membership;
 import io.synod.server.internal.group.ChangeRequest;
 import io.synod.server.internal.group.Edit;
 import java.io.PrintWriter;
@@ -62,6 +63,9 @@ abstract class ChangeCommand implements Callable<Integer> {
     return new SecureRandom().nextLong(1, Long.MAX_VALUE);
   }
 
+  /** Throws a {@code UserException} if the result is not what this command asked for. */
+  void verify(final Membership result) {}
+
   /** Tells the operator what to do after the change, if anything. */
   void printNextStep(final ClusterView result, final PrintWriter out) {}
 
@@ -79,6 +83,7 @@ abstract class ChangeCommand implements Callable<Integer> {
       if (result == null) {
         return UNKNOWN;
       }
+      verify(result.membership());
       if (json) {
         out.print(Json.text(result.json()));
       } else {

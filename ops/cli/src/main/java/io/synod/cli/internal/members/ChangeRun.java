@@ -123,7 +123,7 @@ final class ChangeRun implements AutoCloseable {
           report(error);
         }
         case "not-ready" -> onNotReady(leader, error);
-        default -> throw new UserException("the change was rejected: " + error);
+        default -> throw rejection(error);
       }
     } catch (final IOException e) {
       isInDoubt |= !(e instanceof ConnectException);
@@ -135,7 +135,7 @@ final class ChangeRun implements AutoCloseable {
   private void onNotReady(final Endpoint leader, final String error) throws InterruptedException {
     // A leader that is cut off also rejects, so this answer does not end a doubt.
     if (!waitsForMembers && !isInDoubt) {
-      throw new UserException("the change was rejected: " + error);
+      throw rejection(error);
     }
     try {
       final Membership membership = ClusterView.probe(leader).membership();
@@ -151,6 +151,15 @@ final class ChangeRun implements AutoCloseable {
     } catch (final IOException e) {
       report(error);
     }
+  }
+
+  private UserException rejection(final String error) {
+    return new UserException(
+        "the change was rejected: "
+            + error
+            + (isInDoubt
+                ? "; an earlier attempt may have taken effect: see synod members list"
+                : ""));
   }
 
   private void showCatchUp(final long percent) {

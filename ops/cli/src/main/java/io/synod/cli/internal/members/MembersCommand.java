@@ -1,6 +1,7 @@
 package io.synod.cli.internal.members;
 
 import io.synod.cli.internal.Arguments;
+import io.synod.cli.internal.UserException;
 import io.synod.cli.internal.status.ClusterView;
 import io.synod.server.common.Membership;
 import io.synod.server.internal.group.Edit;
@@ -252,6 +253,18 @@ public final class MembersCommand {
     @Override
     long requestId() {
       return -id;
+    }
+
+    @Override
+    void verify(final Membership result) {
+      if (!address.isEmpty() && result.memberAt(address).isEmpty()) {
+        throw new UserException(
+            "node "
+                + id
+                + " was already replaced, but not at "
+                + address
+                + ": see synod members list");
+      }
     }
   }
 
