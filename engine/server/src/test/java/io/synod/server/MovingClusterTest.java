@@ -97,6 +97,10 @@ class MovingClusterTest {
           started.connect(
               cluster
                   .clientContext(1, 2, 3)
+                  .localNode(cluster.endpoint(1), aeron(1))
+                  .localNode(cluster.endpoint(4), aeron(4))
+                  .localNode(cluster.endpoint(5), aeron(5))
+                  .localNode(cluster.endpoint(6), aeron(6))
                   .maxInFlightCommands(16)
                   .replyListener(
                       (sequence, instance, buffer, offset, length) ->
@@ -121,18 +125,13 @@ class MovingClusterTest {
         cluster.change(new MembershipChange().addObserver(cluster.endpoint(id)));
         cluster.join(id, 1, new Counter());
       }
-      final long joinedAt = sent;
-      sendUntil(
-          "the earlier events on the new nodes",
-          () ->
-              Stream.of(4, 5, 6)
-                  .allMatch(id -> cluster.metric(id, Metric.FEED_STORED_SEQUENCE) > joinedAt));
-      assertTrue(cluster.metric(4, Metric.SNAPSHOTS_FETCHED) > 0);
       sendUntil(
           "a subscriber that knows them", () -> feed.endpoints().contains(cluster.endpoint(6)));
 
+      // Only the promotion waits for the new nodes to fetch the earlier events.
       cluster.change(
           new MembershipChange().promote(4).promote(5).promote(6).remove(1).remove(2).remove(3));
+      assertTrue(cluster.metric(4, Metric.SNAPSHOTS_FETCHED) > 0);
       final List<String> endpoints = Stream.of(4, 5, 6).map(cluster::endpoint).toList();
       cluster.await("the reader's new endpoints", () -> reader.endpoints().equals(endpoints));
       Stream.of(1, 2, 3).forEach(cluster::stop);
@@ -144,6 +143,7 @@ class MovingClusterTest {
       cluster.await("all events", () -> feed.poll() >= 0 && events == sent && replied == sent);
 
       assertEquals(endpoints, client.endpoints());
+      cluster.await("shared memory", client::isLocal);
       cluster.await(
           "a query", () -> reader.offerQuery(command, 0, 1, ReadConsistency.LINEARIZABLE) > 0);
       cluster.await("its result", () -> queryResult == sent);
@@ -170,6 +170,7 @@ class MovingClusterTest {
             BASE_PORT,
             node ->
                 node.set("http.port", "auto")
+                    .aeronDirectory(aeron(node.nodeId()))
                     .feedMaxBytes(64 << 20)
                     .set("disk.reserve.bytes", 1 << 20)
                     .set("segment.length", 128 << 10)
@@ -182,6 +183,10 @@ class MovingClusterTest {
       cluster.start(id, true, new Counter());
     }
     return cluster;
+  }
+
+  private Path aeron(final int id) {
+    return directory.resolve("aeron-" + id);
   }
 
   private void onEvent(

@@ -117,4 +117,9 @@ public record Member(int id, Set<Role> roles, int slot, String address, long dis
   public boolean isLearner() {
     return roles.contains(Role.LEARNER);
   }
+
+  /** Returns true if the member applies the log, but neither votes nor leads. */
+  public boolean isObserver() {
+    return isLearner() && !isAcceptor() && !isProposer();
+  }
 }

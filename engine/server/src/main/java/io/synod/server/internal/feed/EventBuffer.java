@@ -4,6 +4,7 @@ import io.synod.codec.internal.frame.EventMessage;
 import io.synod.server.internal.rsm.EventSink;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.ControlledMessageHandler;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -39,6 +40,7 @@ final class EventBuffer implements EventSink {
           new UnsafeBuffer(
               ByteBuffer.allocateDirect(CAPACITY + RingBufferDescriptor.TRAILER_LENGTH)));
   private final EventMessage message;
+  private final LongPredicate lacks;
 
   /**
    * Starts with the long wait, because all nodes may be starting and would drop the same events.
@@ -49,7 +51,16 @@ final class EventBuffer implements EventSink {
   private long reportedThrough;
   private long skipped;
 
-  EventBuffer(final long clusterId) {
+  /** The last reported event that did not pass through this buffer, and has to be fetched. */
+  private long bypassedThrough;
+
+  /**
+   * Creates an empty buffer.
+   *
+   * @param lacks tells whether the feed has yet to store the events through a given number.
+   */
+  EventBuffer(final long clusterId, final LongPredicate lacks) {
+    this.lacks = lacks;
     message = new EventMessage(clusterId);
   }
 
@@ -67,6 +78,9 @@ final class EventBuffer implements EventSink {
     }
     message.encode(ring.buffer(), index, number, clusterTimeNs, buffer, offset, length);
     ring.commit(index);
+    if (number > reportedThrough + 1) {
+      bypassedThrough = number - 1;
+    }
     reportedThrough = number;
   }
 
@@ -80,9 +94,15 @@ final class EventBuffer implements EventSink {
       if (index > 0) {
         ring.buffer().putLong(index, through);
         ring.commit(index);
+        bypassedThrough = through;
         reportedThrough = through;
       }
     }
+  }
+
+  @Override
+  public boolean isIncomplete(final long published) {
+    return lacks.test(published > reportedThrough ? published : bypassedThrough);
   }
 
   /** Returns the number of events dropped. Only the node's thread may call this method. */

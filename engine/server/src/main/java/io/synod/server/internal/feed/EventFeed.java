@@ -89,7 +89,7 @@ public final class EventFeed implements AutoCloseable {
       final ErrorLog log) {
     this.log = log;
     message = new EventMessage(settings.clusterId());
-    buffer = new EventBuffer(settings.clusterId());
+    buffer = new EventBuffer(settings.clusterId(), this::lacks);
     members = settings.members();
     queue = new EventQueue(settings, freeSpace);
     try {
@@ -168,6 +168,11 @@ public final class EventFeed implements AutoCloseable {
     isRunning = false;
     worker.join();
     CloseHelper.closeAll(live, queue);
+  }
+
+  /** A feed that has failed or has no disk space cannot take the place of another, either. */
+  private boolean lacks(final long through) {
+    return !problem.isEmpty() || (through > 0 && through >= order.next());
   }
 
   private void run() {

@@ -38,10 +38,7 @@ record ChangeCheck(
   void check() {
     // A leader that is cut off must not leave a proposal behind, nor call a request done.
     requireVoters(
-        current,
-        current.quorums().phase2(),
-        "the cluster cannot commit",
-        member -> reports.problem(member.id()));
+        current, current.quorums().phase2(), "the cluster cannot commit", reports::problem);
     final Configuration next = plan.next();
     if (next == null) {
       return;
@@ -106,12 +103,12 @@ record ChangeCheck(
 
   /** Returns why a member could not take part in the next election, or null if it could. */
   private String problem(final Member member) {
-    final String problem = reports.problem(member.id());
+    final Member now = current.member(member.id());
+    final String problem = reports.problem(now);
     if (problem != null) {
       return problem;
     }
     // A member that this node reaches at its new address through an override has already moved.
-    final Member now = current.member(member.id());
     if (!member.address().equals(now.address())
         && !member.address().equals(locator.apply(now).address())) {
       return "is down while it moves";

@@ -49,7 +49,7 @@ public final class Memberships {
         report.appliedThrough(),
         reports.lag(member),
         reports.lag(member) <= reports.maxLag(),
-        Objects.requireNonNullElse(reports.problem(member.id()), ""),
+        Objects.requireNonNullElse(reports.problem(member), ""),
         report.minApplicationVersion(),
         report.maxApplicationVersion(),
         report.maxFormatVersion(),

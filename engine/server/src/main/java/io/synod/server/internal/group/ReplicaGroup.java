@@ -21,6 +21,7 @@ import io.synod.server.internal.metrics.Metrics;
 import io.synod.server.internal.rsm.ClusterClock;
 import io.synod.server.internal.rsm.CommandApplier;
 import io.synod.server.internal.rsm.CommandProposer;
+import io.synod.server.internal.rsm.EventSink;
 import io.synod.server.internal.rsm.PeerClocks;
 import io.synod.server.internal.rsm.QueryApplier;
 import io.synod.server.internal.rsm.TimerService;
@@ -148,7 +149,7 @@ public final class ReplicaGroup implements AutoCloseable {
         new ApplicationCheck(
             config.applicationName(), members, config.nodeId(), encoder, log::onWarning);
     decoder.foreignHelloHandler(applicationCheck::onForeignHello);
-    changes = createChangeCoordinator(group.replica());
+    changes = createChangeCoordinator(group.replica(), env.events());
     peerSelection = new PeerSelection(config, replica, peers);
     membership = new MembershipWatch(config.nodeId(), replica, metrics, log::onWarning);
     frontend.start(applier, proposer, queries, clusterClock, encoder, env.random());
@@ -420,7 +421,8 @@ public final class ReplicaGroup implements AutoCloseable {
         config.maxReplyLength());
   }
 
-  private ChangeCoordinator createChangeCoordinator(final ReplicaSettings settings) {
+  private ChangeCoordinator createChangeCoordinator(
+      final ReplicaSettings settings, final EventSink events) {
     final Capabilities capabilities = config.capabilities();
     final int minVersion = isLearner ? applier.supportedVersions().min() : 0;
     final int maxVersion = isLearner ? applier.supportedVersions().max() : 0;
@@ -431,7 +433,7 @@ public final class ReplicaGroup implements AutoCloseable {
                 replica.configuration().number(),
                 replica.storedThrough(),
                 replica.appliedThrough(),
-                replica.isRecoveringVotes(),
+                isObserver() ? events.isIncomplete(publishedEvents()) : replica.isRecoveringVotes(),
                 replica.hasCapacity(),
                 replica.hasForeignDisk(),
                 isLearner && !replica.isApplyingPaused(),
@@ -447,6 +449,11 @@ public final class ReplicaGroup implements AutoCloseable {
     decoder.memberHandler(survey);
     return new ChangeCoordinator(
         settings, config.preferredLeaders(), config::located, replica, survey);
+  }
+
+  private boolean isObserver() {
+    final Configuration current = replica.configuration();
+    return current.indexOf(config.nodeId()) >= 0 && current.member(config.nodeId()).isObserver();
   }
 
   private DivergenceDetector createDivergenceDetector(

@@ -39,7 +39,8 @@ record Reports(Map<Integer, Answer> byId, boolean isComplete, long maxLag) {
   }
 
   /** Returns why a node could not vote, in words that follow its name, or null if it could. */
-  String problem(final int id) {
+  String problem(final Member member) {
+    final int id = member.id();
     final MemberReport report = of(id);
     if (report == null) {
       return "does not answer";
@@ -50,6 +51,11 @@ record Reports(Map<Integer, Answer> byId, boolean isComplete, long maxLag) {
     if (!report.hasCapacity()) {
       return "has no disk space";
     }
-    return report.isRecoveringVotes() ? "is recovering its votes" : null;
+    if (!report.isRecovering()) {
+      return null;
+    }
+    return member.isObserver()
+        ? "has not stored all events of the feed"
+        : "is recovering its votes";
   }
 }

@@ -179,7 +179,7 @@ final class Promotion implements AdminServer.Upload {
   private boolean isObserver() {
     return latest.get().members().stream()
         .filter(member -> member.id() == config.nodeId())
-        .anyMatch(member -> member.isLearner() && !member.isAcceptor() && !member.isProposer());
+        .anyMatch(Member::isObserver);
   }
 
   private void writeRecord(

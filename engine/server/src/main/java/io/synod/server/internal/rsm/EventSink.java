@@ -18,4 +18,15 @@ public interface EventSink {
    * @param clusterTimeNs the cluster time in nanoseconds since 1970-01-01T00:00:00Z.
    */
   void onEvent(long number, long clusterTimeNs, DirectBuffer buffer, int offset, int length);
+
+  /**
+   * Returns true if this node has yet to store some of the published events, other than those that
+   * the sink has just received. Events that no node retains do not count. Only the node's thread
+   * may call this method.
+   *
+   * @param published the number of the last event that the state machine has published.
+   */
+  default boolean isIncomplete(final long published) {
+    return false;
+  }
 }

@@ -9,6 +9,9 @@ import io.synod.codec.internal.peer.Durability;
  * @param diskId identifies the node's data directory; not 0.
  * @param configuration the number of the node's effective configuration.
  * @param storedThrough the instance through which the node holds the log without a gap.
+ * @param isRecovering whether the node must fetch something before it votes. For a voter these are
+ *     votes that it may have lost. For an observer they are the events that other nodes have
+ *     stored, which would be lost if a promotion were followed by the removal of those nodes.
  * @param hasForeignDisk whether the node may vote or lead only with another data directory.
  * @param canLead whether the node has a state machine that is not being saved or loaded.
  * @param minApplicationVersion the oldest version of the state machine; 0 if there is none.
@@ -23,7 +26,7 @@ public record MemberReport(
     int configuration,
     long storedThrough,
     long appliedThrough,
-    boolean isRecoveringVotes,
+    boolean isRecovering,
     boolean hasCapacity,
     boolean hasForeignDisk,
     boolean canLead,

@@ -684,7 +684,7 @@ public final class PeerDecoder {
   private boolean onMemberReport(final int from, final DirectBuffer buffer, final int body) {
     final MemberReportDecoder report = memberReport.wrap(buffer, body, blockLength, version);
     final int flags =
-        report.recoveringVotesRaw()
+        report.recoveringRaw()
             | report.capacityRaw()
             | report.foreignDiskRaw()
             | report.canLeadRaw();
@@ -704,7 +704,7 @@ public final class PeerDecoder {
             report.configuration(),
             report.storedThrough(),
             report.appliedThrough(),
-            report.recoveringVotes() == Flag.YES,
+            report.recovering() == Flag.YES,
             report.capacity() == Flag.YES,
             report.foreignDisk() == Flag.YES,
             report.canLead() == Flag.YES,

@@ -508,7 +508,7 @@ public final class PeerEncoder
         .maxCommandLength(report.maxCommandLength())
         .maxValueLength(report.maxValueLength())
         .durability(report.durability())
-        .recoveringVotes(report.isRecoveringVotes() ? Flag.YES : Flag.NO)
+        .recovering(report.isRecovering() ? Flag.YES : Flag.NO)
         .capacity(report.hasCapacity() ? Flag.YES : Flag.NO)
         .foreignDisk(report.hasForeignDisk() ? Flag.YES : Flag.NO)
         .canLead(report.canLead() ? Flag.YES : Flag.NO);

@@ -2,6 +2,7 @@ package io.synod.server.internal.feed;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.Aeron;
 import io.aeron.Subscription;
@@ -59,6 +60,25 @@ class EventFeedTest {
       publish(feed.events(), 6, MANY);
     }
     assertEquals(LongStream.rangeClosed(6, MANY).boxed().toList(), tail());
+  }
+
+  @Test
+  void shouldBeIncompleteUntilSkippedEventsAreFetchedOrKnownToBeLost() {
+    final CompletableFuture<Void> resumed = new CompletableFuture<>();
+    // The feed's thread logs the lost events before it skips them, and this log blocks it.
+    try (EventFeed feed =
+        new EventFeed(settings(""), () -> true, errorLog((message, thrown) -> resumed.join()))) {
+      final EventSink events = feed.events();
+      try {
+        assertFalse(events.isIncomplete(0));
+        assertTrue(events.isIncomplete(5));
+        publish(events, 6, 7);
+        assertTrue(events.isIncomplete(7));
+      } finally {
+        resumed.complete(null);
+      }
+      await(() -> !events.isIncomplete(7));
+    }
   }
 
   @Test

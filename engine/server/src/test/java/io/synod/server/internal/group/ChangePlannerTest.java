@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.codec.internal.peer.Durability;
 import io.synod.paxos.internal.ClusterTerms;
 import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.ConfigurationCodec;
 import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.Quorums;
 import io.synod.paxos.internal.Role;
@@ -20,6 +21,7 @@ import io.synod.server.internal.wire.MemberReport;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -165,6 +167,70 @@ class ChangePlannerTest {
         "needs 4 of 5 voters, but node 4 does not answer, and node 5",
         new Edit.Add("d:1", false, 0));
     change(new Edit.QuorumSizes(3, 3));
+  }
+
+  @Test
+  void shouldNotPromoteAnObserverBeforeItHasStoredTheEvents() {
+    change(new Edit.Add("d:9000", false, 0));
+    node(4).isRecovering = true;
+    rejected(NOT_READY, "node 4 has not stored all events", new Edit.Promote(4));
+    rejected(NOT_READY, "node 4 has not stored all events", new Edit.Replace(1, "d:9000"));
+    change(new Edit.Remove(4));
+  }
+
+  /** The planner runs on the leader's thread, where any other exception would stop the node. */
+  @Test
+  void shouldOnlyAcceptOrRejectArbitraryEdits() {
+    final Random random = new Random(1);
+    final int[] numbers = {Integer.MIN_VALUE, -1, 0, 1, 1, 2, 2, 3, 4, 5, 6, Integer.MAX_VALUE};
+    final List<String> texts =
+        List.of(
+            "",
+            "%s",
+            "0",
+            "-1",
+            "50",
+            "99999999999999",
+            "durable",
+            "[:]:1",
+            "d:65535",
+            "d:9000",
+            "e:9000");
+    final List<String> names =
+        List.of(
+            "", "node.id", "lease.ms", "lease.drift.percent", "durability", "max.command.length");
+    for (int i = 0; i < 2_000; i++) {
+      final Edit[] edits = new Edit[1 + random.nextInt(2)];
+      for (int j = 0; j < edits.length; j++) {
+        final int a = numbers[random.nextInt(numbers.length)];
+        final int b = numbers[random.nextInt(numbers.length)];
+        final String text = texts.get(random.nextInt(texts.size()));
+        final List<Edit> kinds =
+            List.of(
+                new Edit.Add(text, random.nextBoolean(), random.nextBoolean() ? 0 : a),
+                new Edit.Promote(a),
+                new Edit.Demote(a),
+                new Edit.Remove(a),
+                new Edit.Replace(a, text),
+                new Edit.Move(a, text),
+                new Edit.Upstream(a, b),
+                new Edit.QuorumSizes(a, b),
+                new Edit.Setting(names.get(random.nextInt(names.size())), text),
+                new Edit.ApplicationVersion(a),
+                new Edit.FormatVersion(a));
+        edits[j] = kinds.get(random.nextInt(kinds.size()));
+      }
+      current = i % 100 == 0 ? servers(Quorums.majority(3)) : current;
+      try {
+        final Configuration next = check(edits).next();
+        if (next != null) {
+          assertEquals(next, ConfigurationCodec.decode(ConfigurationCodec.encode(next)));
+          change(edits);
+        }
+      } catch (final MembershipChangeException e) {
+        assertTrue(e.reason() == Reason.INVALID || e.reason() == NOT_READY, e::toString);
+      }
+    }
   }
 
   @Test

@@ -241,7 +241,7 @@ public final class Messages {
         .configuration(2)
         .storedThrough(7)
         .appliedThrough(6)
-        .recoveringVotes(Flag.NO)
+        .recovering(Flag.NO)
         .capacity(Flag.YES)
         .foreignDisk(Flag.NO)
         .canLead(Flag.YES)
