@@ -1,5 +1,6 @@
 package io.synod.verification;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -12,6 +13,7 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.AccessTarget.CodeUnitAccessTarget;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import io.synod.server.internal.rsm.SnapshotBytes;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.security.SecureRandom;
@@ -100,6 +102,7 @@ class ArchitectureTest {
         .check(CLASSES);
   }
 
+  /** SnapshotBytes is exempt, because it only copies a state machine to and from an array. */
   @Test
   void shouldCheckHistoriesWithoutTheEngine() {
     classes()
@@ -108,7 +111,11 @@ class ArchitectureTest {
         .should()
         .onlyDependOnClassesThat(
             resideInAnyPackage(
-                "java..", "org.agrona..", "io.synod.api..", "io.synod.testkit.internal.history.."))
+                    "java..",
+                    "org.agrona..",
+                    "io.synod.api..",
+                    "io.synod.testkit.internal.history..")
+                .or(equivalentTo(SnapshotBytes.class)))
         .check(CLASSES);
   }
 
