@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
  * }</pre>
  *
  * <p>A change is idempotent. It has a random request id, so the same object may be sent again, to
- * any node, if its outcome is unknown. An edit that already holds, such as the removal of a removed
- * node, succeeds without effect. The leader validates the edits.
+ * any node, if its outcome is unknown. Adding an edit draws a new id. An edit that already holds,
+ * such as the removal of a removed node, succeeds without effect. The leader validates the edits.
  *
  * <p>This class is not thread-safe. A node copies the edits when it receives the change.
  */
@@ -27,7 +27,8 @@ public final class MembershipChange {
   private static final SecureRandom REQUEST_IDS = new SecureRandom();
 
   private final List<Edit> edits = new ArrayList<>();
-  private long requestId = REQUEST_IDS.nextLong(1, Long.MAX_VALUE);
+  private long requestId;
+  private boolean hasChosenId;
   private int expectedNumber;
   private long timeoutNs;
 
@@ -160,6 +161,7 @@ public final class MembershipChange {
    */
   public MembershipChange requestId(final long id) {
     requestId = id;
+    hasChosenId = true;
     return this;
   }
 
@@ -178,6 +180,10 @@ public final class MembershipChange {
 
   private MembershipChange with(final Edit edit) {
     edits.add(edit);
+    if (!hasChosenId) {
+      // The former id may have been sent, and the leader would take this change for a repetition.
+      requestId = REQUEST_IDS.nextLong(1, Long.MAX_VALUE);
+    }
     return this;
   }
 }

@@ -17,7 +17,8 @@ public final class MembershipChangeException extends RuntimeException {
     NOT_READY,
     /**
      * The change was proposed and may still take effect. To find out, send the same change again,
-     * to whichever node leads then.
+     * to whichever node leads then. Only success resolves the doubt: a repetition that fails for
+     * another reason says nothing about the earlier attempt.
      */
     OUTCOME_UNKNOWN
   }
