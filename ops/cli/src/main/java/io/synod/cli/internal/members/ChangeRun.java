@@ -37,6 +37,9 @@ final class ChangeRun implements AutoCloseable {
   /** Whether an earlier attempt may have been proposed. */
   private boolean isInDoubt;
 
+  /** Whether the leader has answered that no further attempt can succeed. */
+  private boolean isRefused;
+
   /**
    * Prepares a run.
    *
@@ -57,8 +60,8 @@ final class ChangeRun implements AutoCloseable {
   }
 
   /**
-   * Returns the configuration in which the change is in effect, or null if the outcome is still
-   * unknown after the timeout.
+   * Returns the configuration in which the change is in effect, or null if the outcome remains
+   * unknown.
    *
    * @throws UserException if the change is rejected.
    */
@@ -74,6 +77,9 @@ final class ChangeRun implements AutoCloseable {
       } else {
         show(leader.membership());
         final ClusterView result = send(leader.endpoint(), request);
+        if (isRefused) {
+          return giveUp();
+        }
         if (result != null) {
           show(result.membership());
           if (shown.number() == firstNumber) {
@@ -98,10 +104,15 @@ final class ChangeRun implements AutoCloseable {
 
   private ClusterView giveUp() {
     if (!isInDoubt) {
-      throw new UserException("gave up after --timeout: " + obstacle);
+      throw new UserException(
+          (isRefused ? "the change was rejected: " : "gave up after --timeout: ") + obstacle);
     }
     close();
-    err.println("synod: the outcome is unknown, so repeat this command later: " + obstacle);
+    err.println(
+        (isRefused
+                ? "synod: an earlier attempt may have taken effect, so see synod members list: "
+                : "synod: the outcome is unknown, so repeat this command later: ")
+            + obstacle);
     return null;
   }
 
@@ -123,7 +134,10 @@ final class ChangeRun implements AutoCloseable {
           report(error);
         }
         case "not-ready" -> onNotReady(leader, error);
-        default -> throw rejection(error);
+        default -> {
+          isRefused = true;
+          obstacle = error;
+        }
       }
     } catch (final IOException e) {
       isInDoubt |= !(e instanceof ConnectException);
@@ -135,7 +149,7 @@ final class ChangeRun implements AutoCloseable {
   private void onNotReady(final Endpoint leader, final String error) throws InterruptedException {
     // A leader that is cut off also rejects, so this answer does not end a doubt.
     if (!waitsForMembers && !isInDoubt) {
-      throw rejection(error);
+      throw new UserException("the change was rejected: " + error);
     }
     try {
       final Membership membership = ClusterView.probe(leader).membership();
@@ -151,15 +165,6 @@ final class ChangeRun implements AutoCloseable {
     } catch (final IOException e) {
       report(error);
     }
-  }
-
-  private UserException rejection(final String error) {
-    return new UserException(
-        "the change was rejected: "
-            + error
-            + (isInDoubt
-                ? "; an earlier attempt may have taken effect: see synod members list"
-                : ""));
   }
 
   private void showCatchUp(final long percent) {
