@@ -115,7 +115,7 @@ public final class ReplicaGroup implements AutoCloseable {
     replica =
         new Replica(
             group.replica(), encoder, store, interceptor.replica(listener), env.random(), tracer);
-    termsCheck = new TermsCheck(config.nodeId(), config.capabilities());
+    termsCheck = new TermsCheck(config);
 
     frontend = new ClientFrontend(config, clients, tracer, log::onWarning);
     applier =

@@ -3,6 +3,7 @@ package io.synod.server.internal.group;
 import io.synod.paxos.internal.ClusterTerms;
 import io.synod.paxos.internal.Configuration;
 import io.synod.server.internal.config.Capabilities;
+import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.runtime.ExplainedException;
 
 /**
@@ -17,6 +18,9 @@ final class TermsCheck {
   private final int nodeId;
   private final Capabilities capabilities;
 
+  /** Earlier configurations are sealed or precede the data directory, so the node only learns. */
+  private final int startNumber;
+
   /** The failure of a node that cannot run under the agreed terms. */
   static final class UnsupportedTermsException extends ExplainedException {
     private static final long serialVersionUID = 1L;
@@ -26,9 +30,10 @@ final class TermsCheck {
     }
   }
 
-  TermsCheck(final int nodeId, final Capabilities capabilities) {
-    this.nodeId = nodeId;
-    this.capabilities = capabilities;
+  TermsCheck(final NodeConfig config) {
+    nodeId = config.nodeId();
+    capabilities = config.capabilities();
+    startNumber = config.latestConfiguration().number();
   }
 
   /**
@@ -41,11 +46,12 @@ final class TermsCheck {
 
   /**
    * Checks a configuration that has taken effect, before this node votes in it. A node that joins
-   * later only replays the configuration's values, so it needs the lengths but not the durability.
+   * or rejoins later only replays the configuration's values, so it needs the lengths but not the
+   * durability.
    */
   void checkEffective(final Configuration effective) {
     final ClusterTerms terms = effective.terms();
-    if (effective.indexOf(nodeId) >= 0) {
+    if (effective.indexOf(nodeId) >= 0 && effective.number() >= startNumber) {
       require(effective, capabilities.shortfall(terms));
     } else if (!effective.hasRemoved(nodeId)) {
       require(effective, capabilities.lengthShortfall(terms));

@@ -76,8 +76,8 @@ final class ConfigurationSearch implements AutoCloseable {
         log.onWarning(
             "ignores the node at "
                 + answer.node()
-                + ", which has another cluster id, application or bootstrap configuration; a node that"
-                + " was not in the first members must be started with synod node --join");
+                + ", which has another cluster id, application or bootstrap configuration; a new or"
+                + " wiped node must be started with synod node --join");
       }
     }
     Discovery.newest(Discovery.pages(answers).filter(page -> page.isOfCluster(config)))

@@ -58,8 +58,9 @@ final class NodeEntry {
       }
       if (config.bootstrap()) {
         checkBootstrap(config);
+        return config;
       }
-      return config;
+      return takesPart(config.self().member()) ? config : rejoin(config);
     } catch (final InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted while waiting to enter the cluster", e);
@@ -89,7 +90,7 @@ final class NodeEntry {
   /** Refuses to create a second directory for a node that the other members have already met. */
   private static void checkBootstrap(final NodeConfig config) throws InterruptedException {
     final Member self = config.self().member();
-    if (!self.isAcceptor() && !self.isProposer()) {
+    if (!takesPart(self)) {
       return;
     }
     final Discovery discovery = new Discovery(config);
@@ -111,6 +112,40 @@ final class NodeEntry {
                 + ". For a new cluster, use another cluster.id");
       }
     }
+  }
+
+  /**
+   * Lets a non-voting node start on an empty directory although its settings no longer yield the
+   * cluster's first configuration, as happens after an upgrade of the state machine or a change of
+   * the durability. The node then takes its identity from a member, like a joining node. This must
+   * never precede a bootstrap, whose directory could vote in that first configuration.
+   */
+  private static NodeConfig rejoin(final NodeConfig config) throws InterruptedException {
+    final Discovery discovery = new Discovery(config);
+    final ConfigurationPage page =
+        Discovery.newest(
+                Discovery.pages(discovery.ask(discovery.nodes(null), BOOTSTRAP_TIMEOUT_MS))
+                    .filter(each -> each.clusterId() == config.clusterId())
+                    .filter(each -> each.application().equals(config.applicationName())))
+            .orElse(null);
+    if (page == null || page.isOfCluster(config) || page.latest().indexOf(config.nodeId()) < 0) {
+      return config;
+    }
+    final Member self = page.latest().member(config.nodeId());
+    return self.isLearner() == config.self().member().isLearner()
+        ? enrol(config, page, self)
+        : config;
+  }
+
+  private static NodeConfig enrol(
+      final NodeConfig config, final ConfigurationPage page, final Member self) {
+    return config
+        .withIdentity(new NodeIdentity(page.clusterId(), self, page.origin(), page.latest()))
+        .supporting(page.latest());
+  }
+
+  private static boolean takesPart(final Member member) {
+    return member.isAcceptor() || member.isProposer();
   }
 
   /** Returns true if a page shows that a node with this id has taken part in the cluster. */
@@ -141,10 +176,7 @@ final class NodeEntry {
       } else {
         final Member self = findSelf(newest.latest());
         if (self != null) {
-          return config
-              .withIdentity(
-                  new NodeIdentity(newest.clusterId(), self, newest.origin(), newest.latest()))
-              .supporting(newest.latest());
+          return enrol(config, newest, self);
         }
       }
       Thread.sleep(JOIN_INTERVAL_MS);
@@ -215,7 +247,7 @@ final class NodeEntry {
               + ", or synod members replace ID if it takes the place of a node");
       return null;
     }
-    if (self.isAcceptor() || self.isProposer()) {
+    if (takesPart(self)) {
       report(
           "waits, because its address belongs to node "
               + self.id()

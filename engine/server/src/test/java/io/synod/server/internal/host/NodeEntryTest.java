@@ -92,6 +92,30 @@ class NodeEntryTest {
   }
 
   @Test
+  void shouldRestartAWipedObserverWhoseSettingsHaveChangedSinceTheBootstrap() {
+    try (AdminServer peer = new AdminServer("127.0.0.1", 0, null, null)) {
+      peer.add(ConfigurationPage.PATH, query -> page.answer(query, null));
+      final NodeConfig.Builder observer =
+          bootstrap()
+              .set("bootstrap", "false")
+              .set("members", "1=localhost:25500/observer,2=127.0.0.1:" + peer.port());
+      final Configuration origin = observer.build().configuration();
+      final Configuration latest =
+          origin.next(
+              9, origin.members(), origin.quorums(), origin.terms().withApplicationVersion(2), 0);
+      publish(origin, latest, List.of(1));
+
+      final NodeConfig upgraded = observer.build().withDefaultApplicationVersion(2);
+      final NodeConfig restarted = NodeEntry.resolve(upgraded, log::add);
+      assertEquals(page.fingerprint(), restarted.fingerprint());
+      assertFalse(JournalSettings.of(restarted).enrollment().isBootstrapped());
+
+      final NodeConfig foreign = observer.set("application.name", "other").build();
+      assertSame(foreign, NodeEntry.resolve(foreign, log::add));
+    }
+  }
+
+  @Test
   void shouldIgnoreEditedSettingsAfterTheBootstrapAndSayHowToChangeThem() {
     final NodeConfig first = bootstrap().build();
     new Journal(JournalSettings.of(first)).close();
