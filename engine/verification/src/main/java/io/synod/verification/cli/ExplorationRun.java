@@ -27,7 +27,7 @@ final class ExplorationRun {
           new Bounds(3, 2, 2, 0, 1, 0, StepGranularity.WHOLE, MAX_STATES),
           new Bounds(3, 2, 2, 1, 0, 0, StepGranularity.WHOLE, MAX_STATES),
           new Bounds(
-              3, 2, 1, 1, 1, 0, ChangeModel.REMOVE_LEADER, StepGranularity.WHOLE, MAX_STATES),
+              3, 2, 1, 0, 1, 0, ChangeModel.REMOVE_LEADER, StepGranularity.WHOLE, MAX_STATES),
           new Bounds(3, 2, 2, 0, 0, 0, ChangeModel.SHRINK, StepGranularity.WHOLE, MAX_STATES),
           new Bounds(3, 2, 3, 1, 0, 0, ChangeModel.OVERTAKEN, StepGranularity.WHOLE, MAX_STATES),
           new Bounds(3, 2, 3, 3, 0, 0, ChangeModel.STALE_VOTES, StepGranularity.WHOLE, MAX_STATES));

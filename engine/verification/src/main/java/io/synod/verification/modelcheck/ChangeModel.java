@@ -47,6 +47,15 @@ public enum ChangeModel {
 
   /** Returns false if the opening has elected a second leader, and a node may not be the third. */
   boolean mayCampaign(final int id) {
-    return id == 1 || (this != STALE_VOTES && this != OVERTAKEN);
+    return id == 1 || !hasSecondLeader();
+  }
+
+  /** Returns false between the two leaders of an opening, which then share only node 3. */
+  boolean areConnected(final int id, final int other) {
+    return id == 3 || other == 3 || !hasSecondLeader();
+  }
+
+  private boolean hasSecondLeader() {
+    return this == STALE_VOTES || this == OVERTAKEN;
   }
 }

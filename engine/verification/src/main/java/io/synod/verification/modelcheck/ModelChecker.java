@@ -29,6 +29,7 @@ import org.agrona.collections.LongHashSet;
  */
 public final class ModelChecker {
   private static final int KEY_BITS = 63;
+  private static final int[] NO_MESSAGES = {};
 
   private final Bounds bounds;
   private final Configuration configuration;
@@ -175,7 +176,7 @@ public final class ModelChecker {
         }
       }
       for (int j = 0; j < nodes.length && wanted; j++) {
-        for (final int message : nodes[j].get(stateOf(clusterState, j)).sentTo(i)) {
+        for (final int message : arriving(clusterState, j, i)) {
           wanted = wanted && follow(clusterState, i, state, message, mayCrash, visitor);
         }
       }
@@ -192,7 +193,7 @@ public final class ModelChecker {
     for (int i = 0; i < nodes.length; i++) {
       final int state = stateOf(clusterState, i);
       for (int j = 0; j < nodes.length; j++) {
-        for (final int message : nodes[j].get(stateOf(clusterState, j)).sentTo(i)) {
+        for (final int message : arriving(clusterState, j, i)) {
           final int next = nodes[i].next(state, message);
           if (next != state && nodes[i].get(next).hasSameCore(nodes[i].get(state))) {
             return moved(clusterState, i, state, next);
@@ -201,6 +202,13 @@ public final class ModelChecker {
       }
     }
     return clusterState;
+  }
+
+  /** Returns the messages that may arrive from one node at another, given by their indexes. */
+  private int[] arriving(final long clusterState, final int from, final int to) {
+    return bounds.change().areConnected(from + 1, to + 1)
+        ? nodes[from].get(stateOf(clusterState, from)).sentTo(to)
+        : NO_MESSAGES;
   }
 
   private long moved(final long clusterState, final int node, final int from, final int to) {

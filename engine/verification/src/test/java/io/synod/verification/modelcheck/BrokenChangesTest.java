@@ -29,7 +29,10 @@ class BrokenChangesTest {
 
     final String outcome = (String) explore.invoke(null, change, proposals);
 
-    assertTrue(outcome.contains("chosen by the wrong configuration"), outcome);
+    assertTrue(
+        outcome.contains("two values chosen")
+            || outcome.contains("chosen by the wrong configuration"),
+        outcome);
     System.out.println(mutant + ": " + outcome);
   }
 

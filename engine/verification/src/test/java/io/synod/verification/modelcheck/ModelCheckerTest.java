@@ -36,7 +36,9 @@ class ModelCheckerTest {
             "1,1,0,0,SYNC_APART",
             "1,0,0,0,FINE",
             "1,0,1,0,WHOLE,REMOVE_LEADER",
-            "2,0,0,0,WHOLE,SHRINK")
+            "2,0,0,0,WHOLE,SHRINK",
+            "3,3,0,0,WHOLE,STALE_VOTES",
+            "3,1,0,0,WHOLE,OVERTAKEN")
         : Arrays.stream(given.split(";"));
   }
 
