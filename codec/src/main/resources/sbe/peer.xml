@@ -236,6 +236,7 @@
     <field name="capacity" id="15" type="Flag" description="YES if the sender has disk space for votes"/>
     <field name="foreignDisk" id="16" type="Flag" description="YES if the sender may vote or lead only with another data directory"/>
     <field name="canLead" id="17" type="Flag" description="YES if the sender has a state machine that is not being saved or loaded"/>
+    <field name="disconnectedSlots" id="18" type="int32" description="Bit mask of the slots of the other members to which the sender cannot send"/>
   </sbe:message>
 
   <sbe:message name="Relay" id="50" description="A segment of a tunnel, which carries one client's connection between a follower and the leader. Each direction is a stream of client messages, each preceded by its length as an int32">

@@ -232,10 +232,11 @@
     <field name="maxCommandLength" id="11" type="int32" description="Longest command that the sender's buffers hold"/>
     <field name="maxValueLength" id="12" type="int32" description="Longest value that the sender's buffers hold"/>
     <field name="durability" id="13" type="Durability" description="Level at which the sender stores its votes"/>
-    <field name="recoveringVotes" id="14" type="Flag" description="YES if the sender may have lost votes and does not vote yet"/>
+    <field name="recovering" id="14" type="Flag" description="YES if the sender is a voter that may have lost votes, or an observer whose event feed is incomplete"/>
     <field name="capacity" id="15" type="Flag" description="YES if the sender has disk space for votes"/>
     <field name="foreignDisk" id="16" type="Flag" description="YES if the sender may vote or lead only with another data directory"/>
     <field name="canLead" id="17" type="Flag" description="YES if the sender has a state machine that is not being saved or loaded"/>
+    <field name="disconnectedSlots" id="18" type="int32" description="Bit mask of the slots of the other members to which the sender cannot send"/>
   </sbe:message>
 
   <sbe:message name="Relay" id="50" description="A segment of a tunnel, which carries one client's connection between a follower and the leader. Each direction is a stream of client messages, each preceded by its length as an int32">

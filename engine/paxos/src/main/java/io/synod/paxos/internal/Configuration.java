@@ -96,7 +96,7 @@ public record Configuration(
    *
    * @param at the instance in which it will be proposed.
    * @param nextMembers the members in any order. A new one needs an id above {@link #highestId} and
-   *     a slot from {@link #freeSlot}.
+   *     a slot that no member of this configuration has.
    * @throws IllegalArgumentException if the result is invalid, an id is reused, the application
    *     version decreases, or a member changes its slot or gains or loses the learner role.
    */
@@ -125,21 +125,6 @@ public record Configuration(
         nextTerms,
         sorted.stream().mapToInt(Member::id).reduce(highestId, Math::max),
         nextRequestId);
-  }
-
-  /**
-   * Returns the lowest slot that no member has. A slot is not reused by the change that frees it.
-   *
-   * @throws IllegalArgumentException if all slots are taken.
-   */
-  public int freeSlot() {
-    return IntStream.range(0, MAX_MEMBERS)
-        .filter(slot -> members.stream().noneMatch(member -> member.slot() == slot))
-        .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "the cluster already has " + MAX_MEMBERS + " members: remove one first"));
   }
 
   /** Returns the nodes that exchange messages: the members, followed by the removed members. */

@@ -80,8 +80,6 @@ class ConfigurationTest {
     assertEquals(third.members(), third.peers());
     assertTrue(third.hasRemoved(3));
     assertFalse(third.hasRemoved(2) || third.hasRemoved(4));
-    assertEquals(3, first.freeSlot());
-    assertEquals(2, second.freeSlot());
   }
 
   @Test
@@ -99,7 +97,7 @@ class ConfigurationTest {
             () -> next(first, one, first.member(2).withRoles(OBSERVER.roles()).withUpstream(3)),
             () -> first.member(2).withUpstream(1),
             () -> one.withAddress("a b"),
-            () -> Configuration.servers(IntStream.rangeClosed(1, 32).toArray()).freeSlot())) {
+            () -> Configuration.servers(IntStream.rangeClosed(1, 33).toArray()))) {
       assertThrows(IllegalArgumentException.class, change);
     }
   }

@@ -52,10 +52,7 @@ record ChangeCheck(
       }
     }
     requireVoters(
-        next,
-        Math.max(next.quorums().phase1(), next.quorums().phase2()),
-        "the change would cost the cluster its quorum",
-        this::problem);
+        next, neededVoters(next), "the change would cost the cluster its quorum", this::problem);
   }
 
   /**
@@ -65,10 +62,21 @@ record ChangeCheck(
    * @throws MembershipChangeException if no member could lead at once.
    */
   int successor(final int leaderId, final List<Integer> preferred) {
-    return plan.next().members().stream()
-        .filter(member -> member.isProposer() && problem(member) == null)
-        .filter(
-            member -> reports.of(member.id()).canLead() && reports.lag(member) <= reports.maxLag())
+    final List<Member> ready =
+        plan.next().members().stream()
+            .filter(member -> member.isProposer() && problem(member) == null)
+            .filter(
+                member ->
+                    reports.of(member.id()).canLead() && reports.lag(member) <= reports.maxLag())
+            .toList();
+    if (ready.isEmpty()) {
+      throw notReady(
+          "no server could lead after the change, because each one is down, lags or is"
+              + " busy with a snapshot: see synod members list, and try again");
+    }
+    // The answers to the probes prove that the leader itself reaches the voters.
+    return ready.stream()
+        .filter(member -> member.id() == leaderId || reachesQuorum(member))
         .min(
             Comparator.comparing((Member member) -> member.id() != leaderId)
                 .thenComparing(member -> !preferred.contains(member.id()))
@@ -78,9 +86,27 @@ record ChangeCheck(
         .orElseThrow(
             () ->
                 notReady(
-                    "no server could lead after the change, because each one is down, lags or is"
-                        + " busy with a snapshot: see synod members list, and try again"))
+                    "the change would cost the cluster its quorum: no server could lead, because the"
+                        + " next voters do not reach each other; check their warnings in synod status"
+                        + " and the ports between them"))
         .id();
+  }
+
+  /** Returns true if a member and enough of the next voters can send to each other. */
+  private boolean reachesQuorum(final Member candidate) {
+    final long reached =
+        plan.next().members().stream()
+            .filter(voter -> voter.isAcceptor() && problem(voter) == null)
+            .filter(
+                voter ->
+                    reports.of(candidate.id()).reaches(voter)
+                        && reports.of(voter.id()).reaches(candidate))
+            .count();
+    return reached >= neededVoters(plan.next());
+  }
+
+  private static int neededVoters(final Configuration next) {
+    return Math.max(next.quorums().phase1(), next.quorums().phase2());
   }
 
   private static void requireVoters(

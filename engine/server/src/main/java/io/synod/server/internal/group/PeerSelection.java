@@ -53,6 +53,14 @@ final class PeerSelection {
     }
   }
 
+  /** Returns a bit mask of the slots of the other members that are not connected. */
+  int disconnectedSlots() {
+    return replica.latestConfiguration().members().stream()
+        .filter(member -> member.id() != nodeId && !network.isConnected(member.id()))
+        .mapToInt(member -> 1 << member.slot())
+        .sum();
+  }
+
   private void connect() {
     final List<String> addresses = connected.members().stream().map(Member::address).toList();
     // A removed member whose address has a new owner is dead.

@@ -443,7 +443,8 @@ public final class ReplicaGroup implements AutoCloseable {
                 capabilities.durability(),
                 capabilities.maxCommandLength(),
                 capabilities.maxValueLength(),
-                settings.electionTimeoutNs());
+                settings.electionTimeoutNs(),
+                peerSelection.disconnectedSlots());
     final MemberSurvey survey =
         new MemberSurvey(settings, store.incarnation(), replica, encoder, report);
     decoder.memberHandler(survey);

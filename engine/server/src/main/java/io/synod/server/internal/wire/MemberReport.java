@@ -1,6 +1,7 @@
 package io.synod.server.internal.wire;
 
 import io.synod.codec.internal.peer.Durability;
+import io.synod.paxos.internal.Member;
 
 /**
  * A node's answer to a probe: its progress, its health and what it supports. The leader checks a
@@ -20,6 +21,7 @@ import io.synod.codec.internal.peer.Durability;
  * @param durability the level at which the node stores its votes.
  * @param maxCommandLength the length of the longest command that its buffers hold, in bytes.
  * @param maxValueLength the length of the longest value that its buffers hold, in bytes.
+ * @param disconnectedSlots a bit mask of the slots of the other members to which it cannot send.
  */
 public record MemberReport(
     long diskId,
@@ -36,4 +38,10 @@ public record MemberReport(
     Durability durability,
     int maxCommandLength,
     int maxValueLength,
-    long electionTimeoutNs) {}
+    long electionTimeoutNs,
+    int disconnectedSlots) {
+  /** Returns true if the node can send to a member. */
+  public boolean reaches(final Member member) {
+    return (disconnectedSlots & 1 << member.slot()) == 0;
+  }
+}

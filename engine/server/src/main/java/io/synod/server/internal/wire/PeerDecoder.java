@@ -714,7 +714,8 @@ public final class PeerDecoder {
             report.durability(),
             report.maxCommandLength(),
             report.maxValueLength(),
-            report.electionTimeoutNs()));
+            report.electionTimeoutNs(),
+            report.disconnectedSlots()));
     return true;
   }
 

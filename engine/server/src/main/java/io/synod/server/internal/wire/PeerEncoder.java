@@ -501,6 +501,7 @@ public final class PeerEncoder
         .storedThrough(report.storedThrough())
         .appliedThrough(report.appliedThrough())
         .electionTimeoutNs(report.electionTimeoutNs())
+        .disconnectedSlots(report.disconnectedSlots())
         .configuration(report.configuration())
         .minApplicationVersion(report.minApplicationVersion())
         .maxApplicationVersion(report.maxApplicationVersion())

@@ -303,7 +303,8 @@ class ChangeCoordinatorTest {
           Durability.REPLICATED,
           MAX_LENGTH,
           MAX_LENGTH,
-          ELECTION_TIMEOUT_STEPS * STEP_NS);
+          ELECTION_TIMEOUT_STEPS * STEP_NS,
+          0);
     }
 
     @Override

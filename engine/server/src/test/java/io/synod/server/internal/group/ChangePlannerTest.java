@@ -45,6 +45,7 @@ class ChangePlannerTest {
     private long stored = TAIL;
     private long applied = TAIL;
     private int missedChanges;
+    private int disconnectedSlots;
     private boolean isRecovering;
     private boolean hasCapacity = true;
     private boolean hasForeignDisk;
@@ -173,7 +174,7 @@ class ChangePlannerTest {
   void shouldNotPromoteAnObserverBeforeItHasStoredTheEvents() {
     change(new Edit.Add("d:9000", false, 0));
     node(4).isRecovering = true;
-    rejected(NOT_READY, "node 4 has not stored all events", new Edit.Promote(4));
+    rejected(NOT_READY, "has not stored all events", new Edit.Promote(4));
     rejected(NOT_READY, "node 4 has not stored all events", new Edit.Replace(1, "d:9000"));
     change(new Edit.Remove(4));
   }
@@ -329,6 +330,14 @@ class ChangePlannerTest {
   }
 
   @Test
+  void shouldRejectAChangeIfTheNextVotersDoNotReachEachOther() {
+    node(3).disconnectedSlots = 1 << current.member(2).slot();
+    rejected(NOT_READY, "do not reach each other", new Edit.Remove(1));
+    check(new Edit.Remove(2));
+    assertEquals(1, successor);
+  }
+
+  @Test
   void shouldReplaceADeadNodeAtItsAddress() {
     final Edit replace = new Edit.Replace(3, "");
     rejected(INVALID, "stop it first", replace);
@@ -427,7 +436,8 @@ class ChangePlannerTest {
         node.durability,
         node.maxLength,
         node.maxLength,
-        250_000_000);
+        250_000_000,
+        node.disconnectedSlots);
   }
 
   private void rejected(final Reason reason, final String text, final Edit... edits) {

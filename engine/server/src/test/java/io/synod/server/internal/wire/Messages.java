@@ -52,7 +52,7 @@ public final class Messages {
 
   static final MemberReport REPORT =
       new MemberReport(
-          -9, 2, 7, 6, false, true, false, true, 3, 4, 5, Durability.DURABLE, 100, 200, 300);
+          -9, 2, 7, 6, false, true, false, true, 3, 4, 5, Durability.DURABLE, 100, 200, 300, 6);
   private static final int CHECKSUM_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH;
   private static final int CHECKSUM_END = CHECKSUM_OFFSET + Integer.BYTES;
 
@@ -252,6 +252,7 @@ public final class Messages {
         .maxCommandLength(100)
         .maxValueLength(200)
         .electionTimeoutNs(300)
+        .disconnectedSlots(6)
         .encodedLength();
   }
 

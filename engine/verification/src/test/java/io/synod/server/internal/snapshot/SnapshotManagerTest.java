@@ -164,7 +164,7 @@ class SnapshotManagerTest {
   private static Configuration with(
       final Configuration previous, final long instance, final int id) {
     final List<Member> members = new ArrayList<>(previous.members());
-    members.add(Member.server(id).withSlot(previous.freeSlot()));
+    members.add(Member.server(id).withSlot(id - 1));
     return previous.next(instance, members, Quorums.majority(members.size()), previous.terms(), 0);
   }
 
