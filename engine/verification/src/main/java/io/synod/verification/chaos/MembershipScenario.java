@@ -177,15 +177,19 @@ final class MembershipScenario {
   }
 
   /**
-   * Kills and restarts a node after a random delay, or earlier if it enters another configuration.
-   * The kill therefore precedes the change, interrupts it, or hits the election that follows it.
+   * Kills and restarts a node as soon as it learns of the next configuration, which hits the
+   * election that follows a change. In one case of three, a random delay also triggers the kill,
+   * which then precedes or interrupts the proposal.
    */
   private Interference killDuringChange(final int host) throws InterruptedException {
     final int number = operator.membership().number();
-    final long delayNs = Duration.ofMillis(random.nextInt(MAX_KILL_DELAY_MS)).toNanos();
+    final long delayNs =
+        random.nextInt(3) == 0
+            ? Duration.ofMillis(random.nextInt(MAX_KILL_DELAY_MS)).toNanos()
+            : Long.MAX_VALUE;
     return command -> {
-      final long deadlineNs = System.nanoTime() + delayNs;
-      while (System.nanoTime() - deadlineNs < 0 && isIn(host, number)) {
+      final long startNs = System.nanoTime();
+      while (System.nanoTime() - startNs < delayNs && !command.isDone() && isIn(host, number)) {
         TimeUnit.MILLISECONDS.sleep(1);
       }
       testbed.crash(host);
