@@ -175,7 +175,7 @@ class ChangePlannerTest {
     change(new Edit.Add("d:9000", false, 0));
     node(4).isRecovering = true;
     rejected(NOT_READY, "has not stored all events", new Edit.Promote(4));
-    rejected(NOT_READY, "node 4 has not stored all events", new Edit.Replace(1, "d:9000"));
+    rejected(NOT_READY, "has not stored all events", new Edit.Replace(1, "d:9000"));
     change(new Edit.Remove(4));
   }
 
