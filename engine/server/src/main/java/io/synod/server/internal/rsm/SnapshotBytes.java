@@ -20,7 +20,7 @@ public final class SnapshotBytes {
 
   /** Loads a snapshot of an application version, as {@link #load(Consumer, byte[])} does. */
   public static void load(final StateMachine machine, final int version, final byte[] snapshot) {
-    load(input -> machine.loadSnapshot(versioned(input, version)), snapshot);
+    load(input -> machine.loadSnapshot(versionedInput(input, version)), snapshot);
   }
 
   /** Returns an output that writes to another one and reports an application version. */
@@ -38,7 +38,7 @@ public final class SnapshotBytes {
     };
   }
 
-  private static SnapshotInput versioned(final SnapshotInput input, final int version) {
+  private static SnapshotInput versionedInput(final SnapshotInput input, final int version) {
     return new SnapshotInput() {
       @Override
       public void read(final MutableDirectBuffer buffer, final int offset, final int length) {
