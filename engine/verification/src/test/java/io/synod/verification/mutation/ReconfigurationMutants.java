@@ -199,7 +199,7 @@ final class ReconfigurationMutants {
                   "isDown |= nowNs - heardNs >= silentTimeouts * settings.electionTimeoutNs();",
                   ""),
           mutant("upstream waits for a heartbeat", "an upstream is told at once what is chosen")
-              .edit("Leader", "other.upstream() == member.id()", "false")
+              .edit("Leader", "other.upstream() == member.id()", "other.upstream() == -member.id()")
               .caughtBy("was not told"));
 
   /** The mutants that runs with disks in memory catch. */

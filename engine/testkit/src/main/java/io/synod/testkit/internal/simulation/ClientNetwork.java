@@ -509,6 +509,10 @@ final class ClientNetwork {
       return endpoint;
     }
 
+    boolean hasAskedForRelay() {
+      return hasAskedForRelay;
+    }
+
     Stream ingress() {
       return ingress;
     }

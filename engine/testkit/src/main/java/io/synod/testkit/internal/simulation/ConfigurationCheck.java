@@ -32,6 +32,9 @@ final class ConfigurationCheck {
   /** The highest instance that each configuration has chosen, by its number. */
   private final Map<Integer, Long> lastChosen = new HashMap<>();
 
+  /** The highest instance that has been proposed in each configuration, by its number. */
+  private final Map<Integer, Long> lastProposed = new HashMap<>();
+
   /** The instance of the change that was proposed in a ballot. */
   private final Map<Long, Long> changeInstances = new HashMap<>();
 
@@ -64,6 +67,7 @@ final class ConfigurationCheck {
     require(
         instance <= changeInstances.getOrDefault(ballot, instance),
         () -> "proposed a value after a change" + at(instance, ballot));
+    lastProposed.merge(Ballot.configuration(ballot), instance, Math::max);
     final Configuration change = ConfigurationHistory.parse(value);
     if (change != null) {
       require(
@@ -183,6 +187,9 @@ final class ConfigurationCheck {
 
   private void noteFeatures(final Configuration last, final Configuration next, final int leader) {
     final int voters = next.quorums().acceptors();
+    history.note(
+        ChangeFeature.CHANGE_CHOSEN_BELOW_OLD_VOTES,
+        lastProposed.get(last.number()) > next.instance());
     history.note(ChangeFeature.LEADER_REMOVED, next.hasRemoved(leader));
     history.note(
         ChangeFeature.PREFERRED_LEADER_REMOVED,

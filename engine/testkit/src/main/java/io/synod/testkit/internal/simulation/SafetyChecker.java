@@ -591,14 +591,16 @@ final class SafetyChecker {
 
   /**
    * Called when a client gets a reply. The instance must be chosen, and the replying node must have
-   * applied it.
+   * applied it. The node is 0 if it is unknown, because the reply was relayed.
    */
   void onReply(final int node, final long instance) {
     require(
         chosen.containsKey(instance),
         () -> "replied before the command was chosen: node=" + node + " instance=" + instance);
     require(
-        instance <= seen.get(node).everApplied,
+        node == 0
+            ? seen.values().stream().anyMatch(each -> instance <= each.everApplied)
+            : instance <= seen.get(node).everApplied,
         () -> "replied before the command was applied: node=" + node + " instance=" + instance);
   }
 

@@ -202,13 +202,7 @@ final class SessionProcess extends ClientProcess implements ReplyListener, PushL
       final byte[] reply = copy(buffer, offset, length);
       environment
           .recorder()
-          .onReply(
-              client,
-              core().isRelayed() ? node : connector().sender(),
-              session.id(),
-              sequence,
-              instance,
-              reply);
+          .onReply(client, connector().sender(), session.id(), sequence, instance, reply);
     }
   }
 

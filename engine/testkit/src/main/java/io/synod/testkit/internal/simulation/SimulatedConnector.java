@@ -52,9 +52,10 @@ final class SimulatedConnector implements Connector, ClientNetwork.Receiver {
     reader = network.newReader();
   }
 
-  /** Returns the node that sent the message being delivered. */
+  /** Returns the node that sent the message being delivered, or 0 if it may have been relayed. */
   int sender() {
-    return current.stream().link().node();
+    final ClientNetwork.Link link = current.stream().link();
+    return link.hasAskedForRelay() ? 0 : link.node();
   }
 
   /** Returns the number of the pushed message being delivered. */
