@@ -50,6 +50,25 @@ class SealTest {
     assertEquals(2, cluster.store(2).sealed().number());
   }
 
+  /**
+   * The promises report no chosen prefix, but the seal shows that the first instances are chosen.
+   */
+  @Test
+  void shouldLeadAfterTheChangeEvenIfEveryPromiseHasACorruptRecordBeforeIt() {
+    cluster.proposeSame(1);
+    cluster.settle();
+    cluster.kill(1, 2, 3);
+    for (final int id : List.of(1, 2)) {
+      cluster.store(id).corrupt(1);
+      cluster.restart(id);
+    }
+
+    cluster.elect(2);
+
+    assertEquals(2, cluster.leader());
+    assertEquals(1, cluster.replica(2).firstFaulty());
+  }
+
   @Test
   void shouldRepairACorruptChangeBeforeItLearnsLaterValues() {
     crashNode2BeforeItsSeal();

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.synod.verification.scenario.RejectedCandidateRun;
 import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +34,22 @@ class DirectedMutantsTest {
               "if (isTorn || directory.isSyncedLost(state.nextRecord)) {",
               "if (false) {");
 
+  static final Mutant EARLY_BASE =
+      mutant(
+              "leader starts before its configuration",
+              "a leader's first instance follows its change")
+          .edit("Leader", "settings.configuration().instance());", "0);");
+
+  static final Mutant HIDDEN_CHANGE =
+      mutant(
+              "value learned past a hidden change",
+              "a corrupt change is repaired before later values are learned")
+          .edit("Learner", "Ballot.configuration(ballot) > log.configuration().number()", "false")
+          .edit("Learner", "&& !isChangeHidden()", "")
+          .edit("Learner", "&& log.isReadableIfChange(through)", "");
+
+  private static final String SEAL_TEST = "io.synod.paxos.internal.SealTest";
+
   @TempDir private Path temp;
 
   @Test
@@ -46,25 +63,44 @@ class DirectedMutantsTest {
   @Test
   void shouldFindThatATornTailIsIgnored() throws Exception {
     assertCaught(
-        TORN_TAIL_IGNORED, "JournalCorruptionTest", "shouldDiscardATornTailAndReportLostVotes");
+        TORN_TAIL_IGNORED,
+        "io.synod.server.internal.journal.JournalCorruptionTest",
+        "shouldDiscardATornTailAndReportLostVotes");
   }
 
-  /** Asserts that a test of the journal passes without the mutant, and fails with it. */
+  /** A random run corrupts only one disk, but this mutant needs a whole quorum of corrupt ones. */
+  @Test
+  void shouldFindThatALeaderStartsBeforeItsConfiguration() throws Exception {
+    assertCaught(
+        EARLY_BASE,
+        SEAL_TEST,
+        "shouldLeadAfterTheChangeEvenIfEveryPromiseHasACorruptRecordBeforeIt");
+  }
+
+  @Test
+  void shouldFindThatAValueIsLearnedPastAHiddenChange() throws Exception {
+    assertCaught(HIDDEN_CHANGE, SEAL_TEST, "shouldRepairACorruptChangeBeforeItLearnsLaterValues");
+  }
+
+  /** Asserts that a unit test passes without the mutant, and fails with it. */
   private void assertCaught(final Mutant mutant, final String test, final String method)
       throws Exception {
-    runJournalTest(Map.of(), test, method);
+    runUnitTest(Map.of(), test, method);
     final Map<String, byte[]> mutated = MutantCompiler.compile(mutant);
     final Exception failure =
-        assertThrows(Exception.class, () -> runJournalTest(mutated, test, method));
+        assertThrows(Exception.class, () -> runUnitTest(mutated, test, method));
     assertInstanceOf(AssertionError.class, failure.getCause(), mutant.rule());
   }
 
-  private void runJournalTest(
-      final Map<String, byte[]> mutated, final String test, final String name) throws Exception {
-    final Class<?> type =
-        new MutantLoader(mutated).loadClass("io.synod.server.internal.journal." + test);
+  private void runUnitTest(final Map<String, byte[]> mutated, final String test, final String name)
+      throws Exception {
+    final Class<?> type = new MutantLoader(mutated).loadClass(test);
     final Object instance = accessible(type.getDeclaredConstructor()).newInstance();
-    accessible(type.getDeclaredField("temp")).set(instance, Files.createTempDirectory(temp, test));
+    for (final Field field : type.getDeclaredFields()) {
+      if (field.isAnnotationPresent(TempDir.class)) {
+        accessible(field).set(instance, Files.createTempDirectory(temp, type.getSimpleName()));
+      }
+    }
     for (final Method method : type.getDeclaredMethods()) {
       if (method.isAnnotationPresent(BeforeEach.class)) {
         accessible(method).invoke(instance);

@@ -22,7 +22,11 @@ class MutantCatalogueTest {
             ReconfigurationMutants.WITH_JOURNALS,
             CatchUpMutantsTest.ALL,
             RelayMutantsTest.ALL,
-            List.of(DirectedMutantsTest.REJECTS_IGNORED, DirectedMutantsTest.TORN_TAIL_IGNORED))
+            List.of(
+                DirectedMutantsTest.REJECTS_IGNORED,
+                DirectedMutantsTest.TORN_TAIL_IGNORED,
+                DirectedMutantsTest.EARLY_BASE,
+                DirectedMutantsTest.HIDDEN_CHANGE))
         .flatMap(List::stream);
   }
 }

@@ -65,10 +65,6 @@ final class ReconfigurationMutants {
                   "return number == configuration().number();",
                   "return number >= configuration().number();"),
           mutant(
-                  "leader starts before its configuration",
-                  "a leader's first instance follows its change")
-              .edit("Leader", "settings.configuration().instance());", "0);"),
-          mutant(
                   "seal not completed at a start",
                   "a restart enters the newest chosen configuration")
               .edit("Replica", "log.sealChosenChanges(restoredThrough);", ""),
@@ -81,13 +77,6 @@ final class ReconfigurationMutants {
                   "leader stays after resigning for a change",
                   "a leader gives up its lease with its Resign")
               .edit("RoleTransitions", "leader.hasResigned() ||", ""),
-          mutant(
-                  "value learned past a hidden change",
-                  "a corrupt change is repaired before later values are learned")
-              .edit(
-                  "Learner", "Ballot.configuration(ballot) > log.configuration().number()", "false")
-              .edit("Learner", "&& !isChangeHidden()", "")
-              .edit("Learner", "&& log.isReadableIfChange(through)", ""),
           mutant("learned change not sealed", "a fetched change takes effect like a voted one")
               .edit(
                   "Log",
