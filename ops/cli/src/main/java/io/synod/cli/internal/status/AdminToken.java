@@ -25,7 +25,8 @@ public final class AdminToken {
 
   /** Adds the token to a request, if there is a token. */
   HttpRequest.Builder authorise(final HttpRequest.Builder request) {
-    return file == null
+    // A variable that is set but empty arrives as the empty path, which is the working directory.
+    return file == null || file.toString().isEmpty()
         ? request
         : request.header("Authorization", "Bearer " + PrivateFile.token(file));
   }

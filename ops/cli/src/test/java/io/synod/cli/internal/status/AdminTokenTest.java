@@ -36,6 +36,7 @@ class AdminTokenTest {
       final CommandRun without = CommandRun.of("snapshot", "take", endpoint);
       assertEquals(1, without.exitCode());
       assertTrue(without.err().contains("--token"), without.err());
+      assertEquals(without.err(), CommandRun.of("snapshot", "take", endpoint, "--token=").err());
       assertEquals(1, CommandRun.of("snapshot", "take", endpoint, "--token=" + wrong).exitCode());
 
       final CommandRun backup =
