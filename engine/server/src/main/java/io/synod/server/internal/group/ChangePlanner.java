@@ -153,7 +153,7 @@ final class ChangePlanner {
     if (report == null) {
       throw notReady(
           "node %d does not answer at %s: start it there, the first time with synod node --join"
-              + " SEED --address %2$s",
+              + " SEED --address %2$s --data-dir DIR, plus your application and settings",
           member.id(), member.address());
     }
     put(member.withUpstream(Member.NO_UPSTREAM).withRoles(roles).withDiskId(report.diskId()));

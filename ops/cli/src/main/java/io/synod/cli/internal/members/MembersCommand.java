@@ -116,7 +116,8 @@ public final class MembersCommand {
                 member ->
                     out.printf(
                         Locale.ROOT,
-                        "start node %d with: synod node --join %s --address %s --data-dir DIR%n",
+                        "start node %d with: synod node --join %s --address %s --data-dir DIR,"
+                            + " plus your application and settings%n",
                         member.id(),
                         result.endpoint(),
                         address));
