@@ -11,10 +11,10 @@ import io.synod.client.ClientContext;
 import io.synod.client.OutcomeUnknownException;
 import io.synod.client.QueryTimeoutException;
 import io.synod.client.RejectedException;
-import io.synod.client.SessionEndedException;
 import io.synod.client.SynodClient;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -130,21 +130,24 @@ class LateRefusalTest {
   }
 
   @Test
-  void shouldNotCallACommandUnappliedWhenItHasBecomeTooLongSinceItWasSent() {
+  void shouldKeepTheAgreedLimitIfANodeRestartsWithALowerSetting() {
     try (TestCluster cluster = cluster()) {
-      final SynodClient client = cluster.connect(cluster.clientContext(1));
+      final List<Long> replied = new ArrayList<>();
+      final SynodClient client =
+          cluster.connect(
+              cluster
+                  .clientContext(1)
+                  .replyListener(
+                      (sequence, instance, buffer, offset, length) -> replied.add(sequence)));
       cluster.await("an accepted offer", () -> client.offer(ALLOWED, 0, LENGTH) > 0);
       client.poll();
       cluster.stop(1);
       maxCommandLength = LENGTH / 2;
       cluster.start(1, false, new EchoMachine());
 
-      final SessionEndedException end =
-          assertThrows(SessionEndedException.class, () -> cluster.await("the end", () -> false));
+      cluster.await("the reply", () -> !replied.isEmpty());
 
-      assertTrue(end.getMessage().contains("TOO_LONG"), end::getMessage);
-      assertEquals(1, end.firstUnknown());
-      assertEquals(2, end.firstUnsent());
+      assertEquals(List.of(1L), replied);
     }
   }
 
