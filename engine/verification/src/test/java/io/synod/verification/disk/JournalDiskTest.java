@@ -3,6 +3,7 @@ package io.synod.verification.disk;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.paxos.internal.Ballot;
+import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.VoteRanges;
 import io.synod.paxos.internal.VoteStore;
 import io.synod.testkit.internal.simulation.SeededRandom;
@@ -34,6 +35,7 @@ class JournalDiskTest {
       assertTrue(seed < MAX_SEEDS, "no seed produces this crash state");
       final Path scratch = temp.resolve("seed-" + seed);
       try (JournalDisk disk = new JournalDisk(NODE, scratch, false, false, seed)) {
+        disk.enroll(Configuration.servers(NODE), null, 0);
         disk.opened();
         recover(disk);
         disk.promise(BALLOT);
