@@ -204,11 +204,7 @@ final class ReconfigurationMutants {
                   "sync(); writeSeal(() -> directory.seal().write(",
                   "writeSeal(() -> directory.seal().write("),
           mutant("seal not synced", "a seal is on disk before the node takes its new roles")
-              .edit("SealFile", "disk.sync(file, channel);", ""),
-          mutant(
-                  "name of the seal not synced",
-                  "the seal's name is synced before the manifest vouches for it")
-              .edit("SealFile", "disk.sync(file.getParent());", ""));
+              .edit("SealFile", "disk.sync(file, channel);", ""));
 
   private ReconfigurationMutants() {}
 }

@@ -57,6 +57,19 @@ class SealFileTest {
   }
 
   @Test
+  void shouldSyncTheNameOfTheSealBeforeTheManifestRefersToIt() throws IOException {
+    final WorstDisk disk = new WorstDisk();
+    try (Journal journal = Held.opened(settings(data()).withBootstrap(true), new Held(), disk);
+        disk) {
+      disk.clearEvents();
+      journal.prepareSeal();
+      assertEquals(
+          List.of("synced seal", "synced data", "synced manifest.new", "synced data"),
+          disk.events().stream().filter(event -> event.startsWith("synced")).toList());
+    }
+  }
+
+  @Test
   void shouldSurviveOneCorruptSlotButNeverFallBackToAnOlderSeal() throws IOException {
     writeTwoSeals();
     final Path file = data().resolve(SealFile.FILE_NAME);
