@@ -92,6 +92,7 @@ public final class LogBufferWorker implements Executor, AutoCloseable {
   }
 
   /** Returns a prepared buffer, or null if none matches. */
+  @SuppressWarnings("ModifyCollectionInEnhancedForLoop") // The queue is concurrent.
   ReservedLog take(final int termLength, final boolean isSparse) {
     for (final Prepared each : prepared) {
       if (each.log.termLength() == termLength

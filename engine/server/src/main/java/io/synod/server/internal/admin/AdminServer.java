@@ -75,11 +75,6 @@ public final class AdminServer implements AutoCloseable {
               + "|POST /members");
   private static final AdminResponse NO_ANSWER =
       AdminResponse.error(SERVICE_UNAVAILABLE_503, "the node did not answer in time");
-  private static final MembershipChangeException UNANSWERED_CHANGE =
-      new MembershipChangeException(
-          MembershipChangeException.Reason.OUTCOME_UNKNOWN,
-          AdminSource.ANY,
-          "the node did not answer, so the outcome is unknown: repeat the same request");
   private static final String OPERATIONS =
       "the operations are GET /status, /members, /configuration, /promotion, /latency, /state-hash and"
           + " /snapshot/INSTANCE, and POST /members, /promotion, /snapshot, /leader and /leader/ID";
@@ -326,7 +321,10 @@ public final class AdminServer implements AutoCloseable {
                   source,
                   error instanceof MembershipChangeException failure
                       ? failure
-                      : UNANSWERED_CHANGE));
+                      : new MembershipChangeException(
+                          MembershipChangeException.Reason.OUTCOME_UNKNOWN,
+                          AdminSource.ANY,
+                          "the node did not answer, so the outcome is unknown: repeat the same request")));
     }
 
     private String json(final Membership membership) {

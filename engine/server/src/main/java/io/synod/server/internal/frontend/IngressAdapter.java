@@ -143,7 +143,7 @@ final class IngressAdapter {
     }
     backPressured.remove(stream);
     final boolean isConsumed =
-        signatures == null || isRelayed
+        (signatures == null || isRelayed)
             ? onFrame(stream, buffer, offset, length)
             : onSignedFrame(stream, buffer, offset, length);
     if (!isConsumed) {

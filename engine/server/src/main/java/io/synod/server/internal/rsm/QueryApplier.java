@@ -67,7 +67,6 @@ public final class QueryApplier {
   private static final long NO_ROUND = 0;
 
   private final Sink sink;
-  private final CommandApplier applier;
   private final Replica replica;
   private final NanoClock clock;
   private final BooleanSupplier isSnapshotInProgress;
@@ -119,7 +118,6 @@ public final class QueryApplier {
       final int maxQueryLength,
       final int maxReplyLength) {
     this.sink = sink;
-    this.applier = applier;
     this.replica = replica;
     this.clock = clock;
     this.isSnapshotInProgress = isSnapshotInProgress;

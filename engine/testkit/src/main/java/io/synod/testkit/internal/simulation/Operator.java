@@ -119,7 +119,7 @@ final class Operator {
 
   /** Requests or proposes a change, and returns false if that was not possible. */
   boolean start(final SimulatedNode leader, final Draft draft) {
-    return plan.has(Fault.UNCHECKED_CHANGE) && random.nextInt(3) == 0
+    return (plan.has(Fault.UNCHECKED_CHANGE) && random.nextInt(3) == 0)
         ? propose(leader, draft, () -> {})
         : request(leader, draft);
   }

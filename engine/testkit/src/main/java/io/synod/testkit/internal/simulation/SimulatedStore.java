@@ -415,7 +415,7 @@ public class SimulatedStore implements SimulatedDisk {
 
   @Override
   public void enroll(final Configuration origin, final Configuration joined, final int serial) {
-    diskId = serial + 1;
+    diskId = serial + 1L;
     isBootstrapped = joined == null;
   }
 

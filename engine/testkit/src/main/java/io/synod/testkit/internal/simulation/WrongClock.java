@@ -23,7 +23,6 @@ final class WrongClock {
   private static final long ERROR_NS = TimeUnit.HOURS.toNanos(1);
   private static final long OUTAGE_NS = TimeUnit.MINUTES.toNanos(10);
 
-  private final SimulationPlan plan;
   private final SimulatedCluster cluster;
   private final ExecutionCheck executions;
   private final Set<Integer> dead;
@@ -37,7 +36,6 @@ final class WrongClock {
       final ExecutionCheck executions,
       final Set<Integer> dead,
       final ClientLoad commands) {
-    this.plan = plan;
     this.cluster = cluster;
     this.executions = executions;
     this.dead = dead;

@@ -88,7 +88,8 @@ class SecondSiteTest {
     // An Accept from the leader would be a second copy of each value.
     assertTrue(metric(4, Metric.PEER_RECEIVED_BYTES) - received < bytes * 3 / 2);
     for (int id = 4; id <= 6; id++) {
-      assertEquals(metric(id, Metric.CHOSEN_INSTANCE), metric(id, Metric.CATCH_UP_VALUES), 1);
+      assertTrue(
+          Math.abs(metric(id, Metric.CHOSEN_INSTANCE) - metric(id, Metric.CATCH_UP_VALUES)) <= 1);
       assertEquals(0, metric(id, Metric.RESEND_REQUESTS));
     }
     if (leader != upstream && metric(leader, Metric.BALLOT) == ballot) {
