@@ -38,6 +38,7 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
 
@@ -64,6 +65,7 @@ public final class AdminServer implements AutoCloseable {
   private static final int ACCEPT_BACKLOG = 128;
   private static final int SEND_BUFFER_BYTES = 256 * 1024;
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(40);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration HASH_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(30);
@@ -169,7 +171,14 @@ public final class AdminServer implements AutoCloseable {
   public void close() {
     // Jetty cannot wait for its threads if the interrupt flag is set.
     final boolean wasInterrupted = Thread.interrupted();
+    // Jetty 12.1 can wait forever if it cancels a response whose write fails at the same time.
+    // Stopping the thread pool interrupts that wait.
+    final CompletableFuture<Void> watchdog =
+        CompletableFuture.runAsync(
+            () -> LifeCycle.stop(server.getThreadPool()),
+            CompletableFuture.delayedExecutor(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
     CloseHelper.quietClose(server::stop);
+    watchdog.cancel(false);
     if (wasInterrupted) {
       Thread.currentThread().interrupt();
     }
@@ -180,6 +189,7 @@ public final class AdminServer implements AutoCloseable {
     threads.setName(name);
     threads.setDaemon(true);
     threads.setReservedThreads(0);
+    threads.setStopTimeout(STOP_TIMEOUT.toMillis());
     return new Server(threads, new ScheduledExecutorScheduler(name + "-timer", true), null);
   }
 

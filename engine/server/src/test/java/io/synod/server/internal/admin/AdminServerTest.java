@@ -24,12 +24,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
@@ -148,6 +151,20 @@ class AdminServerTest implements AdminSource {
 
     assertTrue(drain(request("GET /large")) > body.length);
     assertTrue(drain(first) < body.length);
+  }
+
+  @Test
+  @Tag("slow")
+  @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = ThreadMode.SEPARATE_THREAD)
+  void shouldCloseWhileCallersAbortTheirDownloads() throws IOException {
+    for (int round = 0; round < 3_000; round++) {
+      start(null);
+      for (int i = 0; i <= round % 2; i++) {
+        assertEquals('H', request("GET /snapshot/7").getInputStream().read());
+      }
+      close();
+      sockets.clear();
+    }
   }
 
   @Test

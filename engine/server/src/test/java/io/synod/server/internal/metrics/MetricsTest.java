@@ -61,7 +61,7 @@ class MetricsTest {
   @Test
   void shouldPublishWithoutAllocating() {
     final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-    final int rounds = 10_000;
+    final int rounds = 1_000_000;
     try (CountersFile file = CountersFile.create(directory.resolve("counters.dat"))) {
       final Metrics metrics = new Metrics(file::add);
       metrics.register(Metric.VOTES, new AtomicLong()::incrementAndGet);
