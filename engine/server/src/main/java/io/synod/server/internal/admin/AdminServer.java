@@ -172,13 +172,9 @@ public final class AdminServer implements AutoCloseable {
     // Jetty cannot wait for its threads if the interrupt flag is set.
     final boolean wasInterrupted = Thread.interrupted();
     // Jetty 12.1 can wait forever if it cancels a response whose write fails at the same time.
-    // Stopping the thread pool interrupts that wait.
-    final CompletableFuture<Void> watchdog =
-        CompletableFuture.runAsync(
-            () -> LifeCycle.stop(server.getThreadPool()),
-            CompletableFuture.delayedExecutor(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+    // Stopping the thread pool interrupts that wait. A normal stop cancels this task.
+    server.getScheduler().schedule(() -> LifeCycle.stop(server.getThreadPool()), STOP_TIMEOUT);
     CloseHelper.quietClose(server::stop);
-    watchdog.cancel(false);
     if (wasInterrupted) {
       Thread.currentThread().interrupt();
     }

@@ -100,8 +100,9 @@ public final class UnsafePromoteCommand implements Callable<Integer> {
             + decision.formerClusterId()
             + " after instance "
             + decision.instance()
-            + " at cluster time "
-            + Instant.EPOCH.plusNanos(decision.clusterTimeNs()));
+            + (decision.clusterTimeNs() == 0
+                ? ""
+                : " at cluster time " + Instant.EPOCH.plusNanos(decision.clusterTimeNs())));
     out.println("members: " + decision.members());
     out.println("node " + site.awaitLeader(decision, timeout) + " is the leader");
     out.println("give clients and subscribers the new cluster id and these addresses");
