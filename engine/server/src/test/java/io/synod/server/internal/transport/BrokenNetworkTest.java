@@ -281,12 +281,18 @@ class BrokenNetworkTest {
     // A change of the route takes effect in the next duty cycle, and discards the old streams.
     cluster.work();
     awaitHeartbeat(cluster, id);
-    final TransportCounts counts = cluster.node(id).counts();
-    final long expected = counts.received(MessageKind.ACCEPT) + count;
+    // A lingering stream may still deliver earlier Accepts, so these have their own instance.
+    final int instance = ++sequence;
     for (int i = 0; i < count; i++) {
-      cluster.send(() -> cluster.node(1).peers().accept(BALLOT, 1, 1, 0, value, 0, VALUE_BYTES));
+      cluster.send(
+          () ->
+              cluster.node(1).peers().accept(BALLOT, instance, instance, 0, value, 0, VALUE_BYTES));
     }
-    cluster.await("the Accepts arrive", () -> counts.received(MessageKind.ACCEPT) == expected);
+    final String accept = "accept 1 " + BALLOT + " " + instance + " ";
+    cluster.await(
+        "the Accepts arrive",
+        () ->
+            cluster.node(id).events().stream().filter(e -> e.startsWith(accept)).count() == count);
   }
 
   private static void awaitWarning(final TestCluster cluster, final int id, final String part) {
