@@ -4,9 +4,12 @@ import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.Quorums;
 import io.synod.paxos.internal.Replica;
+import io.synod.server.common.Membership;
 import io.synod.server.internal.group.ChangeRequest;
 import io.synod.server.internal.group.Edit;
+import io.synod.testkit.SimulationFailure;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -86,6 +89,29 @@ final class Operator {
       default -> {
         // Most rounds leave the configuration alone.
       }
+    }
+  }
+
+  /** Sends an invalid request to a quiet cluster, which must keep its configuration. */
+  void makeMistake() {
+    final SimulatedNode leader = cluster.leader();
+    if (leader == null || !leader.runs()) {
+      return;
+    }
+    final Configuration base = cluster.configuration();
+    final List<List<Edit>> mistakes = mistakes(base, base.member(leader.id()));
+    final List<Edit> edits = mistakes.get(random.nextInt(mistakes.size()));
+    requests.send(leader, new ChangeRequest(++lastRequestId, base.number(), 0, edits));
+    final CompletableFuture<Membership> listed = GroupProcess.of(leader).group().listMembers();
+    cluster.runFor(2 * plan.electionNs());
+
+    if (cluster.configuration().number() != base.number()) {
+      throw new SimulationFailure("an invalid request has taken effect: edits=" + edits);
+    }
+    if (listed.isDone()
+        && !listed.isCompletedExceptionally()
+        && listed.join().number() != base.number()) {
+      throw new SimulationFailure("the leader lists an outdated configuration: " + listed.join());
     }
   }
 
@@ -182,6 +208,22 @@ final class Operator {
         configuration,
         configuration.members().stream().anyMatch(filter) ? filter : member -> true,
         random);
+  }
+
+  private static List<List<Edit>> mistakes(final Configuration base, final Member leader) {
+    final int unknown = base.highestId() + 1;
+    return List.of(
+        List.of(new Edit.Promote(unknown)),
+        List.of(new Edit.Remove(unknown)),
+        List.of(new Edit.Replace(unknown, "")),
+        List.of(new Edit.Replace(leader.id(), leader.address())),
+        List.of(new Edit.Replace(leader.id(), ""), new Edit.Demote(leader.id())),
+        List.of(new Edit.Add(leader.address(), false, Member.NO_UPSTREAM)),
+        List.of(new Edit.Move(leader.id(), "0.0.0.0:9000")),
+        List.of(new Edit.Move(leader.id(), "elsewhere:65535")),
+        List.of(new Edit.Setting("mtu", "8192")),
+        List.of(new Edit.ApplicationVersion(base.terms().applicationVersion() - 1)),
+        base.members().stream().<Edit>map(member -> new Edit.Remove(member.id())).toList());
   }
 
   private void edit(final Draft draft, final SimulatedNode leader) {

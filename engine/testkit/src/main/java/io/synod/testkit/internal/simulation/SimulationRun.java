@@ -352,6 +352,9 @@ public final class SimulationRun {
     await(this::isCaughtUp, "the partial partition ended");
     new WrongClock(plan, cluster, checker.executions(), dead, this::commit).attempt();
     DivergedNode.attempt(plan, cluster, clients, dead);
+    if (plan.has(Fault.RECONFIGURATION)) {
+      faults.operator().makeMistake();
+    }
   }
 
   /** Waits for the final configuration. The later checks then treat wiped voters as dead. */
