@@ -58,6 +58,7 @@ record ChangeCheck(
   /**
    * Chooses the node that campaigns first in the next configuration: the leader itself if possible,
    * so that clients need not move, then a preferred leader, then the server that has applied most.
+   * A newly promoted server comes last, because clients have no standby link to it.
    *
    * @throws MembershipChangeException if no member could lead at once.
    */
@@ -82,6 +83,7 @@ record ChangeCheck(
                 .thenComparing(member -> !preferred.contains(member.id()))
                 .thenComparingInt(member -> preferred.indexOf(member.id()))
                 .thenComparing(member -> !member.isServer())
+                .thenComparing(member -> !current.member(member.id()).isServer())
                 .thenComparingLong(reports::lag))
         .orElseThrow(
             () ->

@@ -330,6 +330,17 @@ class ChangePlannerTest {
   }
 
   @Test
+  void shouldPreferAnExistingServerToAPromotedOneAsSuccessor() {
+    change(new Edit.Add("newcomer:9000", false, 0));
+    node(2).applied = TAIL - 1;
+    node(3).applied = TAIL - 2;
+
+    check(new Edit.Promote(4), new Edit.Demote(1));
+
+    assertEquals(2, successor);
+  }
+
+  @Test
   void shouldRejectAChangeIfTheNextVotersDoNotReachEachOther() {
     node(3).disconnectedSlots = 1 << current.member(2).slot();
     rejected(NOT_READY, "do not reach each other", new Edit.Remove(1));
