@@ -17,6 +17,7 @@
     <module>paxos</module>
     <module>client</module>
     <module>server</module>
+    <module>admin</module>
     <module>testkit</module>
     <module>examples</module>
     <module>verification</module>

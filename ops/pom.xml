@@ -12,6 +12,7 @@
   <description>The synod command.</description>
 
   <modules>
+    <module>console</module>
     <module>cli</module>
     <module>checkout</module>
   </modules>

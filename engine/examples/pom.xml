@@ -26,7 +26,7 @@
     </dependency>
     <dependency>
       <groupId>io.synod</groupId>
-      <artifactId>synod-server</artifactId>
+      <artifactId>synod-admin</artifactId>
     </dependency>
     <dependency>
       <groupId>io.synod</groupId>

@@ -17,7 +17,7 @@
   <dependencies>
     <dependency>
       <groupId>io.synod</groupId>
-      <artifactId>synod-server</artifactId>
+      <artifactId>synod-admin</artifactId>
     </dependency>
     <dependency>
       <groupId>io.synod</groupId>

@@ -17,7 +17,7 @@
   <dependencies>
     <dependency>
       <groupId>io.synod</groupId>
-      <artifactId>synod-server</artifactId>
+      <artifactId>synod-console</artifactId>
       <exclusions>
         <exclusion>
           <groupId>io.aeron</groupId>
