@@ -4,6 +4,7 @@ import io.synod.server.common.Membership;
 import io.synod.server.common.StateHash;
 import io.synod.server.internal.group.ChangeRequest;
 import io.synod.server.internal.latency.LatencyStats;
+import io.synod.server.internal.runtime.NodeEvent;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,25 @@ public interface AdminSource {
    * Returns why the node has failed and stopped voting, or an empty string if it has not failed.
    */
   String failure();
+
+  /** Returns why the node should not get traffic, or an empty string if it is ready. */
+  default String notReadyReason() {
+    return failure();
+  }
+
+  /** Returns why the node's process should be restarted, or an empty string if it is live. */
+  default String notLiveReason() {
+    return "";
+  }
+
+  /**
+   * Returns the node's recent events, oldest first.
+   *
+   * @param after the number of the last event that the caller has seen, or 0 for none.
+   */
+  default List<NodeEvent> events(final long after) {
+    return List.of();
+  }
 
   /** Requests the state hash, which the node's thread computes. */
   CompletableFuture<StateHash> stateHash();
