@@ -30,6 +30,16 @@
       </dependency>
       <dependency>
         <groupId>io.synod</groupId>
+        <artifactId>synod-admin</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.synod</groupId>
+        <artifactId>synod-console</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.synod</groupId>
         <artifactId>synod-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>

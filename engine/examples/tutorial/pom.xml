@@ -30,6 +30,10 @@
     </dependency>
     <dependency>
       <groupId>io.synod</groupId>
+      <artifactId>synod-admin</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.synod</groupId>
       <artifactId>synod-client</artifactId>
     </dependency>
     <dependency>

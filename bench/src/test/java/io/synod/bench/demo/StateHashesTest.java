@@ -44,7 +44,7 @@ class StateHashesTest {
         ("{\"appliedThrough\":" + appliedThrough + ",\"stateHash\":\"1\"}")
             .getBytes(StandardCharsets.UTF_8);
     server.createContext(
-        "/state-hash",
+        "/v1/state-hash",
         exchange -> {
           try (exchange) {
             exchange.sendResponseHeaders(200, answer.length);

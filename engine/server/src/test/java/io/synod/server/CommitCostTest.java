@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Checks the cost of a command under load in messages and bytes to each follower and journal,
  * against the baseline in {@code commit-cost.properties}. Unlike time, these can be measured on a
- * shared host. {@link CommitAllocationTest} covers allocation, and {@code CopiesTest} covers
+ * shared host. {@code CommitAllocationTest} covers allocation, and {@code CopiesTest} covers
  * copies.
  */
 class CommitCostTest {

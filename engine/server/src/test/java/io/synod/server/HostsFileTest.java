@@ -55,8 +55,8 @@ class HostsFileTest {
             .conclude();
     assertEquals("127.0.0.1:9000", context.config().bindAddress().toString());
     assertEquals(
-        "http://127.0.0.2:9000/status",
-        HostLookup.httpUri(Endpoint.parse("stack_2:9000"), "/status").toString());
+        "http://127.0.0.2:9000/v1/status",
+        HostLookup.httpUri(Endpoint.parse("stack_2:9000"), "/v1/status").toString());
     assertEquals("unknown", resolve("stack_3"));
 
     Files.writeString(hosts, "127.0.0.22 stack_2\n127.0.0.3 stack_3\n");

@@ -48,6 +48,8 @@ class ArchitectureTest {
     "io.synod.paxos..",
     "io.synod.client..",
     "io.synod.server..",
+    "io.synod.admin..",
+    "io.synod.console..",
     "io.synod.testkit.."
   };
 
@@ -130,6 +132,19 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAPackage("net.openhft.chronicle..")
+        .check(CLASSES);
+  }
+
+  @Test
+  void shouldUseTheLibrariesOfTheAdminApiOnlyInItsModules() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(LIBRARIES)
+        .and()
+        .resideOutsideOfPackages("io.synod.admin..", "io.synod.console..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("org.eclipse.jetty..", "com.google.gson..", "io.prometheus..")
         .check(CLASSES);
   }
 

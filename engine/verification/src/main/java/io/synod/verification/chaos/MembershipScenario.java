@@ -208,7 +208,7 @@ final class MembershipScenario {
 
   private static boolean isIn(final int host, final int configuration) throws InterruptedException {
     try {
-      return NodeStatus.page(Testbed.endpoint(host), "/members?probe=false")
+      return NodeStatus.page(Testbed.endpoint(host), "/v1/members?probe=false")
               .get("number")
               .getAsInt()
           <= configuration;

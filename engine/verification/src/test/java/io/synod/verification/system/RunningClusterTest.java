@@ -152,7 +152,7 @@ class RunningClusterTest {
       for (int i = 0; i < 8; i++) {
         final Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.port());
         unfinished.add(socket);
-        socket.getOutputStream().write("GET /status HTTP/1.1\r\nHost".getBytes(US_ASCII));
+        socket.getOutputStream().write("GET /v1/status HTTP/1.1\r\nHost".getBytes(US_ASCII));
       }
       int exitCode = 1;
       for (int attempt = 0; attempt < 5 && exitCode != 0; attempt++) {

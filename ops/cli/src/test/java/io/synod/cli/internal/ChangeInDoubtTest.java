@@ -41,7 +41,7 @@ class ChangeInDoubtTest {
     reasons.addAll(List.of(answers));
     final HttpServer leader =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    leader.createContext("/members", this::answer);
+    leader.createContext("/v1/members", this::answer);
     leader.start();
     try {
       final String nodes = "--nodes=127.0.0.1:" + leader.getAddress().getPort();

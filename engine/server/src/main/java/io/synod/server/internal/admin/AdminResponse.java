@@ -16,7 +16,7 @@ public record AdminResponse(int status, Map<String, String> headers, byte[] body
 
   /** Creates a response whose body is {@code {"error": reason}}. */
   public static AdminResponse error(final int status, final String reason) {
-    return json(status, "{\"error\":" + StatusJson.quoted(reason) + "}\n");
+    return json(status, "{\"error\":\"" + reason.replaceAll("[\"\\\\\\p{Cntrl}]", "'") + "\"}\n");
   }
 
   public static AdminResponse json(final int status, final String json) {

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The node as {@link AdminServer} sees it. The HTTP server's threads call these methods, so they
- * must be thread-safe.
+ * The node as the admin API sees it. The HTTP server's threads call these methods, so they must be
+ * thread-safe.
  */
 public interface AdminSource {
   /** Returns the value of every setting by name. */
@@ -97,4 +97,9 @@ public interface AdminSource {
 
   /** Returns the path of the snapshot of an instance. The file may not exist. */
   Path snapshotFile(long instance);
+
+  /** Returns the operation behind {@code synod unsafe-promote}. */
+  default Promoter promoter() {
+    throw new UnsupportedOperationException("this node cannot be promoted");
+  }
 }

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.StringJoiner;
 
 /**
- * Converts a {@link ChangeRequest} to and from the query string of {@code POST /members}, such as
- * {@code promote=4&remove=1}. An unknown parameter is an error, because a change must never take
+ * Converts a {@link ChangeRequest} to and from the query string of {@code POST /v1/members}, such
+ * as {@code promote=4&remove=1}. An unknown parameter is an error, because a change must never take
  * effect in part.
  */
 public final class ChangeQuery {
@@ -33,9 +33,9 @@ public final class ChangeQuery {
    * @param query null if the request has none.
    * @throws IllegalArgumentException if a parameter is unknown or malformed.
    */
-  static ChangeRequest parse(final String query) {
+  public static ChangeRequest parse(final String query) {
     if (query == null || query.isEmpty()) {
-      throw new IllegalArgumentException("give the edits in the query, as in /members?remove=3");
+      throw new IllegalArgumentException("give the edits in the query, as in /v1/members?remove=3");
     }
     final List<Edit> edits = new ArrayList<>();
     long id = 0;

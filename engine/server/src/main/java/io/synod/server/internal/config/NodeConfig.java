@@ -364,6 +364,13 @@ public final class NodeConfig {
     return copy;
   }
 
+  /** Returns a copy with http.port=off. */
+  public NodeConfig withoutHttp() {
+    final NodeConfig copy = new NodeConfig(this, applicationName(), indexableJournalBytes);
+    copy.values.put(NodeSettings.HTTP_PORT.name(), NodeSettings.OFF);
+    return copy;
+  }
+
   /** Returns a copy that restarts the node in the cluster to which it was promoted. */
   public NodeConfig promotedTo(final long clusterId) {
     final NodeConfig copy = new NodeConfig(this, applicationName(), indexableJournalBytes);

@@ -3,7 +3,7 @@ package io.synod.server.internal.host;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
-import io.synod.server.internal.admin.AdminServer;
+import io.synod.server.internal.admin.AdminResponse;
 import io.synod.server.internal.config.ClusterMember;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
@@ -15,7 +15,9 @@ import io.synod.server.internal.rsm.EventSink;
 import io.synod.server.internal.runtime.NodeLogger;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 
@@ -66,10 +68,10 @@ public final class NodeFeed implements AutoCloseable {
     }
   }
 
-  /** Adds the endpoint from which subscribers and peers fetch stored events. */
-  public void addTo(final AdminServer server) {
+  /** Adds the page from which subscribers and peers fetch stored events. */
+  void addTo(final Map<String, Function<String, AdminResponse>> pages) {
     if (feed != null) {
-      server.add(EventFeed.PATH, feed::answer);
+      pages.put(EventFeed.PATH, feed::answer);
     }
   }
 

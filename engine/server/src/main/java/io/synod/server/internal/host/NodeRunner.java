@@ -7,9 +7,11 @@ import io.synod.server.common.BackgroundAgent;
 import io.synod.server.common.DriverMode;
 import io.synod.server.common.Membership;
 import io.synod.server.common.StateHash;
-import io.synod.server.internal.admin.AdminAccess;
-import io.synod.server.internal.admin.AdminServer;
+import io.synod.server.internal.admin.AdminProvider;
+import io.synod.server.internal.admin.AdminResponse;
+import io.synod.server.internal.admin.AdminService;
 import io.synod.server.internal.admin.AdminSource;
+import io.synod.server.internal.admin.Promoter;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.group.ChangeRequest;
@@ -32,6 +34,7 @@ import io.synod.server.internal.snapshot.SnapshotManager;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -67,7 +70,8 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   /** Null if the node runs on the caller's thread. */
   private ThreadWorker thread;
 
-  private AdminServer adminServer;
+  private AdminService adminServer;
+  private Promotion promotion;
   private ConfigurationSearch search;
   private volatile boolean hasLeft;
   private volatile boolean isPromoted;
@@ -81,7 +85,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       final BiFunction<JournalSettings, RecoveryProgress, Journal> journals) {
     final NodeConfig named =
         NodeEntry.resolve(
-            Promotion.beforeStart(withDefaultsOf(stateMachine, validated)),
+            Promotion.beforeStart(withDefaultsOf(stateMachine, withAvailableHttp(validated))),
             NodeLogger::onUnidentified);
     NativeLibraries.load();
     config = named.withIndexableJournalBytes(new MemoryBudget(named, stateMachine).check());
@@ -95,6 +99,23 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     log = agent.log();
     startupWarnings(config).forEach(log::onWarning);
     membershipWarnings = new MembershipWarnings(config, log::onWarning);
+  }
+
+  /** Turns HTTP off if the application has left out the module that serves it. */
+  private static NodeConfig withAvailableHttp(final NodeConfig config) {
+    if (config.httpPort().equals(NodeSettings.OFF) || AdminProvider.find().isPresent()) {
+      return config;
+    }
+    if (config.feedMaxBytes() > 0) {
+      throw new IllegalArgumentException(
+          "feed.max.bytes needs HTTP, from which subscribers fetch missed events: add the"
+              + " dependency io.synod:synod-admin");
+    }
+    NodeLogger.onUnidentified(
+        "synod-admin is not on the class path, so this node runs as with http.port=off: it has no"
+            + " admin API or metrics, and no node can join through it; add the dependency"
+            + " io.synod:synod-admin, or set http.port=off");
+    return config.withoutHttp();
   }
 
   /** Takes the application's name and version from the state machine, unless they are set. */
@@ -465,26 +486,20 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
 
   private void startAdminServer() {
     if (!config.httpPort().equals(NodeSettings.OFF)) {
-      final String host = config.bindAddress().host();
-      adminServer =
-          new AdminServer(
-              host.startsWith("[") ? host.substring(1, host.length() - 1) : host,
-              EndpointCheck.httpPort(config),
-              this,
-              new AdminAccess(
-                  config.adminToken(),
-                  config.self().endpoint().host(),
-                  log::onAdminRequest,
-                  log::onWarning));
-      agent.feed().addTo(adminServer);
-      final Promotion promotion =
-          new Promotion(config, () -> watch().view().latest(), this::onPromoted);
-      adminServer.add(Promotion.PATH, query -> promotion.describe());
-      adminServer.addUpload(Promotion.PATH, promotion);
-      adminServer.add(
+      promotion = new Promotion(config, () -> watch().view().latest(), this::onPromoted);
+      final Map<String, Function<String, AdminResponse>> pages = new HashMap<>();
+      agent.feed().addTo(pages);
+      pages.put(
           ConfigurationPage.PATH,
           query -> ConfigurationPage.of(config, watch()).answer(query, config.keys()));
+      adminServer = AdminProvider.find().orElseThrow().start(config, log);
+      adminServer.serve(this, pages);
     }
+  }
+
+  @Override
+  public Promoter promoter() {
+    return promotion;
   }
 
   private void onPromoted() {

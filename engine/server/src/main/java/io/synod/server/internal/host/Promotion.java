@@ -3,7 +3,7 @@ package io.synod.server.internal.host;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
 import io.synod.server.internal.admin.AdminResponse;
-import io.synod.server.internal.admin.AdminServer;
+import io.synod.server.internal.admin.Promoter;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeIdentity;
 import io.synod.server.internal.config.NodeSettings;
@@ -38,8 +38,7 @@ import java.util.stream.Collectors;
  * Its next start activates the restored data. A small record of the promotion lets the command
  * continue with the same snapshot and members if it was interrupted.
  */
-final class Promotion implements AdminServer.Upload {
-  static final String PATH = "/promotion";
+final class Promotion implements Promoter {
 
   private static final String RECORD = "promotion.json";
   private static final String UPLOAD = ".promotion.synod";
@@ -81,8 +80,8 @@ final class Promotion implements AdminServer.Upload {
     return config.promotedTo(StoredMembership.read(directory).clusterId());
   }
 
-  /** Answers {@code GET} with the record of the promotion that made this node a server. */
-  AdminResponse describe() {
+  @Override
+  public AdminResponse describe() {
     try {
       final Path file = directory.resolve(RECORD);
       final String record = Files.exists(file) ? Files.readString(file) : "";

@@ -29,33 +29,6 @@ public record LatencyStats(
   /** The statistics of a node whose latency tracing is disabled. */
   public static final LatencyStats OFF = new LatencyStats(false, 0, 0, 0, Map.of(), List.of());
 
-  /**
-   * Returns the body of {@code GET /latency}, with the histograms in the format of {@link #encode}.
-   */
-  public String toJson(final String nodeId) {
-    final StringBuilder json = new StringBuilder("{\"node\":").append(nodeId);
-    json.append(",\"on\":").append(isOn);
-    json.append(",\"startedMs\":").append(startedMs).append(",\"nowMs\":").append(nowMs);
-    json.append(",\"missed\":").append(missed).append(",\"stages\":{");
-    String separator = "";
-    for (final Map.Entry<Stage, Histogram> stage : stages.entrySet()) {
-      json.append(separator).append('"').append(stage.getKey().label()).append("\":\"");
-      json.append(encode(stage.getValue())).append('"');
-      separator = ",";
-    }
-    json.append("},\"events\":[");
-    separator = "";
-    for (final LatencyEvent event : latencyEvents) {
-      json.append(separator).append("{\"number\":").append(event.number());
-      json.append(",\"kind\":\"").append(event.kind().label());
-      json.append("\",\"startUs\":").append(event.startUs());
-      json.append(",\"durationUs\":").append(event.durationUs());
-      json.append(",\"detail\":").append(event.detail()).append('}');
-      separator = ",";
-    }
-    return json.append("]}\n").toString();
-  }
-
   /** Encodes a histogram as Base64 text, in HdrHistogram's compressed format. */
   public static String encode(final Histogram histogram) {
     final ByteBuffer bytes = ByteBuffer.allocate(histogram.getNeededByteBufferCapacity());

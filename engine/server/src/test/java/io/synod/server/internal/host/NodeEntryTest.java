@@ -7,17 +7,20 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.net.httpserver.HttpServer;
 import io.synod.codec.internal.frame.MessageKeys;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.Quorums;
 import io.synod.paxos.internal.Role;
 import io.synod.server.internal.admin.AdminResponse;
-import io.synod.server.internal.admin.AdminServer;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.OverruledSettings;
 import io.synod.server.internal.journal.Journal;
 import io.synod.server.internal.journal.JournalSettings;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,8 +50,7 @@ class NodeEntryTest {
   void shouldSayWhatItWaitsForAndTakeOnlyTheIdOfANonVotingMember() throws Exception {
     final Configuration origin = bootstrap().set("lease.ms", "50").build().configuration();
     publish(origin, origin, List.of());
-    try (AdminServer seed = new AdminServer("127.0.0.1", 0, null, null)) {
-      seed.add(ConfigurationPage.PATH, query -> page.answer(query, KEYS));
+    try (Seed seed = new Seed(KEYS)) {
       final NodeConfig.Builder joiner =
           common().set("join", "127.0.0.1:" + seed.port()).set("address", ADDRESS);
       assertWaitsUntilInterrupted(joiner.build(), "set key.file");
@@ -72,9 +74,8 @@ class NodeEntryTest {
   }
 
   @Test
-  void shouldBootstrapLateButNotTwice() {
-    try (AdminServer peer = new AdminServer("127.0.0.1", 0, null, null)) {
-      peer.add(ConfigurationPage.PATH, query -> page.answer(query, null));
+  void shouldBootstrapLateButNotTwice() throws IOException {
+    try (Seed peer = new Seed(null)) {
       final NodeConfig config =
           bootstrap().set("members", "1=localhost:25500,2=127.0.0.1:" + peer.port()).build();
       publish(config.configuration(), config.configuration(), List.of(3));
@@ -92,9 +93,8 @@ class NodeEntryTest {
   }
 
   @Test
-  void shouldRestartAWipedObserverWhoseSettingsHaveChangedSinceTheBootstrap() {
-    try (AdminServer peer = new AdminServer("127.0.0.1", 0, null, null)) {
-      peer.add(ConfigurationPage.PATH, query -> page.answer(query, null));
+  void shouldRestartAWipedObserverWhoseSettingsHaveChangedSinceTheBootstrap() throws IOException {
+    try (Seed peer = new Seed(null)) {
       final NodeConfig.Builder observer =
           bootstrap()
               .set("bootstrap", "false")
@@ -212,5 +212,33 @@ class NodeEntryTest {
     return NodeConfig.builder()
         .set("application.name", "test")
         .set("data.dir", directory.resolve("data").toString());
+  }
+
+  /** Serves the current page as another node would. */
+  private final class Seed implements AutoCloseable {
+    private final HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+
+    Seed(final MessageKeys keys) throws IOException {
+      server.createContext(
+          ConfigurationPage.PATH,
+          exchange -> {
+            final AdminResponse answer = page.answer(exchange.getRequestURI().getRawQuery(), keys);
+            answer.headers().forEach(exchange.getResponseHeaders()::set);
+            exchange.sendResponseHeaders(answer.status(), answer.body().length);
+            exchange.getResponseBody().write(answer.body());
+            exchange.close();
+          });
+      server.start();
+    }
+
+    int port() {
+      return server.getAddress().getPort();
+    }
+
+    @Override
+    public void close() {
+      server.stop(0);
+    }
   }
 }

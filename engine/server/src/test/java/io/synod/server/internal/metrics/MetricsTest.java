@@ -24,7 +24,7 @@ class MetricsTest {
 
       <!-- Generated from Metric.java. To update, run MetricsTest with -Dsynod.docs.update=true. -->
 
-      A node publishes these metrics in `synod status --json`, in `GET /status` and in the file `counters.dat` in its
+      A node publishes these metrics in `synod status --json`, in `GET /v1/status` and in the file `counters.dat` in its
       data directory. All values are 64-bit integers and are at most 10 ms old. A counter starts at 0 when the node
       starts, unless its description says otherwise. The feed's metrics exist only if the feed is enabled.
       [Monitoring](../operations/monitoring.md) lists the metrics to alert on.

@@ -22,7 +22,7 @@ abstract class ListCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private SeedOptions seeds;
 
-  @Option(names = "--json", description = "Print the response of GET /members.")
+  @Option(names = "--json", description = "Print the response of GET /v1/members.")
   private boolean json;
 
   abstract void print(Membership membership, PrintWriter out);

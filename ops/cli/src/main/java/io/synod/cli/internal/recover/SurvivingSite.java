@@ -46,7 +46,7 @@ final class SurvivingSite {
   private static final long POLL_INTERVAL_MS = 100;
 
   /**
-   * The new cluster, as {@code GET /promotion} describes it.
+   * The new cluster, as {@code GET /v1/promotion} describes it.
    *
    * @param instance the last instance of the former cluster that the new one holds.
    * @param members the new cluster's members, in the format of the setting.
@@ -77,7 +77,7 @@ final class SurvivingSite {
     final List<NodeStatus> nodes = statuses(endpoints);
     Decision decision = null;
     for (final NodeStatus node : nodes) {
-      final JsonObject record = page(node, "/promotion");
+      final JsonObject record = page(node, "/v1/promotion");
       final Decision own = record.size() == 0 ? null : new Gson().fromJson(record, Decision.class);
       if (own == null) {
         observers.add(node);
@@ -180,7 +180,7 @@ final class SurvivingSite {
     order.remove(source);
     order.add(source);
     final String path =
-        "/promotion?cluster="
+        "/v1/promotion?cluster="
             + decision.clusterId()
             + "&members="
             + URLEncoder.encode(decision.members(), StandardCharsets.UTF_8);

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * One node's response to {@code /members}.
+ * One node's response to {@code /v1/members}.
  *
  * @param endpoint the admin API that has answered.
  * @param nodeId the node that has answered.
@@ -36,7 +36,7 @@ public record ClusterView(
   /** Returns the node's response with the status of each member, for which it probes them. */
   public static ClusterView probe(final Endpoint endpoint)
       throws IOException, InterruptedException {
-    return parse(endpoint, NodeStatus.get(endpoint, new AdminToken(), "/members"));
+    return parse(endpoint, NodeStatus.get(endpoint, new AdminToken(), "/v1/members"));
   }
 
   /** Parses a response, and ignores unknown fields. */

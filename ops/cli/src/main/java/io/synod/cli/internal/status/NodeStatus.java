@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A node's response to {@code GET /status}. The static methods are the client of the admin API.
+ * A node's response to {@code GET /v1/status}. The static methods are the client of the admin API.
  *
  * @param endpoint the address of the node's admin API.
  * @param problem why the node did not answer or has failed, or an empty string if it is running.
@@ -70,7 +70,7 @@ public record NodeStatus(
   /** Fetches a node's status. If the request fails, the result has the reason as its problem. */
   public static NodeStatus of(final Endpoint endpoint) throws InterruptedException {
     try {
-      final JsonObject answer = get(endpoint, new AdminToken(), "/status");
+      final JsonObject answer = get(endpoint, new AdminToken(), "/v1/status");
       final Map<String, String> settings = new TreeMap<>();
       answer
           .getAsJsonObject("settings")
@@ -101,19 +101,19 @@ public record NodeStatus(
   /** Asks a node for its state hash and the instance that the hash belongs to. */
   public static Hash hashOf(final Endpoint endpoint, final AdminToken token)
       throws IOException, InterruptedException {
-    final JsonObject answer = get(endpoint, token, "/state-hash");
+    final JsonObject answer = get(endpoint, token, "/v1/state-hash");
     return new Hash(
         answer.get("appliedThrough").getAsLong(), answer.get("stateHash").getAsString());
   }
 
   /**
-   * Returns a node's response to {@code GET /latency}.
+   * Returns a node's response to {@code GET /v1/latency}.
    *
    * @param event the number of the last latency event that the caller has seen, or 0.
    */
   public static JsonObject latencyOf(final Endpoint endpoint, final long event)
       throws IOException, InterruptedException {
-    return get(endpoint, new AdminToken(), "/latency?after=" + event);
+    return get(endpoint, new AdminToken(), "/v1/latency?after=" + event);
   }
 
   /**
@@ -127,11 +127,11 @@ public record NodeStatus(
       final Endpoint endpoint, final AdminToken token, final PrintWriter err)
       throws IOException, InterruptedException {
     final long startNs = System.nanoTime();
-    JsonObject answer = post(endpoint, token, "/snapshot");
+    JsonObject answer = post(endpoint, token, "/v1/snapshot");
     while (!answer.has("instance")) {
       final long waitedS = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNs);
       err.println(endpoint + " is writing a snapshot: " + waitedS + " s");
-      answer = post(endpoint, token, "/snapshot");
+      answer = post(endpoint, token, "/v1/snapshot");
     }
     return answer.get("instance").getAsLong();
   }
@@ -146,17 +146,18 @@ public record NodeStatus(
   public static int transferLeadership(
       final Endpoint endpoint, final AdminToken token, final int transferee)
       throws IOException, InterruptedException {
-    final String path = transferee == AdminSource.ANY ? "/leader" : "/leader/" + transferee;
+    final String path = transferee == AdminSource.ANY ? "/v1/leader" : "/v1/leader/" + transferee;
     return post(endpoint, token, path).get("leader").getAsInt();
   }
 
   /**
-   * Sends {@code POST /members}, and returns the response, which has an error if it is a failure.
+   * Sends {@code POST /v1/members}, and returns the response, which has an error if it is a
+   * failure.
    */
   public static JsonObject changeMembers(
       final Endpoint endpoint, final AdminToken token, final String query)
       throws IOException, InterruptedException {
-    return parse(endpoint, sendPost(endpoint, token, "/members?" + query).body());
+    return parse(endpoint, sendPost(endpoint, token, "/v1/members?" + query).body());
   }
 
   /**
@@ -170,7 +171,7 @@ public record NodeStatus(
     final HttpRequest request =
         token
             .authorise(
-                HttpRequest.newBuilder(HostLookup.httpUri(endpoint, "/snapshot/" + instance)))
+                HttpRequest.newBuilder(HostLookup.httpUri(endpoint, "/v1/snapshot/" + instance)))
             .build();
     final HttpResponse<InputStream> response =
         HTTP.send(request, HttpResponse.BodyHandlers.ofInputStream());
@@ -223,9 +224,11 @@ public record NodeStatus(
     return new NodeStatus(endpoint, problem, "", Map.of(), Map.of(), List.of());
   }
 
-  /** Returns a node's response to {@code GET /members} without probes, which it gives at once. */
+  /**
+   * Returns a node's response to {@code GET /v1/members} without probes, which it gives at once.
+   */
   static JsonObject knownMembers(final Endpoint endpoint) throws IOException, InterruptedException {
-    return get(endpoint, new AdminToken(), "/members?probe=false", SHORT_TIMEOUT);
+    return get(endpoint, new AdminToken(), "/v1/members?probe=false", SHORT_TIMEOUT);
   }
 
   static JsonObject get(final Endpoint endpoint, final AdminToken token, final String path)

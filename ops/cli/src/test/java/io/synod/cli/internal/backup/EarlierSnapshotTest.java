@@ -55,7 +55,7 @@ class EarlierSnapshotTest {
         SynodClient client =
             SynodClient.connect(new ClientContext().clusterId(1).ingressEndpoints(endpoint))) {
       call(client);
-      earlier.set(ask("POST", "/snapshot"));
+      earlier.set(ask("POST", "/v1/snapshot"));
       assertTrue(node.isLeader());
       final long instance =
           JsonParser.parseString(new String(earlier.get().body(), StandardCharsets.UTF_8))

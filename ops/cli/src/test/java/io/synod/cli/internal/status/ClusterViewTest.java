@@ -12,7 +12,9 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Reads {@code GET /members} as the first release writes it, and with members of a later one. */
+/**
+ * Reads {@code GET /v1/members} as the first release writes it, and with members of a later one.
+ */
 class ClusterViewTest {
   private static final String FIRST_RELEASE =
       """

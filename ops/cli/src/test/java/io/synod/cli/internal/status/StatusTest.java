@@ -5,11 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.synod.admin.internal.AdminServer;
 import io.synod.cli.internal.CommandRun;
 import io.synod.server.common.Membership;
 import io.synod.server.common.StateHash;
-import io.synod.server.internal.admin.AdminAccess;
-import io.synod.server.internal.admin.AdminServer;
 import io.synod.server.internal.admin.AdminSource;
 import io.synod.server.internal.group.ChangeRequest;
 import io.synod.server.internal.metrics.Metric;
@@ -200,7 +199,6 @@ class StatusTest {
   }
 
   private static AdminServer serve(final AdminSource source) {
-    return new AdminServer(
-        "127.0.0.1", 0, source, new AdminAccess(null, "localhost", line -> {}, line -> {}));
+    return AdminServer.onLoopback(source);
   }
 }

@@ -28,7 +28,7 @@ import java.util.zip.ZipInputStream;
  *     directories, a snapshot, and the facts that the tests expect.
  */
 record Fixtures(Path directory) {
-  static final Path ROOT = Path.of("src/test/formats");
+  static final Path ROOT = Path.of("../server/src/test/formats");
   static final String FACTS = "facts.properties";
   static final String SNAPSHOT = "snapshot.synod";
 

@@ -1,4 +1,4 @@
-package io.synod.server.internal.admin;
+package io.synod.admin.internal;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.admin.internal.AdminServer;
 import io.synod.api.StateMachine;
 import io.synod.client.ClientContext;
 import io.synod.codec.internal.frame.DropReason;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs {@link HostApplication} with only the jars that a user of synod-server gets. */
+/** Runs {@link HostApplication} with only the jars that a user of synod-admin gets. */
 @Tag("slow")
 class EmbeddingTest {
   private static final Path PROJECT = Path.of(System.getProperty("synod.project"));
@@ -36,15 +37,22 @@ class EmbeddingTest {
   private static final Pattern FLAG = Pattern.compile("--add-\\S+");
   private static final Map<String, Class<?>> MODULES =
       Map.of(
-          "codec", DropReason.class,
-          "engine/api", StateMachine.class,
-          "engine/paxos", Replica.class,
-          "engine/client", ClientContext.class,
-          "engine/server", SynodNode.class);
+          "codec",
+          DropReason.class,
+          "engine/api",
+          StateMachine.class,
+          "engine/paxos",
+          Replica.class,
+          "engine/client",
+          ClientContext.class,
+          "engine/server",
+          SynodNode.class,
+          "engine/admin",
+          AdminServer.class);
   private static final Pattern LIBRARIES =
       Pattern.compile(
           "(aeron-client|aeron-driver|affinity|agrona|asm|chronicle|commons-cli|compiler"
-              + "|HdrHistogram|jetty|jffi|jna|jnr|posix|slf4j)-.*[.]jar");
+              + "|gson|HdrHistogram|prometheus|jetty|jffi|jna|jnr|posix|slf4j)-.*[.]jar");
 
   @TempDir private Path directory;
 

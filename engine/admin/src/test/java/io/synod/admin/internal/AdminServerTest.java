@@ -1,4 +1,4 @@
-package io.synod.server.internal.admin;
+package io.synod.admin.internal;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.synod.paxos.internal.Configuration;
 import io.synod.server.common.Membership;
 import io.synod.server.common.StateHash;
+import io.synod.server.internal.admin.AdminResponse;
+import io.synod.server.internal.admin.AdminSource;
 import io.synod.server.internal.group.ChangeRequest;
 import io.synod.server.internal.group.Memberships;
 import java.io.IOException;
@@ -46,12 +48,12 @@ class AdminServerTest implements AdminSource {
   private static final String TOKEN = "0123456789abcdef";
   static final List<String> ADMIN_OPERATIONS =
       List.of(
-          "GET /state-hash",
-          "POST /snapshot",
-          "GET /snapshot/7",
-          "POST /leader",
-          "POST /leader/2",
-          "POST /members?remove=3");
+          "GET /v1/state-hash",
+          "POST /v1/snapshot",
+          "GET /v1/snapshot/7",
+          "POST /v1/leader",
+          "POST /v1/leader/2",
+          "POST /v1/members?remove=3");
 
   @TempDir private Path directory;
 
@@ -90,7 +92,7 @@ class AdminServerTest implements AdminSource {
 
     assertEquals(200, status(operation, "Authorization: Bearer " + TOKEN));
     assertEquals(List.of("admin request " + operation + " from 127.0.0.1"), granted);
-    assertEquals(200, status("GET /status"));
+    assertEquals(200, status("GET /v1/status"));
   }
 
   @ParameterizedTest
@@ -122,21 +124,21 @@ class AdminServerTest implements AdminSource {
       assertEquals(403, status(operation));
     }
     assertEquals(0, operations.get());
-    assertEquals(200, status("GET /status"));
+    assertEquals(200, status("GET /v1/status"));
   }
 
   @Test
   void shouldAnswerAndBoundConnectionsWhileManyRequestsAreHalfSent() throws IOException {
     start(TOKEN);
-    final Socket download = request("GET /snapshot/7", "Authorization: Bearer " + TOKEN);
+    final Socket download = request("GET /v1/snapshot/7", "Authorization: Bearer " + TOKEN);
     assertEquals('H', download.getInputStream().read());
-    final Socket oldest = send("GET /status HTTP/1.1\r\nHo");
-    assertEquals(200, status("GET /status"));
+    final Socket oldest = send("GET /v1/status HTTP/1.1\r\nHo");
+    assertEquals(200, status("GET /v1/status"));
     for (int i = 0; i < 2 * ConnectionBudget.MAX_CONNECTIONS; i++) {
-      send(i % 2 == 0 ? "GET /status HTTP/1.1\r\nHo" : "");
+      send(i % 2 == 0 ? "GET /v1/status HTTP/1.1\r\nHo" : "");
     }
 
-    assertEquals(200, status("GET /status"));
+    assertEquals(200, status("GET /v1/status"));
     assertEquals(0, drain(oldest));
     assertTrue(drain(download) > SNAPSHOT_LENGTH, "an authorised download was evicted");
   }
@@ -145,7 +147,7 @@ class AdminServerTest implements AdminSource {
   void shouldEvictCallersThatLeaveLargeResponsesUnread() throws IOException {
     start(null);
     final byte[] body = new byte[6 << 20];
-    server.add("/large", query -> new AdminResponse(200, Map.of(), body));
+    server.serve(this, Map.of("/large", query -> new AdminResponse(200, Map.of(), body)));
     final Socket first = request("GET /large");
     assertEquals('H', first.getInputStream().read());
 
@@ -160,7 +162,7 @@ class AdminServerTest implements AdminSource {
     for (int round = 0; round < 3_000; round++) {
       start(null);
       for (int i = 0; i <= round % 2; i++) {
-        assertEquals('H', request("GET /snapshot/7").getInputStream().read());
+        assertEquals('H', request("GET /v1/snapshot/7").getInputStream().read());
       }
       close();
       sockets.clear();
@@ -171,16 +173,17 @@ class AdminServerTest implements AdminSource {
   void shouldSendASnapshotWhileOtherDownloadsAreStalled() throws IOException {
     start(null);
     for (int i = 0; i < 10; i++) {
-      assertEquals('H', request("GET /snapshot/7").getInputStream().read());
+      assertEquals('H', request("GET /v1/snapshot/7").getInputStream().read());
     }
 
-    assertTrue(drain(request("GET /snapshot/7")) > SNAPSHOT_LENGTH);
-    assertEquals(404, status("GET /snapshot/8"));
+    assertTrue(drain(request("GET /v1/snapshot/7")) > SNAPSHOT_LENGTH);
+    assertEquals(404, status("GET /v1/snapshot/8"));
   }
 
   private void start(final String token) {
     final AdminAccess access = new AdminAccess(token, "synod_1", granted::add, denied::add);
-    server = new AdminServer(address.getHostAddress(), 0, this, access);
+    server = new AdminServer(address.getHostAddress(), 0, access);
+    server.serve(this, Map.of());
     operations.set(0);
   }
 

@@ -1,5 +1,6 @@
-package io.synod.server.internal.admin;
+package io.synod.admin.internal;
 
+import io.synod.server.internal.admin.AdminResponse;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -83,7 +84,7 @@ public final class AdminAccess {
         && isOwnName(Request.getServerName(request))) {
       return null;
     }
-    return AdminResponse.error(
+    return Json.error(
         HttpStatus.FORBIDDEN_403,
         "this node has no admin token, so it serves this operation only to direct requests from a"
             + " loopback address; set admin.token.file on the node and pass the same file with"
@@ -102,7 +103,7 @@ public final class AdminAccess {
             authorization.substring(SCHEME.length()).getBytes(StandardCharsets.UTF_8), token)) {
       return null;
     }
-    return AdminResponse.error(
+    return Json.error(
         HttpStatus.UNAUTHORIZED_401,
         "the admin token is missing or wrong; pass the node's admin.token.file with --token, or send"
             + " the header Authorization: Bearer TOKEN");

@@ -56,14 +56,14 @@ class StatusTest {
       final UnsafeBuffer command = new UnsafeBuffer(new byte[8]);
       client.call(command, 0, 8, Duration.ofSeconds(30));
 
-      final HttpResponse<String> hash = get("/state-hash");
+      final HttpResponse<String> hash = get("/v1/state-hash");
       assertEquals(200, hash.statusCode());
       assertTrue(
           hash.body()
               .matches(
                   "\\{\"appliedThrough\":\\d+,\"stateHash\":\"[0-9a-f]{16}\",\"hashVersion\":1}\\s*"),
           hash::body);
-      final String status = get("/status").body();
+      final String status = get("/v1/status").body();
       assertTrue(status.contains("\"cluster.id\":\"3\""), status);
       assertTrue(status.contains("\"synod_is_leader\":1"), status);
       assertTrue(status.contains("\"synod_commands_applied_total\":1"), status);
@@ -152,7 +152,7 @@ class StatusTest {
         context().bootstrap(true).members("7=" + host + ":22400,8=no.such.host.invalid:22410");
     try (SynodNode node = SynodNode.launch(context, new EchoMachine())) {
       assertEquals("", node.failure());
-      assertEquals(200, get("/status").statusCode());
+      assertEquals(200, get("/v1/status").statusCode());
     }
   }
 
@@ -165,7 +165,7 @@ class StatusTest {
             SynodClient.connect(new ClientContext().clusterId(3).ingressEndpoints(ENDPOINT))) {
       client.call(new UnsafeBuffer(new byte[8]), 0, 8, Duration.ofSeconds(30));
       assertEquals("", node.failure());
-      assertEquals(200, get("/status").statusCode());
+      assertEquals(200, get("/v1/status").statusCode());
     }
   }
 
@@ -221,7 +221,7 @@ class StatusTest {
       final Exception thrown = assertThrows(Exception.class, () -> node.terminationFuture().get());
       final String failure = thrown.getCause().getMessage();
       assertTrue(failure.contains("bad state at the command session="), failure);
-      assertTrue(get("/status").body().contains("\"failure\":\"" + failure + "\""));
+      assertTrue(get("/v1/status").body().contains("\"failure\":\"" + failure + "\""));
     }
   }
 

@@ -1,0 +1,151 @@
+package io.synod.admin.internal;
+
+import io.synod.server.internal.admin.AdminResponse;
+import io.synod.server.internal.admin.AdminSource;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+
+/**
+ * One request and its response, as the handler of a route sees them. The handler must call exactly
+ * one of the send methods, none of which waits for the caller.
+ */
+public final class Exchange {
+  private final Request request;
+  private final Response response;
+  private final Callback done;
+  private final ConnectionBudget budget;
+  private final AdminSource node;
+  private final Routes.Route route;
+
+  Exchange(
+      final Request request,
+      final Response response,
+      final Callback done,
+      final ConnectionBudget budget,
+      final AdminSource node,
+      final Routes.Route route) {
+    this.request = request;
+    this.response = response;
+    this.done = done;
+    this.budget = budget;
+    this.node = node;
+    this.route = route;
+  }
+
+  /** Returns the node. It is null while the node starts, which only a public route can see. */
+  public AdminSource node() {
+    return node;
+  }
+
+  /** Returns the part of the path that the route's final {@code *} has matched. */
+  public String argument() {
+    return request.getHttpURI().getPath().substring(route.path().length() - 1);
+  }
+
+  /** Returns the query string, or null if there is none. */
+  public String query() {
+    return request.getHttpURI().getQuery();
+  }
+
+  /** Returns the value of a request header, or null if there is none. */
+  public String header(final String name) {
+    return request.getHeaders().get(name);
+  }
+
+  /**
+   * Returns N of the query {@code after=N}, or 0 if there is no query.
+   *
+   * @throws BadRequestException for any other query.
+   */
+  public long after() {
+    final String query = query();
+    if (query != null && !query.startsWith("after=")) {
+      throw new BadRequestException("the only parameter is after=N, where N is an event number");
+    }
+    return query == null ? 0 : number("after", query.substring("after=".length()));
+  }
+
+  static long number(final String name, final String text) {
+    if (text.isEmpty() || text.length() > 18 || !text.chars().allMatch(c -> c >= '0' && c <= '9')) {
+      throw new BadRequestException(name + " must be a number of at most 18 digits");
+    }
+    return Long.parseLong(text);
+  }
+
+  /** Sends a JSON object. */
+  public void sendJson(final int status, final Json.Fields fields) {
+    send(Json.response(status, fields));
+  }
+
+  /** Sends a complete response. Its body must not be changed afterwards. */
+  public void send(final AdminResponse answer) {
+    final Connection connection = request.getConnectionMetaData().getConnection();
+    response.setStatus(answer.status());
+    answer.headers().forEach(response.getHeaders()::put);
+    if (answer.status() == HttpStatus.UNAUTHORIZED_401) {
+      response.getHeaders().put(HttpHeader.WWW_AUTHENTICATE, "Bearer");
+    }
+    budget.charge(connection, answer.body().length);
+    response.write(
+        true,
+        ByteBuffer.wrap(answer.body()),
+        Callback.from(() -> budget.charge(connection, 0), done));
+  }
+
+  /**
+   * Sends a result after the node has produced it. The response is formatted on a thread of the
+   * HTTP server, never on the node's thread.
+   */
+  @SuppressWarnings("FutureReturnValueIgnored") // Jetty reports the outcome to the callback.
+  <T> void sendLater(
+      final CompletableFuture<T> result,
+      final Duration timeout,
+      final Function<T, Json.Fields> onResult,
+      final Function<Throwable, AdminResponse> onError) {
+    result
+        .thenApplyAsync(
+            value -> Json.response(HttpStatus.OK_200, onResult.apply(value)), request.getContext())
+        .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+        .whenCompleteAsync(
+            (answer, error) ->
+                send(
+                    error == null
+                        ? answer
+                        : onError.apply(
+                            error instanceof CompletionException ? error.getCause() : error)),
+            request.getContext());
+  }
+
+  void sendFile(final Path file) throws IOException {
+    response.getHeaders().put(HttpHeader.CONTENT_LENGTH, Files.size(file));
+    response.getHeaders().put(HttpHeader.CONTENT_TYPE, "application/octet-stream");
+    Content.copy(Content.Source.from(file), response, done);
+  }
+
+  /**
+   * Returns a long request body as a blocking stream.
+   *
+   * @param onAnswered runs after the response was sent, or could not be sent.
+   */
+  InputStream upload(final Runnable onAnswered) {
+    // The connection is idle while the operation works on a body that has arrived.
+    request.addIdleTimeoutListener(timeout -> false);
+    Request.addCompletionListener(request, failure -> onAnswered.run());
+    return Request.asInputStream(request);
+  }
+}

@@ -1,0 +1,101 @@
+package io.synod.admin.internal;
+
+import com.google.gson.stream.JsonWriter;
+import io.synod.server.common.Membership;
+import io.synod.server.common.MembershipChangeException;
+import io.synod.server.internal.admin.AdminResponse;
+import io.synod.server.internal.admin.AdminSource;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import org.eclipse.jetty.http.HttpStatus;
+
+/**
+ * Writes the responses of {@code /v1/members}. The fields have the names of the components of
+ * {@link Membership}, so that the {@code synod} command can read them back into that record.
+ */
+final class MembersJson {
+  private MembersJson() {}
+
+  static void members(final JsonWriter json, final AdminSource node, final Membership membership)
+      throws IOException {
+    final Map<String, String> settings = node.settings();
+    json.name("clusterId").value(Long.parseLong(settings.getOrDefault("cluster.id", "0")));
+    json.name("nodeId").value(StatusJson.nodeId(settings));
+    json.name("number").value(membership.number());
+    json.name("leaderId").value(membership.leaderId());
+    json.name("members").beginArray();
+    for (final Membership.Member member : membership.members()) {
+      json.beginObject();
+      json.name("id").value(member.id());
+      json.name("role").value(Json.name(member.role()));
+      json.name("address").value(member.address());
+      json.name("upstream").value(member.upstream());
+      json.endObject();
+    }
+    json.endArray();
+    json.name("phase1Quorum").value(membership.phase1Quorum());
+    json.name("phase2Quorum").value(membership.phase2Quorum());
+    json.name("applicationVersion").value(membership.applicationVersion());
+    json.name("formatVersion").value(membership.formatVersion());
+    StatusJson.strings(json.name("settings"), membership.settings());
+    json.name("statuses").beginObject();
+    for (final Map.Entry<Integer, Membership.Status> status : membership.statuses().entrySet()) {
+      status(json.name(status.getKey().toString()), status.getValue());
+    }
+    json.endObject();
+    json.name("adminApis").beginObject();
+    for (final Membership.Member member : membership.members()) {
+      json.name(Integer.toString(member.id())).value(adminApi(settings, member));
+    }
+    json.endObject();
+  }
+
+  /** Describes a change that did not settle. A follower names the leader and its admin API. */
+  static AdminResponse failure(final AdminSource node, final MembershipChangeException failure) {
+    final int status =
+        switch (failure.reason()) {
+          case NOT_LEADER -> HttpStatus.MISDIRECTED_REQUEST_421;
+          case INVALID -> HttpStatus.CONFLICT_409;
+          case NOT_READY -> HttpStatus.SERVICE_UNAVAILABLE_503;
+          case OUTCOME_UNKNOWN -> HttpStatus.GATEWAY_TIMEOUT_504;
+        };
+    final Optional<Membership.Member> leader = node.knownMembership().member(failure.leaderId());
+    return Json.response(
+        status,
+        json -> {
+          json.name("error").value(failure.getMessage());
+          json.name("reason").value(Json.name(failure.reason()));
+          if (leader.isPresent()) {
+            json.name("leaderId").value(leader.get().id());
+            json.name("leader").value(adminApi(node.settings(), leader.get()));
+          }
+        });
+  }
+
+  /** Assumes that the member has the same {@code http.port} setting as this node. */
+  private static String adminApi(
+      final Map<String, String> settings, final Membership.Member member) {
+    final String port = settings.getOrDefault("http.port", "");
+    final String address = member.address();
+    return !port.isEmpty() && Character.isDigit(port.charAt(0))
+        ? address.substring(0, address.lastIndexOf(':') + 1) + port
+        : address;
+  }
+
+  private static void status(final JsonWriter json, final Membership.Status status)
+      throws IOException {
+    json.beginObject();
+    json.name("storedThrough").value(status.storedThrough());
+    json.name("appliedThrough").value(status.appliedThrough());
+    json.name("lag").value(status.lag());
+    json.name("isCaughtUp").value(status.isCaughtUp());
+    json.name("problem").value(status.problem());
+    json.name("minApplicationVersion").value(status.minApplicationVersion());
+    json.name("maxApplicationVersion").value(status.maxApplicationVersion());
+    json.name("maxFormatVersion").value(status.maxFormatVersion());
+    json.name("durability").value(Json.name(status.durability()));
+    json.name("maxCommandLength").value(status.maxCommandLength());
+    json.endObject();
+  }
+}

@@ -1,0 +1,156 @@
+package io.synod.admin.internal;
+
+import static org.eclipse.jetty.http.HttpStatus.ACCEPTED_202;
+import static org.eclipse.jetty.http.HttpStatus.NOT_FOUND_404;
+import static org.eclipse.jetty.http.HttpStatus.OK_200;
+import static org.eclipse.jetty.http.HttpStatus.SERVICE_UNAVAILABLE_503;
+
+import io.synod.server.common.MembershipChangeException;
+import io.synod.server.internal.admin.AdminResponse;
+import io.synod.server.internal.admin.AdminSource;
+import io.synod.server.internal.admin.ChangeQuery;
+import io.synod.server.internal.admin.Promoter;
+import io.synod.server.internal.group.ChangeRequest;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * The routes below {@code /v1}, which read a node's status and operate its cluster. {@code
+ * openapi.yaml} describes each of them.
+ */
+final class NodeRoutes {
+  private static final Duration HASH_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration MEMBERS_TIMEOUT = Duration.ofSeconds(35);
+
+  private CompletableFuture<Long> snapshot;
+
+  void addTo(final Routes routes) {
+    routes.get("/v1/status", Access.READ, NodeRoutes::status);
+    routes.get("/v1/latency", Access.READ, NodeRoutes::latency);
+    routes.get("/v1/members", Access.READ, NodeRoutes::listMembers);
+    routes.post("/v1/members", NodeRoutes::changeMembers);
+    routes.post("/v1/leader", exchange -> transfer(exchange, AdminSource.ANY));
+    routes.post(
+        "/v1/leader/*",
+        exchange -> transfer(exchange, (int) Exchange.number("id", exchange.argument())));
+    routes.post("/v1/snapshot", this::takeSnapshot);
+    routes.get("/v1/snapshot/*", Access.ADMIN, NodeRoutes::sendSnapshot);
+    routes.get("/v1/state-hash", Access.ADMIN, NodeRoutes::stateHash);
+    routes.get(
+        "/v1/promotion",
+        Access.READ,
+        exchange -> exchange.send(exchange.node().promoter().describe()));
+    routes.post("/v1/promotion", NodeRoutes::promote);
+  }
+
+  private static void status(final Exchange exchange) {
+    exchange.sendJson(OK_200, json -> StatusJson.status(json, exchange.node()));
+  }
+
+  private static void latency(final Exchange exchange) {
+    final long after = exchange.after();
+    exchange.sendJson(OK_200, json -> StatusJson.latency(json, exchange.node(), after));
+  }
+
+  private static void listMembers(final Exchange exchange) {
+    final AdminSource node = exchange.node();
+    if (exchange.query() == null) {
+      exchange.sendLater(
+          node.membership(),
+          MEMBERS_TIMEOUT,
+          membership -> json -> MembersJson.members(json, node, membership),
+          NodeRoutes::unavailable);
+    } else if (exchange.query().equals("probe=false")) {
+      exchange.sendJson(OK_200, json -> MembersJson.members(json, node, node.knownMembership()));
+    } else {
+      throw new BadRequestException(
+          "the only parameter of GET /v1/members is probe=false; use POST for a change");
+    }
+  }
+
+  private static void changeMembers(final Exchange exchange) {
+    final AdminSource node = exchange.node();
+    final ChangeRequest change;
+    try {
+      change = ChangeQuery.parse(exchange.query());
+    } catch (final IllegalArgumentException e) {
+      throw new BadRequestException(e.getMessage());
+    }
+    exchange.sendLater(
+        node.changeMembership(change),
+        MEMBERS_TIMEOUT,
+        membership -> json -> MembersJson.members(json, node, membership),
+        error ->
+            MembersJson.failure(
+                node,
+                error instanceof MembershipChangeException failure
+                    ? failure
+                    : new MembershipChangeException(
+                        MembershipChangeException.Reason.OUTCOME_UNKNOWN,
+                        AdminSource.ANY,
+                        "the node did not answer, so the outcome is unknown: repeat the same"
+                            + " request")));
+  }
+
+  private static void transfer(final Exchange exchange, final int transferee) {
+    exchange.sendLater(
+        exchange.node().transferLeadership(transferee),
+        TRANSFER_TIMEOUT,
+        leader -> json -> json.name("leader").value(leader),
+        NodeRoutes::unavailable);
+  }
+
+  private void takeSnapshot(final Exchange exchange) {
+    exchange.sendLater(
+        snapshot(exchange.node()),
+        SNAPSHOT_TIMEOUT,
+        instance -> json -> json.name("instance").value(instance),
+        error ->
+            error instanceof TimeoutException
+                ? Json.response(ACCEPTED_202, json -> {})
+                : unavailable(error));
+  }
+
+  /** Returns the snapshot in progress, or starts one. A large state can take minutes to write. */
+  private synchronized CompletableFuture<Long> snapshot(final AdminSource node) {
+    if (snapshot == null || snapshot.isDone()) {
+      snapshot = node.takeSnapshot();
+    }
+    return snapshot;
+  }
+
+  private static void sendSnapshot(final Exchange exchange) throws IOException {
+    final long instance = Exchange.number("the instance", exchange.argument());
+    try {
+      exchange.sendFile(exchange.node().snapshotFile(instance));
+    } catch (final NoSuchFileException e) {
+      exchange.send(Json.error(NOT_FOUND_404, "there is no snapshot of instance " + instance));
+    }
+  }
+
+  private static void stateHash(final Exchange exchange) {
+    exchange.sendLater(
+        exchange.node().stateHash(),
+        HASH_TIMEOUT,
+        hash -> json -> StatusJson.stateHash(json, hash),
+        NodeRoutes::unavailable);
+  }
+
+  private static void promote(final Exchange exchange) {
+    final Promoter promoter = exchange.node().promoter();
+    exchange.send(promoter.receive(exchange.query(), exchange.upload(promoter::onAnswered)));
+  }
+
+  private static AdminResponse unavailable(final Throwable error) {
+    return Json.error(
+        SERVICE_UNAVAILABLE_503,
+        error instanceof TimeoutException
+            ? "the node did not answer in time"
+            : String.valueOf(error.getMessage()));
+  }
+}

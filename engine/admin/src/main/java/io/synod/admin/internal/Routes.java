@@ -1,0 +1,56 @@
+package io.synod.admin.internal;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The table of the requests that an {@link AdminServer} answers. It is filled before the server
+ * starts, and does not change afterwards.
+ *
+ * <p>A path that ends with {@code /*} matches every path below it, and {@link Exchange#argument}
+ * returns the remainder. The first route that matches is used.
+ */
+public final class Routes {
+  /** Answers one request, at once or later. Several threads call a handler at the same time. */
+  @FunctionalInterface
+  public interface Handler {
+    void handle(Exchange exchange) throws IOException;
+  }
+
+  record Route(String method, String path, Access access, Handler handler) {
+    boolean matches(final String requested) {
+      return path.endsWith("/*")
+          ? requested.regionMatches(0, path, 0, path.length() - 1)
+          : requested.equals(path);
+    }
+  }
+
+  private final List<Route> routes = new ArrayList<>();
+
+  Routes() {}
+
+  /** Adds a route for GET requests. */
+  public void get(final String path, final Access access, final Handler handler) {
+    routes.add(new Route("GET", path, access, handler));
+  }
+
+  /** Adds a route for POST requests, which always need {@link Access#ADMIN}. */
+  public void post(final String path, final Handler handler) {
+    routes.add(new Route("POST", path, Access.ADMIN, handler));
+  }
+
+  /** Returns the route of a request, or null if there is none. */
+  Route find(final String method, final String path) {
+    for (final Route route : routes) {
+      if (route.method().equals(method) && route.matches(path)) {
+        return route;
+      }
+    }
+    return null;
+  }
+
+  List<Route> all() {
+    return List.copyOf(routes);
+  }
+}

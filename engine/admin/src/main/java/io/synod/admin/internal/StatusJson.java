@@ -1,0 +1,82 @@
+package io.synod.admin.internal;
+
+import com.google.gson.stream.JsonWriter;
+import io.synod.server.common.StateHash;
+import io.synod.server.internal.admin.AdminSource;
+import io.synod.server.internal.latency.LatencyEvent;
+import io.synod.server.internal.latency.LatencyStats;
+import io.synod.server.internal.latency.Stage;
+import java.io.IOException;
+import java.util.HexFormat;
+import java.util.Map;
+import org.HdrHistogram.Histogram;
+
+/** Writes the responses that describe one node: its status, its state hash and its latencies. */
+final class StatusJson {
+  private StatusJson() {}
+
+  static void status(final JsonWriter json, final AdminSource node) throws IOException {
+    final Map<String, String> settings = node.settings();
+    strings(json.name("settings"), settings);
+    json.name("metrics").beginObject();
+    for (final Map.Entry<String, Long> metric : node.metrics().entrySet()) {
+      json.name(metric.getKey()).value(metric.getValue().longValue());
+    }
+    json.endObject();
+    json.name("warnings").beginArray();
+    for (final String warning : node.warnings()) {
+      json.value(warning);
+    }
+    json.endArray();
+    json.name("role").value(role(node, nodeId(settings)));
+    json.name("failure").value(node.failure());
+  }
+
+  static void stateHash(final JsonWriter json, final StateHash hash) throws IOException {
+    json.name("appliedThrough").value(hash.appliedThrough());
+    json.name("stateHash").value(HexFormat.of().toHexDigits(hash.hash()));
+    json.name("hashVersion").value(hash.hashVersion());
+  }
+
+  static void latency(final JsonWriter json, final AdminSource node, final long afterEvent)
+      throws IOException {
+    final LatencyStats stats = node.latency(afterEvent);
+    json.name("node").value(nodeId(node.settings()));
+    json.name("on").value(stats.isOn());
+    json.name("startedMs").value(stats.startedMs());
+    json.name("nowMs").value(stats.nowMs());
+    json.name("missed").value(stats.missed());
+    json.name("stages").beginObject();
+    for (final Map.Entry<Stage, Histogram> stage : stats.stages().entrySet()) {
+      json.name(stage.getKey().label()).value(LatencyStats.encode(stage.getValue()));
+    }
+    json.endObject();
+    json.name("events").beginArray();
+    for (final LatencyEvent event : stats.latencyEvents()) {
+      json.beginObject();
+      json.name("number").value(event.number());
+      json.name("kind").value(event.kind().label());
+      json.name("startUs").value(event.startUs());
+      json.name("durationUs").value(event.durationUs());
+      json.name("detail").value(event.detail());
+      json.endObject();
+    }
+    json.endArray();
+  }
+
+  static void strings(final JsonWriter json, final Map<String, String> values) throws IOException {
+    json.beginObject();
+    for (final Map.Entry<String, String> entry : values.entrySet()) {
+      json.name(entry.getKey()).value(entry.getValue());
+    }
+    json.endObject();
+  }
+
+  static int nodeId(final Map<String, String> settings) {
+    return Integer.parseInt(settings.getOrDefault("node.id", "0"));
+  }
+
+  private static String role(final AdminSource node, final int id) {
+    return node.knownMembership().member(id).map(self -> Json.name(self.role())).orElse("removed");
+  }
+}

@@ -1,0 +1,18 @@
+package io.synod.server.internal.admin;
+
+import java.util.Map;
+import java.util.function.Function;
+
+/** A node's running HTTP server, as an {@link AdminProvider} has started it. */
+public interface AdminService extends AutoCloseable {
+  /**
+   * Serves a node that has finished starting.
+   *
+   * @param dataPages the pages that other nodes and feed subscribers fetch, by path. A page maps
+   *     the query string, or null, to the response, and is called by several threads at once.
+   */
+  void serve(AdminSource node, Map<String, Function<String, AdminResponse>> dataPages);
+
+  @Override
+  void close();
+}
