@@ -14,6 +14,7 @@
   <modules>
     <module>console</module>
     <module>cli</module>
+    <module>dist</module>
     <module>checkout</module>
   </modules>
 </project>

@@ -3,6 +3,8 @@ package io.synod.bench.cluster;
 import io.synod.cli.Synod;
 import io.synod.cli.internal.JvmFlags;
 import io.synod.cli.internal.UserException;
+import io.synod.server.internal.config.EnvironmentSettings;
+import io.synod.server.internal.config.NodeSettings;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -10,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -66,9 +69,12 @@ public final class ChildProcess implements AutoCloseable {
     final List<String> command = command(launcher, jvmArguments, arguments);
     final File output = log.toFile();
     final long logStart = output.length();
+    final ProcessBuilder builder = new ProcessBuilder(command);
+    // A variable such as SYNOD_DATA_DIR would point every child at the data of a real node.
+    builder.environment().entrySet().removeIf(ChildProcess::isNodeSetting);
     try {
       final Process process =
-          new ProcessBuilder(command)
+          builder
               .redirectErrorStream(true)
               .redirectOutput(ProcessBuilder.Redirect.appendTo(output))
               .start();
@@ -176,5 +182,11 @@ public final class ChildProcess implements AutoCloseable {
     } catch (final IOException e) {
       return "no log at " + log;
     }
+  }
+
+  /** The switch for the driver's tuning applies to whole JVMs, so children inherit it. */
+  private static boolean isNodeSetting(final Map.Entry<String, String> variable) {
+    return EnvironmentSettings.isSetting(variable.getKey(), variable.getValue())
+        && !variable.getKey().equals(EnvironmentSettings.variableOf(NodeSettings.DRIVER_TUNING));
   }
 }

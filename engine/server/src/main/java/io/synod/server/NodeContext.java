@@ -9,6 +9,7 @@ import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.journal.JvmFlags;
 import java.nio.file.Path;
+import java.util.Map;
 import org.agrona.concurrent.EpochNanoClock;
 
 /**
@@ -48,7 +49,8 @@ public final class NodeContext {
 
   /**
    * Reads a UTF-8 file with one {@code name=value} per line. Lines that start with # are comments.
-   * Setters override the file, and {@link #conclude()} reports invalid lines.
+   * A relative path in a setting whose name ends in {@code .file} starts at the directory of this
+   * file. Setters override the file, and {@link #conclude()} reports invalid lines.
    *
    * @throws IllegalArgumentException if the file cannot be read.
    */
@@ -58,7 +60,23 @@ public final class NodeContext {
     return context;
   }
 
-  /** Sets any setting by its name, with the value as it would be written in a settings file. */
+  /**
+   * Sets the settings that environment variables give, such as {@code SYNOD_DATA_DIR} for {@code
+   * data.dir}. An embedded node ignores these variables unless this method is called. They replace
+   * earlier values, and later setters replace them. Empty variables are ignored, and {@link
+   * #conclude()} reports unknown ones that start with {@code SYNOD_}.
+   *
+   * @param variables usually {@link System#getenv()}.
+   */
+  public NodeContext environment(final Map<String, String> variables) {
+    builder().environment(variables);
+    return this;
+  }
+
+  /**
+   * Sets any setting by its name, with the value as it would be written in a settings file, such as
+   * {@code 256MiB} or {@code 200ms}.
+   */
   public NodeContext set(final String name, final String value) {
     builder().set(name, value);
     return this;

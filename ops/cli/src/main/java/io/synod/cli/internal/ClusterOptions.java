@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
 
 /**
  * The options that identify a cluster, either by the addresses of its nodes or by the settings file
- * of one node.
+ * of one node. Without either, the {@code SYNOD_} environment variables identify it.
  */
 public final class ClusterOptions {
   /** The cluster id that is assumed without a configuration file. The demo uses it. */
@@ -65,13 +65,13 @@ public final class ClusterOptions {
 
   /** Returns the nodes' addresses, of which there is at least one. */
   public List<Endpoint> endpoints() {
-    if (source == null) {
+    if (source == null && !hasSettings()) {
       throw new ParameterException(
           spec.commandLine(),
           "specify the cluster with --nodes=HOST:PORT[,HOST:PORT...] or with CONFIG, the"
               + " settings file of one of its nodes");
     }
-    if (source.nodes == null) {
+    if (hasSettings()) {
       return configuredEndpoints();
     }
     try {
@@ -95,14 +95,12 @@ public final class ClusterOptions {
    * @throws UserException if the settings file disables the admin API.
    */
   public List<Endpoint> adminEndpoints() {
-    final String port = config() == null ? NodeSettings.AUTO : setting(NodeSettings.HTTP_PORT);
+    final String port = !hasSettings() ? NodeSettings.AUTO : setting(NodeSettings.HTTP_PORT);
     if (port.equals(NodeSettings.OFF)) {
       throw new UserException(
-          "the admin API is disabled: http.port=off in "
-              + source.config
-              + "; set it to auto or a port");
+          "the admin API is disabled: http.port=off in " + origin() + "; set it to auto or a port");
     }
-    if (config() != null && isWaitingToJoin()) {
+    if (hasSettings() && isWaitingToJoin()) {
       return endpoints();
     }
     return port.equals(NodeSettings.AUTO)
@@ -121,7 +119,7 @@ public final class ClusterOptions {
     if (override != null) {
       return override;
     }
-    if (config() == null) {
+    if (!hasSettings()) {
       return DEFAULT_CLUSTER_ID;
     }
     return stored().map(NodeConfig::clusterId).orElseGet(() -> setting(NodeSettings.CLUSTER_ID));
@@ -135,7 +133,7 @@ public final class ClusterOptions {
     if (override != null) {
       return override;
     }
-    return config() == null ? DEFAULT_MTU : setting(NodeSettings.MTU).intValue();
+    return !hasSettings() ? DEFAULT_MTU : setting(NodeSettings.MTU).intValue();
   }
 
   /**
@@ -144,7 +142,7 @@ public final class ClusterOptions {
    * @throws UserException if the file does not set {@code aeron.dir}.
    */
   public ClientContext byMemory(final ClientContext client) {
-    if (config() == null) {
+    if (!hasSettings()) {
       throw new ParameterException(
           spec.commandLine(),
           "--shared-memory needs CONFIG, the settings file of the node that runs on this host");
@@ -153,7 +151,7 @@ public final class ClusterOptions {
     if (node.aeronDirectory().isEmpty()) {
       throw new UserException(
           "--shared-memory needs the directory of the node's media driver: set aeron.dir in "
-              + source.config
+              + origin()
               + ", for example to /dev/shm/synod-node, and restart the node");
     }
     return client.localNode(node.ownEndpoint().toString(), Path.of(node.aeronDirectory()));
@@ -181,12 +179,20 @@ public final class ClusterOptions {
   /** Returns the settings with the identity in the node's data directory, if both can be read. */
   private Optional<NodeConfig> stored() {
     try {
-      final NodeConfig node = NodeConfig.builder().load(source.config).build();
+      final NodeConfig node = SettingsSources.read(config()).build();
       return Optional.of(StoredMembership.read(node.dataDirectory()).applyTo(node));
     } catch (final IllegalArgumentException | JournalException e) {
       // The file may belong to another host, or the directory to another user.
       return Optional.empty();
     }
+  }
+
+  private boolean hasSettings() {
+    return source == null ? SettingsSources.isClusterInEnvironment() : source.config != null;
+  }
+
+  private String origin() {
+    return config() == null ? "the environment" : config().toString();
   }
 
   private Path config() {
@@ -200,10 +206,14 @@ public final class ClusterOptions {
   /** Reads only what the caller needs, so a file that all nodes share need not have a node id. */
   private <T> T read(final Function<NodeConfig.Builder, T> part) {
     try {
-      return part.apply(NodeConfig.builder().load(source.config));
+      return part.apply(SettingsSources.read(config()));
     } catch (final IllegalArgumentException e) {
       throw new UserException(
-          "CONFIG=" + source.config + " is not a valid settings file: " + e.getMessage(), e);
+          (config() == null
+                  ? "the SYNOD_ environment variables are not valid: "
+                  : "CONFIG=" + config() + " is not a valid settings file: ")
+              + e.getMessage(),
+          e);
     }
   }
 }

@@ -86,6 +86,12 @@ public final class NodeConfig {
       return this;
     }
 
+    /** Adds the settings in environment variables; see {@link EnvironmentSettings}. */
+    public Builder environment(final Map<String, String> variables) {
+      texts.putAll(EnvironmentSettings.read(variables, fileProblems));
+      return this;
+    }
+
     public Builder set(final String name, final String text) {
       texts.put(Objects.requireNonNull(name, "name"), Objects.requireNonNull(text, name));
       return this;

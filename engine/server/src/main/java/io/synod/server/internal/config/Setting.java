@@ -25,7 +25,10 @@ public record Setting<T>(
     Function<T, String> check,
     String help) {
 
-  /** An integer with inclusive bounds. The unit is a plural noun, or empty. */
+  /**
+   * An integer with inclusive bounds. The unit is a plural noun, or empty. A number of "bytes" or
+   * "milliseconds" may be written with a unit; see {@link Quantity}.
+   */
   static Setting<Long> number(
       final String name,
       final String unit,
@@ -38,7 +41,7 @@ public record Setting<T>(
         name,
         (unit.isEmpty() ? "integer" : unit) + ", " + bounds,
         defaultValue,
-        Setting::parseNumber,
+        numberParser(unit),
         value -> value >= min && value <= max ? null : "must be " + bounds,
         help);
   }
@@ -51,7 +54,7 @@ public record Setting<T>(
         name,
         unit + ", " + bounds,
         0L,
-        Setting::parseNumber,
+        numberParser(unit),
         value -> value == 0 || value >= min ? null : "must be " + bounds,
         help);
   }
@@ -121,6 +124,11 @@ public record Setting<T>(
 
   static String checkPath(final String path) {
     return path.indexOf('\0') < 0 ? null : "must not contain a NUL character";
+  }
+
+  private static Function<String, Long> numberParser(final String unit) {
+    final Quantity quantity = Quantity.countedIn(unit);
+    return quantity == null ? Setting::parseNumber : quantity::parse;
   }
 
   private static Long parseNumber(final String text) {

@@ -5,6 +5,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -41,7 +42,8 @@ final class SettingsParser {
         continue;
       }
       final String name = line.substring(0, equals).strip();
-      if (texts.putIfAbsent(name, line.substring(equals + 1).strip()) != null) {
+      final String text = locate(file, name, line.substring(equals + 1).strip());
+      if (texts.putIfAbsent(name, text) != null) {
         problems.add(location + name + " is set twice: keep one of the lines");
       }
     }
@@ -91,6 +93,22 @@ final class SettingsParser {
     }
   }
 
+  /**
+   * Resolves the path in a setting such as key.file against the directory of the settings file, so
+   * that the directory can be copied or mounted anywhere.
+   */
+  private static String locate(final Path settingsFile, final String name, final String text) {
+    if (!name.endsWith(".file") || text.isEmpty()) {
+      return text;
+    }
+    try {
+      return settingsFile.resolveSibling(text).toString();
+    } catch (final InvalidPathException e) {
+      // The setting's own check reports this.
+      return text;
+    }
+  }
+
   private static List<String> readLines(final Path file) {
     try {
       return Files.readAllLines(file, StandardCharsets.UTF_8);
@@ -111,16 +129,23 @@ final class SettingsParser {
     if (NodeSettings.RENAMED.containsKey(unknownName)) {
       return "; it was renamed to " + NodeSettings.RENAMED.get(unknownName);
     }
-    String suggestion = "";
+    final String nearest =
+        nearest(unknownName, NodeSettings.all().stream().map(Setting::name).toList());
+    return nearest == null ? "" : "; did you mean " + nearest + "?";
+  }
+
+  /** Returns the candidate of which a name is probably a misspelling, or null if there is none. */
+  static String nearest(final String unknownName, final List<String> candidates) {
+    String nearest = null;
     int minDistance = 1 + Math.max(1, unknownName.length() / LETTERS_PER_TYPO);
-    for (final Setting<?> setting : NodeSettings.all()) {
-      final int distance = distance(unknownName, setting.name());
+    for (final String candidate : candidates) {
+      final int distance = distance(unknownName, candidate);
       if (distance < minDistance) {
         minDistance = distance;
-        suggestion = "; did you mean " + setting.name() + "?";
+        nearest = candidate;
       }
     }
-    return suggestion;
+    return nearest;
   }
 
   /** The Levenshtein distance. */

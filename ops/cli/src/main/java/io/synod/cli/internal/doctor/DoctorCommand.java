@@ -3,6 +3,7 @@ package io.synod.cli.internal.doctor;
 import io.synod.api.Durability;
 import io.synod.cli.internal.FileProblem;
 import io.synod.cli.internal.Json;
+import io.synod.cli.internal.SettingsSources;
 import io.synod.cli.internal.UserException;
 import io.synod.client.internal.driver.HostLimits;
 import io.synod.server.common.IdleStrategyType;
@@ -108,7 +109,7 @@ public final class DoctorCommand implements Callable<Integer> {
   private NodeConfig load() {
     FileProblem.checkReadable("--config", config);
     try {
-      return StoredMembership.resolve(NodeConfig.builder().load(config).build());
+      return StoredMembership.resolve(SettingsSources.read(config).build());
     } catch (final IllegalArgumentException | JournalException e) {
       throw new UserException("--config=" + config + ": " + e.getMessage(), e);
     }

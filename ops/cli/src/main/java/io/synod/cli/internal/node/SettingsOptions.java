@@ -1,5 +1,6 @@
 package io.synod.cli.internal.node;
 
+import io.synod.cli.internal.SettingsSources;
 import io.synod.cli.internal.UserException;
 import io.synod.server.internal.config.NodeConfig;
 import java.nio.file.Path;
@@ -13,18 +14,26 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The arguments that give a node's settings: a file, and overrides from the command line. */
+/**
+ * The arguments that give a node's settings: a file, environment variables, and overrides from the
+ * command line. Each overrides those before it.
+ */
 public final class SettingsOptions {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
 
-  @Parameters(paramLabel = "CONFIG", arity = "0..1", description = "The node's settings file.")
+  @Parameters(
+      paramLabel = "CONFIG",
+      arity = "0..1",
+      description =
+          "The node's settings file. Environment variables override it, such as SYNOD_DATA_DIR"
+              + " for data.dir.")
   private Path config;
 
   @Option(
       names = "--set",
       paramLabel = "name=value",
-      description = "Overrides a setting in the file. May be repeated.")
+      description = "Overrides a setting in the file or the environment. May be repeated.")
   private List<String> overrides = new ArrayList<>();
 
   /** Reads the file and applies the overrides, but does not validate them. */
@@ -34,8 +43,13 @@ public final class SettingsOptions {
 
   /** Like {@link #builder()}, with the settings for which a command has options of its own. */
   public NodeConfig.Builder builder(final Map<String, String> options) {
-    if (config == null && options.isEmpty()) {
-      throw new ParameterException(spec.commandLine(), "Missing required parameter: 'CONFIG'");
+    if (config == null
+        && options.isEmpty()
+        && overrides.isEmpty()
+        && !SettingsSources.isClusterInEnvironment()) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "Missing required parameter: 'CONFIG' (or set SYNOD_MEMBERS or SYNOD_JOIN)");
     }
     final Map<String, String> settings = new LinkedHashMap<>(options);
     for (final String override : overrides) {
@@ -66,7 +80,7 @@ public final class SettingsOptions {
 
   private NodeConfig.Builder load() {
     try {
-      return config == null ? NodeConfig.builder() : NodeConfig.builder().load(config);
+      return SettingsSources.read(config);
     } catch (final IllegalArgumentException e) {
       throw new UserException(e.getMessage(), e);
     }

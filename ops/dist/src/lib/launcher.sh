@@ -1,0 +1,105 @@
+# The part of the launcher that bin/synod in the release archive and ops/synod in a source checkout
+# share: it finds Java, assembles the JVM flags and starts the JVM. It needs only a POSIX shell.
+# shellcheck shell=sh
+
+fail() {
+  printf 'synod: %s\n' "$1" >&2
+  exit 1
+}
+
+# Sets $java to the executable and $release to its feature release, such as 17.
+# $1 is the kind of installation that error messages ask for: JRE or JDK.
+find_java() {
+  if [ -n "${JAVA_HOME:-}" ]; then
+    java=$JAVA_HOME/bin/java
+    [ -x "$java" ] || fail "JAVA_HOME=$JAVA_HOME has no bin/java: set it to a $1 17 or later, or unset it"
+  else
+    java=$(command -v java) || fail "no java found: install a $1 17 or later, or set JAVA_HOME to one"
+  fi
+  # The release is the first number in a line such as: openjdk version "17.0.15" 2025-04-15.
+  # Before Java 9 it was the second number: java version "1.8.0_292"
+  release=$("$java" -version 2>&1) || fail "$java does not run: set JAVA_HOME to a $1 17 or later"
+  release=${release#* version \"}
+  release=${release#1.}
+  release=${release%%[!0-9]*}
+  [ -n "$release" ] || fail "$java does not report its version: set JAVA_HOME to a $1 17 or later"
+  [ "$release" -ge 17 ] || fail "$java is version $release: Synod needs a $1 17 or later; set JAVA_HOME to one"
+}
+
+# Replaces the shell with the JVM, so that signals reach the node and its exit code is kept.
+# $1 is the file jvm.properties, $2 is the directory of the jars, $3 is one further JVM argument,
+# and the other arguments are those of the synod command.
+launch() {
+  properties=$1 jars=$2 argument=$3
+  shift 3
+  [ -r "$properties" ] || fail "$properties cannot be read: the installation is incomplete"
+  # Disable globbing, because the flags contain wildcards for the JVM.
+  set -f
+  find_kind "$@"
+  flags=
+  while IFS='=' read -r name value; do
+    case $name in
+      base | compiler) flags="$flags $value" ;;
+      jdk24) [ "$release" -lt 24 ] || flags="$flags $value" ;;
+      steps) for step in $value; do flags="$flags -XX:CompileCommand=dontinline,io.synod.$step"; done ;;
+      "$kind") add_memory_flags "$value" ;;
+    esac
+  done <"$properties"
+  if [ -t 1 ]; then
+    # stty prints the number of rows and then the number of columns.
+    size=$(stty size <&2 2>/dev/null) || size=
+    flags="$flags -Dsynod.terminal=true -Dsynod.columns=${size#* }"
+  fi
+  # Word splitting is intended. The user's options come last, so they override the defaults.
+  # shellcheck disable=SC2086
+  exec "$java" $flags "$argument" ${SYNOD_JAVA_OPTS:-} \
+    -cp "$jars/*${SYNOD_CLASS_PATH:+:$SYNOD_CLASS_PATH}" io.synod.cli.Synod "$@"
+}
+
+# Sets $kind to the line of jvm.properties that has the collector and the heap for a command line:
+# tool, node or small. The JVM needs these flags before it can read the settings, so the setting
+# "profile" is looked up here too. As for every setting, --set overrides the environment, which
+# overrides the file.
+find_kind() {
+  kind=tool in_file='' in_arguments='' previous=''
+  [ "${1:-}" != --debug ] || shift
+  [ "${1:-}" = node ] || return 0
+  shift
+  for word; do
+    case $previous:$word in
+      --set:profile=* | *:--set=profile=*) in_arguments=${word##*=} ;;
+      --class-path:* | -cp:*) ;;
+      *) [ ! -f "$word" ] || [ ! -r "$word" ] || read_profile <"$word" ;;
+    esac
+    previous=$word
+  done
+  case ${in_arguments:-${SYNOD_PROFILE:-$in_file}} in
+    *[Ss][Mm][Aa][Ll][Ll]*) kind=small ;;
+    *) kind=node ;;
+  esac
+}
+
+read_profile() {
+  while IFS='= 	' read -r name value || [ -n "$name" ]; do
+    [ "$name" != profile ] || in_file=$value
+  done
+}
+
+# The default collector and the size of its young generation give way to the user's collector.
+add_memory_flags() {
+  for flag in $1; do
+    case $flag in -XX:+Use*GC | -Xmn*) ! has_collector || continue ;; esac
+    flags="$flags $flag"
+  done
+}
+
+# Succeeds if the user has selected a garbage collector. The JVM refuses to start with two.
+has_collector() {
+  for option in ${SYNOD_JAVA_OPTS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-}; do
+    case $option in
+      -XX:+UseSerialGC | -XX:+UseParallelGC | -XX:+UseG1GC | -XX:+UseZGC) return 0 ;;
+      -XX:+UseShenandoahGC | -XX:+UseEpsilonGC) return 0 ;;
+    esac
+  done
+  return 1
+}
