@@ -75,7 +75,9 @@ class StatusTest {
       assertEquals(node.metrics().keySet(), read.keySet());
       for (final Metric metric : Metric.values()) {
         assertEquals(
-            metric.name().startsWith("FEED_") ? 0 : Math.max(1, metric.labelValues().size()),
+            metric.name().startsWith("FEED_") || metric.label().equals("peer")
+                ? 0
+                : Math.max(1, metric.labelValues().size()),
             read.keySet().stream()
                 .filter(key -> key.split("[{]", 2)[0].equals(metric.metricName()))
                 .count(),

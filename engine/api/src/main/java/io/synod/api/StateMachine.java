@@ -177,4 +177,13 @@ public interface StateMachine {
    * @param version the new version, which {@link EventContext#applicationVersion()} also returns.
    */
   default void onVersionActivated(final EventContext context, final int version) {}
+
+  /**
+   * Creates this state machine's counters and gauges, which the node publishes beside its own
+   * metrics. A node calls this method once, before it loads a snapshot or applies a command. Tools
+   * such as {@code synod journal replay} do not call it, so initialise the fields with {@link
+   * MetricRegistry.Counter#NONE} and {@link MetricRegistry.Gauge#NONE}. This method must not change
+   * the replicated state.
+   */
+  default void registerMetrics(final MetricRegistry registry) {}
 }

@@ -13,6 +13,8 @@ import io.synod.paxos.internal.ConfigurationCodec;
 import io.synod.server.NodeContext;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.config.Setting;
+import io.synod.server.internal.metrics.ApplicationMetrics;
+import io.synod.server.internal.metrics.Metrics;
 import io.synod.server.internal.rsm.BatchBuilder;
 import io.synod.server.internal.rsm.ClientSession;
 import io.synod.server.internal.rsm.CommandApplier;
@@ -82,6 +84,7 @@ public final class StateMachineHarness<M extends StateMachine> {
 
   private Supplier<? extends M> machines;
   private M machine;
+  private Metrics metrics;
   private CommandApplier applier;
   private QueryInvoker queries;
   private long instance;
@@ -101,7 +104,7 @@ public final class StateMachineHarness<M extends StateMachine> {
     final int stated = Math.toIntExact(number(settings, NodeSettings.APPLICATION_VERSION));
     final int version = stated == 0 ? initial.maxVersion() : stated;
     checkSupported(initial, version);
-    attach(initial, version);
+    attach(start(initial), version);
   }
 
   /**
@@ -327,7 +330,8 @@ public final class StateMachineHarness<M extends StateMachine> {
     final int version = applicationVersion();
     final long hash = machine.stateHash();
     final byte[] snapshot = SnapshotBytes.save(machine, version);
-    final M restored = load(release, version, snapshot);
+    final Started<M> started = load(release, version, snapshot);
+    final M restored = started.machine();
     final int difference = Arrays.mismatch(snapshot, SnapshotBytes.save(restored, version));
     if (difference >= 0) {
       throw new AssertionError(
@@ -344,7 +348,7 @@ public final class StateMachineHarness<M extends StateMachine> {
               + restored.stateHash());
     }
     machines = release;
-    continueWith(restored, version);
+    continueWith(started, version);
     return snapshot;
   }
 
@@ -411,14 +415,38 @@ public final class StateMachineHarness<M extends StateMachine> {
     return List.copyOf(events);
   }
 
-  private M load(final Supplier<? extends M> release, final int version, final byte[] snapshot) {
-    final M restored = newMachine(release);
-    checkSupported(restored, version);
-    SnapshotBytes.load(restored, version, snapshot);
-    return restored;
+  /**
+   * Returns the values of the metrics that the state machine has registered, by keys such as {@code
+   * orders_total} or {@code orders_total{side="buy"}}. As on a node that restarts, they start again
+   * at 0 when a snapshot is loaded into a new state machine.
+   */
+  public Map<String, Long> metrics() {
+    return metrics.values();
   }
 
-  private void continueWith(final M restored, final int version) {
+  /** A state machine whose metrics are registered, and the wrapper through which it is called. */
+  private record Started<M>(M machine, StateMachine checked, Metrics metrics) {}
+
+  private Started<M> start(final M target) {
+    final StateMachine checked =
+        determinismCheckInterval > 0
+            ? new DeterminismChecker(target, determinismCheckInterval)
+            : target;
+    final Metrics registry = new Metrics();
+    ApplicationMetrics.of(checked).registerWith(registry);
+    return new Started<>(target, checked, registry);
+  }
+
+  private Started<M> load(
+      final Supplier<? extends M> release, final int version, final byte[] snapshot) {
+    final M restored = newMachine(release);
+    checkSupported(restored, version);
+    final Started<M> started = start(restored);
+    SnapshotBytes.load(restored, version, snapshot);
+    return started;
+  }
+
+  private void continueWith(final Started<M> restored, final int version) {
     final byte[] systemState = SnapshotBytes.save(applier.systemState()::save);
     final long timeNs = applier.clusterTimeNs();
     attach(restored, version);
@@ -446,12 +474,10 @@ public final class StateMachineHarness<M extends StateMachine> {
     return created;
   }
 
-  private void attach(final M target, final int version) {
-    machine = target;
-    final StateMachine checked =
-        determinismCheckInterval > 0
-            ? new DeterminismChecker(target, determinismCheckInterval)
-            : target;
+  private void attach(final Started<M> target, final int version) {
+    machine = target.machine();
+    metrics = target.metrics();
+    final StateMachine checked = target.checked();
     final Capture capture = new Capture();
     applier =
         new CommandApplier(

@@ -17,6 +17,7 @@ final class MarketData implements BookEvents {
       MessageHeaderEncoder.ENCODED_LENGTH + TradeEncoder.BLOCK_LENGTH;
 
   private final BookEvents reply;
+  private final BookMetrics metrics;
   private final ReplyEncoder top = new ReplyEncoder();
   private final MessageHeaderEncoder header = new MessageHeaderEncoder();
   private final TradeEncoder trade = new TradeEncoder();
@@ -29,8 +30,9 @@ final class MarketData implements BookEvents {
   private long askPrice;
   private long askQuantity;
 
-  MarketData(final BookEvents reply) {
+  MarketData(final BookEvents reply, final BookMetrics metrics) {
     this.reply = reply;
+    this.metrics = metrics;
   }
 
   /** Records the top of the book before a command that may change it. */
@@ -61,6 +63,7 @@ final class MarketData implements BookEvents {
           .restingOrderId(restingOrderId)
           .symbolId(book.symbolId());
       context.publish(buffer, 0, TRADE_LENGTH);
+      metrics.trades.increment();
     }
   }
 

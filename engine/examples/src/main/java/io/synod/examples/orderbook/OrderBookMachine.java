@@ -2,6 +2,7 @@ package io.synod.examples.orderbook;
 
 import io.synod.api.CommandContext;
 import io.synod.api.EventContext;
+import io.synod.api.MetricRegistry;
 import io.synod.api.QueryContext;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
@@ -46,7 +47,8 @@ public final class OrderBookMachine implements StateMachine {
   private final TopOfBookQueryDecoder topOfBookQueryDecoder = new TopOfBookQueryDecoder();
   private final DepthQueryDecoder depthQueryDecoder = new DepthQueryDecoder();
   private final ReplyEncoder reply = new ReplyEncoder();
-  private final MarketData market = new MarketData(reply);
+  private final BookMetrics metrics = new BookMetrics();
+  private final MarketData market = new MarketData(reply, metrics);
   private final BookSnapshot snapshot = new BookSnapshot();
   private final BookTotals totals = new BookTotals();
   private OrderBooks books;
@@ -81,6 +83,7 @@ public final class OrderBookMachine implements StateMachine {
       market.begin(context, book, timerId);
       reply.endOutcome(book.cancel(timerId, market));
       market.end();
+      metrics.restingOrders.set(books.orderCount());
       pushToAllSessions(context);
     }
   }
@@ -114,6 +117,12 @@ public final class OrderBookMachine implements StateMachine {
     // The heap need not hold two full sets of books. A failed load stops the node anyway.
     books = new OrderBooks(books.limits());
     snapshot.load(books, totals, input);
+    metrics.restingOrders.set(books.orderCount());
+  }
+
+  @Override
+  public void registerMetrics(final MetricRegistry registry) {
+    metrics.register(registry);
   }
 
   @Override
@@ -303,6 +312,7 @@ public final class OrderBookMachine implements StateMachine {
     totals.commandCount++;
     totals.rejectedCount++;
     totals.malformedCount++;
+    metrics.rejected.increment();
     reply.rejection(0, NO_SYMBOL, RejectReason.MALFORMED);
   }
 
@@ -315,6 +325,7 @@ public final class OrderBookMachine implements StateMachine {
       return true;
     }
     totals.rejectedCount++;
+    metrics.rejected.increment();
     reply.rejection(orderId, symbolId, RejectReason.UNKNOWN_SYMBOL);
     return false;
   }
@@ -323,7 +334,11 @@ public final class OrderBookMachine implements StateMachine {
     reply.endOutcome(restingQuantity);
     if (reply.isRejected()) {
       totals.rejectedCount++;
+      metrics.rejected.increment();
+    } else {
+      metrics.accepted.increment();
     }
+    metrics.restingOrders.set(books.orderCount());
     market.end();
     if (reply.hasTrades()) {
       pushToAllSessions(context);

@@ -156,6 +156,13 @@ final class Leader {
         && progress.appliedThrough(index) >= Math.max(0, chosenThrough - 2L * window);
   }
 
+  /** See {@link Replica#lagOf}. An acceptor that cannot lead reports only what it has stored. */
+  long lag(final int index) {
+    final long applied = progress.appliedThrough(index);
+    final long through = applied == PeerSender.CANNOT_LEAD ? heldThrough(index) : applied;
+    return Math.max(0, chosenThrough - through);
+  }
+
   boolean hasHeard(final int index, final long nowNs, final long withinNs) {
     return progress.wasHeard(index, nowNs, withinNs);
   }

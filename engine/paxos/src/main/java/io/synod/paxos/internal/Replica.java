@@ -404,6 +404,16 @@ public final class Replica implements PeerHandler {
   }
 
   /**
+   * Returns the number of chosen instances that another acceptor has not reported as applied, or as
+   * stored if it applies nothing at present. Until the acceptor answers this leader, only the
+   * instances of this ballot count. The result is -1 on a follower, and for any other node.
+   */
+  public long lagOf(final int nodeId) {
+    final int index = isLeader() ? acceptorIndex(nodeId) : -1;
+    return index < 0 ? -1 : leader.lag(index);
+  }
+
+  /**
    * Returns true while this node fetches from other nodes because its upstream delivers nothing.
    */
   public boolean isUpstreamDown() {

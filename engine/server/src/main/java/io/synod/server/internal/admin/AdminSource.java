@@ -21,6 +21,11 @@ public interface AdminSource {
   /** Returns the value of every metric by name. */
   Map<String, Long> metrics();
 
+  /** Returns the help text of each metric that the state machine has registered, by name. */
+  default Map<String, String> applicationMetricHelp() {
+    return Map.of();
+  }
+
   /**
    * Returns the latencies that the node has measured since it started, and its recent latency
    * events.

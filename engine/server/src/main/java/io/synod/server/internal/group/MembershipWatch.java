@@ -60,6 +60,7 @@ public final class MembershipWatch {
     metrics.register(Metric.CONFIGURATION, () -> replica.configuration().number());
     metrics.register(Metric.MEMBERS, () -> replica.configuration().members().size());
     metrics.register(Metric.VOTERS, () -> replica.configuration().quorums().acceptors());
+    metrics.register(Metric.PHASE2_QUORUM, () -> replica.configuration().quorums().phase2());
   }
 
   /** Tells an operator that a node has a foreign disk. The text follows the node's name. */

@@ -88,6 +88,7 @@ public final class ReplicaGroup implements AutoCloseable {
   private final ApplicationCheck applicationCheck;
   private final TermsCheck termsCheck;
   private final ReplicaMetrics replicaMetrics;
+  private final PeerMetrics peerMetrics;
   private long peerDivergedInstance;
 
   /** The instance that a joining node must apply before it serves reads; -1 until it is known. */
@@ -155,11 +156,13 @@ public final class ReplicaGroup implements AutoCloseable {
     frontend.start(applier, proposer, queries, clusterClock, encoder, env.random());
     decoder.relayHandler(frontend.relayHandler());
     replicaMetrics = new ReplicaMetrics(metrics, replica);
+    peerMetrics = new PeerMetrics(config.nodeId(), metrics, replica);
     registerMetrics();
   }
 
   /** Recovers the replica from the store, and starts to load the newest snapshot. */
   public void start(final long nowNs) {
+    peerMetrics.tick(nowNs);
     replica.sealCheck(termsCheck::checkFormat);
     final long restoredThrough = snapshots.restore();
     replica.start(nowNs, restoredThrough, applier.configuration());
@@ -212,6 +215,7 @@ public final class ReplicaGroup implements AutoCloseable {
    * @throws DivergenceException if this node's state differs from the majority's.
    */
   public void doSlowWork(final long nowNs) {
+    peerMetrics.tick(nowNs);
     replicaMetrics.doSlowWork(nowNs);
     clusterClock.doWork();
     checkCaughtUp();
@@ -338,6 +342,7 @@ public final class ReplicaGroup implements AutoCloseable {
     applicationCheck.reconfigure(latest);
     snapshots.reconfigure(latest);
     divergence.reconfigure(latest);
+    peerMetrics.reconfigure(latest);
     transfer.onReconfigured();
   }
 
@@ -345,6 +350,7 @@ public final class ReplicaGroup implements AutoCloseable {
   private void onClockProbe(
       final int from, final boolean isReply, final long originNs, final long wallNs) {
     membership.onHeard(from);
+    peerMetrics.onHeard(from);
     peerClocks.onClockProbe(from, isReply, originNs, wallNs);
   }
 
@@ -486,6 +492,7 @@ public final class ReplicaGroup implements AutoCloseable {
     metrics.register(Metric.LEASE_QUERIES_ANSWERED, queries::answeredByLease);
     metrics.register(Metric.QUERIES_REJECTED, queries::rejected);
     metrics.register(Metric.SESSIONS, () -> applier.sessions().size());
+    metrics.register(Metric.SESSION_LIMIT, config::sessionLimit);
     metrics.register(Metric.SESSIONS_EXPIRED, applier::expired);
     metrics.register(Metric.REPLY_CACHE_BYTES, () -> applier.sessions().replyCache().bytes());
     metrics.register(Metric.REPLY_CACHE_LIMIT_BYTES, () -> applier.sessions().replyCache().limit());

@@ -17,6 +17,7 @@ import io.synod.server.internal.journal.Journal;
 import io.synod.server.internal.journal.JournalSettings;
 import io.synod.server.internal.journal.RecoveryProgress;
 import io.synod.server.internal.latency.LatencyStats;
+import io.synod.server.internal.metrics.ApplicationMetrics;
 import io.synod.server.internal.metrics.CountersFile;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.metrics.Metrics;
@@ -34,6 +35,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -60,6 +62,7 @@ public final class NodeAgent implements Agent {
   private final NodeLogger log;
   private final SafetyStop safetyStop;
   private final NodeLatency latency;
+  private final ApplicationMetrics applicationMetrics;
   private final boolean isDurable;
 
   private Journal journal;
@@ -92,6 +95,7 @@ public final class NodeAgent implements Agent {
     this.config = config;
     this.journals = journals;
     this.stateMachine = stateMachine;
+    applicationMetrics = ApplicationMetrics.of(stateMachine);
     log = new NodeLogger(config.nodeId());
     safetyStop = new SafetyStop(config.dataDirectory());
     latency = new NodeLatency(config);
@@ -111,7 +115,7 @@ public final class NodeAgent implements Agent {
       journal = journals.apply(JournalSettings.of(config), this::onRecovering);
       safetyStop.reserve();
       countersFile = CountersFile.create(config.dataDirectory().resolve(COUNTERS_FILE_NAME));
-      metrics = new Metrics(countersFile::add);
+      metrics = new Metrics(countersFile);
       // These two steps may read for a long time. Aeron must be served once it is launched.
       feed = new NodeFeed(config, () -> group != null && group.health().role().isLeader(), log);
       final SnapshotDirectory snapshots = openSnapshots();
@@ -223,6 +227,11 @@ public final class NodeAgent implements Agent {
   /** The published metrics. Any thread may call this. */
   public CountersFile counters() {
     return countersFile;
+  }
+
+  /** The help texts of the state machine's metrics by name. Any thread may call this. */
+  public Map<String, String> applicationMetricHelp() {
+    return applicationMetrics.help();
   }
 
   /**
@@ -400,5 +409,8 @@ public final class NodeAgent implements Agent {
     metrics.register(Metric.JOURNAL_SEGMENTS, journal::segments);
     metrics.register(Metric.JOURNAL_RECYCLED_SEGMENTS, journal::recycledSegments);
     metrics.register(Metric.DISK_FREE_BYTES, journal::freeBytes);
+    if (config.self().member().isLearner()) {
+      applicationMetrics.registerWith(metrics);
+    }
   }
 }

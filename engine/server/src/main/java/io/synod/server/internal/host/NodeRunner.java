@@ -261,6 +261,11 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   }
 
   @Override
+  public Map<String, String> applicationMetricHelp() {
+    return agent.applicationMetricHelp();
+  }
+
+  @Override
   public LatencyStats latency(final long afterEvent) {
     return agent.latency(afterEvent);
   }

@@ -8,9 +8,11 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
@@ -24,7 +26,7 @@ import org.agrona.concurrent.status.CountersReader;
  */
 public final class CountersFile implements AutoCloseable {
   /** The capacity of a file. */
-  public static final int MAX_COUNTERS = 256;
+  public static final int MAX_COUNTERS = 512;
 
   private static final long MAGIC = 0x53594e4f44435452L;
   private static final int VERSION = 1;
@@ -37,7 +39,11 @@ public final class CountersFile implements AutoCloseable {
 
   private final MappedByteBuffer mapped;
   private final CountersManager counters;
-  private final Map<String, AtomicCounter> byName = new HashMap<>();
+
+  // The writer changes these without the lock, so that a reader can never make it wait.
+  private final Map<String, AtomicCounter> byName = new ConcurrentHashMap<>();
+  private final List<String> names = new CopyOnWriteArrayList<>();
+
   private boolean isClosed;
 
   private CountersFile(final MappedByteBuffer mapped) {
@@ -113,14 +119,22 @@ public final class CountersFile implements AutoCloseable {
   }
 
   /**
-   * Adds a counter with the value 0.
+   * Adds a counter, which readers do not get until it is set. Only the writer may call this.
    *
    * @param name the key of a series; see {@link Metric#key}.
    */
-  public synchronized AtomicCounter add(final String name) {
+  public AtomicCounter add(final String name) {
     final AtomicCounter counter = counters.newCounter(name);
+    counter.set(Metrics.ABSENT);
     byName.put(name, counter);
+    names.add(name);
     return counter;
+  }
+
+  /** Removes a counter, and frees its space. Only the writer may call this. */
+  void remove(final String name) {
+    names.remove(name);
+    byName.remove(name).close();
   }
 
   /**
@@ -130,7 +144,8 @@ public final class CountersFile implements AutoCloseable {
    */
   public synchronized long value(final String name, final long defaultValue) {
     final AtomicCounter counter = isClosed ? null : byName.get(name);
-    return counter == null ? defaultValue : counter.get();
+    final long value = counter == null ? Metrics.ABSENT : counter.get();
+    return value == Metrics.ABSENT ? defaultValue : value;
   }
 
   /**
@@ -138,12 +153,20 @@ public final class CountersFile implements AutoCloseable {
    * thread may call this.
    */
   public synchronized Map<String, Long> values() {
-    return isClosed ? Map.of() : values(counters);
+    final Map<String, Long> values = new LinkedHashMap<>(2 * names.size());
+    for (final String name : names) {
+      final long value = value(name, Metrics.ABSENT);
+      if (value != Metrics.ABSENT) {
+        values.put(name, value);
+      }
+    }
+    return values;
   }
 
   private static Map<String, Long> values(final CountersReader reader) {
     final Map<String, Long> values = new LinkedHashMap<>();
     reader.forEach((value, id, label) -> values.put(label, value));
+    values.values().removeIf(value -> value == Metrics.ABSENT);
     return values;
   }
 

@@ -33,6 +33,7 @@ public enum Metric {
   CONFIGURATION(GAUGE, ID, "Number of the configuration that is in effect on this node."),
   MEMBERS(GAUGE, NONE, "Members of the effective configuration."),
   VOTERS(GAUGE, NONE, "Voting members of the effective configuration."),
+  PHASE2_QUORUM(GAUGE, NONE, "Voters that must store a command before it is chosen."),
   CHOSEN_INSTANCE(
       GAUGE, INSTANCE, "All instances up to this one are chosen (Raft's commit index)."),
   APPLIED_INSTANCE(GAUGE, INSTANCE, "Last instance that was applied to the state machine."),
@@ -46,6 +47,23 @@ public enum Metric {
   IN_FLIGHT_INSTANCES(
       GAUGE, NONE, "Instances that this node has proposed and that are not chosen yet."),
   IN_FLIGHT_BYTES(GAUGE, BYTES, "Size of the values of the in-flight instances."),
+
+  // Peers
+  PEER_IS_UP(
+      GAUGE, BOOLEAN, "1 if this node has heard the peer within the last two seconds.", "peer", ""),
+  PEER_SILENCE_NANOSECONDS(
+      GAUGE,
+      NANOSECONDS,
+      "Time since the peer's last clock probe or answer; these are sent four times a second.",
+      "peer",
+      ""),
+  PEER_LAG_INSTANCES(
+      GAUGE,
+      NONE,
+      "Chosen instances that a voter has not reported as applied (a witness: as stored). Only the"
+          + " leader has this metric.",
+      "peer",
+      ""),
 
   // Elections
   LAST_PRE_VOTE_NANOSECONDS(
@@ -199,6 +217,7 @@ public enum Metric {
       COUNTER, NONE, "Queries answered under a leader lease, without a round of messages."),
   QUERIES_REJECTED(COUNTER, NONE, "Queries that this node rejected."),
   SESSIONS(GAUGE, NONE, "Open client sessions."),
+  SESSION_LIMIT(GAUGE, NONE, "Sessions that may be open while this node leads."),
   SESSIONS_EXPIRED(COUNTER, NONE, "Sessions that ended by timeout."),
   REPLY_CACHE_BYTES(GAUGE, BYTES, "Size of the replies kept for deduplication."),
   REPLY_CACHE_LIMIT_BYTES(GAUGE, BYTES, "Limit of the reply cache, as set by the leader."),
@@ -252,6 +271,9 @@ public enum Metric {
   FEED_DATAGRAMS_DROPPED(
       COUNTER, NONE, "Datagrams dropped before they reached the feed's media driver.");
 
+  /** Ends the name of every counter, and of no gauge. */
+  public static final String COUNTER_SUFFIX = "_total";
+
   /** How the value changes over time. */
   public enum Kind {
     /** The value only increases while the node runs. */
@@ -296,7 +318,8 @@ public enum Metric {
     this.help = help;
     this.label = label;
     this.labelValues = labelValues;
-    metricName = "synod_" + name().toLowerCase(Locale.ROOT) + (kind == COUNTER ? "_total" : "");
+    metricName =
+        "synod_" + name().toLowerCase(Locale.ROOT) + (kind == COUNTER ? COUNTER_SUFFIX : "");
   }
 
   /** Returns the published name without labels, such as {@code synod_votes_total}. */
@@ -321,9 +344,9 @@ public enum Metric {
     return label;
   }
 
-  /** Returns the values of the label. The metric has one series for each. */
+  /** Returns the values of the label, or none if they are node ids. Each has one series. */
   public List<String> labelValues() {
-    return label.isEmpty() ? List.of() : List.of(labelValues.split(" "));
+    return labelValues.isEmpty() ? List.of() : List.of(labelValues.split(" "));
   }
 
   /**
@@ -349,11 +372,28 @@ public enum Metric {
       throw new IllegalArgumentException(
           metricName + " has the label values " + labelValues() + ", but not " + labelValue);
     }
-    return metricName + "{" + label + "=\"" + labelValue + "\"}";
+    return key(metricName, label, labelValue);
+  }
+
+  /** Returns the key of a peer's series, such as {@code synod_peer_is_up{peer="2"}}. */
+  public String key(final int peerId) {
+    return key(metricName, label, Integer.toString(peerId));
+  }
+
+  static String key(final String name, final String label, final String labelValue) {
+    return label.isEmpty() ? name : name + "{" + label + "=\"" + labelValue + "\"}";
   }
 
   /** Returns the key of the series whose label value is the constant's name in lower case. */
   public String key(final Enum<?> labelValue) {
     return key(labelValue.name().toLowerCase(Locale.ROOT));
+  }
+
+  /**
+   * Returns the name under which Prometheus gets a metric. A node counts integer nanoseconds, and
+   * Prometheus expects seconds, so the result differs exactly if the value must be converted.
+   */
+  public static String exportedName(final String name) {
+    return name.replaceFirst("_nanoseconds(_total)?$", "_seconds$1");
   }
 }

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.status.AtomicCounter;
 
@@ -16,9 +15,12 @@ import org.agrona.concurrent.status.AtomicCounter;
  * <p>The registry is deterministic. Only the node's thread may use it.
  */
 public final class Metrics {
-  private record Series(LongSupplier source, AtomicCounter counter) {}
+  /** The value of a series that does not exist at present. Readers do not get the series. */
+  public static final long ABSENT = Long.MIN_VALUE;
 
-  private final Function<String, AtomicCounter> counters;
+  private record Series(String key, LongSupplier source, AtomicCounter counter) {}
+
+  private final CountersFile counters;
   private final Map<String, LongSupplier> sources = new LinkedHashMap<>();
   private final List<Series> published = new ArrayList<>();
 
@@ -27,13 +29,8 @@ public final class Metrics {
     this(null);
   }
 
-  /**
-   * Creates a registry that publishes to counters.
-   *
-   * @param counters allocates the counter for the key of a series, as {@link CountersFile#add}
-   *     does.
-   */
-  public Metrics(final Function<String, AtomicCounter> counters) {
+  /** Creates a registry that publishes to a file. */
+  public Metrics(final CountersFile counters) {
     this.counters = counters;
   }
 
@@ -52,12 +49,21 @@ public final class Metrics {
     register(metric.key(labelValue), source);
   }
 
-  private void register(final String key, final LongSupplier source) {
+  /** Registers the source of a series by its {@link Metric#key}. */
+  public void register(final String key, final LongSupplier source) {
     if (sources.putIfAbsent(key, source) != null) {
       throw new IllegalStateException("the metric " + key + " is already registered");
     }
     if (counters != null) {
-      published.add(new Series(source, counters.apply(key)));
+      published.add(new Series(key, source, counters.add(key)));
+    }
+  }
+
+  /** Removes a series, such as that of a peer which has left the cluster. */
+  public void unregister(final String key) {
+    sources.remove(key);
+    if (published.removeIf(series -> series.key.equals(key))) {
+      counters.remove(key);
     }
   }
 
@@ -73,6 +79,7 @@ public final class Metrics {
   public Map<String, Long> values() {
     final Map<String, Long> values = new LinkedHashMap<>();
     sources.forEach((key, source) -> values.put(key, source.getAsLong()));
+    values.values().removeIf(value -> value == ABSENT);
     return values;
   }
 }

@@ -3,6 +3,7 @@ package io.synod.server.internal.rsm;
 import io.synod.api.CommandContext;
 import io.synod.api.DeterminismException;
 import io.synod.api.EventContext;
+import io.synod.api.MetricRegistry;
 import io.synod.api.QueryContext;
 import io.synod.api.SessionCloseReason;
 import io.synod.api.SnapshotInput;
@@ -26,6 +27,7 @@ public final class DeterminismChecker implements StateMachine {
   private final StateMachine machine;
   private final long interval;
   private long callCount;
+  private boolean isRepeating;
 
   /**
    * Wraps a state machine.
@@ -129,6 +131,26 @@ public final class DeterminismChecker implements StateMachine {
     return machine.stateHash();
   }
 
+  /** Passes the registry on, but keeps the second run of a call from counting again. */
+  @Override
+  public void registerMetrics(final MetricRegistry registry) {
+    machine.registerMetrics(
+        new MetricRegistry() {
+          @Override
+          public Counter counter(
+              final String name, final String help, final String label, final String labelValue) {
+            final Counter counter = registry.counter(name, help, label, labelValue);
+            return amount -> counter.add(isRepeating ? 0 : amount);
+          }
+
+          @Override
+          public Gauge gauge(
+              final String name, final String help, final String label, final String labelValue) {
+            return registry.gauge(name, help, label, labelValue);
+          }
+        });
+  }
+
   private boolean isDue() {
     return ++callCount % interval == 0;
   }
@@ -154,7 +176,9 @@ public final class DeterminismChecker implements StateMachine {
         "loading a snapshot does not restore the state that was saved; saveSnapshot and"
             + " loadSnapshot must cover every field");
     final RecordedCalls second = new RecordedCalls(context, first);
+    isRepeating = true;
     call.accept(second);
+    isRepeating = false;
     final String difference = first.difference(second);
     require(
         difference == null,

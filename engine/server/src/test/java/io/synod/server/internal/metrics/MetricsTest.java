@@ -42,12 +42,12 @@ class MetricsTest {
   void shouldPublishTheCurrentValuesToTheCountersFile() {
     final Path path = directory.resolve("counters.dat");
     try (CountersFile file = CountersFile.create(path)) {
-      final Metrics metrics = new Metrics(file::add);
+      final Metrics metrics = new Metrics(file);
       final AtomicLong votes = new AtomicLong();
       metrics.register(Metric.VOTES, votes::get);
       metrics.register(Metric.DATAGRAMS_DROPPED, "no_space", () -> 3);
       votes.set(7);
-      assertEquals(0, file.value(Metric.VOTES.key(), -1));
+      assertEquals(-1, file.value(Metric.VOTES.key(), -1));
 
       metrics.publish();
 
@@ -63,7 +63,7 @@ class MetricsTest {
     final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     final int rounds = 1_000_000;
     try (CountersFile file = CountersFile.create(directory.resolve("counters.dat"))) {
-      final Metrics metrics = new Metrics(file::add);
+      final Metrics metrics = new Metrics(file);
       metrics.register(Metric.VOTES, new AtomicLong()::incrementAndGet);
       metrics.publish();
       final long before = threads.getCurrentThreadAllocatedBytes();
@@ -117,8 +117,8 @@ class MetricsTest {
 
   private static String row(final Metric metric) {
     final String label =
-        metric.label().isEmpty()
-            ? ""
+        metric.labelValues().isEmpty()
+            ? (metric.label().isEmpty() ? "" : " Label `" + metric.label() + "`: a node id.")
             : metric.labelValues().stream()
                 .collect(Collectors.joining("`, `", " Label `" + metric.label() + "`: `", "`."));
     return String.join(

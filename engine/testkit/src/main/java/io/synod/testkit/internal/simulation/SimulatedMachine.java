@@ -7,6 +7,7 @@ import io.synod.api.SessionCloseReason;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
+import io.synod.server.internal.metrics.ApplicationMetrics;
 import io.synod.server.internal.rsm.ForwardingContext;
 import io.synod.server.internal.rsm.SnapshotBytes;
 import io.synod.testkit.SimulationFailure;
@@ -55,7 +56,14 @@ final class SimulatedMachine implements StateMachine {
     this.machines = machines;
     this.invariant = invariant;
     this.check = check;
-    current = machines.get();
+    current = create();
+  }
+
+  /** Registers the metrics as a node does, so that a run covers the code that updates them. */
+  private StateMachine create() {
+    final StateMachine machine = machines.get();
+    ApplicationMetrics.of(machine);
+    return machine;
   }
 
   /** Returns true once after each command, which distinguishes a fresh reply from a cached one. */
@@ -91,7 +99,7 @@ final class SimulatedMachine implements StateMachine {
    * older state, like that of a node that fetches a snapshot.
    */
   void reload(final int version, final byte[] snapshot) {
-    final StateMachine next = former == null ? machines.get() : former;
+    final StateMachine next = former == null ? create() : former;
     former = former == null ? current : null;
     current = next;
     try {
