@@ -16,6 +16,7 @@ import io.synod.cli.internal.status.NodeStatus;
 import io.synod.server.internal.latency.HiccupMeter;
 import io.synod.server.internal.latency.LatencyEvent;
 import io.synod.server.internal.latency.LatencyEventLog;
+import io.synod.server.internal.latency.StageHistograms;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -75,7 +76,7 @@ public final class FailoverScenario implements Scenario {
         SynodConnection client = new SynodConnection(nodes.client());
         LoadRun load =
             LoadRun.start(client, CommandSource.echo(LENGTH), Pacing.closed(1), Idle.YIELD);
-        HiccupMeter ignored = new HiccupMeter(0, hiccups);
+        HiccupMeter ignored = new HiccupMeter(0, new StageHistograms(), hiccups);
         Progress progress = Progress.ofSteps("failovers", 3L * rounds)) {
       cluster = nodes;
       connection = client;

@@ -10,6 +10,7 @@ import io.synod.server.internal.latency.LatencyStats;
 import io.synod.server.internal.latency.Stage;
 import io.synod.server.internal.metrics.Metric;
 import java.nio.file.Path;
+import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -42,15 +43,15 @@ class LatencyTest {
     try (TestCluster cluster = cluster("durability", durability)) {
       final int leader = run(cluster, 16);
       cluster.await("all stages of all commits", () -> isComplete(cluster, leader));
-      final Map<Stage, Histogram> led = stats(cluster, leader).stages();
+      final Map<Stage, Histogram> led = stages(cluster, leader);
       final long commits = led.get(Stage.COMMIT).getTotalCount();
       double parts = 0;
       for (final Stage stage : Stage.of(Stage.Side.LEADER)) {
         assertEquals(commits, led.get(stage).getTotalCount(), stage.label());
         parts += stage.kind() == Stage.Kind.PART ? led.get(stage).getMean() : 0;
       }
-      // The tolerance is the precision of histograms with three significant digits.
-      assertEquals(1, parts / led.get(Stage.COMMIT).getMean(), 0.005);
+      // The tolerance is the precision of histograms with two significant digits.
+      assertEquals(1, parts / led.get(Stage.COMMIT).getMean(), 0.02);
       assertEquals(0, stats(cluster, leader).missed());
 
       final int follower = leader % 3 + 1;
@@ -152,15 +153,23 @@ class LatencyTest {
   private static boolean isComplete(final TestCluster cluster, final int leader) {
     final long commits = cluster.metric(leader, Metric.BATCHES_PROPOSED);
     return Stream.of(Stage.COMMIT, Stage.JOURNALED)
-        .allMatch(s -> stats(cluster, leader).stages().get(s).getTotalCount() == commits);
+        .allMatch(s -> stages(cluster, leader).get(s).getTotalCount() == commits);
   }
 
   private static LatencyStats stats(final TestCluster cluster, final int id) {
     return NodeInternals.runner(cluster.node(id)).latency(0);
   }
 
+  private static Map<Stage, Histogram> stages(final TestCluster cluster, final int id) {
+    final Map<Stage, Histogram> stages = new EnumMap<>(Stage.class);
+    stats(cluster, id)
+        .stages()
+        .forEach((stage, text) -> stages.put(stage, LatencyStats.decode(text)));
+    return stages;
+  }
+
   private static long votes(final TestCluster cluster, final int id) {
-    final Histogram votes = stats(cluster, id).stages().get(Stage.VOTE);
+    final Histogram votes = stages(cluster, id).get(Stage.VOTE);
     return votes == null ? 0 : votes.getTotalCount();
   }
 

@@ -32,6 +32,7 @@ final class NodeRoutes {
   void addTo(final Routes routes) {
     routes.get("/v1/status", Access.READ, NodeRoutes::status);
     routes.get("/v1/latency", Access.READ, NodeRoutes::latency);
+    routes.get("/v1/latency/recent", Access.READ, NodeRoutes::recentLatency);
     routes.get("/v1/members", Access.READ, NodeRoutes::listMembers);
     routes.post("/v1/members", NodeRoutes::changeMembers);
     routes.post("/v1/leader", exchange -> transfer(exchange, AdminSource.ANY));
@@ -55,6 +56,11 @@ final class NodeRoutes {
   private static void latency(final Exchange exchange) {
     final long after = exchange.after();
     exchange.sendJson(OK_200, json -> StatusJson.latency(json, exchange.node(), after));
+  }
+
+  private static void recentLatency(final Exchange exchange) {
+    final long afterMs = exchange.after();
+    exchange.sendJson(OK_200, json -> StatusJson.recentLatency(json, exchange.node(), afterMs));
   }
 
   private static void listMembers(final Exchange exchange) {

@@ -4,12 +4,12 @@ import com.google.gson.stream.JsonWriter;
 import io.synod.server.common.StateHash;
 import io.synod.server.internal.admin.AdminSource;
 import io.synod.server.internal.latency.LatencyEvent;
+import io.synod.server.internal.latency.LatencyInterval;
 import io.synod.server.internal.latency.LatencyStats;
 import io.synod.server.internal.latency.Stage;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.Map;
-import org.HdrHistogram.Histogram;
 
 /** Writes the responses that describe one node: its status, its state hash and its latencies. */
 final class StatusJson {
@@ -47,8 +47,8 @@ final class StatusJson {
     json.name("nowMs").value(stats.nowMs());
     json.name("missed").value(stats.missed());
     json.name("stages").beginObject();
-    for (final Map.Entry<Stage, Histogram> stage : stats.stages().entrySet()) {
-      json.name(stage.getKey().label()).value(LatencyStats.encode(stage.getValue()));
+    for (final Map.Entry<Stage, String> stage : stats.stages().entrySet()) {
+      json.name(stage.getKey().label()).value(stage.getValue());
     }
     json.endObject();
     json.name("events").beginArray();
@@ -60,6 +60,30 @@ final class StatusJson {
       json.name("durationUs").value(event.durationUs());
       json.name("detail").value(event.detail());
       json.endObject();
+    }
+    json.endArray();
+  }
+
+  static void recentLatency(final JsonWriter json, final AdminSource node, final long afterMs)
+      throws IOException {
+    json.name("intervals").beginArray();
+    for (final LatencyInterval interval : node.recentLatency(afterMs)) {
+      json.beginObject();
+      json.name("timeMs").value(interval.timeMs());
+      json.name("stages").beginObject();
+      for (final Map.Entry<String, LatencyInterval.Summary> stage : interval.stages().entrySet()) {
+        final LatencyInterval.Summary summary = stage.getValue();
+        json.name(stage.getKey()).beginObject();
+        json.name("count").value(summary.count());
+        json.name("meanNs").value(summary.meanNs());
+        json.name("p50Ns").value(summary.p50Ns());
+        json.name("p90Ns").value(summary.p90Ns());
+        json.name("p99Ns").value(summary.p99Ns());
+        json.name("p999Ns").value(summary.p999Ns());
+        json.name("maxNs").value(summary.maxNs());
+        json.endObject();
+      }
+      json.endObject().endObject();
     }
     json.endArray();
   }

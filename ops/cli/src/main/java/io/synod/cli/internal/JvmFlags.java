@@ -1,5 +1,6 @@
 package io.synod.cli.internal;
 
+import io.synod.server.internal.config.Profile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -29,12 +30,7 @@ public final class JvmFlags {
 
   /** Returns the flags for the version of the running JVM, one per element. */
   public static List<String> current() {
-    final Properties properties = new Properties();
-    try (InputStream stream = JvmFlags.class.getResourceAsStream("jvm.properties")) {
-      properties.load(stream);
-    } catch (final IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    final Properties properties = load();
     final List<String> flags = new ArrayList<>(split(properties.getProperty("base")));
     if (Runtime.version().feature() >= JDK_24) {
       flags.addAll(split(properties.getProperty("jdk24")));
@@ -45,6 +41,21 @@ public final class JvmFlags {
       flags.add(UNCHECKED);
     }
     return flags;
+  }
+
+  /** Returns the collector and heap flags that the launchers add for a node. */
+  public static List<String> ofNode(final Profile profile) {
+    return split(load().getProperty(profile == Profile.SMALL ? "small" : "node"));
+  }
+
+  private static Properties load() {
+    final Properties properties = new Properties();
+    try (InputStream stream = JvmFlags.class.getResourceAsStream("jvm.properties")) {
+      properties.load(stream);
+    } catch (final IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return properties;
   }
 
   private static List<String> split(final String flags) {

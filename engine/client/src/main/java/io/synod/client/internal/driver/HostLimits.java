@@ -61,6 +61,8 @@ public final class HostLimits {
   public static Path parentWithSpace(final long neededBytes) {
     final Path memory = OwnedDirectory.memory();
     final Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
+    // The buffers of a killed process may take most of a small /dev/shm.
+    OwnedDirectory.removeLeftovers(memory);
     final long freeBytes = usableBytes(memory);
     return freeBytes >= neededBytes || freeBytes >= usableBytes(temporary) ? memory : temporary;
   }

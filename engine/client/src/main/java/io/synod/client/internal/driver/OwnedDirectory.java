@@ -52,12 +52,10 @@ public final class OwnedDirectory implements AutoCloseable {
    * @throws UncheckedIOException if the parent cannot be listed or no lock can be acquired.
    */
   public static OwnedDirectory unique(final Path parent, final String name) {
-    final String user = System.getProperty("user.name").replaceAll("[^A-Za-z0-9]", "_");
-    final String prefix = "synod-" + user + "-";
-    removeLeftovers(parent, prefix);
+    removeLeftovers(parent);
     for (int i = 0; i < MAX_ATTEMPTS; i++) {
       final String suffix = Long.toHexString(ThreadLocalRandom.current().nextLong());
-      final OwnedDirectory directory = lock(parent.resolve(prefix + name + "-" + suffix));
+      final OwnedDirectory directory = lock(parent.resolve(prefix() + name + "-" + suffix));
       if (directory != null) {
         return directory;
       }
@@ -175,9 +173,14 @@ public final class OwnedDirectory implements AutoCloseable {
     }
   }
 
-  private static void removeLeftovers(final Path parent, final String prefix) {
+  private static String prefix() {
+    return "synod-" + System.getProperty("user.name").replaceAll("[^A-Za-z0-9]", "_") + "-";
+  }
+
+  /** Removes the unique directories of this user's dead processes. */
+  static void removeLeftovers(final Path parent) {
     try (DirectoryStream<Path> locks =
-        Files.newDirectoryStream(parent, prefix + "*" + LOCK_SUFFIX)) {
+        Files.newDirectoryStream(parent, prefix() + "*" + LOCK_SUFFIX)) {
       for (final Path lockPath : locks) {
         removeIfDead(parent, lockPath);
       }

@@ -3,12 +3,16 @@ package io.synod.server.internal.admin;
 import io.synod.server.common.Membership;
 import io.synod.server.common.StateHash;
 import io.synod.server.internal.group.ChangeRequest;
+import io.synod.server.internal.latency.LatencyInterval;
 import io.synod.server.internal.latency.LatencyStats;
+import io.synod.server.internal.latency.Stage;
 import io.synod.server.internal.runtime.NodeEvent;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import org.HdrHistogram.Histogram;
 
 /**
  * The node as the admin API sees it. The HTTP server's threads call these methods, so they must be
@@ -35,6 +39,21 @@ public interface AdminSource {
    */
   default LatencyStats latency(final long afterEvent) {
     return LatencyStats.OFF;
+  }
+
+  /**
+   * Lends the cumulative histogram of nanoseconds of each stage that has occurred to a reader,
+   * without copying it. The reader must neither change nor keep a histogram, and must not block.
+   */
+  default void readLatencies(final BiConsumer<Stage, Histogram> reader) {}
+
+  /**
+   * Returns the percentiles of each second of the last two minutes, the oldest first.
+   *
+   * @param afterMs the time of the last interval that the caller has seen, or 0 for none.
+   */
+  default List<LatencyInterval> recentLatency(final long afterMs) {
+    return List.of();
   }
 
   /** Describes the current conditions that need an operator's attention. */

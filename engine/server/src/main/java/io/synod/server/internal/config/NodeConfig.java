@@ -185,7 +185,7 @@ public final class NodeConfig {
 
   private NodeConfig(final Builder builder) {
     final List<String> problems = new ArrayList<>(builder.fileProblems);
-    values = SettingsParser.parse(builder.texts, problems);
+    values = SettingsParser.parse(Profile.apply(builder.texts), problems);
     indexableJournalBytes = 0;
     highestFormatVersion = builder.highestFormatVersion;
     statedNames = Set.copyOf(builder.texts.keySet());
@@ -648,6 +648,10 @@ public final class NodeConfig {
 
   public Durability durability() {
     return get(NodeSettings.DURABILITY);
+  }
+
+  public Profile profile() {
+    return get(NodeSettings.PROFILE);
   }
 
   public int windowInstances() {

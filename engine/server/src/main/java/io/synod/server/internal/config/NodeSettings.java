@@ -225,6 +225,15 @@ public final class NodeSettings {
                   + " node runs at the agreed level if that is stronger. To raise the level, first"
                   + " restart each node with it."));
 
+  public static final Setting<Profile> PROFILE =
+      add(
+          choice(
+              "profile",
+              Profile.DEFAULT,
+              "With small, a node fits a container with 256 MiB of memory and 64 MiB of /dev/shm,"
+                  + " at the cost of latency and throughput. A profile changes the defaults of"
+                  + " other settings. Use the same value on every node."));
+
   public static final Setting<Long> WINDOW_INSTANCES =
       add(
           powerOfTwo(

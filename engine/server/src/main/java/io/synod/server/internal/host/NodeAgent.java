@@ -16,7 +16,6 @@ import io.synod.server.internal.journal.Directories;
 import io.synod.server.internal.journal.Journal;
 import io.synod.server.internal.journal.JournalSettings;
 import io.synod.server.internal.journal.RecoveryProgress;
-import io.synod.server.internal.latency.LatencyStats;
 import io.synod.server.internal.metrics.ApplicationMetrics;
 import io.synod.server.internal.metrics.CountersFile;
 import io.synod.server.internal.metrics.Metric;
@@ -234,11 +233,9 @@ public final class NodeAgent implements Agent {
     return applicationMetrics.help();
   }
 
-  /**
-   * The measured latencies, and the latency events after the given one. Any thread may call this.
-   */
-  public LatencyStats latency(final long afterEvent) {
-    return latency.stats(afterEvent);
+  /** The latency tracing. Any thread may call its methods that say so. */
+  NodeLatency latency() {
+    return latency;
   }
 
   /** The current faults of the links to other nodes. Any thread may call this. */

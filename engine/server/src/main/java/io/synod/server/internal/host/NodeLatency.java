@@ -10,10 +10,12 @@ import io.synod.server.internal.latency.CommitTracer;
 import io.synod.server.internal.latency.HiccupMeter;
 import io.synod.server.internal.latency.LatencyEvent;
 import io.synod.server.internal.latency.LatencyEventLog;
+import io.synod.server.internal.latency.LatencyInterval;
 import io.synod.server.internal.latency.LatencyStats;
 import io.synod.server.internal.latency.Stage;
-import java.util.Map;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import org.HdrHistogram.Histogram;
 import org.agrona.CloseHelper;
@@ -38,7 +40,7 @@ final class NodeLatency implements AutoCloseable {
   private Replica replica;
   private Journal journal;
   private BooleanSupplier isSnapshotInProgress;
-  private volatile HiccupMeter hiccups;
+  private HiccupMeter hiccups;
   private int leader = Replica.NO_LEADER;
   private long leaderlessNs;
   private int segments;
@@ -73,7 +75,7 @@ final class NodeLatency implements AutoCloseable {
     segments = journal.begunSegments();
     leaderlessNs = System.nanoTime();
     if (times != null) {
-      hiccups = new HiccupMeter(nodeId, latencyEvents);
+      hiccups = new HiccupMeter(nodeId, times.histograms(), latencyEvents);
     }
   }
 
@@ -98,18 +100,25 @@ final class NodeLatency implements AutoCloseable {
     if (times == null) {
       return LatencyStats.OFF;
     }
-    final Map<Stage, Histogram> stages = times.histograms().totals();
-    final HiccupMeter meter = hiccups;
-    if (meter != null) {
-      stages.put(Stage.MACHINE_PAUSE, meter.pauses());
-    }
     return new LatencyStats(
         true,
         startedMs,
         System.currentTimeMillis(),
         times.missed(),
-        stages,
+        times.histograms().encode(),
         latencyEvents.after(afterEvent));
+  }
+
+  /** See {@link StageHistograms#read}. */
+  void read(final BiConsumer<Stage, Histogram> reader) {
+    if (times != null) {
+      times.histograms().read(reader);
+    }
+  }
+
+  /** See {@link StageHistograms#recent}. */
+  List<LatencyInterval> recent(final long afterMs) {
+    return times == null ? List.of() : times.histograms().recent(afterMs);
   }
 
   @Override

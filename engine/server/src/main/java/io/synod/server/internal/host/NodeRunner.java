@@ -23,7 +23,9 @@ import io.synod.server.internal.journal.Journal;
 import io.synod.server.internal.journal.JournalSettings;
 import io.synod.server.internal.journal.NativeLibraries;
 import io.synod.server.internal.journal.RecoveryProgress;
+import io.synod.server.internal.latency.LatencyInterval;
 import io.synod.server.internal.latency.LatencyStats;
+import io.synod.server.internal.latency.Stage;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.rsm.DeterminismChecker;
 import io.synod.server.internal.rsm.SupportedVersions;
@@ -39,9 +41,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import net.openhft.affinity.Affinity;
+import org.HdrHistogram.Histogram;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.IdleStrategy;
 
@@ -267,7 +271,17 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
 
   @Override
   public LatencyStats latency(final long afterEvent) {
-    return agent.latency(afterEvent);
+    return agent.latency().stats(afterEvent);
+  }
+
+  @Override
+  public void readLatencies(final BiConsumer<Stage, Histogram> reader) {
+    agent.latency().read(reader);
+  }
+
+  @Override
+  public List<LatencyInterval> recentLatency(final long afterMs) {
+    return agent.latency().recent(afterMs);
   }
 
   @Override

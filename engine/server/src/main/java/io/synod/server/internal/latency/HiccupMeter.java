@@ -13,13 +13,12 @@ import javax.management.Notification;
 import javax.management.NotificationEmitter;
 import javax.management.NotificationListener;
 import javax.management.openmbean.CompositeData;
-import org.HdrHistogram.Histogram;
-import org.HdrHistogram.SynchronizedHistogram;
 
 /**
  * Detects pauses of the host or the JVM independently of the node's work, as jHiccup does. A thread
  * sleeps repeatedly for a short time and records how late it wakes. Garbage collection pauses are
- * also taken from the JVM's notifications.
+ * also taken from the JVM's notifications. The same thread ends each interval of the {@link
+ * StageHistograms}.
  */
 public final class HiccupMeter implements AutoCloseable {
   /**
@@ -29,11 +28,9 @@ public final class HiccupMeter implements AutoCloseable {
   private static final long SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
   private static final long LATE_NS = TimeUnit.MILLISECONDS.toNanos(1);
-  private static final long LOWEST_NS = TimeUnit.MICROSECONDS.toNanos(1);
-  private static final int DIGITS = 3;
+  private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
-  private final Histogram pauses =
-      new SynchronizedHistogram(LOWEST_NS, StageHistograms.HIGHEST_NS, DIGITS);
+  private final StageHistograms histograms;
   private final LatencyEventLog latencyEvents;
   private final ThreadWorker worker;
   private final NotificationListener collections = (notification, none) -> onGc(notification);
@@ -43,15 +40,12 @@ public final class HiccupMeter implements AutoCloseable {
    * Starts the measuring thread, which is named after the node and adds pauses to {@code
    * latencyEvents}.
    */
-  public HiccupMeter(final int nodeId, final LatencyEventLog latencyEvents) {
+  public HiccupMeter(
+      final int nodeId, final StageHistograms histograms, final LatencyEventLog latencyEvents) {
+    this.histograms = histograms;
     this.latencyEvents = latencyEvents;
     worker = new ThreadWorker("synod-hiccups-" + nodeId);
     worker.start(this::run);
-  }
-
-  /** Returns a copy of the histogram of wake-up delays in nanoseconds. Any thread may call this. */
-  public Histogram pauses() {
-    return pauses.copy();
   }
 
   @Override
@@ -66,16 +60,20 @@ public final class HiccupMeter implements AutoCloseable {
         emitter.addNotificationListener(collections, null, null);
       }
     }
+    long intervalStartNs = System.nanoTime();
     while (isRunning) {
       final long startNs = System.nanoTime();
       LockSupport.parkNanos(this, SLEEP_NS);
       final long lateNs = System.nanoTime() - startNs - SLEEP_NS;
       // Correct for coordinated omission: a wake-up that was due during a long pause would have
       // waited for the rest of it.
-      pauses.recordValueWithExpectedInterval(
-          Math.max(0, Math.min(lateNs, StageHistograms.HIGHEST_NS)), SLEEP_NS);
+      histograms.recordPause(lateNs, SLEEP_NS);
       if (lateNs >= LATE_NS) {
         latencyEvents.add(LatencyEvent.Kind.PAUSE, startNs + SLEEP_NS, lateNs, 0);
+      }
+      if (startNs - intervalStartNs >= INTERVAL_NS) {
+        intervalStartNs = startNs;
+        histograms.endInterval(System.currentTimeMillis());
       }
     }
     for (final GarbageCollectorMXBean bean : ManagementFactory.getGarbageCollectorMXBeans()) {

@@ -16,7 +16,8 @@ import org.HdrHistogram.Histogram;
  * @param startedMs the node's start in milliseconds since the Unix epoch.
  * @param nowMs the time of this reading in milliseconds since the Unix epoch.
  * @param missed the number of commits and votes with an untimed stage.
- * @param stages the durations in nanoseconds, without the stages that have not occurred.
+ * @param stages the histograms of nanoseconds in the format of {@link #encode}, without the stages
+ *     that have not occurred.
  * @param latencyEvents the events in the order in which they were recorded.
  */
 public record LatencyStats(
@@ -24,15 +25,18 @@ public record LatencyStats(
     long startedMs,
     long nowMs,
     long missed,
-    Map<Stage, Histogram> stages,
+    Map<Stage, String> stages,
     List<LatencyEvent> latencyEvents) {
   /** The statistics of a node whose latency tracing is disabled. */
   public static final LatencyStats OFF = new LatencyStats(false, 0, 0, 0, Map.of(), List.of());
 
   /** Encodes a histogram as Base64 text, in HdrHistogram's compressed format. */
   public static String encode(final Histogram histogram) {
-    final ByteBuffer bytes = ByteBuffer.allocate(histogram.getNeededByteBufferCapacity());
-    final int length = histogram.encodeIntoCompressedByteBuffer(bytes);
+    return encode(histogram, ByteBuffer.allocate(histogram.getNeededByteBufferCapacity()));
+  }
+
+  static String encode(final Histogram histogram, final ByteBuffer bytes) {
+    final int length = histogram.encodeIntoCompressedByteBuffer(bytes.clear());
     return Base64.getEncoder().encodeToString(Arrays.copyOf(bytes.array(), length));
   }
 

@@ -275,6 +275,8 @@ public final class AeronRuntime implements AutoCloseable {
             .receiverIdleStrategy(settings.driverIdle().create())
             .sharedIdleStrategy(settings.driverIdle().create())
             .errorHandler(new ErrorReporter("Aeron's media driver", listener));
+    context.counterValuesBufferLength(
+        Math.min(context.counterValuesBufferLength(), settings.limits().maxCountersBytes()));
     clock.configure(context, TimeUnit.MILLISECONDS.toNanos(settings.limits().clientLivenessMs()));
     try {
       return DriverGuard.launch(

@@ -23,9 +23,6 @@ final class PeerChannels {
   private static final int MAX_UNAUTHENTICATED_STREAMS = 16;
   private static final int UNAUTHENTICATED_SLACK_BYTES = 64 << 10;
 
-  /** The driver's own files, and the streams of about 64 clients with default settings. */
-  private static final long OTHER_BYTES = 320L << 20;
-
   /** The URI of a publication, and the properties of its log buffer that the URI names. */
   record Channel(String uri, int termBytes, boolean isSparse) {}
 
@@ -124,7 +121,8 @@ final class PeerChannels {
    * directory.
    */
   static long neededBytes(final TransportSettings settings) {
-    return OTHER_BYTES + 2 * inboundBytes(settings, settings.configuration().members().size() - 1);
+    return settings.limits().otherBytes()
+        + 2 * inboundBytes(settings, settings.configuration().members().size() - 1);
   }
 
   private Channel publication(final Route route, final int termBytes, final boolean isSparse) {

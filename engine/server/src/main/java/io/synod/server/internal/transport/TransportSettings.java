@@ -10,6 +10,7 @@ import io.synod.server.common.DriverMode;
 import io.synod.server.common.IdleStrategyType;
 import io.synod.server.internal.config.HostNames;
 import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.config.Profile;
 import io.synod.server.internal.frontend.ConnectionLimits;
 import io.synod.server.internal.wire.MessageKind;
 import io.synod.server.internal.wire.WireConfig;
@@ -60,6 +61,9 @@ public record TransportSettings(
    *     A working link is checked at five times this interval.
    * @param rejoinMs how long a stream may wait for a lost datagram before this node rejoins it at
    *     the sender's position.
+   * @param maxCountersBytes limits the buffer of the driver's counters. Their labels take four
+   *     times as much.
+   * @param otherBytes the space that the driver's own files and the streams of clients need.
    */
   public record Limits(
       int controlTermBytes,
@@ -68,9 +72,17 @@ public record TransportSettings(
       long imageLivenessMs,
       long clientLivenessMs,
       long reopenMs,
-      long rejoinMs) {
+      long rejoinMs,
+      int maxCountersBytes,
+      long otherBytes) {
+    /** Leaves space for about 64 clients with default settings. */
     public static final Limits DEFAULT =
-        new Limits(1 << 20, 2 << 20, 2 << 20, 2_000, 60_000, 1_000, 3_000);
+        new Limits(
+            1 << 20, 2 << 20, 2 << 20, 2_000, 60_000, 1_000, 3_000, Integer.MAX_VALUE, 320L << 20);
+
+    /** Leaves space for about four clients, and has Aeron's minimum of 8,192 counters. */
+    static final Limits SMALL =
+        new Limits(256 << 10, 2 << 20, 2 << 20, 2_000, 60_000, 1_000, 3_000, 1 << 20, 24L << 20);
   }
 
   /** Derives the settings of one incarnation. This may block to resolve the bind address. */
@@ -95,7 +107,7 @@ public record TransportSettings(
         config.termLength(),
         config.maxValueLength(),
         maxSenders,
-        Limits.DEFAULT);
+        config.profile() == Profile.SMALL ? Limits.SMALL : Limits.DEFAULT);
   }
 
   /** The settings of the encoder and the decoder. */

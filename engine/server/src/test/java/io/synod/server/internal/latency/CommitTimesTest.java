@@ -266,7 +266,7 @@ class CommitTimesTest {
   /** Returns the maximum of each stage in units, after flushing the completed commits. */
   private Map<Stage, Long> longest() {
     times.flush();
-    return times.histograms().totals().entrySet().stream()
+    return StageHistogramsTest.totals(times.histograms()).entrySet().stream()
         .collect(Collectors.toMap(Map.Entry::getKey, e -> longest(e.getValue())));
   }
 
@@ -280,6 +280,6 @@ class CommitTimesTest {
 
   private Histogram of(final Stage stage) {
     times.flush();
-    return times.histograms().totals().get(stage);
+    return StageHistogramsTest.totals(times.histograms()).get(stage);
   }
 }

@@ -39,9 +39,11 @@ class LatencyEventLogTest {
   @Test
   @Timeout(60)
   void shouldSeeThePauseWhenTheJvmCollects() throws InterruptedException {
-    try (HiccupMeter meter = new HiccupMeter(1, log)) {
+    final StageHistograms histograms = new StageHistograms();
+    final HiccupMeter meter = new HiccupMeter(1, histograms, log);
+    try (meter) {
       // Repeat until the meter has started and the JVM has reported a collection.
-      while (meter.pauses().getTotalCount() == 0
+      while (histograms.encode().isEmpty()
           || log.after(0).stream().noneMatch(i -> i.kind() == LatencyEvent.Kind.GC)) {
         System.gc();
         TimeUnit.MILLISECONDS.sleep(10);

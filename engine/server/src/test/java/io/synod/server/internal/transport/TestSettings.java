@@ -144,7 +144,9 @@ final class TestSettings {
             imageLivenessMs,
             clientLivenessMs,
             reopenMs,
-            rejoinMs));
+            rejoinMs,
+            Limits.DEFAULT.maxCountersBytes(),
+            Limits.DEFAULT.otherBytes()));
   }
 
   private Configuration withAddresses() {

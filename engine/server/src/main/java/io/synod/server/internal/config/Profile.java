@@ -1,0 +1,54 @@
+package io.synod.server.internal.config;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * The values of the setting {@code profile}. A profile only changes the defaults of other settings,
+ * and never those on which the nodes of a cluster must agree at the bootstrap.
+ */
+public enum Profile {
+  /** The defaults of {@link NodeSettings}, for low latency on a dedicated host. */
+  DEFAULT(),
+
+  /** For development and small containers, at the cost of latency and throughput. */
+  SMALL(
+      "idle.strategy=back-off",
+      "term.length=1048576",
+      "window.instances=256",
+      "window.bytes=524288",
+      "segment.length=16777216",
+      "journal.recycled.segments=1",
+      "disk.reserve.bytes=33554432",
+      "snapshot.interval.bytes=33554432",
+      "session.limit=8",
+      "reply.cache.bytes=4194304",
+      "reply.buffer.length=262144");
+
+  private final String settings;
+
+  Profile(final String... settings) {
+    this.settings = String.join(" ", settings);
+  }
+
+  /** Returns the text of each default that this profile changes, by the setting's name. */
+  public Map<String, String> defaults() {
+    final Map<String, String> texts = new LinkedHashMap<>();
+    for (final String setting : settings.split(" ", -1)) {
+      final int equals = setting.indexOf('=');
+      if (equals > 0) {
+        texts.put(setting.substring(0, equals), setting.substring(equals + 1));
+      }
+    }
+    return texts;
+  }
+
+  /** Returns the stated settings together with the defaults of the profile that they name. */
+  static Map<String, String> apply(final Map<String, String> stated) {
+    final String name = stated.get(NodeSettings.PROFILE.name());
+    final Map<String, String> texts =
+        (SMALL.name().equalsIgnoreCase(name) ? SMALL : DEFAULT).defaults();
+    texts.putAll(stated);
+    return texts;
+  }
+}
