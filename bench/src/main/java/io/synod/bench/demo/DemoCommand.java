@@ -10,10 +10,10 @@ import io.synod.bench.report.PercentilePlot;
 import io.synod.bench.run.FaultHook;
 import io.synod.bench.run.FlowRun;
 import io.synod.bench.run.LoadOptions;
+import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.Arguments;
 import io.synod.cli.internal.CompilerThreads;
 import io.synod.cli.internal.Termination;
-import io.synod.cli.internal.status.NodeStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -185,14 +185,14 @@ public final class DemoCommand implements Callable<Integer> {
   private static boolean compareStates(
       final LoopbackCluster cluster, final Map<String, Object> results, final PrintWriter out)
       throws InterruptedException {
-    final List<NodeStatus.Hash> hashes =
+    final List<AdminClient.Hash> hashes =
         StateHashes.await(cluster.endpoints(), cluster::checkAlive, out::println);
     final boolean isEqual = StateHashes.areEqual(hashes);
     out.println(
         "State hashes are %s on all nodes at instance %,d:"
             .formatted(isEqual ? "equal" : "NOT EQUAL", hashes.get(0).appliedThrough()));
     final List<Map<String, Object>> nodes = new ArrayList<>();
-    for (final NodeStatus.Hash hash : hashes) {
+    for (final AdminClient.Hash hash : hashes) {
       final int id = nodes.size() + 1;
       out.println("  node " + id + "  " + hash.hash());
       nodes.add(Map.of("node", id, "appliedThrough", hash.appliedThrough(), "hash", hash.hash()));

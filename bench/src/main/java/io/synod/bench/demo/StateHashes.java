@@ -1,8 +1,7 @@
 package io.synod.bench.demo;
 
+import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.UserException;
-import io.synod.cli.internal.status.AdminToken;
-import io.synod.cli.internal.status.NodeStatus;
 import io.synod.client.internal.protocol.Endpoint;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -28,13 +27,13 @@ final class StateHashes {
    * @param print receives one notice if the wait is long.
    * @throws UserException if a node does not catch up in time.
    */
-  static List<NodeStatus.Hash> await(
+  static List<AdminClient.Hash> await(
       final List<Endpoint> nodes, final Runnable check, final Consumer<String> print)
       throws InterruptedException {
     return await(nodes, check, print, TIMEOUT_S);
   }
 
-  static List<NodeStatus.Hash> await(
+  static List<AdminClient.Hash> await(
       final List<Endpoint> nodes,
       final Runnable check,
       final Consumer<String> print,
@@ -44,14 +43,14 @@ final class StateHashes {
     long noticeNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(NOTICE_S);
     while (true) {
       check.run();
-      final List<NodeStatus.Hash> hashes = new ArrayList<>();
+      final List<AdminClient.Hash> hashes = new ArrayList<>();
       final List<String> late = new ArrayList<>();
       for (int i = 0; i < nodes.size(); i++) {
         try {
-          hashes.add(NodeStatus.hashOf(nodes.get(i), new AdminToken()));
+          hashes.add(AdminClient.PLAIN.stateHash(nodes.get(i)));
         } catch (final IOException e) {
           hashes.add(null);
-          late.add("node " + (i + 1) + " does not report its state: " + NodeStatus.describe(e));
+          late.add("node " + (i + 1) + " does not report its state: " + AdminClient.describe(e));
         }
       }
       addLaggingNodes(hashes, late);
@@ -71,19 +70,20 @@ final class StateHashes {
     }
   }
 
-  static boolean areEqual(final List<NodeStatus.Hash> hashes) {
-    return hashes.stream().map(NodeStatus.Hash::hash).distinct().count() == 1;
+  static boolean areEqual(final List<AdminClient.Hash> hashes) {
+    return hashes.stream().map(AdminClient.Hash::hash).distinct().count() == 1;
   }
 
-  private static void addLaggingNodes(final List<NodeStatus.Hash> hashes, final List<String> late) {
+  private static void addLaggingNodes(
+      final List<AdminClient.Hash> hashes, final List<String> late) {
     final long newest =
         hashes.stream()
             .filter(Objects::nonNull)
-            .mapToLong(NodeStatus.Hash::appliedThrough)
+            .mapToLong(AdminClient.Hash::appliedThrough)
             .max()
             .orElse(0);
     for (int i = 0; i < hashes.size(); i++) {
-      final NodeStatus.Hash hash = hashes.get(i);
+      final AdminClient.Hash hash = hashes.get(i);
       if (hash != null && hash.appliedThrough() < newest) {
         late.add(
             "node "

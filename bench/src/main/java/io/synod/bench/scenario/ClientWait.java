@@ -3,8 +3,8 @@ package io.synod.bench.scenario;
 import io.synod.bench.cluster.LoopbackCluster;
 import io.synod.bench.load.LoadRun;
 import io.synod.bench.load.SynodConnection;
+import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.UserException;
-import io.synod.cli.internal.status.AdminToken;
 import io.synod.cli.internal.status.NodeStatus;
 import io.synod.server.internal.admin.AdminSource;
 import io.synod.server.internal.metrics.Metric;
@@ -98,7 +98,7 @@ final class ClientWait {
     for (int attempt = 1; ; attempt++) {
       final int leader = begin();
       try {
-        NodeStatus.transferLeadership(cluster.endpoint(leader), new AdminToken(), AdminSource.ANY);
+        AdminClient.PLAIN.transferLeadership(cluster.endpoint(leader), AdminSource.ANY);
         return awaitNewLeader(leader);
       } catch (final IOException e) {
         if (attempt == MAX_TRANSFER_ATTEMPTS) {
@@ -118,9 +118,10 @@ final class ClientWait {
     }
     try {
       // Query the node before the leader, so that its lag is never underestimated.
-      final NodeStatus node = NodeStatus.of(cluster.endpoint(id));
+      final NodeStatus node = NodeStatus.of(AdminClient.PLAIN, cluster.endpoint(id));
       return node.isUp()
-          && NodeStatus.of(cluster.endpoint(leader)).metric(Metric.CHOSEN_INSTANCE)
+          && NodeStatus.of(AdminClient.PLAIN, cluster.endpoint(leader))
+                      .metric(Metric.CHOSEN_INSTANCE)
                   - node.metric(Metric.CHOSEN_INSTANCE)
               < CAUGHT_UP_LAG;
     } catch (final InterruptedException e) {

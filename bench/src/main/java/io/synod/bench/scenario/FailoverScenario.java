@@ -10,6 +10,7 @@ import io.synod.bench.load.SynodConnection;
 import io.synod.bench.report.Report;
 import io.synod.bench.report.Table;
 import io.synod.bench.run.Scenario;
+import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.Durations;
 import io.synod.cli.internal.Progress;
 import io.synod.cli.internal.status.NodeStatus;
@@ -109,7 +110,8 @@ public final class FailoverScenario implements Scenario {
     final long gapNs = wait.awaitNewLeader(leader);
     record(KILLED, gapNs);
 
-    final NodeStatus newLeader = NodeStatus.of(cluster.endpoint(connection.leaderId()));
+    final NodeStatus newLeader =
+        NodeStatus.of(AdminClient.PLAIN, cluster.endpoint(connection.leaderId()));
     long startNs = killedNs;
     for (final Phase phase : PHASES) {
       final long endNs = Math.max(startNs, newLeader.metric(phase.end()));

@@ -13,12 +13,10 @@ import io.synod.bench.report.Report;
 import io.synod.bench.report.Spread;
 import io.synod.bench.report.Table;
 import io.synod.bench.run.Scenario;
+import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.Durations;
 import io.synod.cli.internal.Progress;
 import io.synod.cli.internal.UserException;
-import io.synod.cli.internal.status.AdminToken;
-import io.synod.cli.internal.status.NodeStatus;
-import io.synod.server.internal.admin.ChangeQuery;
 import io.synod.server.internal.group.ChangeRequest;
 import io.synod.server.internal.group.Edit;
 import io.synod.server.internal.metrics.Metric;
@@ -274,22 +272,21 @@ public final class MembershipScenario implements Scenario {
 
   /** Makes one change. On a busy host, a member may lag or the leader may change meanwhile. */
   private void change(final Edit... edits) throws InterruptedException {
-    final String query = ChangeQuery.format(ChangeRequest.of(++requestId, edits));
+    final ChangeRequest request = ChangeRequest.of(++requestId, edits);
     String problem = "";
     for (int attempt = 0; attempt < MAX_CHANGE_ATTEMPTS; attempt++) {
       try {
-        final var answer =
-            NodeStatus.changeMembers(cluster.endpoint(leader()), new AdminToken(), query);
+        final var answer = AdminClient.PLAIN.changeMembers(cluster.endpoint(leader()), request);
         if (!answer.has("error")) {
           return;
         }
         problem = answer.get("error").getAsString();
       } catch (final IOException e) {
-        problem = NodeStatus.describe(e);
+        problem = AdminClient.describe(e);
       }
       TimeUnit.MILLISECONDS.sleep(RETRY_MS);
     }
-    throw new UserException("the change " + query + " failed: " + problem);
+    throw new UserException("the change " + request.edits() + " failed: " + problem);
   }
 
   private int leader() throws InterruptedException {

@@ -10,8 +10,8 @@ import io.synod.bench.load.SynodConnection;
 import io.synod.bench.report.LatencyReport;
 import io.synod.bench.report.Report;
 import io.synod.bench.run.Scenario;
+import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.UserException;
-import io.synod.cli.internal.status.AdminToken;
 import io.synod.cli.internal.status.NodeStatus;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.server.internal.metrics.Metric;
@@ -81,9 +81,9 @@ public final class SnapshotScenario implements Scenario {
     load.sample();
     final long startNs = System.nanoTime();
     try {
-      NodeStatus.takeSnapshot(follower, new AdminToken(), new PrintWriter(Writer.nullWriter()));
+      AdminClient.PLAIN.takeSnapshot(follower, new PrintWriter(Writer.nullWriter()));
     } catch (final IOException e) {
-      throw new UserException(follower + " took no snapshot: " + NodeStatus.describe(e), e);
+      throw new UserException(follower + " took no snapshot: " + AdminClient.describe(e), e);
     }
     final long durationNs = System.nanoTime() - startNs;
     final boolean isMeasured = round > 0;
@@ -113,7 +113,7 @@ public final class SnapshotScenario implements Scenario {
     long maxPauseNs = 0;
     long bytes = 0;
     for (int id = 1; id <= LoopbackCluster.NODES; id++) {
-      final NodeStatus status = NodeStatus.of(cluster.endpoint(id));
+      final NodeStatus status = NodeStatus.of(AdminClient.PLAIN, cluster.endpoint(id));
       maxPauseNs = Math.max(maxPauseNs, status.metric(Metric.SNAPSHOT_SAVE_MAX_NANOSECONDS));
       for (final Path file :
           SnapshotDirectory.list(cluster.dataDirectory(id).resolve(SnapshotManager.DIRECTORY))) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.bench.cluster.LoopbackCluster;
+import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.CommandRun;
 import io.synod.cli.internal.status.NodeStatus;
 import io.synod.client.ClientContext;
@@ -88,7 +89,7 @@ class KilledNodesTest {
         }
       }
       awaitReplies(client, offered);
-      final List<NodeStatus.Hash> hashes =
+      final List<AdminClient.Hash> hashes =
           StateHashes.await(cluster.endpoints(), cluster::checkAlive, text -> {});
       assertTrue(StateHashes.areEqual(hashes), hashes::toString);
       assertTrue(hashes.get(0).appliedThrough() >= lastInstance, hashes::toString);
@@ -98,7 +99,8 @@ class KilledNodesTest {
       // The restarted node has no snapshot, so it replays the whole log.
       StateHashes.await(cluster.endpoints(), cluster::checkAlive, text -> {});
       final Endpoint first = cluster.endpoints().get(0);
-      assertEquals(offered, NodeStatus.of(first).metric(Metric.COMMANDS_APPLIED));
+      assertEquals(
+          offered, NodeStatus.of(AdminClient.PLAIN, first).metric(Metric.COMMANDS_APPLIED));
     }
   }
 

@@ -1,36 +1,40 @@
 package io.synod.admin.internal;
 
-import static org.eclipse.jetty.http.HttpStatus.BAD_REQUEST_400;
-import static org.eclipse.jetty.http.HttpStatus.METHOD_NOT_ALLOWED_405;
-import static org.eclipse.jetty.http.HttpStatus.NOT_FOUND_404;
-import static org.eclipse.jetty.http.HttpStatus.SERVICE_UNAVAILABLE_503;
-
 import io.synod.server.internal.admin.AdminResponse;
 import io.synod.server.internal.admin.AdminService;
 import io.synod.server.internal.admin.AdminSource;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.agrona.CloseHelper;
-import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.http.HttpVersion;
+import org.eclipse.jetty.server.ConnectionFactory;
+import org.eclipse.jetty.server.DetectorConnectionFactory;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
-import org.eclipse.jetty.server.Request;
-import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.server.SecureRequestCustomizer;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
-import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.server.SslConnectionFactory;
 import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
 
 /**
- * A node's HTTP server. It finds the route of a request in {@link Routes}, lets {@link AdminAccess}
- * check the caller, and calls the route's handler.
+ * A node's HTTP server. It owns Jetty's threads and connectors, and passes each request to the
+ * {@link Dispatcher}. With TLS, the same port also accepts plain HTTP, and the first bytes of a
+ * connection tell the two apart.
  *
- * <p>Except during the upload of an authorised caller, no thread waits for a caller or for the
+ * <p>Except while it reads the request body of an admin, no thread waits for a caller or for the
  * node, so slow callers cannot starve others.
  */
 public final class AdminServer implements AdminService {
@@ -38,60 +42,67 @@ public final class AdminServer implements AdminService {
   private static final int ACCEPT_BACKLOG = 128;
   private static final int SEND_BUFFER_BYTES = 256 * 1024;
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(40);
+  private static final Duration CERTIFICATE_INTERVAL = Duration.ofSeconds(10);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
 
   private final Routes routes = new Routes();
   private final ConnectionBudget budget = new ConnectionBudget();
-  private final AdminAccess access;
+  private final ServerCertificate certificate;
+  private final Consumer<String> audit;
+  private final Consumer<String> warn;
+  private final Dispatcher dispatcher;
   private final Server server;
-  private final ServerConnector connector;
-  private volatile Map<String, Function<String, AdminResponse>> dataPages = Map.of();
-  private volatile AdminSource node;
+  private String loggedWarning = "";
 
   /**
    * Starts a server.
    *
-   * @param host the local address to listen on.
-   * @param port the TCP port, or 0 to let the operating system choose one.
-   * @throws IllegalStateException if the port is in use or the address is not local.
+   * @param audit receives a log line for each admin request that is served.
+   * @param warn receives warnings. Anybody can cause these, so the consumer must limit their rate.
+   * @throws IllegalStateException if the port is in use or an address is not local.
    */
-  AdminServer(final String host, final int port, final AdminAccess access) {
-    this.access = access;
+  AdminServer(
+      final AdminSettings settings, final Consumer<String> audit, final Consumer<String> warn) {
+    this.audit = audit;
+    this.warn = warn;
+    certificate = settings.certificate();
     new NodeRoutes().addTo(routes);
     ServiceLoader.load(AdminExtension.class, AdminExtension.class.getClassLoader())
         .forEach(extension -> extension.addRoutes(routes));
-    server = newServer("synod-http-" + port);
-    connector = newConnector(host, port);
-    server.addConnector(connector);
-    server.setHandler(
-        new Handler.Abstract() {
-          @Override
-          public boolean handle(final Request request, final Response response, final Callback done)
-              throws IOException {
-            dispatch(request, response, done);
-            return true;
-          }
-        });
+    dispatcher = new Dispatcher(settings, routes, budget, audit, warn);
+    server = newServer("synod-http-" + settings.port());
+    server.setHandler(dispatcher);
     try {
+      int port = settings.port();
+      for (final InetAddress address : settings.listeners()) {
+        port = listen(address, port);
+      }
       server.start();
     } catch (final Exception e) {
-      close();
+      Arrays.stream(server.getConnectors()).forEach(each -> ((ServerConnector) each).close());
       throw new IllegalStateException(
           "the admin API cannot listen on TCP "
-              + host
-              + ":"
-              + port
+              + settings.listeners().stream()
+                  .map(address -> address.getHostAddress() + ":" + settings.port())
+                  .collect(Collectors.joining(" and "))
               + ": "
               + (e.getCause() == null ? e : e.getCause()).getMessage()
               + "; choose another http.port, or set http.port=off",
           e);
     }
+    if (certificate != null) {
+      watchCertificate();
+    }
   }
 
   /** Starts a server without tokens or TLS on a free loopback port. */
   public static AdminServer onLoopback(final AdminSource node) {
+    final InetAddress loopback = InetAddress.getLoopbackAddress();
     final AdminServer server =
-        new AdminServer("127.0.0.1", 0, new AdminAccess(null, "localhost", line -> {}, line -> {}));
+        new AdminServer(
+            new AdminSettings(loopback, loopback, 0, null, null, null, List.of()),
+            line -> {},
+            line -> {});
     server.serve(node, Map.of());
     return server;
   }
@@ -99,13 +110,21 @@ public final class AdminServer implements AdminService {
   @Override
   public void serve(
       final AdminSource node, final Map<String, Function<String, AdminResponse>> dataPages) {
-    this.dataPages = dataPages;
-    this.node = node;
+    dispatcher.serve(node, dataPages);
+  }
+
+  @Override
+  public String warning() {
+    return certificate == null ? "" : certificate.warning(Instant.now());
   }
 
   /** Returns the TCP port that the server listens on. */
   public int port() {
-    return connector.getLocalPort();
+    return ((ServerConnector) server.getConnectors()[0]).getLocalPort();
+  }
+
+  Routes routes() {
+    return routes;
   }
 
   @Override
@@ -130,55 +149,45 @@ public final class AdminServer implements AdminService {
     return new Server(threads, new ScheduledExecutorScheduler(name + "-timer", true), null);
   }
 
-  private ServerConnector newConnector(final String host, final int port) {
+  /** Opens a connector, and returns its port. */
+  private int listen(final InetAddress address, final int port) throws IOException {
     final HttpConfiguration http = new HttpConfiguration();
     http.setSendServerVersion(false);
     http.setSendDateHeader(false);
+    final List<ConnectionFactory> protocols = new ArrayList<>();
+    if (certificate != null) {
+      // The caller verifies the name in the certificate, so the server need not repeat that.
+      http.addCustomizer(new SecureRequestCustomizer(false));
+      protocols.add(
+          new DetectorConnectionFactory(
+              new SslConnectionFactory(certificate.factory(), HttpVersion.HTTP_1_1.asString())));
+    }
+    protocols.add(new HttpConnectionFactory(http));
     // The selector thread also accepts, so connections cannot be opened faster than evicted.
-    final ServerConnector created =
-        new ServerConnector(server, 0, 1, new HttpConnectionFactory(http));
-    created.setHost(host);
-    created.setPort(port);
-    created.setAcceptQueueSize(ACCEPT_BACKLOG);
-    created.setAcceptedSendBufferSize(SEND_BUFFER_BYTES);
-    created.setIdleTimeout(IDLE_TIMEOUT.toMillis());
-    created.addEventListener(budget);
-    return created;
+    final ServerConnector connector =
+        new ServerConnector(server, 0, 1, protocols.toArray(ConnectionFactory[]::new));
+    connector.setHost(address.getHostAddress());
+    connector.setPort(port);
+    connector.setAcceptQueueSize(ACCEPT_BACKLOG);
+    connector.setAcceptedSendBufferSize(SEND_BUFFER_BYTES);
+    connector.setIdleTimeout(IDLE_TIMEOUT.toMillis());
+    connector.addEventListener(budget);
+    server.addConnector(connector);
+    connector.open();
+    return connector.getLocalPort();
   }
 
-  private void dispatch(final Request request, final Response response, final Callback done)
-      throws IOException {
-    final String path = String.valueOf(request.getHttpURI().getPath());
-    final boolean isGet = request.getMethod().equals("GET");
-    final Routes.Route route = routes.find(request.getMethod(), path);
-    final Exchange exchange = new Exchange(request, response, done, budget, node, route);
-    if (isGet && dataPages.containsKey(path)) {
-      exchange.send(dataPages.get(path).apply(exchange.query()));
-      return;
+  /** Runs on Jetty's timer thread until the server stops. */
+  private void watchCertificate() {
+    final Instant now = Instant.now();
+    if (certificate.refresh(now)) {
+      audit.accept("uses a new TLS certificate, which expires at " + certificate.expiry());
     }
-    if (route == null) {
-      exchange.send(
-          Json.error(
-              isGet ? NOT_FOUND_404 : METHOD_NOT_ALLOWED_405,
-              "there is no such operation; see /v1/openapi.yaml"));
-      return;
+    final String warning = certificate.warning(now);
+    if (!warning.isEmpty() && !warning.equals(loggedWarning)) {
+      warn.accept(warning);
     }
-    if (route.access() == Access.ADMIN) {
-      final AdminResponse refusal = access.check(request);
-      if (refusal != null) {
-        exchange.send(refusal);
-        return;
-      }
-      budget.release(request.getConnectionMetaData().getConnection());
-    }
-    if (exchange.node() == null && route.access() != Access.PUBLIC) {
-      exchange.send(Json.error(SERVICE_UNAVAILABLE_503, "the node is starting"));
-      return;
-    }
-    try {
-      route.handler().handle(exchange);
-    } catch (final BadRequestException e) {
-      exchange.send(Json.error(BAD_REQUEST_400, e.getMessage()));
-    }
+    loggedWarning = warning;
+    server.getScheduler().schedule(this::watchCertificate, CERTIFICATE_INTERVAL);
   }
 }

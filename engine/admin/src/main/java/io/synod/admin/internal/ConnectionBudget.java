@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.EndPoint;
 
 /**
  * Bounds the descriptors and the memory that unauthenticated HTTP connections can hold.
@@ -25,8 +26,8 @@ final class ConnectionBudget implements Connection.Listener {
 
   private record Charge(InetAddress address, long bytes) {}
 
-  /** Ordered from the least to the most recently used connection. */
-  private final Map<Connection, Charge> charges = new LinkedHashMap<>();
+  /** Ordered from the least to the most recently used socket. */
+  private final Map<EndPoint, Charge> charges = new LinkedHashMap<>();
 
   private long totalBytes;
 
@@ -43,39 +44,47 @@ final class ConnectionBudget implements Connection.Listener {
   /** Sets the length of a connection's unsent response, and evicts connections if necessary. */
   void charge(final Connection connection, final long unsentBytes) {
     // Closing a connection calls back into Jetty and into this class, so the lock must not be held.
-    update(connection, unsentBytes).forEach(evicted -> evicted.getEndPoint().close());
+    update(socket(connection), unsentBytes).forEach(EndPoint::close);
   }
 
   /** Stops charging for a connection, which can then no longer be evicted. */
-  synchronized void release(final Connection connection) {
-    final Charge charge = charges.remove(connection);
+  void release(final Connection connection) {
+    release(socket(connection));
+  }
+
+  /** With TLS, Jetty stacks two connections on one socket, which must be charged only once. */
+  private static EndPoint socket(final Connection connection) {
+    final EndPoint own = connection.getEndPoint();
+    return own instanceof EndPoint.Wrapper decrypted ? decrypted.unwrap() : own;
+  }
+
+  private synchronized void release(final EndPoint socket) {
+    final Charge charge = charges.remove(socket);
     totalBytes -= charge == null ? 0 : charge.bytes();
   }
 
-  private synchronized List<Connection> update(
-      final Connection connection, final long unsentBytes) {
-    release(connection);
-    if (connection.getEndPoint().isOpen()
-        && connection.getEndPoint().getRemoteSocketAddress() instanceof InetSocketAddress remote) {
+  private synchronized List<EndPoint> update(final EndPoint socket, final long unsentBytes) {
+    release(socket);
+    if (socket.isOpen() && socket.getRemoteSocketAddress() instanceof InetSocketAddress remote) {
       final Charge charge = new Charge(remote.getAddress(), BYTES_PER_CONNECTION + unsentBytes);
-      charges.put(connection, charge);
+      charges.put(socket, charge);
       totalBytes += charge.bytes();
     }
-    final List<Connection> evicted = new ArrayList<>();
+    final List<EndPoint> evicted = new ArrayList<>();
     while (totalBytes > MAX_BYTES && charges.size() > 1) {
-      final Connection victim = victim();
+      final EndPoint victim = victim();
       release(victim);
       evicted.add(victim);
     }
     return evicted;
   }
 
-  private Connection victim() {
+  private EndPoint victim() {
     final Map<InetAddress, Long> bytesByAddress = new HashMap<>();
     charges.values().forEach(c -> bytesByAddress.merge(c.address(), c.bytes(), Long::sum));
-    Connection victim = null;
+    EndPoint victim = null;
     long maxBytes = 0;
-    for (final Map.Entry<Connection, Charge> entry : charges.entrySet()) {
+    for (final Map.Entry<EndPoint, Charge> entry : charges.entrySet()) {
       final long bytes = bytesByAddress.get(entry.getValue().address());
       if (bytes > maxBytes) {
         maxBytes = bytes;

@@ -5,6 +5,7 @@ import io.synod.server.internal.admin.AdminSource;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,12 +26,15 @@ import org.eclipse.jetty.util.Callback;
  * one of the send methods, none of which waits for the caller.
  */
 public final class Exchange {
+  private static final int MAX_BODY_BYTES = 64 * 1024;
+
   private final Request request;
   private final Response response;
   private final Callback done;
   private final ConnectionBudget budget;
   private final AdminSource node;
   private final Routes.Route route;
+  private JsonFields body;
 
   Exchange(
       final Request request,
@@ -85,6 +89,24 @@ public final class Exchange {
       throw new BadRequestException(name + " must be a number of at most 18 digits");
     }
     return Long.parseLong(text);
+  }
+
+  /** Waits for the body of a POST request, and parses it as a JSON object. */
+  JsonFields readBody() throws IOException {
+    if (query() != null) {
+      throw new BadRequestException("this operation takes no query; send a JSON body instead");
+    }
+    final byte[] bytes = Request.asInputStream(request).readNBytes(MAX_BODY_BYTES + 1);
+    if (bytes.length > MAX_BODY_BYTES) {
+      throw new BadRequestException("the body must have at most " + MAX_BODY_BYTES + " bytes");
+    }
+    body = JsonFields.parse(new String(bytes, StandardCharsets.UTF_8));
+    return body;
+  }
+
+  /** Returns the result of {@link #readBody}. */
+  JsonFields body() {
+    return body;
   }
 
   /** Sends a JSON object. */

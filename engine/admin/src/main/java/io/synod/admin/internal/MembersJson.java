@@ -1,11 +1,14 @@
 package io.synod.admin.internal;
 
 import com.google.gson.stream.JsonWriter;
+import io.synod.client.internal.protocol.Endpoint;
 import io.synod.server.common.Membership;
 import io.synod.server.common.MembershipChangeException;
 import io.synod.server.internal.admin.AdminResponse;
 import io.synod.server.internal.admin.AdminSource;
+import io.synod.server.internal.config.NodeSettings;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.eclipse.jetty.http.HttpStatus;
@@ -73,14 +76,27 @@ final class MembersJson {
         });
   }
 
-  /** Assumes that the member has the same {@code http.port} setting as this node. */
+  /** Returns the admin API of every member that a node knows. */
+  static List<Endpoint> adminApis(final AdminSource node) {
+    final Map<String, String> settings = node.settings();
+    return node.knownMembership().members().stream()
+        .map(member -> Endpoint.parse(adminApi(settings, member)))
+        .toList();
+  }
+
+  /** Returns a member's admin API, assuming that it has the same {@code http.port} as this node. */
+  static Endpoint adminApi(final String httpPort, final Endpoint member) {
+    return httpPort.equals(NodeSettings.AUTO)
+        ? member
+        : new Endpoint(member.host(), Integer.parseInt(httpPort));
+  }
+
   private static String adminApi(
       final Map<String, String> settings, final Membership.Member member) {
-    final String port = settings.getOrDefault("http.port", "");
-    final String address = member.address();
-    return !port.isEmpty() && Character.isDigit(port.charAt(0))
-        ? address.substring(0, address.lastIndexOf(':') + 1) + port
-        : address;
+    final String port = settings.getOrDefault(NodeSettings.HTTP_PORT.name(), NodeSettings.AUTO);
+    return port.equals(NodeSettings.AUTO)
+        ? member.address()
+        : adminApi(port, Endpoint.parse(member.address())).toString();
   }
 
   private static void status(final JsonWriter json, final Membership.Status status)

@@ -8,12 +8,12 @@ import static org.eclipse.jetty.http.HttpStatus.SERVICE_UNAVAILABLE_503;
 import io.synod.server.common.MembershipChangeException;
 import io.synod.server.internal.admin.AdminResponse;
 import io.synod.server.internal.admin.AdminSource;
-import io.synod.server.internal.admin.ChangeQuery;
 import io.synod.server.internal.admin.Promoter;
-import io.synod.server.internal.group.ChangeRequest;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 
@@ -30,15 +30,13 @@ final class NodeRoutes {
   private CompletableFuture<Long> snapshot;
 
   void addTo(final Routes routes) {
+    routes.get("/v1/openapi.yaml", Access.PUBLIC, NodeRoutes::describe);
     routes.get("/v1/status", Access.READ, NodeRoutes::status);
     routes.get("/v1/latency", Access.READ, NodeRoutes::latency);
     routes.get("/v1/latency/recent", Access.READ, NodeRoutes::recentLatency);
     routes.get("/v1/members", Access.READ, NodeRoutes::listMembers);
     routes.post("/v1/members", NodeRoutes::changeMembers);
-    routes.post("/v1/leader", exchange -> transfer(exchange, AdminSource.ANY));
-    routes.post(
-        "/v1/leader/*",
-        exchange -> transfer(exchange, (int) Exchange.number("id", exchange.argument())));
+    routes.post("/v1/leader", NodeRoutes::transfer);
     routes.post("/v1/snapshot", this::takeSnapshot);
     routes.get("/v1/snapshot/*", Access.ADMIN, NodeRoutes::sendSnapshot);
     routes.get("/v1/state-hash", Access.ADMIN, NodeRoutes::stateHash);
@@ -46,7 +44,15 @@ final class NodeRoutes {
         "/v1/promotion",
         Access.READ,
         exchange -> exchange.send(exchange.node().promoter().describe()));
-    routes.post("/v1/promotion", NodeRoutes::promote);
+    routes.upload("/v1/promotion", NodeRoutes::promote);
+  }
+
+  private static void describe(final Exchange exchange) throws IOException {
+    try (InputStream text = NodeRoutes.class.getResourceAsStream("openapi.yaml")) {
+      exchange.send(
+          new AdminResponse(
+              OK_200, Map.of("Content-Type", "application/yaml"), text.readAllBytes()));
+    }
   }
 
   private static void status(final Exchange exchange) {
@@ -81,14 +87,8 @@ final class NodeRoutes {
 
   private static void changeMembers(final Exchange exchange) {
     final AdminSource node = exchange.node();
-    final ChangeRequest change;
-    try {
-      change = ChangeQuery.parse(exchange.query());
-    } catch (final IllegalArgumentException e) {
-      throw new BadRequestException(e.getMessage());
-    }
     exchange.sendLater(
-        node.changeMembership(change),
+        node.changeMembership(ChangeJson.parse(exchange.body())),
         MEMBERS_TIMEOUT,
         membership -> json -> MembersJson.members(json, node, membership),
         error ->
@@ -103,7 +103,10 @@ final class NodeRoutes {
                             + " request")));
   }
 
-  private static void transfer(final Exchange exchange, final int transferee) {
+  private static void transfer(final Exchange exchange) {
+    final JsonFields body = exchange.body();
+    final int transferee = body.has("leader") ? body.count("leader") : AdminSource.ANY;
+    body.rejectOthers();
     exchange.sendLater(
         exchange.node().transferLeadership(transferee),
         TRANSFER_TIMEOUT,
@@ -112,6 +115,7 @@ final class NodeRoutes {
   }
 
   private void takeSnapshot(final Exchange exchange) {
+    exchange.body().rejectOthers();
     exchange.sendLater(
         snapshot(exchange.node()),
         SNAPSHOT_TIMEOUT,

@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.synod.client.internal.protocol.Endpoint;
 import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.Member;
+import io.synod.paxos.internal.Quorums;
 import io.synod.server.common.Membership;
 import io.synod.server.common.StateHash;
 import io.synod.server.internal.admin.AdminResponse;
@@ -37,6 +40,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /** Tests the access control and the connection limits of the admin API. */
@@ -46,14 +50,16 @@ class AdminServerTest implements AdminSource {
   private static final int SNAPSHOT_LENGTH = 64 << 20;
 
   private static final String TOKEN = "0123456789abcdef";
+  private static final String READ_TOKEN = "fedcba9876543210";
+  private static final String BROWSER = "Accept-Encoding: gzip";
   static final List<String> ADMIN_OPERATIONS =
       List.of(
           "GET /v1/state-hash",
-          "POST /v1/snapshot",
+          "POST /v1/snapshot {}",
           "GET /v1/snapshot/7",
-          "POST /v1/leader",
-          "POST /v1/leader/2",
-          "POST /v1/members?remove=3");
+          "POST /v1/leader {}",
+          "POST /v1/leader {\"leader\":2}",
+          "POST /v1/members {\"edits\":[{\"op\":\"remove\",\"id\":3}]}");
 
   @TempDir private Path directory;
 
@@ -103,10 +109,92 @@ class AdminServerTest implements AdminSource {
     assertEquals(403, status(operation, "Origin: http://example.com"));
     assertEquals(403, status(operation, "X-Forwarded-For: 192.0.2.1"));
     host = "rebound.example.com";
-    assertEquals(403, status(operation));
+    assertEquals(403, status(operation, BROWSER));
     assertEquals(0, operations.get());
     host = "synod_1";
     assertEquals(200, status(operation));
+  }
+
+  @Test
+  void shouldLetTheReadTokenOnlyRead() throws IOException {
+    start(TOKEN, READ_TOKEN);
+
+    for (final Routes.Route route : server.routes().all()) {
+      final String operation = route.method() + " " + route.path().replace("*", "7");
+      if (route.access() != Access.PUBLIC) {
+        assertEquals(401, status(operation), operation);
+        assertEquals(401, status(operation, bearer(READ_TOKEN + "0")), operation);
+      }
+      if (route.access() == Access.ADMIN) {
+        assertEquals(403, status(operation, bearer(READ_TOKEN)), operation);
+      }
+    }
+    assertEquals(0, operations.get());
+    assertEquals(200, status("GET /v1/status", bearer(READ_TOKEN)));
+    assertEquals(200, status("GET /v1/status", bearer(TOKEN)));
+  }
+
+  @Test
+  void shouldChangeNothingIfTheBodyIsMalformed() throws IOException {
+    start(null);
+
+    for (final String path : List.of("/v1/leader", "/v1/snapshot", "/v1/members")) {
+      for (final String rest : List.of(" {", " {\"to\":2}", "?leader=2", " " + "[".repeat(9_000))) {
+        assertEquals(400, status("POST " + path + rest), path + rest);
+      }
+    }
+    assertEquals(400, status("POST /v1/leader {\"leader\":-1}"));
+    assertEquals(405, status("GET /v1/leader"));
+    assertEquals(0, operations.get());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // origin, status without a token, whether the page may read responses
+    "http://peer.example.com:9000, 200, true",
+    "http://127.0.0.1:9000, 200, true",
+    "http://localhost:3000, 403, true",
+    "http://peer.example.com, 403, true",
+    "http://peer.example.com.evil.com:9000, 403, false",
+    "http://127.0.0.1.evil.com:9000, 403, false",
+    "null, 403, false"
+  })
+  void shouldShareResponsesOnlyWithThePagesOfMembers(
+      final String origin, final int withoutToken, final boolean isShared) throws IOException {
+    start(TOKEN);
+    final String header = "Origin: " + origin;
+    final String allowed = "Access-Control-Allow-Origin: " + origin + "\r\n";
+
+    assertEquals(withoutToken, status("GET /v1/status", header));
+    assertEquals(401, status("POST /v1/snapshot", header));
+    final String preflight = text("OPTIONS /v1/leader", header);
+    assertEquals(isShared, preflight.startsWith("HTTP/1.1 204") && preflight.contains(allowed));
+    final String response = text("GET /v1/status", header, bearer(TOKEN));
+    assertEquals(isShared, response.contains(allowed));
+    assertTrue(response.startsWith("HTTP/1.1 200") && response.contains("X-Frame-Options: DENY"));
+    assertEquals(0, operations.get());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "rebound.example.com, 403",
+    "10.0.0.1.example.com, 403",
+    "synod.example.com, 200",
+    "PEER.example.com, 200",
+    "synod-0.synod.default.svc, 200",
+    "10.0.0.1, 200",
+    "[::1], 200"
+  })
+  void shouldNotLetABrowserReadUnderAForeignName(final String name, final int expected)
+      throws IOException {
+    start(TOKEN);
+    server.serve(this, Map.of("/feed", query -> AdminResponse.json(200, "{}")));
+    host = name;
+
+    assertEquals(expected, status("GET /v1/status", BROWSER));
+    assertEquals(expected, status("GET /feed", BROWSER));
+    assertEquals(200, status("GET /v1/status", BROWSER, bearer(TOKEN)));
+    assertEquals(200, status("GET /feed"));
   }
 
   @Test
@@ -181,10 +269,26 @@ class AdminServerTest implements AdminSource {
   }
 
   private void start(final String token) {
-    final AdminAccess access = new AdminAccess(token, "synod_1", granted::add, denied::add);
-    server = new AdminServer(address.getHostAddress(), 0, access);
+    start(token, null);
+  }
+
+  private void start(final String token, final String readToken) {
+    final List<Endpoint> known = List.of(new Endpoint("synod.example.com", 9000));
+    server =
+        new AdminServer(
+            new AdminSettings(address, address, 0, null, token, readToken, known),
+            granted::add,
+            denied::add);
     server.serve(this, Map.of());
     operations.set(0);
+  }
+
+  private static String bearer(final String token) {
+    return "Authorization: Bearer " + token;
+  }
+
+  private String text(final String operation, final String... headers) throws IOException {
+    return new String(request(operation, headers).getInputStream().readAllBytes(), US_ASCII);
   }
 
   private int status(final String operation, final String... headers) throws IOException {
@@ -195,11 +299,14 @@ class AdminServerTest implements AdminSource {
   }
 
   private Socket request(final String operation, final String... headers) throws IOException {
-    final StringBuilder text = new StringBuilder(operation + " HTTP/1.1\r\n");
+    final String[] parts = operation.split(" ", 3);
+    final String body = parts.length > 2 ? parts[2] : "";
+    final StringBuilder text = new StringBuilder(parts[0] + " " + parts[1] + " HTTP/1.1\r\n");
     for (final String header : headers) {
       text.append(header).append("\r\n");
     }
-    return send(text + "Host: " + host + "\r\nConnection: close\r\n\r\n");
+    text.append("Content-Length: ").append(body.length()).append("\r\n");
+    return send(text + "Host: " + host + "\r\nConnection: close\r\n\r\n" + body);
   }
 
   private Socket send(final String text) throws IOException {
@@ -258,7 +365,11 @@ class AdminServerTest implements AdminSource {
 
   @Override
   public Membership knownMembership() {
-    return Memberships.of(Configuration.servers(1, 2), 2);
+    final List<Member> members =
+        List.of(
+            Member.server(1).withAddress("localhost:9000"),
+            Member.server(2).withAddress("peer.example.com:9000"));
+    return Memberships.of(new Configuration(1, members, Quorums.majority(2)), 2);
   }
 
   @Override

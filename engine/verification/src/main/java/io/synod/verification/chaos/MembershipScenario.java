@@ -1,8 +1,8 @@
 package io.synod.verification.chaos;
 
+import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.Choice;
 import io.synod.cli.internal.UserException;
-import io.synod.cli.internal.status.NodeStatus;
 import io.synod.verification.chaos.Operator.Interference;
 import java.io.IOException;
 import java.time.Duration;
@@ -208,7 +208,8 @@ final class MembershipScenario {
 
   private static boolean isIn(final int host, final int configuration) throws InterruptedException {
     try {
-      return NodeStatus.page(Testbed.endpoint(host), "/v1/members?probe=false")
+      return AdminClient.PLAIN
+              .get(Testbed.endpoint(host), "/v1/members?probe=false")
               .get("number")
               .getAsInt()
           <= configuration;

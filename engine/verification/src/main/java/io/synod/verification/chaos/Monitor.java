@@ -1,8 +1,9 @@
 package io.synod.verification.chaos;
 
+import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.UserException;
-import io.synod.cli.internal.status.AdminToken;
 import io.synod.cli.internal.status.NodeStatus;
+import io.synod.codec.internal.frame.PrivateFile;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
 import java.time.Duration;
@@ -104,19 +105,20 @@ final class Monitor {
 
   /** Waits until all learners have applied the same instances, and compares their states. */
   void checkStateHashes() throws IOException, InterruptedException {
-    final AdminToken token = AdminToken.of(testbed.adminTokenFile());
-    final List<NodeStatus.Hash> hashes = new ArrayList<>();
+    final AdminClient client =
+        new AdminClient(null, null, PrivateFile.token(testbed.adminTokenFile()));
+    final List<AdminClient.Hash> hashes = new ArrayList<>();
     require(
         () -> {
           hashes.clear();
           for (final int id : testbed.nodes().stream().filter(topology::isLearner).toList()) {
             try {
-              hashes.add(NodeStatus.hashOf(Testbed.endpoint(id), token));
+              hashes.add(client.stateHash(Testbed.endpoint(id)));
             } catch (final IOException e) {
-              return "node " + id + " gives no state hash: " + NodeStatus.describe(e);
+              return "node " + id + " gives no state hash: " + AdminClient.describe(e);
             }
           }
-          return hashes.stream().map(NodeStatus.Hash::appliedThrough).distinct().count() == 1
+          return hashes.stream().map(AdminClient.Hash::appliedThrough).distinct().count() == 1
               ? ""
               : "the nodes have not applied the same instances: " + hashes;
         });
@@ -180,7 +182,7 @@ final class Monitor {
   }
 
   private static NodeStatus status(final int id) throws InterruptedException {
-    final NodeStatus status = NodeStatus.of(Testbed.endpoint(id));
+    final NodeStatus status = NodeStatus.of(AdminClient.PLAIN, Testbed.endpoint(id));
     if (!status.isUp() && !status.settings().isEmpty()) {
       throw new UserException("node " + id + " " + status.problem());
     }

@@ -1,6 +1,7 @@
 package io.synod.verification.chaos;
 
 import io.synod.cli.Synod;
+import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.UserException;
 import io.synod.cli.internal.status.ClusterFinder;
 import io.synod.server.common.Membership;
@@ -51,7 +52,8 @@ final class Operator {
 
   /** Returns the newest configuration that a running member knows. */
   Membership membership() throws InterruptedException {
-    return new ClusterFinder(testbed.nodes().stream().map(Testbed::endpoint).toList())
+    return new ClusterFinder(
+            AdminClient.PLAIN, testbed.nodes().stream().map(Testbed::endpoint).toList())
         .find()
         .membership();
   }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.bench.cluster.ChildProcess;
+import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.CommandRun;
 import io.synod.cli.internal.UserException;
 import io.synod.cli.internal.status.ClusterFinder;
@@ -151,7 +152,7 @@ final class RunbookHosts implements AutoCloseable {
   void awaitSameInstance() throws IOException, InterruptedException {
     Membership membership;
     do {
-      membership = ClusterView.probe(cluster().endpoint()).membership();
+      membership = ClusterView.probe(AdminClient.PLAIN, cluster().endpoint()).membership();
     } while (membership.statuses().size() < membership.members().size()
         || membership.statuses().values().stream()
                 .map(Membership.Status::appliedThrough)
@@ -162,7 +163,7 @@ final class RunbookHosts implements AutoCloseable {
 
   /** Returns the cluster that is running now. */
   ClusterView cluster() throws InterruptedException {
-    return new ClusterFinder(List.copyOf(endpoints.values())).find();
+    return new ClusterFinder(AdminClient.PLAIN, List.copyOf(endpoints.values())).find();
   }
 
   @Override

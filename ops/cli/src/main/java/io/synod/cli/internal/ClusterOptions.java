@@ -6,6 +6,7 @@ import io.synod.server.internal.config.ClusterMember;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.config.Setting;
+import io.synod.server.internal.host.EndpointCheck;
 import io.synod.server.internal.journal.JournalException;
 import io.synod.server.internal.journal.StoredMembership;
 import java.nio.file.Path;
@@ -55,11 +56,13 @@ public final class ClusterOptions {
     private Path config;
   }
 
-  /** Returns the options as if the user had given this settings file. */
+  /** Returns the options as if the user had given this settings file, or none if it is null. */
   public static ClusterOptions of(final Path config) {
     final ClusterOptions options = new ClusterOptions();
-    options.source = new Source();
-    options.source.config = config;
+    if (config != null) {
+      options.source = new Source();
+      options.source.config = config;
+    }
     return options;
   }
 
@@ -89,12 +92,28 @@ public final class ClusterOptions {
   }
 
   /**
-   * Returns the addresses of the nodes' admin APIs: those of {@code --nodes}, or each member's host
-   * with the {@code http.port} of the settings file.
+   * Returns the seeds for admin requests. These are the {@link #httpEndpoints}, unless the settings
+   * restrict the admin API to one address, which is then the only one that is known.
+   */
+  public List<Endpoint> adminEndpoints() {
+    final List<Endpoint> all = httpEndpoints();
+    final String host = hasSettings() ? setting(NodeSettings.ADMIN_BIND_ADDRESS) : "";
+    if (host.isEmpty() || host.equals("0.0.0.0") || host.equals("[::]")) {
+      return all;
+    }
+    return stored()
+        .map(node -> List.of(new Endpoint(host, EndpointCheck.httpPort(node))))
+        .orElseGet(
+            () -> all.stream().map(each -> new Endpoint(host, each.port())).distinct().toList());
+  }
+
+  /**
+   * Returns the addresses of the nodes' HTTP servers: those of {@code --nodes}, or each member's
+   * host with the {@code http.port} of the settings file.
    *
    * @throws UserException if the settings file disables the admin API.
    */
-  public List<Endpoint> adminEndpoints() {
+  public List<Endpoint> httpEndpoints() {
     final String port = !hasSettings() ? NodeSettings.AUTO : setting(NodeSettings.HTTP_PORT);
     if (port.equals(NodeSettings.OFF)) {
       throw new UserException(
@@ -195,7 +214,8 @@ public final class ClusterOptions {
     return config() == null ? "the environment" : config().toString();
   }
 
-  private Path config() {
+  /** Returns the settings file, or null if none was given. */
+  public Path config() {
     return source == null ? null : source.config;
   }
 

@@ -6,12 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.synod.cli.internal.status.AdminToken;
-import io.synod.cli.internal.status.NodeStatus;
 import io.synod.client.internal.protocol.Endpoint;
+import io.synod.codec.internal.frame.PrivateFile;
 import io.synod.server.NodeContext;
 import io.synod.server.SynodNode;
 import io.synod.server.common.IdleStrategyType;
+import io.synod.server.internal.group.ChangeRequest;
+import io.synod.server.internal.group.Edit;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -127,7 +128,8 @@ class MembersCommandTest {
     JsonObject answer;
     do {
       answer =
-          NodeStatus.changeMembers(Endpoint.parse(address(id)), AdminToken.of(token), "demote=1");
+          new AdminClient(null, null, PrivateFile.token(token))
+              .changeMembers(Endpoint.parse(address(id)), ChangeRequest.of(0, new Edit.Demote(1)));
       assertEquals("not-leader", answer.get("reason").getAsString());
     } while (!answer.has("leader"));
     return answer;

@@ -17,10 +17,20 @@ public interface AdminProvider {
   }
 
   /**
+   * Checks the TLS files and {@code admin.bind.address} without changing anything.
+   *
+   * @throws IllegalArgumentException with the cause and the remedy.
+   */
+  void check(NodeConfig config);
+
+  /**
    * Starts listening. Until {@link AdminService#serve} is called, the server reports that the node
    * is starting.
    *
    * @throws IllegalStateException if a port is in use or an address is not local.
    */
   AdminService start(NodeConfig config, NodeLogger log);
+
+  /** Returns the JSON library. */
+  JsonCodec json();
 }

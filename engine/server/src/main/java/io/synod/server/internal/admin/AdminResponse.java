@@ -16,7 +16,7 @@ public record AdminResponse(int status, Map<String, String> headers, byte[] body
 
   /** Creates a response whose body is {@code {"error": reason}}. */
   public static AdminResponse error(final int status, final String reason) {
-    return json(status, "{\"error\":\"" + reason.replaceAll("[\"\\\\\\p{Cntrl}]", "'") + "\"}\n");
+    return json(status, JsonCodec.get().write(Map.of("error", String.valueOf(reason))));
   }
 
   public static AdminResponse json(final int status, final String json) {

@@ -13,6 +13,9 @@ public interface AdminService extends AutoCloseable {
    */
   void serve(AdminSource node, Map<String, Function<String, AdminResponse>> dataPages);
 
+  /** Returns a warning about the TLS certificate, or an empty string. Any thread may call this. */
+  String warning();
+
   @Override
   void close();
 }

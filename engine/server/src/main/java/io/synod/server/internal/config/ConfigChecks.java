@@ -40,6 +40,7 @@ final class ConfigChecks {
     }
     checkTimeouts();
     checkLengths();
+    checkAdminApi();
     if (config.bootstrapFormatVersion() > config.capabilities().formatVersion()) {
       report(
           "format.version=%d is newer than this build supports: use at most %d, or upgrade Synod",
@@ -164,6 +165,20 @@ final class ConfigChecks {
           "journal.max.bytes=%d must be at least %d, or 0: the journal must hold"
               + " snapshot.retain.count + 1 times snapshot.interval.bytes, and two segments",
           config.journalMaxBytes(), (long) minJournalBytes);
+    }
+  }
+
+  private void checkAdminApi() {
+    if (config.get(NodeSettings.ADMIN_TLS_CERTIFICATE_FILE).isEmpty()
+        != config.get(NodeSettings.ADMIN_TLS_KEY_FILE).isEmpty()) {
+      report(
+          "TLS needs both admin.tls.certificate.file and admin.tls.key.file: set both or neither");
+    }
+    if (config.readToken() != null && config.get(NodeSettings.ADMIN_TOKEN_FILE).isEmpty()) {
+      report("admin.read.token.file needs admin.token.file: set that too");
+    }
+    if (config.readToken() != null && config.readToken().equals(config.adminToken())) {
+      report("admin.read.token.file holds the admin token: give each file its own token");
     }
   }
 

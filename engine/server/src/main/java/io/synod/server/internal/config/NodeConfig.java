@@ -59,6 +59,7 @@ public final class NodeConfig {
 
   private final MessageKeys keys;
   private final String adminToken;
+  private final String readToken;
   private final Authenticator authenticator;
   private final Authoriser authoriser;
   private final EpochNanoClock wallClock;
@@ -195,6 +196,7 @@ public final class NodeConfig {
             ? builder.keys
             : readFile(NodeSettings.KEY_FILE, MessageKeys::load, problems);
     adminToken = readFile(NodeSettings.ADMIN_TOKEN_FILE, PrivateFile::token, problems);
+    readToken = readFile(NodeSettings.ADMIN_READ_TOKEN_FILE, PrivateFile::token, problems);
     authenticator = chooseAuthenticator(builder.authenticator, problems);
     authoriser = builder.authoriser;
     wallClock = builder.wallClock;
@@ -240,6 +242,7 @@ public final class NodeConfig {
     identity = other.identity;
     keys = other.keys;
     adminToken = other.adminToken;
+    readToken = other.readToken;
     authenticator = other.authenticator;
     authoriser = other.authoriser;
     wallClock = other.wallClock;
@@ -576,6 +579,11 @@ public final class NodeConfig {
     return adminToken;
   }
 
+  /** The token that allows only reading, or null if reading needs no token. */
+  public String readToken() {
+    return readToken;
+  }
+
   public Authenticator authenticator() {
     return authenticator;
   }
@@ -598,13 +606,14 @@ public final class NodeConfig {
   public synchronized BindAddress bind() {
     if (bind == null) {
       final List<Endpoint> peers =
-          clusterMembers().stream()
-              .filter(member -> member.member().id() != nodeId())
-              .map(ClusterMember::endpoint)
-              .toList();
+          (hasIdentity() ? clusterMembers() : listedMembers)
+              .stream()
+                  .map(ClusterMember::endpoint)
+                  .filter(endpoint -> !endpoint.equals(ownEndpoint()))
+                  .toList();
       bind =
           BindAddress.choose(
-              get(NodeSettings.BIND_ADDRESS), self().endpoint(), peers, HostNames.SYSTEM);
+              get(NodeSettings.BIND_ADDRESS), ownEndpoint(), peers, HostNames.SYSTEM);
     }
     return bind;
   }

@@ -615,13 +615,48 @@ public final class NodeSettings {
               "The TCP port of the admin API. With auto it has the same number as the node's"
                   + " first UDP port."));
 
+  public static final Setting<String> ADMIN_BIND_ADDRESS =
+      add(
+          text(
+              "admin.bind.address",
+              "host",
+              "",
+              NodeSettings::checkAdminBindAddress,
+              "The only local address on which the admin API, the metrics and the console are"
+                  + " served, at http.port. The address of bind.address then serves only the probes"
+                  + " and the pages for other nodes and feed subscribers. If empty, it serves"
+                  + " everything."));
+
   public static final Setting<String> ADMIN_TOKEN_FILE =
       add(
           optionalPath(
               "admin.token.file",
-              "The file with the token that admin requests need to take or download a snapshot,"
-                  + " hash the state or transfer leadership. Only its owner may have access to the"
-                  + " file. If empty, these requests are served on loopback only."));
+              "The file with the token that admin requests need to change the cluster, take or"
+                  + " download a snapshot, hash the state or transfer leadership. Keep the file"
+                  + " private. If empty, these requests are served on loopback only."));
+
+  public static final Setting<String> ADMIN_READ_TOKEN_FILE =
+      add(
+          optionalPath(
+              "admin.read.token.file",
+              "The file with a token that allows only reading the status and the metrics. If it is"
+                  + " set, reading needs this token or the admin token. If empty, anybody may read."
+                  + " It requires admin.token.file."));
+
+  public static final Setting<String> ADMIN_TLS_CERTIFICATE_FILE =
+      add(
+          optionalPath(
+              "admin.tls.certificate.file",
+              "The PEM file with this node's certificate, followed by those of its issuers. If it is"
+                  + " set, the admin API, the metrics and the console are served only with TLS. A"
+                  + " renewed certificate is used within ten seconds."));
+
+  public static final Setting<String> ADMIN_TLS_KEY_FILE =
+      add(
+          optionalPath(
+              "admin.tls.key.file",
+              "The PEM file with the private key of admin.tls.certificate.file, without a"
+                  + " passphrase. Keep the file private."));
 
   public static final Setting<Long> FEED_MAX_BYTES =
       add(
@@ -701,6 +736,13 @@ public final class NodeSettings {
     return value.matches("|\\s*\\d{1,5}\\s*(,\\s*\\d{1,5}\\s*)*")
         ? null
         : "must be a comma-separated list of node ids";
+  }
+
+  private static String checkAdminBindAddress(final String value) {
+    final boolean hasPort = value.contains(":") && !value.endsWith("]");
+    return hasPort
+        ? "must be a host without a port, with an IPv6 address in brackets; the port is http.port"
+        : BindAddress.problemOf(value);
   }
 
   private static String checkHttpPort(final String value) {

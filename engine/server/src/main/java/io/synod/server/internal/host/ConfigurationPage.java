@@ -5,6 +5,7 @@ import io.synod.codec.internal.frame.MessageKeys;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.ConfigurationCodec;
 import io.synod.server.internal.admin.AdminResponse;
+import io.synod.server.internal.admin.JsonCodec;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.group.MembershipWatch;
 import java.net.HttpURLConnection;
@@ -13,9 +14,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -39,7 +38,16 @@ record ConfigurationPage(
   static final String SIGNATURE_HEADER = "Synod-Signature";
 
   private static final Pattern QUERY = Pattern.compile("nonce=[0-9a-f]{1,64}");
-  private static final String BASE64 = "\"([A-Za-z0-9+/=]*)\"";
+  private static final Pattern APPLICATION = Pattern.compile("[A-Za-z0-9._$-]*");
+
+  /** The page as JSON. The configurations are Base64 of the SBE message Change. */
+  private record Body(
+      long clusterId,
+      String application,
+      String origin,
+      String latest,
+      boolean settled,
+      List<Integer> heard) {}
 
   static ConfigurationPage of(final NodeConfig config, final MembershipWatch membership) {
     final MembershipWatch.View view = membership.view();
@@ -65,16 +73,9 @@ record ConfigurationPage(
           "the only parameter of /configuration is nonce=HEX, with at most 64 digits");
     }
     final String json =
-        String.format(
-            Locale.ROOT,
-            "{\"clusterId\":%d,\"application\":\"%s\",\"origin\":\"%s\",\"latest\":\"%s\","
-                + "\"settled\":%b,\"heard\":%s}\n",
-            clusterId,
-            application,
-            encode(origin),
-            encode(latest),
-            isSettled,
-            heard);
+        JsonCodec.get()
+            .write(
+                new Body(clusterId, application, encode(origin), encode(latest), isSettled, heard));
     final Map<String, String> headers = new HashMap<>();
     headers.put("Content-Type", "application/json; charset=utf-8");
     if (keys != null) {
@@ -102,17 +103,19 @@ record ConfigurationPage(
       throw new IllegalArgumentException(
           "its answer is not signed with a key in key.file: use the cluster's keys");
     }
+    final Body body = JsonCodec.get().read(json, Body.class);
+    if (body.clusterId() < 0
+        || !APPLICATION.matcher(body.application()).matches()
+        || body.heard().contains(null)) {
+      throw new IllegalArgumentException("its answer has an invalid field");
+    }
     return new ConfigurationPage(
-        Long.parseLong(field(json, "clusterId", "([0-9]+)")),
-        field(json, "application", "\"([A-Za-z0-9._$-]*)\""),
-        decode(field(json, "origin", BASE64)),
-        decode(field(json, "latest", BASE64)),
-        Boolean.parseBoolean(field(json, "settled", "(true|false)")),
-        Pattern.compile("[0-9]+")
-            .matcher(field(json, "heard", "\\[([0-9, ]*)]"))
-            .results()
-            .map(id -> Integer.valueOf(id.group()))
-            .toList());
+        body.clusterId(),
+        body.application(),
+        decode(body.origin()),
+        decode(body.latest()),
+        body.settled(),
+        body.heard());
   }
 
   /** Returns true if the page describes the cluster of a node. */
@@ -126,14 +129,6 @@ record ConfigurationPage(
 
   private static byte[] signed(final String query, final String json) {
     return (PATH + "?" + query + "\n" + json).getBytes(StandardCharsets.UTF_8);
-  }
-
-  private static String field(final String json, final String name, final String value) {
-    final Matcher matcher = Pattern.compile("\"" + name + "\":" + value).matcher(json);
-    if (!matcher.find()) {
-      throw new IllegalArgumentException("its answer has no valid field " + name);
-    }
-    return matcher.group(1);
   }
 
   private static String encode(final Configuration configuration) {

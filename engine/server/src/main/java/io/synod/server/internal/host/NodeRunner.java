@@ -105,9 +105,18 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     membershipWarnings = new MembershipWarnings(config, log::onWarning);
   }
 
-  /** Turns HTTP off if the application has left out the module that serves it. */
+  /** Checks the admin settings, or turns HTTP off if the module that serves it is missing. */
   private static NodeConfig withAvailableHttp(final NodeConfig config) {
-    if (config.httpPort().equals(NodeSettings.OFF) || AdminProvider.find().isPresent()) {
+    final AdminProvider provider = AdminProvider.find().orElse(null);
+    if (provider == null && config.isJoining()) {
+      throw new IllegalArgumentException(
+          "join needs HTTP, to ask the seeds: add the dependency io.synod:synod-admin");
+    }
+    if (config.httpPort().equals(NodeSettings.OFF)) {
+      return config;
+    }
+    if (provider != null) {
+      provider.check(config);
       return config;
     }
     if (config.feedMaxBytes() > 0) {
@@ -306,6 +315,10 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     warnings.addAll(hasLeft ? List.of(removal()) : membershipWarnings.of(watch().view()));
     if (isPromoted) {
       warnings.add(PROMOTED);
+    }
+    final String certificateWarning = adminServer == null ? "" : adminServer.warning();
+    if (!certificateWarning.isEmpty()) {
+      warnings.add(certificateWarning);
     }
     warnings.addAll(agent.transportWarnings());
     if (background != null && !background.problem().isEmpty()) {

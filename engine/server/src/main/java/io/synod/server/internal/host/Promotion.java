@@ -3,6 +3,7 @@ package io.synod.server.internal.host;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
 import io.synod.server.internal.admin.AdminResponse;
+import io.synod.server.internal.admin.JsonCodec;
 import io.synod.server.internal.admin.Promoter;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeIdentity;
@@ -23,7 +24,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -43,6 +43,10 @@ final class Promotion implements Promoter {
   private static final String RECORD = "promotion.json";
   private static final String UPLOAD = ".promotion.synod";
   private static final Pattern QUERY = Pattern.compile("cluster=([0-9]{1,19})&members=([^&]+)");
+
+  /** The content of {@link #RECORD}. */
+  private record Outcome(
+      long formerClusterId, long clusterId, long instance, long clusterTimeNs, String members) {}
 
   private final NodeConfig config;
   private final Path directory;
@@ -87,8 +91,7 @@ final class Promotion implements Promoter {
       final String record = Files.exists(file) ? Files.readString(file) : "";
       // A record remains after a failed attempt, and after the node has become an observer again.
       final boolean isPromoted =
-          PromotedDirectory.isPending(directory)
-              || (!isObserver() && record.contains("\"clusterId\":" + config.clusterId() + ","));
+          PromotedDirectory.isPending(directory) || (!isObserver() && isOfThisCluster(record));
       return AdminResponse.json(HttpURLConnection.HTTP_OK, isPromoted ? record : "{}\n");
     } catch (final IOException e) {
       return refusal(e);
@@ -175,6 +178,15 @@ final class Promotion implements Promoter {
     }
   }
 
+  private boolean isOfThisCluster(final String record) {
+    try {
+      return JsonCodec.get().read(record, Outcome.class).clusterId() == config.clusterId();
+    } catch (final IllegalArgumentException e) {
+      // There is no record, or a crash has interrupted the attempt that wrote it.
+      return false;
+    }
+  }
+
   private boolean isObserver() {
     return latest.get().members().stream()
         .filter(member -> member.id() == config.nodeId())
@@ -187,17 +199,16 @@ final class Promotion implements Promoter {
     final Path record = directory.resolve(RECORD);
     Files.writeString(
         record,
-        String.format(
-            Locale.ROOT,
-            "{\"formerClusterId\":%d,\"clusterId\":%d,\"instance\":%d,\"clusterTimeNs\":%d,"
-                + "\"members\":\"%s\"}\n",
-            head.clusterId(),
-            clusterId,
-            head.instance(),
-            head.clusterTimeNs(),
-            origin.members().stream()
-                .map(member -> member.id() + "=" + member.address())
-                .collect(Collectors.joining(","))));
+        JsonCodec.get()
+            .write(
+                new Outcome(
+                    head.clusterId(),
+                    clusterId,
+                    head.instance(),
+                    head.clusterTimeNs(),
+                    origin.members().stream()
+                        .map(member -> member.id() + "=" + member.address())
+                        .collect(Collectors.joining(",")))));
     Disk.SYSTEM.sync(record);
   }
 

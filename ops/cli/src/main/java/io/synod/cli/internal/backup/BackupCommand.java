@@ -1,5 +1,7 @@
 package io.synod.cli.internal.backup;
 
+import io.synod.cli.internal.AdminClient;
+import io.synod.cli.internal.AdminOptions;
 import io.synod.cli.internal.ApplicationLoader;
 import io.synod.cli.internal.ApplicationOptions;
 import io.synod.cli.internal.Arguments;
@@ -8,7 +10,6 @@ import io.synod.cli.internal.Json;
 import io.synod.cli.internal.SnapshotCheck;
 import io.synod.cli.internal.Termination;
 import io.synod.cli.internal.UserException;
-import io.synod.cli.internal.status.AdminToken;
 import io.synod.cli.internal.status.ClusterFinder;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.server.internal.journal.Directories;
@@ -49,7 +50,7 @@ public final class BackupCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Mixin private AdminToken token;
+  @Mixin private AdminOptions admin;
 
   @Parameters(
       paramLabel = "DIR",
@@ -84,12 +85,13 @@ public final class BackupCommand implements Callable<Integer> {
     Arguments.checkPositive(spec, "--rate", rate);
     final List<Endpoint> endpoints = endpoints();
     checkEmpty();
+    final AdminClient client = admin.client(null);
     final Backup backup =
         Termination.guard(
             () ->
                 new BackupRun(
-                        ClusterFinder.adminApis(endpoints),
-                        token,
+                        ClusterFinder.adminApis(client, endpoints),
+                        client,
                         directory,
                         rate * MIB,
                         spec.commandLine().getErr())

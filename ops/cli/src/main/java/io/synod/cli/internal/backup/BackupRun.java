@@ -1,10 +1,10 @@
 package io.synod.cli.internal.backup;
 
+import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.FileProblem;
 import io.synod.cli.internal.Progress;
 import io.synod.cli.internal.SnapshotCheck;
 import io.synod.cli.internal.UserException;
-import io.synod.cli.internal.status.AdminToken;
 import io.synod.cli.internal.status.NodeStatus;
 import io.synod.client.internal.driver.OwnedDirectory;
 import io.synod.client.internal.protocol.Endpoint;
@@ -39,19 +39,19 @@ final class BackupRun {
   private static final int PART_LENGTH = 64 * 1024;
 
   private final List<Endpoint> endpoints;
-  private final AdminToken token;
+  private final AdminClient client;
   private final Path directory;
   private final long bytesPerSecond;
   private final PrintWriter err;
 
   BackupRun(
       final List<Endpoint> endpoints,
-      final AdminToken token,
+      final AdminClient client,
       final Path directory,
       final long bytesPerSecond,
       final PrintWriter err) {
     this.endpoints = endpoints;
-    this.token = token;
+    this.client = client;
     this.directory = directory;
     this.bytesPerSecond = bytesPerSecond;
     this.err = err;
@@ -63,14 +63,14 @@ final class BackupRun {
     for (final NodeStatus node : candidates(problems)) {
       try {
         awaitApplied(node.endpoint(), committed);
-        long instance = NodeStatus.takeSnapshot(node.endpoint(), token, err);
+        long instance = client.takeSnapshot(node.endpoint(), err);
         while (instance < committed) {
           // The node was already writing a snapshot that it began before this command started.
-          instance = NodeStatus.takeSnapshot(node.endpoint(), token, err);
+          instance = client.takeSnapshot(node.endpoint(), err);
         }
         return fetch(node.endpoint(), instance);
       } catch (final IOException e) {
-        problems.add(node.endpoint() + " failed: " + NodeStatus.describe(e));
+        problems.add(node.endpoint() + " failed: " + AdminClient.describe(e));
       }
     }
     throw new UserException("no node provided a snapshot: " + String.join("; ", problems));
@@ -116,21 +116,21 @@ final class BackupRun {
   private List<NodeStatus> statuses() throws InterruptedException {
     final List<NodeStatus> statuses = new ArrayList<>();
     for (final Endpoint endpoint : endpoints) {
-      statuses.add(NodeStatus.of(endpoint));
+      statuses.add(NodeStatus.of(client, endpoint));
     }
     return statuses;
   }
 
-  private static void awaitApplied(final Endpoint node, final long committed)
+  private void awaitApplied(final Endpoint node, final long committed)
       throws IOException, InterruptedException {
     final long startNs = System.nanoTime();
-    long applied = NodeStatus.of(node).metric(Metric.APPLIED_INSTANCE);
+    long applied = NodeStatus.of(client, node).metric(Metric.APPLIED_INSTANCE);
     while (applied < committed) {
       if (System.nanoTime() - startNs >= CATCH_UP_NS) {
         throw new IOException("it lags behind: applied=" + applied + " committed=" + committed);
       }
       Thread.sleep(PUBLISH_MS);
-      applied = NodeStatus.of(node).metric(Metric.APPLIED_INSTANCE);
+      applied = NodeStatus.of(client, node).metric(Metric.APPLIED_INSTANCE);
     }
   }
 
@@ -171,7 +171,7 @@ final class BackupRun {
 
   private void download(final Endpoint node, final long instance, final Path file)
       throws IOException, InterruptedException {
-    try (NodeStatus.Download download = NodeStatus.openSnapshot(node, token, instance);
+    try (AdminClient.Download download = client.openSnapshot(node, instance);
         Progress progress = new Progress("backup", download.length());
         OutputStream output = output(file)) {
       final InputStream input = download.input();

@@ -1,5 +1,7 @@
 package io.synod.cli.internal.feed;
 
+import io.synod.cli.internal.AdminClient;
+import io.synod.cli.internal.AdminOptions;
 import io.synod.cli.internal.ApplicationLoader;
 import io.synod.cli.internal.ApplicationOptions;
 import io.synod.cli.internal.Arguments;
@@ -36,6 +38,7 @@ public final class FeedCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Mixin private ClusterOptions cluster;
+  @Mixin private AdminOptions admin;
 
   @Mixin private ApplicationOptions applications;
 
@@ -73,7 +76,7 @@ public final class FeedCommand implements Callable<Integer> {
     final ClientContext context =
         new ClientContext()
             .ingressEndpoints(
-                cluster.adminEndpoints().stream().map(Endpoint::toString).toArray(String[]::new))
+                cluster.httpEndpoints().stream().map(Endpoint::toString).toArray(String[]::new))
             .keyFile(key)
             .clusterId(cluster.clusterId(clusterId));
     try (ApplicationLoader loader = applications.open()) {
@@ -83,9 +86,10 @@ public final class FeedCommand implements Callable<Integer> {
 
   /** Asks the nodes for their application. Returns an empty name if none answers. */
   private String applicationName() {
+    final AdminClient client = admin.client(cluster.config());
     try {
       for (final Endpoint node : cluster.adminEndpoints()) {
-        final String name = NodeStatus.of(node).settings().get("application.name");
+        final String name = NodeStatus.of(client, node).settings().get("application.name");
         if (name != null) {
           return name;
         }

@@ -1,5 +1,7 @@
 package io.synod.cli.internal.latency;
 
+import io.synod.cli.internal.AdminClient;
+import io.synod.cli.internal.AdminOptions;
 import io.synod.cli.internal.ClusterOptions;
 import io.synod.cli.internal.DurationConverter;
 import io.synod.cli.internal.Json;
@@ -7,6 +9,7 @@ import io.synod.cli.internal.Terminal;
 import io.synod.cli.internal.Termination;
 import io.synod.cli.internal.UserException;
 import io.synod.cli.internal.status.ClusterFinder;
+import io.synod.client.internal.protocol.Endpoint;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -45,6 +48,7 @@ public final class LatencyCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Mixin private ClusterOptions cluster;
+  @Mixin private AdminOptions admin;
 
   @Option(
       names = "--duration",
@@ -86,8 +90,12 @@ public final class LatencyCommand implements Callable<Integer> {
           spec.commandLine(),
           "--duration is more than " + MAX_INTERVALS + " times --interval: use a longer interval");
     }
+    final List<Endpoint> seeds = cluster.adminEndpoints();
+    final AdminClient client = admin.client(cluster.config());
     final List<LatencyPoller> pollers =
-        ClusterFinder.adminApis(cluster.adminEndpoints()).stream().map(LatencyPoller::new).toList();
+        ClusterFinder.adminApis(client, seeds).stream()
+            .map(node -> new LatencyPoller(client, node))
+            .toList();
     final LatencyPlots plots = plot == null ? null : new LatencyPlots(plot);
     return Termination.guard(() -> measure(pollers, plots));
   }

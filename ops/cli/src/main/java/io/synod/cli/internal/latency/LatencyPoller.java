@@ -2,7 +2,7 @@ package io.synod.cli.internal.latency;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import io.synod.cli.internal.status.NodeStatus;
+import io.synod.cli.internal.AdminClient;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.server.internal.latency.LatencyEvent;
 import io.synod.server.internal.latency.LatencyStats;
@@ -17,6 +17,7 @@ import org.HdrHistogram.Histogram;
 
 /** Polls one node, and turns its cumulative histograms into intervals. */
 final class LatencyPoller {
+  private final AdminClient client;
   private final Endpoint endpoint;
   private String problem = "";
   private boolean isKnown;
@@ -26,7 +27,8 @@ final class LatencyPoller {
   private long lastEvent;
   private Map<Stage, Histogram> totals = Map.of();
 
-  LatencyPoller(final Endpoint endpoint) {
+  LatencyPoller(final AdminClient client, final Endpoint endpoint) {
+    this.client = client;
     this.endpoint = endpoint;
   }
 
@@ -43,10 +45,10 @@ final class LatencyPoller {
   Optional<NodeInterval> read() throws InterruptedException {
     final JsonObject page;
     try {
-      page = NodeStatus.latencyOf(endpoint, lastEvent);
+      page = client.get(endpoint, "/v1/latency?after=" + lastEvent);
       problem = page.get("on").getAsBoolean() ? "" : "has latency.tracing.enabled=false";
     } catch (final IOException e) {
-      problem = NodeStatus.describe(e);
+      problem = AdminClient.describe(e);
       return Optional.empty();
     }
     if (!problem.isEmpty()) {

@@ -1,9 +1,11 @@
 package io.synod.cli.internal.leader;
 
+import io.synod.cli.internal.AdminClient;
+import io.synod.cli.internal.AdminOptions;
 import io.synod.cli.internal.Arguments;
 import io.synod.cli.internal.ClusterOptions;
+import io.synod.cli.internal.SettingsSources;
 import io.synod.cli.internal.UserException;
-import io.synod.cli.internal.status.AdminToken;
 import io.synod.cli.internal.status.ClusterFinder;
 import io.synod.cli.internal.status.NodeStatus;
 import io.synod.client.internal.protocol.Endpoint;
@@ -31,7 +33,7 @@ import picocli.CommandLine.Spec;
 final class TransferCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
-  @Mixin private AdminToken token;
+  @Mixin private AdminOptions admin;
 
   @Parameters(
       paramLabel = "HOST:PORT",
@@ -55,34 +57,36 @@ final class TransferCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    if (nodes.size() == 1 && Files.isRegularFile(Path.of(nodes.get(0)))) {
-      ClusterOptions.of(Path.of(nodes.remove(0)))
-          .adminEndpoints()
-          .forEach(each -> nodes.add(each.toString()));
+    final boolean isFile = nodes.size() == 1 && Files.isRegularFile(Path.of(nodes.get(0)));
+    final Path config = isFile ? Path.of(nodes.remove(0)) : null;
+    if (isFile
+        || (nodes.isEmpty() && named.isEmpty() && SettingsSources.isClusterInEnvironment())) {
+      ClusterOptions.of(config).adminEndpoints().forEach(each -> nodes.add(each.toString()));
     }
     nodes.addAll(named);
     Arguments.check(spec, !nodes.isEmpty(), "specify the nodes as HOST:PORT, or a settings file");
-    final NodeStatus leader = leader();
+    final AdminClient client = admin.client(config);
+    final NodeStatus leader = leader(client);
     if (leader.settings().get("node.id").equals(Integer.toString(transferee))) {
       spec.commandLine().getOut().println("node " + transferee + " leads already");
       return 0;
     }
     try {
-      final int id = NodeStatus.transferLeadership(leader.endpoint(), token, transferee);
+      final int id = client.transferLeadership(leader.endpoint(), transferee);
       spec.commandLine().getOut().println("node " + id + " leads");
       return 0;
     } catch (final IOException e) {
-      throw new UserException("leadership was not transferred: " + NodeStatus.describe(e), e);
+      throw new UserException("leadership was not transferred: " + AdminClient.describe(e), e);
     }
   }
 
-  private NodeStatus leader() throws InterruptedException {
+  private NodeStatus leader(final AdminClient client) throws InterruptedException {
     long known = AdminSource.ANY;
     final List<String> unavailable = new ArrayList<>();
     final List<Endpoint> members =
-        ClusterFinder.adminApis(nodes.stream().map(Endpoint::parse).toList());
+        ClusterFinder.adminApis(client, nodes.stream().map(Endpoint::parse).toList());
     for (final Endpoint endpoint : members) {
-      final NodeStatus status = NodeStatus.of(endpoint);
+      final NodeStatus status = NodeStatus.of(client, endpoint);
       if (status.metric(Metric.IS_LEADER) == 1) {
         return status;
       }

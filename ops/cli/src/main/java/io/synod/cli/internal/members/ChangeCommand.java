@@ -3,7 +3,6 @@ package io.synod.cli.internal.members;
 import io.synod.cli.internal.Arguments;
 import io.synod.cli.internal.DurationConverter;
 import io.synod.cli.internal.Json;
-import io.synod.cli.internal.status.AdminToken;
 import io.synod.cli.internal.status.ClusterView;
 import io.synod.server.common.Membership;
 import io.synod.server.internal.group.ChangeRequest;
@@ -32,7 +31,6 @@ abstract class ChangeCommand implements Callable<Integer> {
 
   @Spec CommandSpec spec;
   @Mixin private SeedOptions seeds;
-  @Mixin private AdminToken token;
 
   @Option(
       names = "--expect",
@@ -77,8 +75,7 @@ abstract class ChangeCommand implements Callable<Integer> {
     final Duration usual = waitsForMembers() ? Duration.ofHours(12) : Duration.ofMinutes(1);
     final PrintWriter out = spec.commandLine().getOut();
     final PrintWriter err = spec.commandLine().getErr();
-    try (ChangeRun run =
-        new ChangeRun(seeds.finder(), token, waitsForMembers(), json ? err : out, err)) {
+    try (ChangeRun run = new ChangeRun(seeds.finder(), waitsForMembers(), json ? err : out, err)) {
       final ClusterView result = run.apply(request, timeout == null ? usual : timeout);
       if (result == null) {
         return UNKNOWN;

@@ -1,15 +1,13 @@
 package io.synod.cli.internal.members;
 
 import com.google.gson.JsonObject;
+import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.Progress;
 import io.synod.cli.internal.UserException;
-import io.synod.cli.internal.status.AdminToken;
 import io.synod.cli.internal.status.ClusterFinder;
 import io.synod.cli.internal.status.ClusterView;
-import io.synod.cli.internal.status.NodeStatus;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.server.common.Membership;
-import io.synod.server.internal.admin.ChangeQuery;
 import io.synod.server.internal.group.ChangeRequest;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -26,7 +24,7 @@ final class ChangeRun implements AutoCloseable {
   private static final int PERCENT = 100;
 
   private final ClusterFinder finder;
-  private final AdminToken token;
+
   private final boolean waitsForMembers;
   private final PrintWriter out;
   private final PrintWriter err;
@@ -48,12 +46,11 @@ final class ChangeRun implements AutoCloseable {
    */
   ChangeRun(
       final ClusterFinder finder,
-      final AdminToken token,
       final boolean waitsForMembers,
       final PrintWriter out,
       final PrintWriter err) {
     this.finder = finder;
-    this.token = token;
+
     this.waitsForMembers = waitsForMembers;
     this.out = out;
     this.err = err;
@@ -120,8 +117,7 @@ final class ChangeRun implements AutoCloseable {
   private ClusterView send(final Endpoint leader, final ChangeRequest request)
       throws InterruptedException {
     try {
-      final JsonObject answer =
-          NodeStatus.changeMembers(leader, token, ChangeQuery.format(request));
+      final JsonObject answer = finder.client().changeMembers(leader, request);
       if (!answer.has("error")) {
         return ClusterView.parse(leader, answer);
       }
@@ -141,7 +137,7 @@ final class ChangeRun implements AutoCloseable {
       }
     } catch (final IOException e) {
       isInDoubt |= !(e instanceof ConnectException);
-      report(leader + ": " + NodeStatus.describe(e));
+      report(leader + ": " + AdminClient.describe(e));
     }
     return null;
   }
@@ -152,7 +148,7 @@ final class ChangeRun implements AutoCloseable {
       throw new UserException("the change was rejected: " + error);
     }
     try {
-      final Membership membership = ClusterView.probe(leader).membership();
+      final Membership membership = ClusterView.probe(finder.client(), leader).membership();
       show(membership);
       report(error);
       membership.statuses().values().stream()

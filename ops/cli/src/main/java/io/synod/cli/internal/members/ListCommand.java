@@ -1,9 +1,10 @@
 package io.synod.cli.internal.members;
 
+import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.Json;
 import io.synod.cli.internal.UserException;
+import io.synod.cli.internal.status.ClusterFinder;
 import io.synod.cli.internal.status.ClusterView;
-import io.synod.cli.internal.status.NodeStatus;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.server.common.Membership;
 import java.io.IOException;
@@ -29,10 +30,11 @@ abstract class ListCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    final Endpoint endpoint = seeds.finder().find().endpoint();
+    final ClusterFinder finder = seeds.finder();
+    final Endpoint endpoint = finder.find().endpoint();
     final PrintWriter out = spec.commandLine().getOut();
     try {
-      final ClusterView view = ClusterView.probe(endpoint);
+      final ClusterView view = ClusterView.probe(finder.client(), endpoint);
       if (json) {
         out.print(Json.text(view.json()));
       } else {
@@ -41,7 +43,7 @@ abstract class ListCommand implements Callable<Integer> {
       return 0;
     } catch (final IOException e) {
       throw new UserException(
-          endpoint + " did not list the members (" + NodeStatus.describe(e) + "): try again", e);
+          endpoint + " did not list the members (" + AdminClient.describe(e) + "): try again", e);
     }
   }
 

@@ -1,11 +1,14 @@
 package io.synod.cli.internal.members;
 
+import io.synod.cli.internal.AdminClient;
+import io.synod.cli.internal.AdminOptions;
 import io.synod.cli.internal.ClusterOptions;
 import io.synod.cli.internal.status.ClusterFinder;
 import io.synod.client.internal.protocol.Endpoint;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -15,6 +18,8 @@ import picocli.CommandLine.Spec;
 final class SeedOptions {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
+
+  @Mixin private AdminOptions admin;
 
   @ArgGroup(multiplicity = "1")
   private Source source;
@@ -37,10 +42,12 @@ final class SeedOptions {
 
   ClusterFinder finder() {
     if (source.nodes == null) {
-      return new ClusterFinder(ClusterOptions.of(source.config).adminEndpoints());
+      final List<Endpoint> seeds = ClusterOptions.of(source.config).adminEndpoints();
+      return new ClusterFinder(admin.client(source.config), seeds);
     }
+    final AdminClient client = admin.client(null);
     try {
-      return new ClusterFinder(source.nodes.stream().map(Endpoint::parse).toList());
+      return new ClusterFinder(client, source.nodes.stream().map(Endpoint::parse).toList());
     } catch (final IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), "--nodes: " + e.getMessage(), e);
     }

@@ -1,10 +1,10 @@
 package io.synod.cli.internal.members;
 
+import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.DurationConverter;
 import io.synod.cli.internal.UserException;
 import io.synod.cli.internal.status.ClusterFinder;
 import io.synod.cli.internal.status.ClusterView;
-import io.synod.cli.internal.status.NodeStatus;
 import io.synod.server.common.Membership;
 import java.io.IOException;
 import java.time.Duration;
@@ -65,10 +65,10 @@ final class WaitCommand implements Callable<Integer> {
       return finder.describeProblems();
     }
     try {
-      final ClusterView probed = ClusterView.probe(leader.endpoint());
+      final ClusterView probed = ClusterView.probe(finder.client(), leader.endpoint());
       return probed.isLeader() ? obstacle(probed.membership()) : "the leader has changed";
     } catch (final IOException e) {
-      return leader.endpoint() + ": " + NodeStatus.describe(e);
+      return leader.endpoint() + ": " + AdminClient.describe(e);
     }
   }
 

@@ -1,10 +1,12 @@
 package io.synod.cli.internal.recover;
 
 import com.google.gson.Gson;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.Progress;
 import io.synod.cli.internal.UserException;
-import io.synod.cli.internal.status.AdminToken;
 import io.synod.cli.internal.status.NodeStatus;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.paxos.internal.Configuration;
@@ -55,7 +57,7 @@ final class SurvivingSite {
       long formerClusterId, long clusterId, long instance, long clusterTimeNs, String members) {}
 
   private final List<Endpoint> endpoints;
-  private final AdminToken token;
+  private final AdminClient client;
   private final PrintWriter out;
 
   /** The nodes that have yet to be promoted, in ascending order of id. */
@@ -66,9 +68,9 @@ final class SurvivingSite {
   /** The node that has taken the snapshot, or null if an earlier run has asked for it. */
   private NodeStatus source;
 
-  SurvivingSite(final List<Endpoint> endpoints, final AdminToken token, final PrintWriter out) {
+  SurvivingSite(final List<Endpoint> endpoints, final AdminClient client, final PrintWriter out) {
     this.endpoints = endpoints;
-    this.token = token;
+    this.client = client;
     this.out = out;
   }
 
@@ -152,7 +154,7 @@ final class SurvivingSite {
     try {
       // The node may already be writing an older snapshot.
       while (instance < applied) {
-        instance = NodeStatus.takeSnapshot(source.endpoint(), token, err);
+        instance = client.takeSnapshot(source.endpoint(), err);
       }
     } catch (final IOException e) {
       throw failure(source, "took no snapshot", e);
@@ -185,10 +187,10 @@ final class SurvivingSite {
             + "&members="
             + URLEncoder.encode(decision.members(), StandardCharsets.UTF_8);
     for (final NodeStatus node : order) {
-      try (NodeStatus.Download snapshot =
-              NodeStatus.openSnapshot(source.endpoint(), token, decision.instance());
+      try (AdminClient.Download snapshot =
+              client.openSnapshot(source.endpoint(), decision.instance());
           Progress progress = new Progress("promoting", snapshot.length())) {
-        NodeStatus.upload(node.endpoint(), token, path, reporting(snapshot.input(), progress));
+        client.upload(node.endpoint(), path, reporting(snapshot.input(), progress));
       } catch (final IOException e) {
         throw failure(node, "was not promoted", e);
       }
@@ -203,7 +205,7 @@ final class SurvivingSite {
       final List<Endpoint> missing = new ArrayList<>();
       long leader = 0;
       for (final Endpoint endpoint : endpoints) {
-        final NodeStatus node = NodeStatus.of(endpoint);
+        final NodeStatus node = NodeStatus.of(client, endpoint);
         if (!node.isUp() || clusterId(node) != decision.clusterId()) {
           missing.add(endpoint);
         } else if (node.metric(Metric.IS_LEADER) == 1) {
@@ -258,12 +260,14 @@ final class SurvivingSite {
     final NodeStatus observer = observers.get(0);
     final Endpoint address = Endpoint.parse(member.address());
     final String port = observer.settings().get(NodeSettings.HTTP_PORT.name());
-    final NodeStatus node =
-        NodeStatus.of(
-            port.equals(NodeSettings.AUTO)
-                ? address
-                : new Endpoint(address.host(), Integer.parseInt(port)));
-    if (node.isUp() && clusterId(node) == clusterId(observer) && id(node) == member.id()) {
+    final Endpoint api =
+        port.equals(NodeSettings.AUTO)
+            ? address
+            : new Endpoint(address.host(), Integer.parseInt(port));
+    final NodeStatus node = NodeStatus.of(client, api);
+    if (node.settings().isEmpty()
+        ? servesCluster(api, clusterId(observer))
+        : node.isUp() && clusterId(node) == clusterId(observer) && id(node) == member.id()) {
       throw new UserException(
           "the cluster may be alive, because node "
               + member.id()
@@ -292,7 +296,7 @@ final class SurvivingSite {
   private List<NodeStatus> statuses(final List<Endpoint> nodes) throws InterruptedException {
     final List<NodeStatus> statuses = new ArrayList<>();
     for (final Endpoint endpoint : nodes) {
-      final NodeStatus node = NodeStatus.of(endpoint);
+      final NodeStatus node = NodeStatus.of(client, endpoint);
       if (!node.isUp()) {
         throw new UserException(
             "every listed node must be running, but " + endpoint + " is not: " + node.problem());
@@ -303,10 +307,23 @@ final class SurvivingSite {
     return statuses;
   }
 
-  private static JsonObject page(final NodeStatus node, final String path)
+  /**
+   * Finds a running node that withholds its status because of its tokens, TLS or {@code
+   * admin.bind.address}. It must not be taken for dead, and it shows its configuration to anybody.
+   */
+  private static boolean servesCluster(final Endpoint node, final long clusterId)
       throws InterruptedException {
     try {
-      return NodeStatus.page(node.endpoint(), path);
+      final JsonElement id = AdminClient.PLAIN.get(node, "/configuration").get("clusterId");
+      return new JsonPrimitive(clusterId).equals(id);
+    } catch (final IOException e) {
+      return false;
+    }
+  }
+
+  private JsonObject page(final NodeStatus node, final String path) throws InterruptedException {
+    try {
+      return client.get(node.endpoint(), path);
     } catch (final IOException e) {
       throw failure(node, "did not answer", e);
     }
@@ -319,7 +336,7 @@ final class SurvivingSite {
             + " "
             + what
             + ": "
-            + NodeStatus.describe(cause)
+            + AdminClient.describe(cause)
             + "; correct that, and repeat the command",
         cause);
   }

@@ -1,10 +1,10 @@
 package io.synod.cli.internal.recover;
 
+import io.synod.cli.internal.AdminOptions;
 import io.synod.cli.internal.Arguments;
 import io.synod.cli.internal.DurationConverter;
 import io.synod.cli.internal.UserException;
 import io.synod.cli.internal.recover.SurvivingSite.Decision;
-import io.synod.cli.internal.status.AdminToken;
 import io.synod.client.internal.protocol.Endpoint;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -42,7 +42,7 @@ public final class UnsafePromoteCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Mixin private AdminToken token;
+  @Mixin private AdminOptions admin;
 
   @Option(
       names = "--nodes",
@@ -75,7 +75,7 @@ public final class UnsafePromoteCommand implements Callable<Integer> {
     if (clusterId != null) {
       Arguments.checkPositive(spec, "--cluster-id", clusterId);
     }
-    final SurvivingSite site = new SurvivingSite(endpoints(), token, out);
+    final SurvivingSite site = new SurvivingSite(endpoints(), admin.client(null), out);
     Decision decision = site.earlierDecision();
     if (decision == null) {
       site.checkClusterIsDead();

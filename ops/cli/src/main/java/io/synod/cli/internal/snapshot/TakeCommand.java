@@ -1,8 +1,8 @@
 package io.synod.cli.internal.snapshot;
 
+import io.synod.cli.internal.AdminClient;
+import io.synod.cli.internal.AdminOptions;
 import io.synod.cli.internal.UserException;
-import io.synod.cli.internal.status.AdminToken;
-import io.synod.cli.internal.status.NodeStatus;
 import io.synod.client.internal.protocol.Endpoint;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
 final class TakeCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
-  @Mixin private AdminToken token;
+  @Mixin private AdminOptions admin;
 
   @Parameters(paramLabel = "HOST:PORT", description = "The admin API of a follower.")
   private String node;
@@ -28,11 +28,11 @@ final class TakeCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     final Endpoint endpoint = Endpoint.parse(node);
     try {
-      final long instance = NodeStatus.takeSnapshot(endpoint, token, spec.commandLine().getErr());
+      final long instance = admin.client(null).takeSnapshot(endpoint, spec.commandLine().getErr());
       spec.commandLine().getOut().println("snapshot of instance " + instance + " is on disk");
       return 0;
     } catch (final IOException e) {
-      throw new UserException(endpoint + " took no snapshot: " + NodeStatus.describe(e), e);
+      throw new UserException(endpoint + " took no snapshot: " + AdminClient.describe(e), e);
     }
   }
 }

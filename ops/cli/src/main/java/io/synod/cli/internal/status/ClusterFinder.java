@@ -1,8 +1,10 @@
 package io.synod.cli.internal.status;
 
+import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.UserException;
 import io.synod.client.internal.protocol.Endpoint;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -22,23 +24,32 @@ import java.util.stream.Collectors;
  * every member that it has seen, so it still reaches the cluster after all seeds are removed.
  */
 public final class ClusterFinder {
+  private static final Duration TIMEOUT = Duration.ofSeconds(4);
+
+  private final AdminClient client;
   private final List<Endpoint> seeds;
   private final Set<Endpoint> known;
   private final List<ClusterView> views = new ArrayList<>();
   private final Map<Endpoint, String> problems = new LinkedHashMap<>();
   private ClusterView first;
 
-  public ClusterFinder(final List<Endpoint> seeds) {
+  public ClusterFinder(final AdminClient client, final List<Endpoint> seeds) {
+    this.client = client;
     this.seeds = seeds;
     known = new LinkedHashSet<>(seeds);
+  }
+
+  public AdminClient client() {
+    return client;
   }
 
   /**
    * Returns the admin APIs of the current members. Seeds that answer are included even if they are
    * not members, and so are all seeds if the membership has never changed or is not known.
    */
-  public static List<Endpoint> adminApis(final List<Endpoint> seeds) throws InterruptedException {
-    final ClusterFinder finder = new ClusterFinder(seeds);
+  public static List<Endpoint> adminApis(final AdminClient client, final List<Endpoint> seeds)
+      throws InterruptedException {
+    final ClusterFinder finder = new ClusterFinder(client, seeds);
     finder.askAll();
     if (finder.views.isEmpty()) {
       return seeds;
@@ -143,7 +154,10 @@ public final class ClusterFinder {
     final Map<Endpoint, FutureTask<ClusterView>> requests = new LinkedHashMap<>();
     for (final Endpoint endpoint : endpoints) {
       final FutureTask<ClusterView> request =
-          new FutureTask<>(() -> ClusterView.parse(endpoint, NodeStatus.knownMembers(endpoint)));
+          new FutureTask<>(
+              () ->
+                  ClusterView.parse(
+                      endpoint, client.get(endpoint, "/v1/members?probe=false", TIMEOUT)));
       requests.put(endpoint, request);
       final Thread thread = new Thread(request, "synod-find-" + endpoint);
       thread.setDaemon(true);
@@ -157,7 +171,7 @@ public final class ClusterFinder {
         problems.put(
             request.getKey(),
             e.getCause() instanceof IOException cause
-                ? NodeStatus.describe(cause)
+                ? AdminClient.describe(cause)
                 : e.getCause().toString());
       }
     }

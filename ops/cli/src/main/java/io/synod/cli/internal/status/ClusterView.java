@@ -5,6 +5,7 @@ import com.google.gson.GsonBuilder;
 import com.google.gson.JsonDeserializer;
 import com.google.gson.JsonObject;
 import io.synod.api.Durability;
+import io.synod.cli.internal.AdminClient;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.server.common.Membership;
 import java.io.IOException;
@@ -34,9 +35,9 @@ public record ClusterView(
           .create();
 
   /** Returns the node's response with the status of each member, for which it probes them. */
-  public static ClusterView probe(final Endpoint endpoint)
+  public static ClusterView probe(final AdminClient client, final Endpoint endpoint)
       throws IOException, InterruptedException {
-    return parse(endpoint, NodeStatus.get(endpoint, new AdminToken(), "/v1/members"));
+    return parse(endpoint, client.get(endpoint, "/v1/members"));
   }
 
   /** Parses a response, and ignores unknown fields. */

@@ -1,5 +1,7 @@
 package io.synod.cli.internal.status;
 
+import io.synod.cli.internal.AdminClient;
+import io.synod.cli.internal.AdminOptions;
 import io.synod.cli.internal.ClusterOptions;
 import io.synod.cli.internal.Json;
 import io.synod.client.internal.protocol.Endpoint;
@@ -64,6 +66,7 @@ public final class StatusCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Mixin private ClusterOptions cluster;
+  @Mixin private AdminOptions admin;
 
   @Option(names = "--json", description = "Print every setting and metric as JSON.")
   private boolean json;
@@ -71,8 +74,10 @@ public final class StatusCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     final List<NodeStatus> nodes = new ArrayList<>();
-    for (final Endpoint endpoint : ClusterFinder.adminApis(cluster.adminEndpoints())) {
-      nodes.add(NodeStatus.of(endpoint));
+    final List<Endpoint> seeds = cluster.adminEndpoints();
+    final AdminClient client = admin.client(cluster.config());
+    for (final Endpoint endpoint : ClusterFinder.adminApis(client, seeds)) {
+      nodes.add(NodeStatus.of(client, endpoint));
     }
     final PrintWriter out = spec.commandLine().getOut();
     if (json) {

@@ -1,4 +1,4 @@
-package io.synod.server.internal.admin;
+package io.synod.admin.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -8,10 +8,9 @@ import io.synod.server.internal.group.Edit;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.NullAndEmptySource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class ChangeQueryTest {
+class ChangeJsonTest {
   @Test
   void shouldReadWhatItWrites() {
     final List<Edit> edits =
@@ -32,29 +31,42 @@ class ChangeQueryTest {
         Edit.class.getPermittedSubclasses().length,
         edits.stream().map(Edit::getClass).distinct().count());
     final ChangeRequest request = new ChangeRequest(-4, 6, 0, edits);
-    assertEquals(request, ChangeQuery.parse(ChangeQuery.format(request)));
+    assertEquals(request, parse(ChangeJson.format(request).toString()));
   }
 
   @Test
   void shouldNeedNeitherAnUpstreamNorARequestId() {
     assertEquals(
         ChangeRequest.of(0, new Edit.Add("a:1", false, 0), new Edit.Replace(3, "")),
-        ChangeQuery.parse("add=a:1&replace=3"));
+        parse("{'edits':[{'op':'add','address':'a:1'},{'op':'replace','id':3}]}"));
   }
 
   @ParameterizedTest
-  @NullAndEmptySource
   @ValueSource(
       strings = {
-        "remove",
-        "remove=1,2",
-        "remove=1&",
-        "remove=1&force=true",
-        "quorums=2",
-        "add=%zz",
-        "expect=x"
+        "",
+        "null",
+        "[]",
+        "remove=1",
+        "{edits:[]}",
+        "{'edits':[{'op':'remove','id':1}]",
+        "{'edits':[{'op':'remove','id':1}]} x",
+        "{'edits':[{'op':'remove','id':1},]}",
+        "{'edits':[{'op':'remove','id':1}],'force':true}",
+        "{'edits':[{'op':'remove','id':1,'force':true}]}",
+        "{'edits':[{'op':'remove'}]}",
+        "{'edits':[{'op':'remove','id':'1'}]}",
+        "{'edits':[{'op':'remove','id':1.5}]}",
+        "{'edits':[{'op':'remove','id':4294967297}]}",
+        "{'edits':[{'op':'delete','id':1}]}",
+        "{'edits':[null]}",
+        "{'edits':[],'expect':null}"
       })
-  void shouldRejectAMalformedQuery(final String query) {
-    assertThrows(IllegalArgumentException.class, () -> ChangeQuery.parse(query));
+  void shouldRejectAMalformedBody(final String body) {
+    assertThrows(BadRequestException.class, () -> parse(body));
+  }
+
+  private static ChangeRequest parse(final String body) {
+    return ChangeJson.parse(JsonFields.parse(body.replace('\'', '"')));
   }
 }

@@ -1,0 +1,148 @@
+package io.synod.admin.internal;
+
+import static org.eclipse.jetty.http.HttpStatus.BAD_REQUEST_400;
+import static org.eclipse.jetty.http.HttpStatus.INTERNAL_SERVER_ERROR_500;
+import static org.eclipse.jetty.http.HttpStatus.METHOD_NOT_ALLOWED_405;
+import static org.eclipse.jetty.http.HttpStatus.NOT_FOUND_404;
+import static org.eclipse.jetty.http.HttpStatus.NO_CONTENT_204;
+import static org.eclipse.jetty.http.HttpStatus.SERVICE_UNAVAILABLE_503;
+
+import io.synod.server.internal.admin.AdminResponse;
+import io.synod.server.internal.admin.AdminSource;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+
+/**
+ * Handles every request of an {@link AdminServer}. It finds the route in {@link Routes}, lets
+ * {@link AdminAccess} check the caller, and calls the route's handler.
+ *
+ * <p>The probes and the data pages are served on every connection, with or without TLS, so that
+ * supervisors, other nodes and feed subscribers do not depend on the admin settings.
+ */
+final class Dispatcher extends Handler.Abstract {
+  private static final Set<String> PROBES = Set.of("/health", "/ready");
+  private static final AdminResponse STARTING =
+      Json.error(SERVICE_UNAVAILABLE_503, "the node is starting");
+
+  private final Routes routes;
+  private final ConnectionBudget budget;
+  private final AdminAccess access;
+  private final Consumer<String> audit;
+  private final Consumer<String> warn;
+  private volatile Map<String, Function<String, AdminResponse>> dataPages = Map.of();
+  private volatile AdminSource source;
+
+  Dispatcher(
+      final AdminSettings settings,
+      final Routes routes,
+      final ConnectionBudget budget,
+      final Consumer<String> audit,
+      final Consumer<String> warn) {
+    this.routes = routes;
+    this.budget = budget;
+    this.audit = audit;
+    this.warn = warn;
+    access = new AdminAccess(settings, warn);
+  }
+
+  void serve(final AdminSource node, final Map<String, Function<String, AdminResponse>> pages) {
+    dataPages = pages;
+    source = node;
+  }
+
+  @Override
+  public boolean handle(final Request request, final Response response, final Callback done) {
+    final AdminSource node = source;
+    final String path = String.valueOf(request.getHttpURI().getPath());
+    final Routes.Route route = routes.find(request.getMethod(), path);
+    final Exchange exchange = new Exchange(request, response, done, budget, node, route);
+    CrossSitePolicy.protect(response.getHeaders());
+    try {
+      final CrossSitePolicy.Origin origin = access.share(request, node, response.getHeaders());
+      final AdminResponse answer =
+          route == null
+              ? answerWithoutRoute(request, response, origin, node)
+              : check(request, route, origin, node);
+      if (answer != null) {
+        exchange.send(answer);
+      } else {
+        if (route.access() == Access.ADMIN) {
+          admit(request, route, exchange);
+        }
+        route.handler().handle(exchange);
+      }
+    } catch (final BadRequestException e) {
+      exchange.send(Json.error(BAD_REQUEST_400, e.getMessage()));
+    } catch (final IOException | RuntimeException e) {
+      warn.accept("could not answer " + request.getMethod() + " " + path + ": " + e);
+      exchange.send(
+          Json.error(INTERNAL_SERVER_ERROR_500, "the request failed: see the node's log"));
+    }
+    return true;
+  }
+
+  /** Returns the response that refuses a request, or null if the route may handle it. */
+  private AdminResponse check(
+      final Request request,
+      final Routes.Route route,
+      final CrossSitePolicy.Origin origin,
+      final AdminSource node) {
+    final AdminResponse misdirected =
+        PROBES.contains(route.path()) ? null : access.checkConnection(request);
+    if (misdirected != null || route.access() == Access.PUBLIC) {
+      return misdirected;
+    }
+    final AdminResponse refusal = access.checkCaller(request, route.access(), origin, node);
+    return refusal == null && node == null ? STARTING : refusal;
+  }
+
+  /** Reads the arguments of an authorised admin request, and records it in the audit log. */
+  private void admit(final Request request, final Routes.Route route, final Exchange exchange)
+      throws IOException {
+    budget.release(request.getConnectionMetaData().getConnection());
+    final String body = route.hasJsonBody() ? " " + exchange.readBody() : "";
+    audit.accept(
+        "admin request "
+            + route.method()
+            + " "
+            + request.getHttpURI().getPathQuery()
+            + body
+            + " from "
+            + AdminAccess.caller(request).getHostAddress());
+  }
+
+  private AdminResponse answerWithoutRoute(
+      final Request request,
+      final Response response,
+      final CrossSitePolicy.Origin origin,
+      final AdminSource node) {
+    final String path = String.valueOf(request.getHttpURI().getPath());
+    final boolean isGet = request.getMethod().equals("GET");
+    final Function<String, AdminResponse> page = isGet ? dataPages.get(path) : null;
+    if (page != null) {
+      final AdminResponse refusal = access.checkSite(request, origin, node);
+      return refusal == null ? page.apply(request.getHttpURI().getQuery()) : refusal;
+    }
+    final String methods = routes.methods(path);
+    if (!methods.isEmpty()) {
+      if (request.getMethod().equals("OPTIONS") && origin != CrossSitePolicy.Origin.FOREIGN) {
+        CrossSitePolicy.allowRequests(response.getHeaders());
+        return new AdminResponse(NO_CONTENT_204, Map.of(), new byte[0]);
+      }
+      response.getHeaders().put(HttpHeader.ALLOW, methods);
+      return Json.error(METHOD_NOT_ALLOWED_405, "the methods of this path are " + methods);
+    }
+    // The data pages are not known yet, and 404 would tell a subscriber that there is no feed.
+    return node == null
+        ? STARTING
+        : Json.error(NOT_FOUND_404, "there is no such path; /v1/openapi.yaml lists the paths");
+  }
+}

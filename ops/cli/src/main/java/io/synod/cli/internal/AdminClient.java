@@ -1,0 +1,292 @@
+package io.synod.cli.internal;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import com.google.gson.JsonSyntaxException;
+import io.synod.admin.internal.ChangeJson;
+import io.synod.client.internal.net.HostLookup;
+import io.synod.client.internal.protocol.Endpoint;
+import io.synod.server.internal.admin.AdminSource;
+import io.synod.server.internal.group.ChangeRequest;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.channels.UnresolvedAddressException;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
+
+/**
+ * The client of the admin API that every command uses. {@link AdminOptions} creates it from the
+ * command line. If a node refuses a request, the IOException has the node's reason as its message.
+ * This class is thread-safe.
+ */
+public final class AdminClient {
+  /** A client without TLS and tokens, for clusters that a tool has started itself. */
+  public static final AdminClient PLAIN = new AdminClient(null, null, null);
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(12);
+  private static final Duration POST_TIMEOUT = Duration.ofSeconds(40);
+  private static final int OK = 200;
+  private static final int ACCEPTED = 202;
+
+  /** A state hash in hexadecimal, and the last instance that was applied to that state. */
+  public record Hash(long appliedThrough, String hash) {}
+
+  /**
+   * A snapshot that is being downloaded.
+   *
+   * @param length its length in bytes, or 0 if the node did not report it.
+   */
+  public record Download(InputStream input, long length) implements AutoCloseable {
+    @Override
+    public void close() throws IOException {
+      input.close();
+    }
+  }
+
+  /** Each HttpClient has a thread, so clients without TLS share one, which is created on demand. */
+  private static final class Shared {
+    static final HttpClient HTTP = builder(Duration.ofSeconds(1)).build();
+  }
+
+  private final HttpClient tls;
+  private final String readToken;
+  private final String adminToken;
+
+  /**
+   * Creates a client.
+   *
+   * @param trust null for plain HTTP.
+   * @param readToken is sent with requests that only read the status; may be null.
+   * @param adminToken is sent with all other requests; may be null.
+   */
+  public AdminClient(final SSLContext trust, final String readToken, final String adminToken) {
+    // The connect timeout includes the handshake, and the first one of a JVM is slow.
+    tls = trust == null ? null : builder(Duration.ofSeconds(4)).sslContext(trust).build();
+    this.readToken = readToken;
+    this.adminToken = adminToken;
+  }
+
+  /** Returns a TLS context that trusts some certificates, and optionally the JVM's authorities. */
+  static SSLContext trusting(final List<X509Certificate> certificates, final boolean andDefaults) {
+    try {
+      final List<X509Certificate> trusted = new ArrayList<>(certificates);
+      final TrustManagerFactory trust =
+          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+      if (andDefaults) {
+        trust.init((KeyStore) null);
+        trusted.addAll(
+            List.of(((X509TrustManager) trust.getTrustManagers()[0]).getAcceptedIssuers()));
+      }
+      final KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+      store.load(null, null);
+      for (int i = 0; i < trusted.size(); i++) {
+        store.setCertificateEntry(Integer.toString(i), trusted.get(i));
+      }
+      trust.init(store);
+      final SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, trust.getTrustManagers(), null);
+      return context;
+    } catch (final GeneralSecurityException | IOException e) {
+      throw new UserException("this JVM cannot use TLS: " + e.getMessage(), e);
+    }
+  }
+
+  /** Returns the response of an operation that only reads, such as {@code /v1/status}. */
+  public JsonObject get(final Endpoint node, final String path)
+      throws IOException, InterruptedException {
+    return get(node, path, TIMEOUT);
+  }
+
+  /** Returns the response of an operation that only reads, within a timeout. */
+  public JsonObject get(final Endpoint node, final String path, final Duration timeout)
+      throws IOException, InterruptedException {
+    return call(node, request(node, path, readToken).timeout(timeout));
+  }
+
+  /** Asks a node for its state hash and the instance that the hash belongs to. */
+  public Hash stateHash(final Endpoint node) throws IOException, InterruptedException {
+    final JsonObject answer =
+        call(node, request(node, "/v1/state-hash", adminToken).timeout(TIMEOUT));
+    return new Hash(
+        answer.get("appliedThrough").getAsLong(), answer.get("stateHash").getAsString());
+  }
+
+  /**
+   * Makes a node take a snapshot and waits until it is on disk.
+   *
+   * @param err receives a progress line every few seconds.
+   * @return the snapshot's instance.
+   */
+  public long takeSnapshot(final Endpoint node, final PrintWriter err)
+      throws IOException, InterruptedException {
+    final long startNs = System.nanoTime();
+    while (true) {
+      final JsonObject answer = call(node, post(node, "/v1/snapshot", new JsonObject()));
+      if (answer.has("instance")) {
+        return answer.get("instance").getAsLong();
+      }
+      final long waitedS = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNs);
+      err.println(node + " is writing a snapshot: " + waitedS + " s");
+    }
+  }
+
+  /**
+   * Asks the leader to transfer leadership, and waits for the transfer.
+   *
+   * @param transferee the id of the server that should lead, or {@link AdminSource#ANY}.
+   * @return the new leader's id.
+   */
+  public int transferLeadership(final Endpoint leader, final int transferee)
+      throws IOException, InterruptedException {
+    final JsonObject body = new JsonObject();
+    if (transferee != AdminSource.ANY) {
+      body.addProperty("leader", transferee);
+    }
+    return call(leader, post(leader, "/v1/leader", body)).get("leader").getAsInt();
+  }
+
+  /** Requests a change, and returns the response, which has an error if it is a failure. */
+  public JsonObject changeMembers(final Endpoint leader, final ChangeRequest change)
+      throws IOException, InterruptedException {
+    final HttpRequest request = post(leader, "/v1/members", ChangeJson.format(change)).build();
+    return parse(leader, http().send(request, HttpResponse.BodyHandlers.ofString()).body());
+  }
+
+  /** Starts to download the snapshot of an instance. The caller must close the result. */
+  public Download openSnapshot(final Endpoint node, final long instance)
+      throws IOException, InterruptedException {
+    final HttpResponse<InputStream> response =
+        http()
+            .send(
+                request(node, "/v1/snapshot/" + instance, adminToken).build(),
+                HttpResponse.BodyHandlers.ofInputStream());
+    if (response.statusCode() != OK) {
+      try (InputStream body = response.body()) {
+        throw refusal(node, response, new String(body.readAllBytes(), StandardCharsets.UTF_8));
+      }
+    }
+    return new Download(
+        response.body(), response.headers().firstValueAsLong("Content-Length").orElse(0));
+  }
+
+  /** Posts a body of any length, and waits for the answer without a timeout. */
+  public void upload(final Endpoint node, final String path, final InputStream body)
+      throws IOException, InterruptedException {
+    call(
+        node,
+        request(node, path, adminToken)
+            .header("Content-Type", "application/octet-stream")
+            .POST(HttpRequest.BodyPublishers.ofInputStream(() -> body)));
+  }
+
+  /** Describes why a request to a node failed. */
+  public static String describe(final IOException error) {
+    Throwable root = error;
+    boolean isTls = false;
+    for (Throwable cause = error; cause != null; cause = cause.getCause()) {
+      if (cause instanceof UnresolvedAddressException || cause instanceof UnknownHostException) {
+        return "unknown host";
+      }
+      isTls |= cause instanceof SSLException;
+      root = cause;
+    }
+    if (isTls) {
+      return describeTls(root);
+    }
+    if (error instanceof ConnectException) {
+      return "down";
+    }
+    return error.getMessage() == null ? error.getClass().getSimpleName() : error.getMessage();
+  }
+
+  private static String describeTls(final Throwable root) {
+    if (root instanceof CertificateExpiredException
+        || root instanceof CertificateNotYetValidException) {
+      return "its TLS certificate is not valid now (" + root.getMessage() + "): renew it";
+    }
+    if (root instanceof CertPathBuilderException || root instanceof CertPathValidatorException) {
+      return "its TLS certificate is not trusted: name the issuer's certificate with --ca-cert";
+    }
+    if (root instanceof CertificateException) {
+      return "its TLS certificate does not fit this address: " + root.getMessage();
+    }
+    return "TLS failed (" + root.getMessage() + "): does the node have admin.tls.certificate.file?";
+  }
+
+  private static HttpClient.Builder builder(final Duration connectTimeout) {
+    return HttpClient.newBuilder()
+        .version(HttpClient.Version.HTTP_1_1)
+        .connectTimeout(connectTimeout);
+  }
+
+  private HttpClient http() {
+    return tls == null ? Shared.HTTP : tls;
+  }
+
+  private HttpRequest.Builder request(final Endpoint node, final String path, final String token)
+      throws UnknownHostException {
+    final URI plain = HostLookup.httpUri(node, path);
+    final HttpRequest.Builder request =
+        HttpRequest.newBuilder(
+            tls == null ? plain : URI.create("https:" + plain.getRawSchemeSpecificPart()));
+    return token == null ? request : request.header("Authorization", "Bearer " + token);
+  }
+
+  private HttpRequest.Builder post(final Endpoint node, final String path, final JsonObject body)
+      throws UnknownHostException {
+    return request(node, path, adminToken)
+        .timeout(POST_TIMEOUT)
+        .header("Content-Type", "application/json")
+        .POST(HttpRequest.BodyPublishers.ofString(body.toString()));
+  }
+
+  private JsonObject call(final Endpoint node, final HttpRequest.Builder request)
+      throws IOException, InterruptedException {
+    final HttpResponse<String> response =
+        http().send(request.build(), HttpResponse.BodyHandlers.ofString());
+    if (response.statusCode() != OK && response.statusCode() != ACCEPTED) {
+      throw refusal(node, response, response.body());
+    }
+    return parse(node, response.body());
+  }
+
+  private static IOException refusal(
+      final Endpoint node, final HttpResponse<?> response, final String body) {
+    try {
+      return new IOException(parse(node, body).get("error").getAsString());
+    } catch (final IOException | RuntimeException e) {
+      return new IOException(
+          node + " answers " + response.statusCode() + " to " + response.uri().getPath(), e);
+    }
+  }
+
+  private static JsonObject parse(final Endpoint node, final String body) throws IOException {
+    try {
+      return JsonParser.parseString(body).getAsJsonObject();
+    } catch (final JsonSyntaxException | IllegalStateException e) {
+      throw new IOException(node + " is not a Synod node: its response is not a JSON object", e);
+    }
+  }
+}
