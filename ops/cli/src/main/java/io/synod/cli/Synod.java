@@ -10,6 +10,7 @@ import io.synod.cli.internal.backup.BackupCommand;
 import io.synod.cli.internal.backup.RestoreCommand;
 import io.synod.cli.internal.doctor.DoctorCommand;
 import io.synod.cli.internal.feed.FeedCommand;
+import io.synod.cli.internal.init.InitCommand;
 import io.synod.cli.internal.journal.JournalCommand;
 import io.synod.cli.internal.latency.LatencyCommand;
 import io.synod.cli.internal.leader.LeaderCommand;
@@ -50,6 +51,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {"0:success", "1:failure; the reason is printed", "2:invalid arguments"},
     subcommands = {
+      InitCommand.class,
       NodeCommand.class,
       StatusCommand.class,
       LatencyCommand.class,

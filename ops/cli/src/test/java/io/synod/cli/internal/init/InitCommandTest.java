@@ -1,0 +1,137 @@
+package io.synod.cli.internal.init;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.synod.cli.internal.CommandRun;
+import io.synod.server.internal.config.NodeConfig;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests the generated files. The tests of the release archive run a cluster with them. */
+class InitCommandTest {
+  @TempDir private Path parent;
+
+  @Test
+  @Tag("slow")
+  void shouldWritePrivateDirectoriesThatCanBeMoved() throws Exception {
+    final CommandRun run =
+        init("--hosts=a.example,[fd00::2]:7000,a.example/witness --clients=ann,bob --set=mtu=8KiB");
+    assertEquals(0, run.exitCode(), run.err());
+    assertTrue(run.out().contains("synod node node-3/node.properties"), run.out());
+
+    final Path root = Files.move(parent.resolve("c"), parent.resolve("moved"));
+    assertEquals(List.of("moved"), names(parent));
+    assertEquals(
+        List.of("ca", "client-ann", "client-bob", "node-1", "node-2", "node-3", "operator"),
+        names(root));
+    try (Stream<Path> paths = Files.walk(root)) {
+      for (final Path path : paths.toList()) {
+        assertEquals(
+            Files.isDirectory(path) ? "rwx------" : "rw-------",
+            PosixFilePermissions.toString(Files.getPosixFilePermissions(path)),
+            path.toString());
+      }
+    }
+    final NodeConfig third = load(root, 3);
+    assertEquals("1=a.example:9000,2=[fd00::2]:7000,3=a.example:9100/witness", third.members());
+    assertEquals(Path.of("/var/lib/synod/node-3"), third.dataDirectory());
+    assertEquals(Path.of("/var/lib/synod"), load(root, 2).dataDirectory());
+    assertEquals(load(root, 1).fingerprint(), third.fingerprint());
+    assertEquals(8192, third.mtu());
+    assertFalse(third.bootstrap());
+    assertNotEquals(read(root, "operator/admin.token"), read(root, "operator/read.token"));
+    assertEquals(
+        read(root, "client-ann/client.secret") + read(root, "client-bob/client.secret"),
+        read(root, "node-1/clients.secrets"));
+    assertEquals(
+        List.of("client.secret", "cluster.key", "cluster.properties"),
+        names(root.resolve("client-ann")));
+
+    final X509Certificate second = certificate(root.resolve("node-2/tls.crt"));
+    second.verify(certificate(root.resolve("operator/ca.crt")).getPublicKey());
+    assertTrue(second.getSubjectAlternativeNames().contains(List.of(7, "fd00:0:0:0:0:0:0:2")));
+    assertEquals(-1, second.getBasicConstraints());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "--hosts=a:http | 2 | expected host:port",
+        "--hosts=a:1,a:1 | 1 | names a:1 twice",
+        "--hosts=a/king | 1 | unknown role 'king'",
+        "--hosts=a --clients=../x | 2 | must be 1 to 64 ASCII letters",
+        "--hosts=a --set=bootstrap=true | 2 | for the first start only",
+        "--hosts=a --set=cluster.id=x | 1 | cluster.id=x must be a whole number",
+        "--hosts=a --data-dir=data | 2 | must be absolute"
+      })
+  void shouldWriteNothingAfterInvalidArguments(
+      final String arguments, final int exitCode, final String problem) throws IOException {
+    assertFails(init(arguments), exitCode, problem);
+    assertEquals(List.of(), names(parent));
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldLeaveNoSecretsBehindAfterALateFailure() throws IOException {
+    assertFails(init("--hosts=a --set=lease.mss=1"), 1, "did you mean lease.ms?");
+    assertFails(init("--hosts=a,b_c"), 1, "the certificate of node-2 cannot be created");
+    assertEquals(List.of(), names(parent));
+  }
+
+  @Test
+  void shouldNeitherOverwriteNorHideAnUnwritableParent() throws IOException {
+    Files.writeString(parent.resolve("c"), "precious");
+    assertFails(init("--hosts=a"), 1, "exists, and may hold the keys of a cluster");
+    assertEquals("precious", read(parent, "c"));
+    // Not even root can create a directory here.
+    assertFails(CommandRun.of("init", "/proc/c", "--hosts=a"), 1, "cannot be created in /proc: ");
+  }
+
+  private CommandRun init(final String options) {
+    final List<String> arguments = new ArrayList<>(List.of("init", parent + "/c"));
+    arguments.addAll(List.of(options.split(" ", -1)));
+    return CommandRun.of(arguments.toArray(String[]::new));
+  }
+
+  private static void assertFails(final CommandRun run, final int exitCode, final String problem) {
+    assertEquals(exitCode, run.exitCode(), run.err());
+    assertTrue(run.err().contains(problem), run.err());
+  }
+
+  private static NodeConfig load(final Path root, final int id) {
+    return NodeConfig.builder().load(root.resolve("node-" + id + "/node.properties")).build();
+  }
+
+  private static String read(final Path root, final String name) throws IOException {
+    return Files.readString(root.resolve(name));
+  }
+
+  private static List<String> names(final Path directory) throws IOException {
+    try (Stream<Path> entries = Files.list(directory)) {
+      return entries.map(entry -> entry.getFileName().toString()).sorted().toList();
+    }
+  }
+
+  private static X509Certificate certificate(final Path file) throws Exception {
+    try (InputStream stream = Files.newInputStream(file)) {
+      return (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(stream);
+    }
+  }
+}

@@ -1,0 +1,117 @@
+package io.synod.dist;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Checks the contents of the release archive, and the command line that its launcher builds. */
+class ArchiveTest {
+  private static final Path HOME = Path.of(System.getProperty("synod.dist"));
+
+  @TempDir private Path directory;
+
+  @Test
+  void shouldHaveALicenceForExactlyTheLibrariesThatItShips() throws IOException {
+    final Set<String> shipped;
+    try (Stream<Path> files = Files.list(HOME.resolve("lib"))) {
+      shipped =
+          files
+              .map(file -> file.getFileName().toString())
+              .filter(name -> name.endsWith(".jar"))
+              .map(name -> name.replaceFirst("-\\d.*", ""))
+              .collect(Collectors.toCollection(TreeSet::new));
+    }
+    final String index = Files.readString(HOME.resolve("licenses/README.md"));
+    final Set<String> expected = matches("`([\\w-]+)`", index.substring(index.indexOf("| jars")));
+    Stream.of("admin", "api", "cli", "client", "codec", "console", "paxos", "server")
+        .forEach(module -> expected.add("synod-" + module));
+
+    assertEquals(expected, shipped, "update ops/dist/src/licenses");
+    for (final String text : matches("]\\(([\\w.-]+)\\)", index)) {
+      assertTrue(Files.size(HOME.resolve("licenses").resolve(text)) > 100, text);
+    }
+  }
+
+  @Test
+  void shouldBeReadableByAServiceUserAndWritableOnlyByItsOwner() throws Exception {
+    final String listing = new Shell(directory).run("tar -tvzf '" + HOME + ".tar.gz'");
+    final String root = " " + HOME.getFileName() + "/";
+
+    listing
+        .lines()
+        .forEach(line -> assertTrue(line.matches("(drwxr-xr-x|-rw[x-]r-[x-]r-[x-]) .*"), line));
+    for (final String path :
+        List.of("", "conf/", "conf/node.properties", "LICENSE", "README.md", "examples/")) {
+      assertTrue(listing.contains(root + path + "\n"), path);
+    }
+  }
+
+  @Test
+  void shouldCompleteCommandsAndOptions() throws Exception {
+    final String script =
+        "source \"$0\"; COMP_WORDS=(synod init --ho); COMP_CWORD=2; COMP_LINE=\"synod init --ho\";"
+            + " _complete_synod; echo ${COMPREPLY[@]}";
+    assertEquals(
+        "--hosts\n",
+        new Shell(directory).run("bash -c '" + script + "' '" + HOME + "/completion/synod.bash'"));
+  }
+
+  /** A stand-in for java prints its arguments. The small profile is the one with a heap limit. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "17 | synod status 'a b' '*' | <a b><*> | --enable-native-access",
+        "25 | synod status | <--enable-native-access=ALL-UNNAMED> | -Xmx",
+        "17 | SYNOD_CLASS_PATH='/a b/*' synod | /lib/*:/a b/*> | -Xmx",
+        "17 | SYNOD_JAVA_OPTS='-XX:+UseZGC -Da=b' synod node | <-XX:+UseZGC><-Da=b> | ParallelGC",
+        "17 | synod node small | -Xmx | ParallelGC",
+        "17 | SYNOD_PROFILE=small synod node | -Xmx | ParallelGC",
+        "17 | SYNOD_PROFILE=default synod node small | ParallelGC | -Xmx",
+        "17 | SYNOD_PROFILE=default synod node --set profile=small | -Xmx | ParallelGC",
+        "17 | synod status small | ParallelGC | -Xmx"
+      })
+  void shouldPassTheRightArgumentsToJava(
+      final int release, final String command, final String present, final String absent)
+      throws Exception {
+    final Path java = Files.createDirectories(directory.resolve("a jre/bin")).resolve("java");
+    Files.writeString(
+        java,
+        "#!/bin/sh\n[ \"$1\" = -version ] && echo 'openjdk version \""
+            + release
+            + ".0.1\"' || printf '<%s>' \"$@\"\n");
+    assertTrue(java.toFile().setExecutable(true));
+    Files.writeString(directory.resolve("small"), "#profile=default\n profile = small");
+    Files.createSymbolicLink(directory.resolve("synod"), HOME.resolve("bin/synod"));
+
+    final String arguments =
+        new Shell(directory).run("export JAVA_HOME=\"$PWD/a jre\" PATH=$PWD:$PATH; " + command);
+
+    assertTrue(arguments.contains("<--add-exports=java.base/sun.nio.ch=ALL-UNNAMED>"), arguments);
+    assertTrue(arguments.contains(present), arguments);
+    assertFalse(arguments.contains(absent), arguments);
+  }
+
+  private static Set<String> matches(final String regex, final String text) {
+    return Pattern.compile(regex)
+        .matcher(text)
+        .results()
+        .map(result -> result.group(1))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+}
