@@ -36,8 +36,8 @@ class CliReferenceTest {
 
       <!-- Generated from the picocli annotations. To update, run CliReferenceTest with -Dsynod.docs.update=true. -->
 
-      In a source checkout, run these commands with `./ops/synod`. The commands that are marked *checkout only* are not on
-      the [production class path](../operations/install.md#the-production-class-path).
+      In a source checkout, run these commands with `./ops/synod`. The commands that are marked *checkout only* are not in
+      the [release archive](../operations/install.md).
 
       Every command accepts these options:
 

@@ -27,8 +27,9 @@ class SettingsDocumentsTest {
   private static final String SAMPLE_INTRODUCTION =
       """
       # Sample settings for synod node. A setting that is commented out shows its default.
-      # The command line overrides the file:
-      #   synod node ops/node.properties --set node.id=2 --set data.dir=data/node-2
+      # Sizes and durations accept units, as in 256MiB, 200ms or 10s.
+      # A variable such as SYNOD_DATA_DIR overrides the file, and the command line overrides both:
+      #   synod node node.properties --set node.id=2 --set data.dir=data/node-2
       """;
 
   private static final String REFERENCE_INTRODUCTION =
@@ -40,9 +41,11 @@ class SettingsDocumentsTest {
       Give a setting in any of these ways:
 
       - a line `name=value` in a settings file, such as a copy of [ops/node.properties](../../../ops/node.properties);
-      - `--set name=value` on the command line of `synod node`, which overrides the file;
+      - an environment variable such as `SYNOD_DATA_DIR` for `data.dir`, which overrides the file;
+      - `--set name=value` on the command line of `synod node`, which overrides both;
       - `NodeContext.set(name, value)` in an application that embeds a node.
 
+      A number of bytes or milliseconds may have a [unit](../operations/configure.md#units), as in `256MiB` or `10s`.
       A node validates its settings when it starts and reports all problems at once. To change a setting, restart the node.
       [Configure a cluster](../operations/configure.md) explains the settings that most clusters need.
 

@@ -50,7 +50,8 @@ import picocli.CommandLine.Spec;
           + " The same command line restarts it.",
       "Without --application, it runs the application that application.name names, or"
           + " the only one on --class-path. A source checkout defaults to the order book.",
-      "ops/node.properties is a sample with every setting, its unit and its default."
+      "conf/node.properties in the release archive (ops/node.properties in a checkout) describes"
+          + " every setting."
     })
 public class NodeCommand implements Callable<Integer> {
   private static final int FAILED = 1;
