@@ -74,7 +74,8 @@ class OperatorTest {
     assertContains("node 3", awaitSuccess(shell, "synod leader transfer --to 3" + CLUSTER));
     assertContains(
         "lease.ms=100", awaitSuccess(shell, "synod settings set lease.ms=0.1s --config" + CLUSTER));
-    assertContains("did you mean SYNOD_MEMBERS?", shell.run(1, "SYNOD_MEMBER=x synod status" + CLUSTER));
+    assertContains(
+        "did you mean SYNOD_MEMBERS?", shell.run(1, "SYNOD_MEMBER=x synod status" + CLUSTER));
 
     // The signal reaches the JVM only if the launcher has replaced itself with it.
     for (final Job node : nodes) {

@@ -65,11 +65,16 @@ final class CertificateAuthority implements AutoCloseable {
         "node-" + nodeId,
         days,
         List.of(
-            "-signer", ALIAS,
-            "-dname", "CN=Synod node " + nodeId,
-            "-ext", "SubjectAlternativeName=" + names,
-            "-ext", "KeyUsage:critical=digitalSignature",
-            "-ext", "ExtendedKeyUsage=serverAuth"));
+            "-signer",
+            ALIAS,
+            "-dname",
+            "CN=Synod node " + nodeId,
+            "-ext",
+            "SubjectAlternativeName=" + names,
+            "-ext",
+            "KeyUsage:critical=digitalSignature",
+            "-ext",
+            "ExtendedKeyUsage=serverAuth"));
   }
 
   @Override

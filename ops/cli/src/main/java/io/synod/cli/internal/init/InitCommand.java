@@ -209,7 +209,8 @@ public final class InitCommand implements Callable<Integer> {
             ? dataDirectory
             : isLocal() ? directory.toAbsolutePath().resolve("data") : DEFAULT_DATA_DIRECTORY;
     final boolean sharesHost =
-        isLocal() || members.stream().filter(each -> each.endpoint().host().equals(host)).count() > 1;
+        isLocal()
+            || members.stream().filter(each -> each.endpoint().host().equals(host)).count() > 1;
     return sharesHost ? base.resolve(ClusterFiles.nodeDirectory(member.member().id())) : base;
   }
 
@@ -250,7 +251,8 @@ public final class InitCommand implements Callable<Integer> {
     out.println("Check the cluster:");
     out.println(
         "  synod status "
-            + quote(directory.resolve(ClusterFiles.OPERATOR).resolve(ClusterFiles.CLUSTER_SETTINGS)));
+            + quote(
+                directory.resolve(ClusterFiles.OPERATOR).resolve(ClusterFiles.CLUSTER_SETTINGS)));
   }
 
   private Path localPath(final ClusterMember member) {
