@@ -31,6 +31,7 @@ final class NodeRoutes {
 
   void addTo(final Routes routes) {
     routes.get("/v1/openapi.yaml", Access.PUBLIC, NodeRoutes::describe);
+    routes.get("/metrics", Access.READ, new MetricsEndpoint());
     routes.get("/v1/status", Access.READ, NodeRoutes::status);
     routes.get("/v1/latency", Access.READ, NodeRoutes::latency);
     routes.get("/v1/latency/recent", Access.READ, NodeRoutes::recentLatency);

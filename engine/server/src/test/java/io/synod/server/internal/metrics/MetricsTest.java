@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
+import io.synod.api.MetricRegistry;
+import io.synod.paxos.internal.Configuration;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -24,16 +26,48 @@ class MetricsTest {
 
       <!-- Generated from Metric.java. To update, run MetricsTest with -Dsynod.docs.update=true. -->
 
-      A node publishes these metrics in `synod status --json`, in `GET /v1/status` and in the file `counters.dat` in its
-      data directory. All values are 64-bit integers and are at most 10 ms old. A counter starts at 0 when the node
-      starts, unless its description says otherwise. The feed's metrics exist only if the feed is enabled.
-      [Monitoring](../operations/monitoring.md) lists the metrics to alert on.
+      A node exports these metrics to Prometheus at `GET /metrics`. [Monitoring](../operations/monitoring.md) shows how to
+      scrape them, and a state machine can [add its own](../guides/state-machines.md#metrics).
 
-      A metric with a label has one series for each label value, such as
-      `synod_peer_messages_dropped_total{reason="forged"}`.
+      ## The node's counters
+
+      The same series are in `GET /v1/status`, `synod status --json`, `SynodNode.metrics()` and the file `counters.dat` in
+      the data directory, under keys such as `synod_peer_messages_dropped_total{reason="forged"}`. Those values are 64-bit
+      integers, so **they have `_nanoseconds` in place of `_seconds`**. All other names are the same.
+
+      Values are at most 10 ms old. A counter starts at 0 when the node starts, unless its description says otherwise. The
+      feed's metrics exist only if the feed is enabled. The series with the label `peer` follow the membership; two
+      members that both do not vote have none for each other.
 
       | name | kind | unit | description |
       | --- | --- | --- | --- |
+      """;
+
+  private static final String COMPUTED =
+      """
+
+      ## Only in /metrics
+
+      These are computed at each scrape. The bounds of the histogram's buckets are 1, 2.5 and 5 times the powers of ten from
+      1 µs to 2.5 s, and 10 s. Its sum and its bounds are accurate to about 1%.
+
+      | name | kind | description |
+      | --- | --- | --- |
+      | `synod_stage_duration_seconds` | histogram | Duration of commits and votes. Label `stage`: a [stage](../operations/monitoring.md#latency-breakdown), or `machine-pause`. Absent if `latency.tracing.enabled=false`. |
+      | `synod_is_ready` | gauge | 1 if `GET /ready` returns 200. |
+      | `synod_has_failed` | gauge | 1 if the node has failed and stopped voting. It then exports none of the counters above. |
+      | `synod_warnings` | gauge | Current [warnings](../operations/monitoring.md#warnings). |
+      | `synod_node_info` | gauge | Always 1. Labels `cluster_id`, `node_id`, `application` and `role`, which is `server`, `witness`, `proposer`, `observer`, `non-voting-witness` or `removed`. |
+      | `synod_build_info` | gauge | Always 1. Labels `version` and `java_version`. |
+      | `process_start_time_seconds` | gauge | Start of the JVM since the Unix epoch. |
+      | `process_cpu_seconds_total` | counter | User and system CPU time. |
+      | `process_resident_memory_bytes` | gauge | Resident memory, including the mapped journal and Aeron's buffers. |
+      | `process_open_fds` | gauge | Open file descriptors. |
+      | `process_max_fds` | gauge | Limit of open file descriptors. |
+      | `jvm_memory_used_bytes` | gauge | Used memory, including garbage. Label `area`: `heap`. |
+      | `jvm_memory_max_bytes` | gauge | Limit of the memory. Label `area`: `heap`. |
+      | `jvm_gc_collection_seconds` | summary | Number and total duration of collections. Label `gc`: the collector. |
+      | `jvm_threads_current` | gauge | Live Java threads. |
       """;
 
   @TempDir private Path directory;
@@ -76,6 +110,37 @@ class MetricsTest {
   }
 
   @Test
+  void shouldHideAbsentSeriesAndReuseTheSpaceOfRemovedOnes() {
+    final Path path = directory.resolve("counters.dat");
+    try (CountersFile file = CountersFile.create(path)) {
+      final Metrics metrics = new Metrics(file);
+      metrics.register(Metric.PEER_LAG_INSTANCES.key(1), () -> Metrics.ABSENT);
+      for (int id = 1; id <= 2 * CountersFile.MAX_COUNTERS; id++) {
+        metrics.unregister(Metric.PEER_IS_UP.key(id - 1));
+        metrics.register(Metric.PEER_IS_UP.key(id), () -> 1);
+      }
+      metrics.publish();
+
+      final Map<String, Long> expected = Map.of("synod_peer_is_up{peer=\"1024\"}", 1L);
+      assertEquals(expected, file.values());
+      assertEquals(expected, metrics.values());
+      assertEquals(expected, CountersFile.read(path));
+    }
+  }
+
+  @Test
+  void shouldHoldAllSeriesOfTheLargestCluster() {
+    int count = MetricRegistry.MAX_SERIES;
+    for (final Metric metric : Metric.values()) {
+      count +=
+          metric.label().equals("peer")
+              ? Configuration.MAX_MEMBERS
+              : Math.max(1, metric.labelValues().size());
+    }
+    assertTrue(count <= CountersFile.MAX_COUNTERS, "series=" + count);
+  }
+
+  @Test
   void shouldRejectDuplicateAndUndeclaredSeries() {
     final Metrics metrics = new Metrics();
     metrics.register(Metric.VOTES, () -> 0);
@@ -106,6 +171,7 @@ class MetricsTest {
     for (final Metric metric : Metric.values()) {
       page.append(row(metric));
     }
+    page.append(COMPUTED);
     final Path file =
         Path.of(System.getProperty("synod.project"), "engine/doc/reference/metrics.md");
     if (Boolean.getBoolean(UPDATE)) {
@@ -123,9 +189,11 @@ class MetricsTest {
                 .collect(Collectors.joining("`, `", " Label `" + metric.label() + "`: `", "`."));
     return String.join(
             " | ",
-            "| `" + metric.metricName() + "`",
+            "| `" + Metric.exportedName(metric.metricName()) + "`",
             metric.kind().name().toLowerCase(Locale.ROOT),
-            metric.unit() == Metric.Unit.NONE ? "" : metric.unit().name().toLowerCase(Locale.ROOT),
+            metric.unit() == Metric.Unit.NONE
+                ? ""
+                : metric.unit().name().toLowerCase(Locale.ROOT).replace("nano", ""),
             metric.help() + label)
         + " |\n";
   }

@@ -1,0 +1,45 @@
+package io.synod.admin;
+
+import io.prometheus.metrics.model.registry.MultiCollector;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import io.synod.admin.internal.NodeMetrics;
+import io.synod.server.SynodNode;
+import io.synod.server.internal.admin.AdminSource;
+import java.lang.reflect.Field;
+
+/**
+ * Adds the metrics of an embedded node to an application's own Prometheus registry:
+ *
+ * <pre>{@code
+ * PrometheusRegistry.defaultRegistry.register(new SynodCollector(node));
+ * }</pre>
+ *
+ * <p>It collects the same series as the node's {@code /metrics}, except for those of the JVM and
+ * the process, and works even with {@code http.port=off}. Any thread may collect, and the node's
+ * thread is not involved. The series have no label for the node, so a registry can hold only one
+ * collector. Unregister it after closing its node.
+ */
+public final class SynodCollector implements MultiCollector {
+  private final NodeMetrics metrics;
+
+  /** Creates a collector for a node that has been launched. */
+  public SynodCollector(final SynodNode node) {
+    metrics = new NodeMetrics(sourceOf(node));
+  }
+
+  @Override
+  public MetricSnapshots collect() {
+    return new MetricSnapshots(metrics.collect());
+  }
+
+  /** Uses reflection so that the histograms and help texts stay out of the node's public API. */
+  private static AdminSource sourceOf(final SynodNode node) {
+    try {
+      final Field runner = SynodNode.class.getDeclaredField("runner");
+      runner.setAccessible(true);
+      return (AdminSource) runner.get(node);
+    } catch (final ReflectiveOperationException e) {
+      throw new IllegalStateException("synod-admin and synod-server must have the same version", e);
+    }
+  }
+}

@@ -1,0 +1,2 @@
+/** The integration of an embedded node with an application's own Prometheus registry. */
+package io.synod.admin;
