@@ -1,0 +1,246 @@
+# Prometheus alert rules for Synod. They expect the job name "synod". If the job scrapes several
+# clusters, give each cluster's targets a label "cluster", as prometheus.yml does.
+# After a change, run: promtool test rules alerts-test.yml
+groups:
+  - name: synod-availability
+    rules:
+      - alert: SynodNoLeader
+        expr: |
+          group by (job, cluster) (up{job="synod"}) unless on (job, cluster) (synod_is_leader == 1)
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: The cluster has no leader.
+          description: "No node that Prometheus can reach is the leader, so the cluster accepts no commands."
+          runbook_url: https://example.org/synod/blob/main/engine/doc/operations/alerts.md#synodnoleader
+
+      - alert: SynodNodeDown
+        expr: |
+          up{job="synod"} == 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: A node cannot be scraped.
+          description: "{{ $labels.instance }} is stopped, unreachable or still starting."
+          runbook_url: https://example.org/synod/blob/main/engine/doc/operations/alerts.md#synodnodedown
+
+      - alert: SynodNodeFailed
+        expr: |
+          synod_has_failed == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: A node has failed.
+          description: "{{ $labels.instance }} does not vote until it is restarted. Its log has the cause."
+          runbook_url: https://example.org/synod/blob/main/engine/doc/operations/alerts.md#synodnodefailed
+
+      - alert: SynodNodeNotReady
+        expr: |
+          synod_is_ready == 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A node is not ready.
+          description: "{{ $labels.instance }} runs, but is not ready. GET /ready says why."
+          runbook_url: https://example.org/synod/blob/main/engine/doc/operations/alerts.md#synodnodenotready
+
+      - alert: SynodPeerUnreachable
+        expr: |
+          max by (job, cluster, peer) (
+            synod_peer_is_up and on (job, instance) (synod_is_leader == 1)
+          ) == 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: The leader does not hear a member.
+          description: "Node {{ $labels.peer }} is stopped or partitioned from the leader."
+          runbook_url: https://example.org/synod/blob/main/engine/doc/operations/alerts.md#synodpeerunreachable
+
+      - alert: SynodNodeLagging
+        expr: |
+          synod_applied_instance
+          < on (job, cluster) group_left () max by (job, cluster) (synod_chosen_instance offset 1m)
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A node lags by more than a minute.
+          description: "{{ $labels.instance }} has not applied commands that were chosen a minute ago."
+          runbook_url: https://example.org/synod/blob/main/engine/doc/operations/alerts.md#synodnodelagging
+
+      - alert: SynodNodeRecoveringVotes
+        expr: |
+          synod_is_recovering_votes == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A node does not vote.
+          description: "{{ $labels.instance }} may have lost votes and has not caught up. Do not stop another node."
+          runbook_url: https://example.org/synod/blob/main/engine/doc/operations/alerts.md#synodnoderecoveringvotes
+
+      - alert: SynodFrequentElections
+        expr: |
+          sum by (job, cluster) (increase(synod_elections_won_total[15m]))
+          - sum by (job, cluster) (increase(synod_leadership_transfers_total[15m]))
+          - max by (job, cluster) (changes(synod_configuration[15m])) > 3.5
+        labels:
+          severity: warning
+        annotations:
+          summary: The leader changes often.
+          description: "There were more than three unplanned elections in 15 minutes."
+          runbook_url: https://example.org/synod/blob/main/engine/doc/operations/alerts.md#synodfrequentelections
+
+      - alert: SynodTargetsMissing
+        expr: |
+          absent(up{job="synod"})
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Prometheus knows no Synod node.
+          description: "The job synod has no targets, so no other alert can fire."
+          runbook_url: https://example.org/synod/blob/main/engine/doc/operations/alerts.md#synodtargetsmissing
+
+  - name: synod-storage
+    rules:
+      - alert: SynodJournalFull
+        expr: |
+          synod_journal_has_capacity == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: A journal is full.
+          description: "{{ $labels.instance }} does not vote, because its disk or its journal is full."
+          runbook_url: https://example.org/synod/blob/main/engine/doc/operations/alerts.md#synodjournalfull
+
+      - alert: SynodDiskSpaceLow
+        expr: |
+          synod_disk_free_bytes < 2^30 or predict_linear(synod_disk_free_bytes[6h], 4 * 3600) < 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: A disk is filling up.
+          description: "{{ $labels.instance }} has less than 1 GiB free, or its disk will be full within four hours."
+          runbook_url: https://example.org/synod/blob/main/engine/doc/operations/alerts.md#synoddiskspacelow
+
+      - alert: SynodSnapshotsFailing
+        expr: |
+          increase(synod_snapshots_failed_total[30m]) > 2.5
+          and changes(synod_snapshot_instance[30m]) == 0
+        labels:
+          severity: warning
+        annotations:
+          summary: Snapshots fail.
+          description: "{{ $labels.instance }} cannot write or fetch a snapshot, so it cannot compact its journal."
+          runbook_url: https://example.org/synod/blob/main/engine/doc/operations/alerts.md#synodsnapshotsfailing
+
+      - alert: SynodJournalCorrupt
+        expr: |
+          synod_first_corrupt_instance > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: A journal is corrupt.
+          description: "{{ $labels.instance }} has a corrupt record that its peers have not repaired."
+          runbook_url: https://example.org/synod/blob/main/engine/doc/operations/alerts.md#synodjournalcorrupt
+
+      - alert: SynodStateDiverged
+        expr: |
+          group by (job, cluster) (
+            synod_peer_diverged_instance > synod_state_agreed_instance
+            or delta(synod_peer_diverged_instance[1h]) > 0
+          )
+        labels:
+          severity: critical
+        annotations:
+          summary: The replicas have different states.
+          description: "The state hash of a node differs from that of the others."
+          runbook_url: https://example.org/synod/blob/main/engine/doc/operations/alerts.md#synodstatediverged
+
+  - name: synod-service
+    rules:
+      - alert: SynodCommitLatencyHigh
+        expr: |
+          histogram_quantile(0.99,
+            sum by (job, cluster, le) (rate(synod_stage_duration_seconds_bucket{stage="commit"}[5m]))
+          ) > 0.05
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Commits are slow.
+          description: "The 99th percentile of commit latency is {{ $value | humanizeDuration }}."
+          runbook_url: https://example.org/synod/blob/main/engine/doc/operations/alerts.md#synodcommitlatencyhigh
+
+      - alert: SynodDutyCycleStalls
+        expr: |
+          increase(synod_duty_cycle_stalls_total[10m]) > 3.5
+        labels:
+          severity: warning
+        annotations:
+          summary: A node pauses.
+          description: "{{ $labels.instance }} has paused repeatedly for over a quarter of the election timeout."
+          runbook_url: https://example.org/synod/blob/main/engine/doc/operations/alerts.md#synoddutycyclestalls
+
+      - alert: SynodBackPressure
+        expr: |
+          rate(synod_ingress_back_pressure_total[2m]) > 10
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Clients are back-pressured.
+          description: "{{ $labels.instance }} receives commands faster than the cluster commits them."
+          runbook_url: https://example.org/synod/blob/main/engine/doc/operations/alerts.md#synodbackpressure
+
+      - alert: SynodSessionsNearLimit
+        expr: |
+          max by (job, cluster) (synod_sessions / synod_session_limit) > 0.9
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Few sessions are left.
+          description: "{{ $value | humanizePercentage }} of session.limit is in use."
+          runbook_url: https://example.org/synod/blob/main/engine/doc/operations/alerts.md#synodsessionsnearlimit
+
+      - alert: SynodPeerMessagesDropped
+        expr: |
+          rate(synod_peer_messages_dropped_total[5m]) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Messages from peers are invalid.
+          description: "{{ $labels.instance }} drops messages for the reason {{ $labels.reason }}."
+          runbook_url: https://example.org/synod/blob/main/engine/doc/operations/alerts.md#synodpeermessagesdropped
+
+      - alert: SynodAuthenticationFailures
+        expr: |
+          rate(synod_client_authentication_failures_total[5m]) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Clients fail to authenticate.
+          description: "{{ $labels.instance }} keeps rejecting the credentials of clients."
+          runbook_url: https://example.org/synod/blob/main/engine/doc/operations/alerts.md#synodauthenticationfailures
+
+      - alert: SynodNodeWarning
+        expr: |
+          synod_warnings > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: A node reports a warning.
+          description: "{{ $labels.instance }} needs attention. synod status prints the warning."
+          runbook_url: https://example.org/synod/blob/main/engine/doc/operations/alerts.md#synodnodewarning

@@ -1,0 +1,24 @@
+# A sample configuration for Prometheus. Replace the targets with the address of each node,
+# including witnesses and observers, and run: prometheus --config.file=prometheus.yml
+global:
+  scrape_interval: 5s
+  evaluation_interval: 5s
+
+rule_files:
+  - alerts.yml
+
+scrape_configs:
+  - job_name: synod
+    static_configs:
+      - targets: ["10.0.0.1:9000", "10.0.0.2:9000", "10.0.0.3:9000"]
+        labels:
+          cluster: main
+
+    # If the nodes have admin.read.token.file:
+    # authorization:
+    #   credentials_file: /etc/prometheus/synod-read-token
+
+    # If the nodes have admin.tls.certificate.file:
+    # scheme: https
+    # tls_config:
+    #   ca_file: /etc/prometheus/synod-ca.pem
