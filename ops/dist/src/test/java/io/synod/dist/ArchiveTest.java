@@ -64,7 +64,7 @@ class ArchiveTest {
   void shouldCompleteCommandsAndOptions() throws Exception {
     final String script =
         "source \"$0\"; COMP_WORDS=(synod init --ho); COMP_CWORD=2; COMP_LINE=\"synod init --ho\";"
-            + " _complete_synod; echo ${COMPREPLY[@]}";
+            + " _complete_synod 2>/dev/null; echo ${COMPREPLY[@]}";
     assertEquals(
         "--hosts\n",
         new Shell(directory).run("bash -c '" + script + "' '" + HOME + "/completion/synod.bash'"));
@@ -97,10 +97,12 @@ class ArchiveTest {
             + ".0.1\"' || printf '<%s>' \"$@\"\n");
     assertTrue(java.toFile().setExecutable(true));
     Files.writeString(directory.resolve("small"), "#profile=default\n profile = small");
-    Files.createSymbolicLink(directory.resolve("synod"), HOME.resolve("bin/synod"));
+    final Path link =
+        Files.createSymbolicLink(directory.resolve("synod"), HOME.resolve("bin/synod"));
 
     final String arguments =
         new Shell(directory).run("export JAVA_HOME=\"$PWD/a jre\" PATH=$PWD:$PATH; " + command);
+    Files.delete(link);
 
     assertTrue(arguments.contains("<--add-exports=java.base/sun.nio.ch=ALL-UNNAMED>"), arguments);
     assertTrue(arguments.contains(present), arguments);

@@ -131,7 +131,7 @@ class OperatorTest {
       for (final Job node : nodes) {
         assertTrue(node.process().isAlive(), node.output());
       }
-      assertTrue(System.nanoTime() - startNs < TimeUnit.MINUTES.toNanos(2), job.output());
+      assertTrue(System.nanoTime() - startNs < TimeUnit.MINUTES.toNanos(1), job.output());
       Thread.sleep(1_000);
     }
   }

@@ -134,6 +134,7 @@ final class ClusterFiles {
     }
 
     cluster.put(ADMIN_TOKEN_FILE.name(), ADMIN_TOKEN);
+    cluster.put(ADMIN_READ_TOKEN_FILE.name(), READ_TOKEN);
     if (!shared.get(ADMIN_TLS_CERTIFICATE_FILE.name()).isEmpty()) {
       cluster.put(ADMIN_TLS_CERTIFICATE_FILE.name(), CA_CERTIFICATE);
     }
