@@ -27,19 +27,14 @@ import org.agrona.CloseHelper;
  * futures, so a dependent action that may block must run on an executor. A future fails if the node
  * ends first. A node on the caller's thread serves requests only during {@link #doWork}.
  *
- * <p>If this class's SLF4J logger has INFO enabled at the launch, a background thread logs the
- * node's start, each change of leader and its stop.
+ * <p>A background thread logs the node's start, recovery, elections, roles, quorum, snapshots and membership to this class's SLF4J logger, so a slow appender does not delay the node.
  */
 public final class SynodNode implements AutoCloseable {
   final NodeRunner runner;
 
-  /** Null if the log level is above INFO. */
-  private final RoleReporter roles;
 
   SynodNode(final NodeRunner runner) {
     this.runner = runner;
-    final NodeLogger log = runner.log();
-    roles = log.isInfoEnabled() ? RoleReporter.start(runner, log::onInfo) : null;
   }
 
   /**
@@ -140,7 +135,17 @@ public final class SynodNode implements AutoCloseable {
     return runner.warnings();
   }
 
-  /** Describes why the node has failed and stopped voting, or is empty if it has not failed. */
+  /**
+ * Describes why the node should get no traffic, or is empty if it is ready. A ready node is a working member of a cluster that has a leader, and is at most seconds behind. An ordinary election does not change the result. {@code GET /ready} reports the same.
+ */
+public String notReadyReason() { return runner.notReadyReason(); }
+
+/**
+ * Describes why a restart could help the node, or is empty if it is live. A node that has no quorum is live, and so is one that has stopped because of its journal or for safety. {@code GET /health} reports the same.
+ */
+public String notLiveReason() { return runner.notLiveReason(); }
+
+/** Describes why the node has failed and stopped voting, or is empty if it has not failed. */
   public String failure() {
     return runner.failure();
   }
@@ -212,7 +217,7 @@ public final class SynodNode implements AutoCloseable {
    */
   @Override
   public void close() {
-    CloseHelper.close(roles);
+    
     runner.close();
   }
 }

@@ -205,7 +205,7 @@ public final class Replica implements PeerHandler {
     if (!blockingReason.isEmpty()) {
       throw new IllegalStateException("node " + settings.nodeId() + " " + blockingReason);
     }
-    transitions.campaign(nowNs);
+    transitions.campaign(TransitionCause.REQUEST, nowNs);
   }
 
   /**
@@ -605,7 +605,7 @@ public final class Replica implements PeerHandler {
 
   /** Gives up this node's leadership or campaign, and postpones its next election. */
   public void stepDown() {
-    transitions.abandonLeadership(nowNs);
+    transitions.abandonLeadership(TransitionCause.SNAPSHOT, nowNs);
   }
 
   /**
@@ -725,7 +725,7 @@ public final class Replica implements PeerHandler {
     election.onSeen(promised);
     election.onReject(ballot, nowNs);
     if (promised > ballot && transitions.isOwn(ballot)) {
-      transitions.abandonLeadership(nowNs);
+      transitions.abandonLeadership(TransitionCause.HIGHER_BALLOT, nowNs);
     }
   }
 
@@ -807,7 +807,7 @@ public final class Replica implements PeerHandler {
     if (successor == settings.nodeId()) {
       successorAfter = chosenThrough;
       if (!hasSealed() && blockingReason().isEmpty()) {
-        transitions.campaign(nowNs);
+        transitions.campaign(TransitionCause.TRANSFER, nowNs);
       }
     }
     enterIfSealed();
@@ -913,7 +913,7 @@ public final class Replica implements PeerHandler {
     if (leader.successor() == settings.nodeId()) {
       successorAfter = leader.chosenThrough();
     }
-    transitions.abandonLeadership(nowNs);
+    transitions.abandonLeadership(TransitionCause.CONFIGURATION, nowNs);
     buildRoles();
     voteRecovery.start(isAcceptor);
     election.onSeen(log.highestRecorded());
@@ -924,7 +924,7 @@ public final class Replica implements PeerHandler {
       onPrepare(
           Ballot.nodeId(earlyBallot), earlyBallot, configuration().instance() + 1, earlyAttempt);
     } else if (successorAfter == configuration().instance() && blockingReason().isEmpty()) {
-      transitions.campaign(nowNs);
+      transitions.campaign(TransitionCause.CONFIGURATION, nowNs);
     }
   }
 

@@ -36,4 +36,14 @@ public interface ReplicaListener {
    * This may happen during a call to a message handler, and during {@link Replica#start}.
    */
   default void onReconfigured() {}
+
+/** Called when this node starts phase 1 in the given ballot. */
+default void onCampaign(final long ballot, final TransitionCause cause) {}
+
+/**
+ * Called when this node gives up a ballot of its own. If it was the leader, {@link #onFollowing} follows.
+ *
+ * @param wasLeader false if it gives up before {@link #onLeading}.
+ */
+default void onStepDown(final long ballot, final boolean wasLeader, final TransitionCause cause) {}
 }

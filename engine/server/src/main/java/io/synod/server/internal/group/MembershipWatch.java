@@ -1,5 +1,7 @@
 package io.synod.server.internal.group;
 
+import io.synod.server.internal.runtime.NodeEvent;
+import io.synod.server.internal.runtime.ErrorLog;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Replica;
 import io.synod.server.internal.config.Remedies;
@@ -24,7 +26,7 @@ public final class MembershipWatch {
   /** The sender of a configuration that has not come from a peer. No node has this id. */
   private static final int NO_PEER = 0;
 
-  private static final int MAX_UNREPORTED = 64;
+  
 
   /**
    * The membership as a node sees it.
@@ -41,9 +43,9 @@ public final class MembershipWatch {
 
   private final int nodeId;
   private final Replica replica;
-  private final Consumer<String> log;
+  private final ErrorLog log;
   private final AtomicReference<Discovered> discovered = new AtomicReference<>();
-  private final Queue<Configuration> unreported = new ArrayBlockingQueue<>(MAX_UNREPORTED);
+  
   private final IntHashSet heardIds = new IntHashSet();
   private volatile List<Integer> heard = List.of();
   private volatile View view;
@@ -53,7 +55,7 @@ public final class MembershipWatch {
   private boolean mayEnd;
 
   MembershipWatch(
-      final int nodeId, final Replica replica, final Metrics metrics, final Consumer<String> log) {
+      final int nodeId, final Replica replica, final Metrics metrics, final ErrorLog log) {
     this.log = log;
     this.nodeId = nodeId;
     this.replica = replica;
@@ -79,10 +81,6 @@ public final class MembershipWatch {
     return heard;
   }
 
-  /** Returns the next configuration that has taken effect, or null. Any thread may call this. */
-  public Configuration pollChange() {
-    return unreported.poll();
-  }
 
   /** Submits a chosen configuration of this cluster. Any thread may call this. */
   public void onDiscovered(final Configuration configuration, final boolean isSettled) {
@@ -135,14 +133,14 @@ public final class MembershipWatch {
     final boolean isSettled = settledNumber == latest.number();
     final boolean hasChanged = view != null && view.effective().number() != effective.number();
     if (hasChanged) {
-      unreported.offer(effective);
+      log.onInfo(NodeEvent.Kind.MEMBERSHIP, "enters configuration {} after instance {}: {}", effective.number(), effective.instance(), new ConfigurationDiff(view.effective(), effective));
     }
     if (view == null
         || hasChanged
         || view.latest().number() != latest.number()
         || view.isSettled() != isSettled) {
       if (replica.hasForeignDisk() && (view == null || !view.hasForeignDisk())) {
-        log.accept(describeForeignDisk(nodeId));
+        log.onWarning(describeForeignDisk(nodeId));
       }
       view = new View(effective, latest, isSettled, replica.hasForeignDisk());
       // If an earlier change removed this node, that change was settled before the next was made.

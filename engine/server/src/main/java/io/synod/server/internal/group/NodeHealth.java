@@ -1,32 +1,39 @@
 package io.synod.server.internal.group;
 
+import io.synod.server.internal.rsm.PeerClocks;
+import java.util.function.BooleanSupplier;
+import io.synod.server.internal.runtime.NodeEvent.Level;
+import io.synod.server.internal.runtime.NodeEvent.Kind;
+import io.synod.server.internal.runtime.ErrorLog;
+import io.synod.paxos.internal.ReplicaSettings;
+import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Replica;
 import io.synod.server.common.NodeRole;
 import io.synod.server.internal.journal.LogStore;
 import java.util.function.Consumer;
 
-/**
- * Tracks a node's role, vote recovery, journal corruption and free space, and logs their changes.
- * Any thread may call {@link #role} and {@link #outOfSpaceReason}.
- */
+/** Tracks a node's role, vote recovery, journal corruption, free space, contact with its peers and readiness, and logs their changes. Any thread may call {@link #role}, {@link #readiness} and {@link #outOfSpaceReason}. */
 public final class NodeHealth {
   private final Replica replica;
   private final LogStore journal;
-  private final Consumer<String> warnings;
+  private final int nodeId; private final BooleanSupplier isLoading; private final ErrorLog log; private final PeerContact contact; private final Readiness readiness;
 
   private volatile NodeRole role = new NodeRole(false, Replica.NO_LEADER);
   private volatile String outOfSpaceReason = "";
-  private boolean isRecovering;
+  private long updatedNs; private boolean isRecovering;
   private boolean isCorrupt;
   private boolean isUpstreamDown;
   private boolean hasCapacity = true;
 
-  public NodeHealth(
-      final Replica replica, final LogStore journal, final Consumer<String> warnings) {
-    this.replica = replica;
-    this.journal = journal;
-    this.warnings = warnings;
-  }
+  NodeHealth(final ReplicaSettings settings, final Replica replica, final LogStore journal, final BooleanSupplier isLoading, final ErrorLog log) {
+this.replica = replica; this.journal = journal; this.isLoading = isLoading; this.log = log;
+nodeId = settings.nodeId(); contact = new PeerContact(nodeId, log);
+readiness = new Readiness(new ReplicaProbe(), contact, settings.electionTimeoutNs(), log);
+}
+
+public Readiness readiness() { return readiness; }
+
+PeerContact contact() { return contact; }
 
   /** Returns whether this node leads, and which leader it knows. */
   public NodeRole role() {
@@ -43,8 +50,11 @@ public final class NodeHealth {
     return hasCapacity ? 1 : 0;
   }
 
-  /** Reads the current state and logs the changes since the last call. */
-  public void update() {
+  void start(final long nowNs) { updatedNs = nowNs; update(nowNs); }
+
+void reconfigure(final Configuration latest) { contact.reconfigure(latest); readiness.reconfigure(latest); }
+
+/** Reads the current state and logs the changes since the last call. */ void update(final long nowNs) {
     if (role.isLeader() != replica.isLeader() || role.leaderId() != replica.leaderId()) {
       role = new NodeRole(replica.isLeader(), replica.leaderId());
     }
@@ -52,7 +62,11 @@ public final class NodeHealth {
     logCorruption();
     logOutOfSpace();
     logUpstream();
-  }
+// A node hears nobody while it is paused, which says nothing about its peers.
+final long elapsedNs = Math.min(nowNs - updatedNs, PeerClocks.PROBE_INTERVAL_NS);
+updatedNs = nowNs;
+contact.update(elapsedNs);
+readiness.update(elapsedNs); }
 
   /** Describes a corrupt journal for an operator. */
   public static String describeCorruption(final long firstCorrupt) {
@@ -66,8 +80,7 @@ public final class NodeHealth {
       return;
     }
     isRecovering = replica.isRecoveringVotes();
-    warnings.accept(
-        isRecovering
+    log.onEvent(isRecovering ? Level.WARN : Level.INFO, Kind.RECOVERY, isRecovering
             ? "does not vote: it may have lost votes, because its host crashed at durability=replicated or its journal lost its end; it votes again after a leader has brought it up to date"
             : "has recovered its votes and votes again");
   }
@@ -75,7 +88,7 @@ public final class NodeHealth {
   private void logUpstream() {
     if (replica.isUpstreamDown() != isUpstreamDown) {
       isUpstreamDown = replica.isUpstreamDown();
-      warnings.accept(
+      log.onWarning(
           isUpstreamDown
               ? "fetches from other nodes because its upstream delivers nothing: check that node"
               : "no longer fetches from other nodes in place of its upstream");
@@ -88,7 +101,7 @@ public final class NodeHealth {
       return;
     }
     isCorrupt = isCorruptNow;
-    warnings.accept(
+    log.onWarning(
         isCorrupt ? describeCorruption(replica.firstFaulty()) : "its journal is repaired");
   }
 
@@ -97,12 +110,29 @@ public final class NodeHealth {
     hasCapacity = journal.hasCapacity();
     final String now = journal.outOfSpaceReason();
     if (!now.isEmpty() && outOfSpaceReason.isEmpty()) {
-      warnings.accept(
+      log.onWarning(
           "cannot create the next segment of its journal, and stops voting when the current one is full; it resumes by itself after disk space is freed: "
               + now);
     } else if (now.isEmpty() && !outOfSpaceReason.isEmpty()) {
-      warnings.accept("has enough disk space for its journal again");
+      log.onWarning("has enough disk space for its journal again");
     }
     outOfSpaceReason = now;
   }
+
+private final class ReplicaProbe implements Readiness.Probe {
+@Override public int leaderId() { return replica.leaderId(); }
+
+@Override public long knownChosen() { return replica.knownChosen(); }
+
+@Override public long position() { return replica.applies() ? replica.appliedThrough() : replica.storedThrough(); }
+
+@Override public Readiness.State obstacle() {
+if (replica.latestConfiguration().hasRemoved(nodeId)) { return Readiness.State.REMOVED; }
+if (replica.hasForeignDisk()) { return Readiness.State.FOREIGN_DISK; }
+if (!outOfSpaceReason.isEmpty()) { return Readiness.State.OUT_OF_SPACE; }
+if (isLoading.getAsBoolean()) { return Readiness.State.LOADING; }
+if (replica.configuration().indexOf(nodeId) < 0) { return Readiness.State.JOINING; }
+return isRecovering ? Readiness.State.RECOVERING_VOTES : Readiness.State.READY;
+}
+}
 }

@@ -1,5 +1,6 @@
 package io.synod.server.internal.group;
 
+import io.synod.paxos.internal.TransitionCause;
 import io.synod.api.Durability;
 import io.synod.api.StateMachine;
 import io.synod.paxos.internal.Configuration;
@@ -80,7 +81,7 @@ public final class ReplicaGroup implements AutoCloseable {
   private final DivergenceDetector divergence;
   private final TransferCoordinator transfer;
   private final ChangeCoordinator changes;
-  private final NodeHealth health;
+  private final NodeHealth health; private final RoleLog roles;
   private final PeerEncoder encoder;
   private final PeerDecoder decoder;
   private final PeerSelection peerSelection;
@@ -136,8 +137,8 @@ public final class ReplicaGroup implements AutoCloseable {
     divergence = createDivergenceDetector(members, encoder, listener);
     transfer =
         new TransferCoordinator(
-            group.replica(), config.preferredLeaders(), replica, peers::isConnected);
-    health = new NodeHealth(replica, store, log::onWarning);
+            group.replica(), config.preferredLeaders(), replica, peers::isConnected, log);
+    health = new NodeHealth(group.replica(), replica, store, snapshots::isLoading, log); roles = new RoleLog(replica, group.replica().electionTimeoutNs(), log);
     decoder =
         new PeerDecoder(
             group.wire(),
@@ -152,8 +153,7 @@ public final class ReplicaGroup implements AutoCloseable {
     decoder.foreignHelloHandler(applicationCheck::onForeignHello);
     changes = createChangeCoordinator(group.replica(), env.events());
     peerSelection = new PeerSelection(config, replica, peers);
-    membership = new MembershipWatch(config.nodeId(), replica, metrics, log::onWarning);
-    frontend.start(applier, proposer, queries, clusterClock, encoder, env.random());
+    membership = new MembershipWatch(config.nodeId(), replica, metrics, log); frontend.start(applier, proposer, queries, clusterClock, encoder, env.random());
     decoder.relayHandler(frontend.relayHandler());
     replicaMetrics = new ReplicaMetrics(metrics, replica);
     peerMetrics = new PeerMetrics(config.nodeId(), metrics, replica);
@@ -177,8 +177,7 @@ public final class ReplicaGroup implements AutoCloseable {
       // The node would otherwise stop only after it has replayed the log up to the activation.
       applier.supportedVersions().check(version, "the log");
     }
-    snapshots.start();
-    health.update();
+    snapshots.start(); health.start(nowNs);
   }
 
   /**
@@ -220,7 +219,7 @@ public final class ReplicaGroup implements AutoCloseable {
     clusterClock.doWork();
     checkCaughtUp();
     replica.reachesQuorum(peerClocks.reachesQuorum());
-    health.update();
+    roles.update(); health.update(nowNs);
     if (!snapshots.isSnapshotInProgress()) {
       // Both steps need the state machine: a divergence is followed by saving it as evidence.
       answerStateHash();
@@ -343,13 +342,13 @@ public final class ReplicaGroup implements AutoCloseable {
     snapshots.reconfigure(latest);
     divergence.reconfigure(latest);
     peerMetrics.reconfigure(latest);
-    transfer.onReconfigured();
+    health.reconfigure(latest); transfer.onReconfigured();
   }
 
   /** Every running node probes the clocks of the acceptors, so this hears of all that have run. */
   private void onClockProbe(
       final int from, final boolean isReply, final long originNs, final long wallNs) {
-    membership.onHeard(from);
+    membership.onHeard(from); health.contact().onClockProbe(from, isReply);
     peerMetrics.onHeard(from);
     peerClocks.onClockProbe(from, isReply, originNs, wallNs);
   }
@@ -533,8 +532,11 @@ public final class ReplicaGroup implements AutoCloseable {
     @Override
     public void onLeading(final long ballot) {
       tracer.onRole(true);
-      frontend.onLeading(ballot);
-    }
+      frontend.onLeading(ballot); roles.onLeading(ballot); }
+
+@Override public void onCampaign(final long ballot, final TransitionCause cause) { roles.onCampaign(ballot, cause); }
+
+@Override public void onStepDown(final long ballot, final boolean wasLeader, final TransitionCause cause) { roles.onStepDown(ballot, wasLeader, cause); }
 
     @Override
     public void onFollowing(final int leader, final long ballot) {
@@ -542,7 +544,7 @@ public final class ReplicaGroup implements AutoCloseable {
       // gap.
       proposer.drop();
       tracer.onRole(false);
-      frontend.onFollowing(leader == Replica.NO_LEADER ? transfer.transferee() : leader);
+      frontend.onFollowing(leader == Replica.NO_LEADER ? transfer.transferee() : leader); roles.onFollowing(leader, ballot);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.synod.server.internal.group;
 
+import io.synod.server.internal.runtime.NodeEvent;
+import io.synod.server.internal.runtime.ErrorLog;
 import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.Replica;
 import io.synod.paxos.internal.ReplicaSettings;
@@ -33,7 +35,7 @@ public final class TransferCoordinator {
   private final int nodeId;
   private final long electionTimeoutNs;
   private final Replica replica;
-  private final IntPredicate isConnected;
+  private final IntPredicate isConnected; private final ErrorLog log;
   private final List<Integer> preferred;
 
   private final long aliveNs;
@@ -60,7 +62,7 @@ public final class TransferCoordinator {
       final ReplicaSettings settings,
       final List<Integer> preferred,
       final Replica replica,
-      final IntPredicate isConnected) {
+      final IntPredicate isConnected, final ErrorLog log) { this.log = log;
     nodeId = settings.nodeId();
     electionTimeoutNs = settings.electionTimeoutNs();
     this.replica = replica;
@@ -101,7 +103,7 @@ public final class TransferCoordinator {
     if (running != null) {
       pollTransfer(nowNs);
     } else if (requested.get() != null) {
-      begin(requested.get(), nowNs);
+      begin(requested.get(), "on request", nowNs);
     } else if (nowNs - checkedNs >= POLL_INTERVAL_NS) {
       checkedNs = nowNs;
       checkPeers();
@@ -124,7 +126,7 @@ public final class TransferCoordinator {
     }
   }
 
-  private void begin(final Request request, final long nowNs) {
+  private void begin(final Request request, final String cause, final long nowNs) {
     final int successor = request.successor == ANY ? successor() : request.successor;
     if (!replica.isLeader()) {
       final int leader = replica.leaderId();
@@ -136,7 +138,7 @@ public final class TransferCoordinator {
     } else {
       try {
         replica.transferLeadership(successor);
-        running = request;
+        log.onInfo(NodeEvent.Kind.ROLE, "transfers the leadership to node {} {}", successor, cause); running = request;
         transferee = successor;
         deadlineNs = nowNs + TIMEOUTS_TO_WAIT * electionTimeoutNs;
       } catch (final IllegalArgumentException e) {
@@ -154,7 +156,7 @@ public final class TransferCoordinator {
     running = null;
     if (leader == ANY) {
       reject(request, "has resigned, but no new leader is known yet");
-    } else if (leader == nodeId) {
+    } else if (leader == nodeId) { log.onInfo(NodeEvent.Kind.ROLE, "remains the leader, because node {} did not take over", transferee);
       reject(
           request,
           "is still the leader: the successor is down, or did not catch up within an election timeout");
@@ -184,7 +186,7 @@ public final class TransferCoordinator {
     final int better = replica.isLeader() ? preferredBeforeThis() : ANY;
     if (checks.get(better) >= CONSECUTIVE_CHECKS) {
       checks.remove(better);
-      begin(new Request(better, new CompletableFuture<>()), nowNs);
+      begin(new Request(better, new CompletableFuture<>()), "because of preferred.leaders", nowNs);
     }
   }
 

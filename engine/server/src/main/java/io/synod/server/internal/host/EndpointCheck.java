@@ -28,11 +28,11 @@ public final class EndpointCheck {
    *
    * @throws IllegalStateException naming the first port that cannot be bound.
    */
-  public static void check(final NodeConfig config) {
+  public static void check(final NodeConfig config, final NodeLogger log) {
     final Endpoint self = config.bindAddress();
     final InetAddress host = new InetSocketAddress(self.host(), 0).getAddress();
     if (!config.bind().reason().isEmpty()) {
-      new NodeLogger(config.nodeId())
+      log
           .onWarning(
               String.format(
                       Locale.ROOT,

@@ -1,5 +1,7 @@
 package io.synod.server.internal.host;
 
+import io.synod.server.internal.group.ConfigurationDiff;
+import io.synod.server.internal.runtime.NodeEvent.Kind;
 import io.aeron.exceptions.AeronException;
 import io.synod.api.Durability;
 import io.synod.api.StateMachine;
@@ -80,7 +82,7 @@ public final class NodeAgent implements Agent {
   private long nowNs;
   private long slowWorkNs;
   private long longestCycleNs;
-  private long busyNs;
+  private long busyNs; private volatile long progressNs; private volatile boolean hasDiverged;
 
   /**
    * Creates an agent that opens nothing before {@link #onStart}.
@@ -90,14 +92,13 @@ public final class NodeAgent implements Agent {
   public NodeAgent(
       final NodeConfig config,
       final StateMachine stateMachine,
-      final BiFunction<JournalSettings, RecoveryProgress, Journal> journals) {
-    this.config = config;
+      final BiFunction<JournalSettings, RecoveryProgress, Journal> journals, final NodeLogger log) { this.config = config;
     this.journals = journals;
     this.stateMachine = stateMachine;
     applicationMetrics = ApplicationMetrics.of(stateMachine);
-    log = new NodeLogger(config.nodeId());
+    this.log = log;
     safetyStop = new SafetyStop(config.dataDirectory());
-    latency = new NodeLatency(config);
+    latency = new NodeLatency(config, log);
     isDurable = config.durability() == Durability.DURABLE;
   }
 
@@ -109,8 +110,7 @@ public final class NodeAgent implements Agent {
   /** Opens the files and the streams, and recovers. If that fails, nothing stays open. */
   @Override
   public void onStart() {
-    try {
-      safetyStop.check();
+    try { final long startNs = System.nanoTime(); safetyStop.check();
       journal = journals.apply(JournalSettings.of(config), this::onRecovering);
       safetyStop.reserve();
       countersFile = CountersFile.create(config.dataDirectory().resolve(COUNTERS_FILE_NAME));
@@ -133,8 +133,7 @@ public final class NodeAgent implements Agent {
       registerMetrics();
       latency.start(group.replica(), journal, group::isSnapshotInProgress);
       nowNs = System.nanoTime();
-      slowWorkNs = nowNs;
-      metrics.publish();
+      slowWorkNs = nowNs; progressNs = nowNs; logRecovery(startNs); metrics.publish();
       isStarted = true;
     } catch (final RuntimeException | Error e) {
       onFailure(e);
@@ -194,7 +193,7 @@ public final class NodeAgent implements Agent {
     if (isStarted) {
       metrics.publish();
     }
-    log.flush();
+    
     // Stopping the group's workers can take long, so the streams close first. A worker deletes
     // segments, so the journal closes afterwards.
     CloseHelper.closeAll(
@@ -214,9 +213,11 @@ public final class NodeAgent implements Agent {
     return isRemoved && group.membership().mayEnd();
   }
 
-  public NodeLogger log() {
-    return log;
-  }
+  /** Returns for how long the node's thread has not run its duty cycle. Any thread may call this. */
+long stalledNs() { return System.nanoTime() - progressNs; }
+
+/** Whether the node has diverged. Any thread may call this, even while the evidence is saved. */
+boolean hasDiverged() { return hasDiverged; }
 
   /** The group, for the methods that any thread may call. Null before {@link #onStart}. */
   public ReplicaGroup group() {
@@ -284,7 +285,7 @@ public final class NodeAgent implements Agent {
   }
 
   private void doSlowWork() {
-    log.doSlowWork(nowNs);
+    checkStall();
     group.doSlowWork(nowNs);
     if (!isRemoved && group.membership().isReleased()) {
       isRemoved = true;
@@ -303,7 +304,21 @@ public final class NodeAgent implements Agent {
     }
   }
 
-  /** Serves Aeron while a long journal is read, because Aeron closes an inactive client. */
+  /** A stall as long as the election timeout is the usual cause of an unexpected election. */
+private void checkStall() {
+final long stallMs = TimeUnit.NANOSECONDS.toMillis(nowNs - progressNs);
+progressNs = nowNs;
+if (stallMs >= config.electionTimeoutMs()) {
+log.onInfo(Kind.PAUSE, "did not run its duty cycle for {} ms, which exceeds election.timeout.ms", stallMs);
+}
+}
+
+private void logRecovery(final long startNs) {
+log.onInfo(Kind.RECOVERY, "has recovered its data in {} ms: the log is chosen through instance {} and ends" + " at {}; configuration {}: {}",
+TimeUnit.NANOSECONDS.toMillis(nowNs - startNs), group.replica().chosenThrough(), group.replica().tail(), group.replica().configuration().number(), new ConfigurationDiff(null, group.replica().configuration()));
+}
+
+/** Serves Aeron while a long journal is read, because Aeron closes an inactive client. */
   private void onRecovering(final long readBytes, final long totalBytes) {
     runtime.doWork(System.nanoTime(), false);
   }
@@ -316,7 +331,7 @@ public final class NodeAgent implements Agent {
    * Persists the stop, because the node's snapshots may hold the wrong state, and saves evidence.
    */
   private StateDivergedException stopForDivergence(final DivergenceException cause) {
-    final Path evidence = config.dataDirectory().resolve("evidence-" + cause.instance());
+    hasDiverged = true; final Path evidence = config.dataDirectory().resolve("evidence-" + cause.instance());
     // Saving the state can take long, and the process may be killed meanwhile.
     safetyStop.record(
         SafetyStop.Reason.DIVERGENCE, cause.getMessage() + "; evidence in " + evidence);
@@ -405,7 +420,7 @@ public final class NodeAgent implements Agent {
     metrics.register(Metric.JOURNAL_WRITTEN_BYTES, journal::appendedBytes);
     metrics.register(Metric.JOURNAL_SEGMENTS, journal::segments);
     metrics.register(Metric.JOURNAL_RECYCLED_SEGMENTS, journal::recycledSegments);
-    metrics.register(Metric.DISK_FREE_BYTES, journal::freeBytes);
+    metrics.register(Metric.LOG_EVENTS_DROPPED, log::dropped); metrics.register(Metric.DISK_FREE_BYTES, journal::freeBytes);
     if (config.self().member().isLearner()) {
       applicationMetrics.registerWith(metrics);
     }

@@ -1,5 +1,6 @@
 package io.synod.server.internal.host;
 
+import io.synod.server.internal.runtime.ErrorLog;
 import io.synod.api.Durability;
 import io.synod.paxos.internal.Replica;
 import io.synod.server.common.IdleStrategyType;
@@ -48,10 +49,10 @@ final class NodeLatency implements AutoCloseable {
   private long snapshotStartNs;
 
   /** Creates the tracer. No thread runs before {@link #start}. */
-  NodeLatency(final NodeConfig config) {
+  NodeLatency(final NodeConfig config, final ErrorLog log) {
     nodeId = config.nodeId();
     gapNs = config.idleStrategy() == IdleStrategyType.BACK_OFF ? BACK_OFF_GAP_NS : GAP_NS;
-    latencyEvents = new LatencyEventLog(nodeId);
+    latencyEvents = new LatencyEventLog(nodeId, log);
     times =
         config.latencyTracing()
             ? new CommitTimes(

@@ -1,5 +1,7 @@
 package io.synod.server.internal.snapshot;
 
+import java.util.concurrent.TimeUnit;
+import io.synod.server.internal.runtime.NodeEvent.Kind;
 import io.synod.api.StateMachine;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
@@ -65,7 +67,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   private boolean isAlone;
 
   private CompletableFuture<Long> waiting;
-  private boolean isSaving;
+  private boolean isSaving; private boolean isLoading; private long saveStartNs;
 
   /** The header of the last snapshot that was fetched, or null. */
   private SnapshotMetadata lastFetched;
@@ -178,7 +180,10 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     return task.isInProgress();
   }
 
-  /** Advances the schedule after a value of {@code length} bytes has been applied. */
+  /** Whether another thread is loading a snapshot into the state machine. */
+public boolean isLoading() { return isLoading; }
+
+/** Advances the schedule after a value of {@code length} bytes has been applied. */
   public void onApplied(final long instance, final int length) {
     if (schedule.onApplied(instance, length, applier.clusterTimeNs())) {
       onTurn(instance);
@@ -301,21 +306,19 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
       wantsCopy = true;
     } else {
       // This includes a leader that could not fetch a snapshot since its last turn.
-      wantsCopy = false;
-      take(instance);
+      wantsCopy = false; take(instance, schedule.trigger());
     }
   }
 
   /** Starts to save the state. Nothing is applied until the save has ended. */
-  private void take(final long instance) {
-    final long startNs = nowNs;
+  private void take(final long instance, final String cause) { log.onInfo(Kind.SNAPSHOT, "takes a snapshot at instance {}, because {}", instance, cause); saveStartNs = nowNs;
     final long clusterTimeNs = applier.clusterTimeNs();
     final long logBytes = schedule.logBytes();
     isSaving = true;
     task.submit(
         machine -> save(machine, instance, clusterTimeNs, logBytes),
         thrown -> {
-          longestSaveNs = Math.max(longestSaveNs, nowNs - startNs);
+          longestSaveNs = Math.max(longestSaveNs, nowNs - saveStartNs);
           onWritten(instance, thrown);
         });
   }
@@ -379,7 +382,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
 
   private void onSaved(final Stored stored) {
     isSaving = false;
-    taken++;
+    taken++; log.onInfo(Kind.SNAPSHOT, "has saved the snapshot of instance {} ({} bytes) in {} ms", stored.newest, stored.bytes, TimeUnit.NANOSECONDS.toMillis(nowNs - saveStartNs));
     onNewest(stored);
     if (waiting != null) {
       compactor.freeSpace(newest);
@@ -480,11 +483,11 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
       snapshot.close();
       throw e;
     }
-    final SystemState systemState = new SystemState();
+    final SystemState systemState = new SystemState(); log.onInfo(Kind.RECOVERY, "loads the snapshot of instance {}", instance); isLoading = true;
     task.submit(
         machine -> load(machine, systemState, snapshot),
         thrown -> {
-          onLoaded(systemState, thrown);
+          onLoaded(systemState, thrown); isLoading = false; log.onInfo(Kind.RECOVERY, "has loaded the snapshot of instance {}", instance);
           loaded.accept(snapshot.head());
         });
   }
@@ -559,7 +562,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
       request.complete(newest);
     } else {
       waiting = request;
-      take(replica.appliedThrough());
+      take(replica.appliedThrough(), "it was requested");
     }
   }
 
@@ -624,7 +627,8 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
 
     @Override
     public void onFetched(final long instance) {
-      fetched++;
+      fetched++; log.onInfo(Kind.SNAPSHOT, "has fetched the snapshot of instance {} from a peer, because {}", instance,
+ replica.lacks(instance) ? "it lacks log entries that the snapshot covers" : "it needs one to compact its journal");
       fetchProblem = "";
       wantsCopy = false;
       if (replica.lacks(instance)) {

@@ -23,7 +23,7 @@ public final class SnapshotSchedule {
   private long nextBytes;
   private long nextEntry;
   private long nextNs;
-  private boolean hasTime;
+  private boolean hasTime; private String trigger = "";
 
   /**
    * Creates a schedule. An interval of 0 never triggers.
@@ -91,15 +91,15 @@ public final class SnapshotSchedule {
     }
     boolean isOwn = false;
     while (logBytes >= nextBytes) {
-      isOwn |= isOwn(nextBytes / bytesPerTurn);
+      isOwn |= isOwn(nextBytes / bytesPerTurn, "it is due by snapshot.interval.bytes");
       nextBytes += bytesPerTurn;
     }
     if (instance >= nextEntry) {
-      isOwn |= isOwn(instance / entriesPerTurn);
+      isOwn |= isOwn(instance / entriesPerTurn, "it is due by snapshot.interval.entries");
       nextEntry += entriesPerTurn;
     }
     if (clusterTimeNs >= nextNs) {
-      isOwn |= isOwn(clusterTimeNs / nsPerTurn);
+      isOwn |= isOwn(clusterTimeNs / nsPerTurn, "it is due by snapshot.interval.ms");
       nextNs = following(clusterTimeNs, nsPerTurn);
     }
     return isOwn;
@@ -113,9 +113,10 @@ public final class SnapshotSchedule {
     return logBytes;
   }
 
-  private boolean isOwn(final long turn) {
-    return turn % turns == ownTurn;
-  }
+  /** Names the setting that has caused this node's last turn, for the log. */
+String trigger() { return trigger; }
+
+private boolean isOwn(final long turn, final String cause) { final boolean isOwn = turn % turns == ownTurn; trigger = isOwn ? cause : trigger; return isOwn; }
 
   private static long perTurn(final long interval, final int turns) {
     return interval == 0 ? 0 : Math.max(1, interval / turns);
