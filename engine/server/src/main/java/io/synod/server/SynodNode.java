@@ -9,14 +9,11 @@ import io.synod.server.common.SafetyStopException;
 import io.synod.server.common.StateHash;
 import io.synod.server.internal.admin.AdminSource;
 import io.synod.server.internal.host.NodeRunner;
-import io.synod.server.internal.host.RoleReporter;
 import io.synod.server.internal.journal.Journal;
 import io.synod.server.internal.metrics.Metric;
-import io.synod.server.internal.runtime.NodeLogger;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.agrona.CloseHelper;
 
 /**
  * A running node of a cluster. It takes the place of Aeron Cluster's media driver, archive,
@@ -27,11 +24,11 @@ import org.agrona.CloseHelper;
  * futures, so a dependent action that may block must run on an executor. A future fails if the node
  * ends first. A node on the caller's thread serves requests only during {@link #doWork}.
  *
- * <p>A background thread logs the node's start, recovery, elections, roles, quorum, snapshots and membership to this class's SLF4J logger, so a slow appender does not delay the node.
+ * <p>A background thread logs the node's start, recovery, elections, roles, quorum, snapshots and
+ * membership to this class's SLF4J logger, so a slow appender does not delay the node.
  */
 public final class SynodNode implements AutoCloseable {
   final NodeRunner runner;
-
 
   SynodNode(final NodeRunner runner) {
     this.runner = runner;
@@ -136,16 +133,24 @@ public final class SynodNode implements AutoCloseable {
   }
 
   /**
- * Describes why the node should get no traffic, or is empty if it is ready. A ready node is a working member of a cluster that has a leader, and is at most seconds behind. An ordinary election does not change the result. {@code GET /ready} reports the same.
- */
-public String notReadyReason() { return runner.notReadyReason(); }
+   * Describes why the node should get no traffic, or is empty if it is ready. A ready node is a
+   * working member of a cluster that has a leader, and is at most seconds behind. An ordinary
+   * election does not change the result. {@code GET /ready} reports the same.
+   */
+  public String notReadyReason() {
+    return runner.notReadyReason();
+  }
 
-/**
- * Describes why a restart could help the node, or is empty if it is live. A node that has no quorum is live, and so is one that has stopped because of its journal or for safety. {@code GET /health} reports the same.
- */
-public String notLiveReason() { return runner.notLiveReason(); }
+  /**
+   * Describes why a restart could help the node, or is empty if it is live. A node that has no
+   * quorum is live, and so is one that has stopped because of its journal or for safety. {@code GET
+   * /health} reports the same.
+   */
+  public String notLiveReason() {
+    return runner.notLiveReason();
+  }
 
-/** Describes why the node has failed and stopped voting, or is empty if it has not failed. */
+  /** Describes why the node has failed and stopped voting, or is empty if it has not failed. */
   public String failure() {
     return runner.failure();
   }
@@ -217,7 +222,7 @@ public String notLiveReason() { return runner.notLiveReason(); }
    */
   @Override
   public void close() {
-    
+
     runner.close();
   }
 }

@@ -51,6 +51,7 @@ public final class AdminServer implements AdminService {
   private final Consumer<String> audit;
   private final Consumer<String> warn;
   private final Dispatcher dispatcher;
+  private final HealthRoutes health = new HealthRoutes();
   private final Server server;
   private String loggedWarning = "";
 
@@ -67,6 +68,7 @@ public final class AdminServer implements AdminService {
     this.warn = warn;
     certificate = settings.certificate();
     new NodeRoutes().addTo(routes);
+    health.addTo(routes);
     ServiceLoader.load(AdminExtension.class, AdminExtension.class.getClassLoader())
         .forEach(extension -> extension.addRoutes(routes));
     dispatcher = new Dispatcher(settings, routes, budget, audit, warn);
@@ -116,6 +118,11 @@ public final class AdminServer implements AdminService {
   @Override
   public String warning() {
     return certificate == null ? "" : certificate.warning(Instant.now());
+  }
+
+  @Override
+  public void notReady(final String reason) {
+    health.notReady(reason);
   }
 
   /** Returns the TCP port that the server listens on. */

@@ -30,6 +30,10 @@ final class StatusJson {
     json.endArray();
     json.name("role").value(role(node, nodeId(settings)));
     json.name("failure").value(node.failure());
+    final String notReadyReason = node.notReadyReason();
+    json.name("ready").value(notReadyReason.isEmpty());
+    json.name("notReadyReason").value(notReadyReason);
+    json.name("startedMs").value(node.startedMs());
   }
 
   static void stateHash(final JsonWriter json, final StateHash hash) throws IOException {

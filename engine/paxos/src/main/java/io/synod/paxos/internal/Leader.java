@@ -271,10 +271,13 @@ final class Leader {
    */
   boolean isOverdue(final long nowNs) {
     return !progress.quorumHeard(nowNs, settings.electionTimeoutNs())
-        || nowNs - progressNs > settings.electionTimeoutNs(); }
+        || nowNs - progressNs > settings.electionTimeoutNs();
+  }
 
-/** Tells the two causes of {@link #isOverdue} apart. */
-boolean hearsQuorum(final long nowNs) { return progress.quorumHeard(nowNs, settings.electionTimeoutNs()); }
+  /** Tells the two causes of {@link #isOverdue} apart. */
+  boolean hearsQuorum(final long nowNs) {
+    return progress.quorumHeard(nowNs, settings.electionTimeoutNs());
+  }
 
   /**
    * Proposes a value in the next instance. The leader appends its own vote before it sends the

@@ -37,13 +37,15 @@ public interface ReplicaListener {
    */
   default void onReconfigured() {}
 
-/** Called when this node starts phase 1 in the given ballot. */
-default void onCampaign(final long ballot, final TransitionCause cause) {}
+  /** Called when this node starts phase 1 in the given ballot. */
+  default void onCampaign(final long ballot, final TransitionCause cause) {}
 
-/**
- * Called when this node gives up a ballot of its own. If it was the leader, {@link #onFollowing} follows.
- *
- * @param wasLeader false if it gives up before {@link #onLeading}.
- */
-default void onStepDown(final long ballot, final boolean wasLeader, final TransitionCause cause) {}
+  /**
+   * Called when this node gives up a ballot of its own. If it was the leader, {@link #onFollowing}
+   * follows.
+   *
+   * @param wasLeader false if it gives up before {@link #onLeading}.
+   */
+  default void onStepDown(
+      final long ballot, final boolean wasLeader, final TransitionCause cause) {}
 }

@@ -84,7 +84,8 @@ final class RoleTransitions {
     } else if (!candidate.isActive() && !learner.isPaused()) {
       final long ballot = election.doWork(nowNs);
       if (ballot != Ballot.NONE) {
-        campaign(ballot, TransitionCause.TIMEOUT, nowNs); work++;
+        campaign(ballot, TransitionCause.TIMEOUT, nowNs);
+        work++;
       }
     }
     return work;
@@ -103,7 +104,8 @@ final class RoleTransitions {
   }
 
   /** Begins phase 1 in a new ballot. */
-  void campaign(final TransitionCause cause, final long nowNs) { campaign(election.nextBallot(), cause, nowNs);
+  void campaign(final TransitionCause cause, final long nowNs) {
+    campaign(election.nextBallot(), cause, nowNs);
   }
 
   /** See {@link Replica#transferLeadership}. */
@@ -123,7 +125,9 @@ final class RoleTransitions {
   }
 
   /** Gives up this node's leadership or campaign, and postpones its next election. */
-  void abandonLeadership(final TransitionCause cause, final long nowNs) { if (leader.isActive() || candidate.isActive()) { stepDown(cause);
+  void abandonLeadership(final TransitionCause cause, final long nowNs) {
+    if (leader.isActive() || candidate.isActive()) {
+      stepDown(cause);
       election.postpone(nowNs);
     }
   }
@@ -140,7 +144,8 @@ final class RoleTransitions {
     if (follower.ballot() < ballot) {
       follower.unfollow();
     }
-    if (isBelow(ballot)) { stepDown(TransitionCause.HIGHER_BALLOT);
+    if (isBelow(ballot)) {
+      stepDown(TransitionCause.HIGHER_BALLOT);
     }
   }
 
@@ -149,14 +154,17 @@ final class RoleTransitions {
         || (candidate.isActive() && candidate.ballot() < ballot);
   }
 
-  private void campaign(final long ballot, final TransitionCause cause, final long nowNs) { stepDown(TransitionCause.REQUEST);
+  private void campaign(final long ballot, final TransitionCause cause, final long nowNs) {
+    stepDown(TransitionCause.REQUEST);
     follower.unfollow();
     candidate.start(ballot, nowNs);
-    times.prepare(nowNs); listener.onCampaign(ballot, cause);
+    times.prepare(nowNs);
+    listener.onCampaign(ballot, cause);
   }
 
   private int gatherPromises(final long nowNs) {
-    if (candidate.isOverdue(nowNs)) { listener.onStepDown(candidate.ballot(), false, TransitionCause.NO_QUORUM);
+    if (candidate.isOverdue(nowNs)) {
+      listener.onStepDown(candidate.ballot(), false, TransitionCause.NO_QUORUM);
       candidate.stop();
       election.postpone(nowNs);
       return 1;
@@ -174,7 +182,8 @@ final class RoleTransitions {
   private int lead(final long nowNs) {
     election.onLeading(nowNs);
     final int work = leader.doWork(nowNs);
-    if (leader.hasResigned() || leader.isOverdue(nowNs) || transfer.doWork(nowNs)) { stepDown(causeOfResigning(nowNs));
+    if (leader.hasResigned() || leader.isOverdue(nowNs) || transfer.doWork(nowNs)) {
+      stepDown(causeOfResigning(nowNs));
       election.postpone(nowNs);
     } else if (leader.isSteady() && !leading) {
       leading = true;
@@ -186,15 +195,19 @@ final class RoleTransitions {
   }
 
   private TransitionCause causeOfResigning(final long nowNs) {
-if (leader.hasResigned()) { return TransitionCause.CONFIGURATION; }
-if (!leader.isOverdue(nowNs)) { return TransitionCause.TRANSFER; }
-return leader.hearsQuorum(nowNs) ? TransitionCause.NO_PROGRESS : TransitionCause.NO_QUORUM;
-}
+    if (leader.hasResigned()) {
+      return TransitionCause.CONFIGURATION;
+    }
+    if (!leader.isOverdue(nowNs)) {
+      return TransitionCause.TRANSFER;
+    }
+    return leader.hearsQuorum(nowNs) ? TransitionCause.NO_PROGRESS : TransitionCause.NO_QUORUM;
+  }
 
-private void stepDown(final TransitionCause cause) {
-if (leader.isActive() || candidate.isActive()) {
-listener.onStepDown(leader.isActive() ? leader.ballot() : candidate.ballot(), leading, cause);
-}
+  private void stepDown(final TransitionCause cause) {
+    if (leader.isActive() || candidate.isActive()) {
+      listener.onStepDown(leader.isActive() ? leader.ballot() : candidate.ballot(), leading, cause);
+    }
     candidate.stop();
     leader.stop();
     transfer.stop();

@@ -13,8 +13,6 @@ import java.security.Security;
  * that the user has set is always kept.
  */
 public final class JvmSetup {
-  /** The pattern of the timestamp that starts every log line. */
-  public static final String LOG_TIME_FORMAT = "yyyy-MM-dd HH:mm:ss.SSS";
 
   private static final String DNS_TTL = "networkaddress.cache.ttl";
   private static final String DNS_NEGATIVE_TTL = "networkaddress.cache.negative.ttl";
@@ -24,13 +22,9 @@ public final class JvmSetup {
   /** Applies the settings. The libraries read most of them once, so call this first. */
   public static void apply() {
     setDefault("java.awt.headless", "true");
-    setDefault("org.slf4j.simpleLogger.defaultLogLevel", "warn");
-    setDefault("org.slf4j.simpleLogger.showDateTime", "true");
-    setDefault("org.slf4j.simpleLogger.dateTimeFormat", LOG_TIME_FORMAT);
-    setDefault("org.slf4j.simpleLogger.showThreadName", "false");
-    setDefault("org.slf4j.simpleLogger.showLogName", "false");
-    // The journal and the feed report Chronicle's failures themselves, with a remedy.
-    setDefault("org.slf4j.simpleLogger.log.net.openhft", "off");
+    // An application's jar may bring another provider, which the options could not configure.
+    setDefault("slf4j.provider", "ch.qos.logback.classic.spi.LogbackServiceProvider");
+    setDefault("slf4j.internal.verbosity", "WARN");
     setDefault("chronicle.analytics.disable", "true");
     setDefault("chronicle.announcer.disable", "true");
     setDefault("chronicle.disk.monitor.disable", "true");

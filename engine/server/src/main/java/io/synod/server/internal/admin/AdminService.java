@@ -16,6 +16,9 @@ public interface AdminService extends AutoCloseable {
   /** Returns a warning about the TLS certificate, or an empty string. Any thread may call this. */
   String warning();
 
+  /** Sets the reason that {@code /ready} gives until a node is served. */
+  void notReady(String reason);
+
   @Override
   void close();
 }

@@ -83,6 +83,11 @@ public interface AdminSource {
     return List.of();
   }
 
+  /** Returns when the node was launched, in milliseconds since the Unix epoch. */
+  default long startedMs() {
+    return 0;
+  }
+
   /** Requests the state hash, which the node's thread computes. */
   CompletableFuture<StateHash> stateHash();
 

@@ -1,18 +1,15 @@
 package io.synod.server.internal.group;
 
-import io.synod.server.internal.runtime.NodeEvent;
-import io.synod.server.internal.runtime.ErrorLog;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Replica;
 import io.synod.server.internal.config.Remedies;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.metrics.Metrics;
+import io.synod.server.internal.runtime.ErrorLog;
+import io.synod.server.internal.runtime.NodeEvent;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import org.agrona.collections.IntHashSet;
 
 /**
@@ -25,8 +22,6 @@ public final class MembershipWatch {
 
   /** The sender of a configuration that has not come from a peer. No node has this id. */
   private static final int NO_PEER = 0;
-
-  
 
   /**
    * The membership as a node sees it.
@@ -45,7 +40,7 @@ public final class MembershipWatch {
   private final Replica replica;
   private final ErrorLog log;
   private final AtomicReference<Discovered> discovered = new AtomicReference<>();
-  
+
   private final IntHashSet heardIds = new IntHashSet();
   private volatile List<Integer> heard = List.of();
   private volatile View view;
@@ -80,7 +75,6 @@ public final class MembershipWatch {
   public List<Integer> heard() {
     return heard;
   }
-
 
   /** Submits a chosen configuration of this cluster. Any thread may call this. */
   public void onDiscovered(final Configuration configuration, final boolean isSettled) {
@@ -133,7 +127,12 @@ public final class MembershipWatch {
     final boolean isSettled = settledNumber == latest.number();
     final boolean hasChanged = view != null && view.effective().number() != effective.number();
     if (hasChanged) {
-      log.onInfo(NodeEvent.Kind.MEMBERSHIP, "enters configuration {} after instance {}: {}", effective.number(), effective.instance(), new ConfigurationDiff(view.effective(), effective));
+      log.onInfo(
+          NodeEvent.Kind.MEMBERSHIP,
+          "enters configuration {} after instance {}: {}",
+          effective.number(),
+          effective.instance(),
+          new ConfigurationDiff(view.effective(), effective));
     }
     if (view == null
         || hasChanged

@@ -1,39 +1,60 @@
 package io.synod.server.internal.group;
 
-import io.synod.server.internal.rsm.PeerClocks;
-import java.util.function.BooleanSupplier;
-import io.synod.server.internal.runtime.NodeEvent.Level;
-import io.synod.server.internal.runtime.NodeEvent.Kind;
-import io.synod.server.internal.runtime.ErrorLog;
-import io.synod.paxos.internal.ReplicaSettings;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Replica;
+import io.synod.paxos.internal.ReplicaSettings;
 import io.synod.server.common.NodeRole;
 import io.synod.server.internal.journal.LogStore;
-import java.util.function.Consumer;
+import io.synod.server.internal.rsm.PeerClocks;
+import io.synod.server.internal.runtime.ErrorLog;
+import io.synod.server.internal.runtime.NodeEvent.Kind;
+import io.synod.server.internal.runtime.NodeEvent.Level;
+import java.util.function.BooleanSupplier;
 
-/** Tracks a node's role, vote recovery, journal corruption, free space, contact with its peers and readiness, and logs their changes. Any thread may call {@link #role}, {@link #readiness} and {@link #outOfSpaceReason}. */
+/**
+ * Tracks a node's role, vote recovery, journal corruption, free space, contact with its peers and
+ * readiness, and logs their changes. Any thread may call {@link #role}, {@link #readiness} and
+ * {@link #outOfSpaceReason}.
+ */
 public final class NodeHealth {
   private final Replica replica;
   private final LogStore journal;
-  private final int nodeId; private final BooleanSupplier isLoading; private final ErrorLog log; private final PeerContact contact; private final Readiness readiness;
+  private final int nodeId;
+  private final BooleanSupplier isLoading;
+  private final ErrorLog log;
+  private final PeerContact contact;
+  private final Readiness readiness;
 
   private volatile NodeRole role = new NodeRole(false, Replica.NO_LEADER);
   private volatile String outOfSpaceReason = "";
-  private long updatedNs; private boolean isRecovering;
+  private long updatedNs;
+  private boolean isRecovering;
   private boolean isCorrupt;
   private boolean isUpstreamDown;
   private boolean hasCapacity = true;
 
-  NodeHealth(final ReplicaSettings settings, final Replica replica, final LogStore journal, final BooleanSupplier isLoading, final ErrorLog log) {
-this.replica = replica; this.journal = journal; this.isLoading = isLoading; this.log = log;
-nodeId = settings.nodeId(); contact = new PeerContact(nodeId, log);
-readiness = new Readiness(new ReplicaProbe(), contact, settings.electionTimeoutNs(), log);
-}
+  NodeHealth(
+      final ReplicaSettings settings,
+      final Replica replica,
+      final LogStore journal,
+      final BooleanSupplier isLoading,
+      final ErrorLog log) {
+    this.replica = replica;
+    this.journal = journal;
+    this.isLoading = isLoading;
+    this.log = log;
+    nodeId = settings.nodeId();
+    contact = new PeerContact(nodeId, log);
+    readiness = new Readiness(new ReplicaProbe(), contact, settings.electionTimeoutNs(), log);
+  }
 
-public Readiness readiness() { return readiness; }
+  public Readiness readiness() {
+    return readiness;
+  }
 
-PeerContact contact() { return contact; }
+  PeerContact contact() {
+    return contact;
+  }
 
   /** Returns whether this node leads, and which leader it knows. */
   public NodeRole role() {
@@ -50,11 +71,18 @@ PeerContact contact() { return contact; }
     return hasCapacity ? 1 : 0;
   }
 
-  void start(final long nowNs) { updatedNs = nowNs; update(nowNs); }
+  void start(final long nowNs) {
+    updatedNs = nowNs;
+    update(nowNs);
+  }
 
-void reconfigure(final Configuration latest) { contact.reconfigure(latest); readiness.reconfigure(latest); }
+  void reconfigure(final Configuration latest) {
+    contact.reconfigure(latest);
+    readiness.reconfigure(latest);
+  }
 
-/** Reads the current state and logs the changes since the last call. */ void update(final long nowNs) {
+  /** Reads the current state and logs the changes since the last call. */
+  void update(final long nowNs) {
     if (role.isLeader() != replica.isLeader() || role.leaderId() != replica.leaderId()) {
       role = new NodeRole(replica.isLeader(), replica.leaderId());
     }
@@ -62,11 +90,12 @@ void reconfigure(final Configuration latest) { contact.reconfigure(latest); read
     logCorruption();
     logOutOfSpace();
     logUpstream();
-// A node hears nobody while it is paused, which says nothing about its peers.
-final long elapsedNs = Math.min(nowNs - updatedNs, PeerClocks.PROBE_INTERVAL_NS);
-updatedNs = nowNs;
-contact.update(elapsedNs);
-readiness.update(elapsedNs); }
+    // A node hears nobody while it is paused, which says nothing about its peers.
+    final long elapsedNs = Math.min(nowNs - updatedNs, PeerClocks.PROBE_INTERVAL_NS);
+    updatedNs = nowNs;
+    contact.update(elapsedNs);
+    readiness.update(elapsedNs);
+  }
 
   /** Describes a corrupt journal for an operator. */
   public static String describeCorruption(final long firstCorrupt) {
@@ -80,7 +109,10 @@ readiness.update(elapsedNs); }
       return;
     }
     isRecovering = replica.isRecoveringVotes();
-    log.onEvent(isRecovering ? Level.WARN : Level.INFO, Kind.RECOVERY, isRecovering
+    log.onEvent(
+        isRecovering ? Level.WARN : Level.INFO,
+        Kind.RECOVERY,
+        isRecovering
             ? "does not vote: it may have lost votes, because its host crashed at durability=replicated or its journal lost its end; it votes again after a leader has brought it up to date"
             : "has recovered its votes and votes again");
   }
@@ -119,20 +151,40 @@ readiness.update(elapsedNs); }
     outOfSpaceReason = now;
   }
 
-private final class ReplicaProbe implements Readiness.Probe {
-@Override public int leaderId() { return replica.leaderId(); }
+  private final class ReplicaProbe implements Readiness.Probe {
+    @Override
+    public int leaderId() {
+      return replica.leaderId();
+    }
 
-@Override public long knownChosen() { return replica.knownChosen(); }
+    @Override
+    public long knownChosen() {
+      return replica.knownChosen();
+    }
 
-@Override public long position() { return replica.applies() ? replica.appliedThrough() : replica.storedThrough(); }
+    @Override
+    public long position() {
+      return replica.applies() ? replica.appliedThrough() : replica.storedThrough();
+    }
 
-@Override public Readiness.State obstacle() {
-if (replica.latestConfiguration().hasRemoved(nodeId)) { return Readiness.State.REMOVED; }
-if (replica.hasForeignDisk()) { return Readiness.State.FOREIGN_DISK; }
-if (!outOfSpaceReason.isEmpty()) { return Readiness.State.OUT_OF_SPACE; }
-if (isLoading.getAsBoolean()) { return Readiness.State.LOADING; }
-if (replica.configuration().indexOf(nodeId) < 0) { return Readiness.State.JOINING; }
-return isRecovering ? Readiness.State.RECOVERING_VOTES : Readiness.State.READY;
-}
-}
+    @Override
+    public Readiness.State obstacle() {
+      if (replica.latestConfiguration().hasRemoved(nodeId)) {
+        return Readiness.State.REMOVED;
+      }
+      if (replica.hasForeignDisk()) {
+        return Readiness.State.FOREIGN_DISK;
+      }
+      if (!outOfSpaceReason.isEmpty()) {
+        return Readiness.State.OUT_OF_SPACE;
+      }
+      if (isLoading.getAsBoolean()) {
+        return Readiness.State.LOADING;
+      }
+      if (replica.configuration().indexOf(nodeId) < 0) {
+        return Readiness.State.JOINING;
+      }
+      return isRecovering ? Readiness.State.RECOVERING_VOTES : Readiness.State.READY;
+    }
+  }
 }

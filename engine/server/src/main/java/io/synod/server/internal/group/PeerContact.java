@@ -109,8 +109,11 @@ final class PeerContact {
     }
   }
 
-  /** Returns a tracked peer, or null. */
-  Peer find(final int id) {
+  List<Peer> peers() {
+    return List.of(peers);
+  }
+
+  private Peer find(final int id) {
     for (final Peer peer : peers) {
       if (peer.id == id) {
         return peer;

@@ -1,6 +1,5 @@
 package io.synod.server.internal.group;
 
-import io.synod.paxos.internal.TransitionCause;
 import io.synod.api.Durability;
 import io.synod.api.StateMachine;
 import io.synod.paxos.internal.Configuration;
@@ -8,6 +7,7 @@ import io.synod.paxos.internal.DivergenceDetector;
 import io.synod.paxos.internal.Replica;
 import io.synod.paxos.internal.ReplicaListener;
 import io.synod.paxos.internal.ReplicaSettings;
+import io.synod.paxos.internal.TransitionCause;
 import io.synod.paxos.internal.ValueView;
 import io.synod.server.common.Membership;
 import io.synod.server.common.StateHash;
@@ -81,7 +81,8 @@ public final class ReplicaGroup implements AutoCloseable {
   private final DivergenceDetector divergence;
   private final TransferCoordinator transfer;
   private final ChangeCoordinator changes;
-  private final NodeHealth health; private final RoleLog roles;
+  private final NodeHealth health;
+  private final RoleLog roles;
   private final PeerEncoder encoder;
   private final PeerDecoder decoder;
   private final PeerSelection peerSelection;
@@ -138,7 +139,8 @@ public final class ReplicaGroup implements AutoCloseable {
     transfer =
         new TransferCoordinator(
             group.replica(), config.preferredLeaders(), replica, peers::isConnected, log);
-    health = new NodeHealth(group.replica(), replica, store, snapshots::isLoading, log); roles = new RoleLog(replica, group.replica().electionTimeoutNs(), log);
+    health = new NodeHealth(group.replica(), replica, store, snapshots::isLoading, log);
+    roles = new RoleLog(replica, group.replica().electionTimeoutNs(), log);
     decoder =
         new PeerDecoder(
             group.wire(),
@@ -153,16 +155,17 @@ public final class ReplicaGroup implements AutoCloseable {
     decoder.foreignHelloHandler(applicationCheck::onForeignHello);
     changes = createChangeCoordinator(group.replica(), env.events());
     peerSelection = new PeerSelection(config, replica, peers);
-    membership = new MembershipWatch(config.nodeId(), replica, metrics, log); frontend.start(applier, proposer, queries, clusterClock, encoder, env.random());
+    membership = new MembershipWatch(config.nodeId(), replica, metrics, log);
+    frontend.start(applier, proposer, queries, clusterClock, encoder, env.random());
     decoder.relayHandler(frontend.relayHandler());
     replicaMetrics = new ReplicaMetrics(metrics, replica);
-    peerMetrics = new PeerMetrics(config.nodeId(), metrics, replica);
+    peerMetrics = new PeerMetrics(health.contact(), metrics, replica);
     registerMetrics();
   }
 
   /** Recovers the replica from the store, and starts to load the newest snapshot. */
   public void start(final long nowNs) {
-    peerMetrics.tick(nowNs);
+
     replica.sealCheck(termsCheck::checkFormat);
     final long restoredThrough = snapshots.restore();
     replica.start(nowNs, restoredThrough, applier.configuration());
@@ -177,7 +180,8 @@ public final class ReplicaGroup implements AutoCloseable {
       // The node would otherwise stop only after it has replayed the log up to the activation.
       applier.supportedVersions().check(version, "the log");
     }
-    snapshots.start(); health.start(nowNs);
+    snapshots.start();
+    health.start(nowNs);
   }
 
   /**
@@ -214,12 +218,13 @@ public final class ReplicaGroup implements AutoCloseable {
    * @throws DivergenceException if this node's state differs from the majority's.
    */
   public void doSlowWork(final long nowNs) {
-    peerMetrics.tick(nowNs);
+
     replicaMetrics.doSlowWork(nowNs);
     clusterClock.doWork();
     checkCaughtUp();
     replica.reachesQuorum(peerClocks.reachesQuorum());
-    roles.update(); health.update(nowNs);
+    roles.update();
+    health.update(nowNs);
     if (!snapshots.isSnapshotInProgress()) {
       // Both steps need the state machine: a divergence is followed by saving it as evidence.
       answerStateHash();
@@ -341,15 +346,18 @@ public final class ReplicaGroup implements AutoCloseable {
     applicationCheck.reconfigure(latest);
     snapshots.reconfigure(latest);
     divergence.reconfigure(latest);
-    peerMetrics.reconfigure(latest);
-    health.reconfigure(latest); transfer.onReconfigured();
+
+    health.reconfigure(latest);
+    peerMetrics.reconfigure();
+    transfer.onReconfigured();
   }
 
   /** Every running node probes the clocks of the acceptors, so this hears of all that have run. */
   private void onClockProbe(
       final int from, final boolean isReply, final long originNs, final long wallNs) {
-    membership.onHeard(from); health.contact().onClockProbe(from, isReply);
-    peerMetrics.onHeard(from);
+    membership.onHeard(from);
+    health.contact().onClockProbe(from, isReply);
+
     peerClocks.onClockProbe(from, isReply, originNs, wallNs);
   }
 
@@ -532,11 +540,20 @@ public final class ReplicaGroup implements AutoCloseable {
     @Override
     public void onLeading(final long ballot) {
       tracer.onRole(true);
-      frontend.onLeading(ballot); roles.onLeading(ballot); }
+      frontend.onLeading(ballot);
+      roles.onLeading(ballot);
+    }
 
-@Override public void onCampaign(final long ballot, final TransitionCause cause) { roles.onCampaign(ballot, cause); }
+    @Override
+    public void onCampaign(final long ballot, final TransitionCause cause) {
+      roles.onCampaign(ballot, cause);
+    }
 
-@Override public void onStepDown(final long ballot, final boolean wasLeader, final TransitionCause cause) { roles.onStepDown(ballot, wasLeader, cause); }
+    @Override
+    public void onStepDown(
+        final long ballot, final boolean wasLeader, final TransitionCause cause) {
+      roles.onStepDown(ballot, wasLeader, cause);
+    }
 
     @Override
     public void onFollowing(final int leader, final long ballot) {
@@ -544,7 +561,8 @@ public final class ReplicaGroup implements AutoCloseable {
       // gap.
       proposer.drop();
       tracer.onRole(false);
-      frontend.onFollowing(leader == Replica.NO_LEADER ? transfer.transferee() : leader); roles.onFollowing(leader, ballot);
+      frontend.onFollowing(leader == Replica.NO_LEADER ? transfer.transferee() : leader);
+      roles.onFollowing(leader, ballot);
     }
 
     @Override

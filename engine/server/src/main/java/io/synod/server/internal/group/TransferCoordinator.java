@@ -1,10 +1,10 @@
 package io.synod.server.internal.group;
 
-import io.synod.server.internal.runtime.NodeEvent;
-import io.synod.server.internal.runtime.ErrorLog;
 import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.Replica;
 import io.synod.paxos.internal.ReplicaSettings;
+import io.synod.server.internal.runtime.ErrorLog;
+import io.synod.server.internal.runtime.NodeEvent;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -35,7 +35,8 @@ public final class TransferCoordinator {
   private final int nodeId;
   private final long electionTimeoutNs;
   private final Replica replica;
-  private final IntPredicate isConnected; private final ErrorLog log;
+  private final IntPredicate isConnected;
+  private final ErrorLog log;
   private final List<Integer> preferred;
 
   private final long aliveNs;
@@ -62,7 +63,9 @@ public final class TransferCoordinator {
       final ReplicaSettings settings,
       final List<Integer> preferred,
       final Replica replica,
-      final IntPredicate isConnected, final ErrorLog log) { this.log = log;
+      final IntPredicate isConnected,
+      final ErrorLog log) {
+    this.log = log;
     nodeId = settings.nodeId();
     electionTimeoutNs = settings.electionTimeoutNs();
     this.replica = replica;
@@ -138,7 +141,8 @@ public final class TransferCoordinator {
     } else {
       try {
         replica.transferLeadership(successor);
-        log.onInfo(NodeEvent.Kind.ROLE, "transfers the leadership to node {} {}", successor, cause); running = request;
+        log.onInfo(NodeEvent.Kind.ROLE, "transfers the leadership to node {} {}", successor, cause);
+        running = request;
         transferee = successor;
         deadlineNs = nowNs + TIMEOUTS_TO_WAIT * electionTimeoutNs;
       } catch (final IllegalArgumentException e) {
@@ -156,7 +160,9 @@ public final class TransferCoordinator {
     running = null;
     if (leader == ANY) {
       reject(request, "has resigned, but no new leader is known yet");
-    } else if (leader == nodeId) { log.onInfo(NodeEvent.Kind.ROLE, "remains the leader, because node {} did not take over", transferee);
+    } else if (leader == nodeId) {
+      log.onInfo(
+          NodeEvent.Kind.ROLE, "remains the leader, because node {} did not take over", transferee);
       reject(
           request,
           "is still the leader: the successor is down, or did not catch up within an election timeout");

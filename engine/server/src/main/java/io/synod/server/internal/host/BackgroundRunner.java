@@ -23,7 +23,8 @@ public final class BackgroundRunner implements AutoCloseable {
   private static final long CLOSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
 
   private final BackgroundAgent agent;
-  private final NodeConfig config; private final NodeLogger log;
+  private final NodeConfig config;
+  private final NodeLogger log;
   private final Supplier<NodeRole> roles;
   private final ThreadWorker worker;
   private volatile boolean isRunning = true;
@@ -31,7 +32,11 @@ public final class BackgroundRunner implements AutoCloseable {
 
   /** Creates a runner that is not started. Its thread polls the node's role from {@code roles}. */
   public BackgroundRunner(
-      final BackgroundAgent agent, final NodeConfig config, final Supplier<NodeRole> roles, final NodeLogger log) { this.log = log;
+      final BackgroundAgent agent,
+      final NodeConfig config,
+      final Supplier<NodeRole> roles,
+      final NodeLogger log) {
+    this.log = log;
     this.agent = agent;
     this.config = config;
     this.roles = roles;

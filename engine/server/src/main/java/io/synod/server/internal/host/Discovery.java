@@ -121,6 +121,9 @@ final class Discovery {
       connection.setReadTimeout(SOCKET_TIMEOUT_MS);
       connection.setInstanceFollowRedirects(false);
       connection.setRequestProperty("Connection", "close");
+      if (connection.getResponseCode() == HttpURLConnection.HTTP_UNAVAILABLE) {
+        return new Answer(node, null, "it is starting");
+      }
       if (connection.getResponseCode() != HttpURLConnection.HTTP_OK) {
         return new Answer(
             node,

@@ -13,11 +13,10 @@ import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/** Tries every port on which a node will listen, so that a port in use is reported at once. */
+/** Tries every UDP port on which a node will listen, so that a port in use is reported at once. */
 public final class EndpointCheck {
   private static final long DRIVER_TIMEOUT_MS = 5_000;
 
@@ -32,14 +31,13 @@ public final class EndpointCheck {
     final Endpoint self = config.bindAddress();
     final InetAddress host = new InetSocketAddress(self.host(), 0).getAddress();
     if (!config.bind().reason().isEmpty()) {
-      log
-          .onWarning(
-              String.format(
-                      Locale.ROOT,
-                      "listens on all interfaces (%s) because its advertised host %s; set bind.address to",
-                      self,
-                      config.bind().reason())
-                  + " choose the interface");
+      log.onWarning(
+          String.format(
+                  Locale.ROOT,
+                  "listens on all interfaces (%s) because its advertised host %s; set bind.address to",
+                  self,
+                  config.bind().reason())
+              + " choose the interface");
     }
     // An external driver holds a dead node's ports for a while and reuses them when the node
     // restarts, so they may be in use.
@@ -58,9 +56,6 @@ public final class EndpointCheck {
         && config.feedChannel().equals(NodeSettings.AUTO)
         && config.feedAeronDirectory().isEmpty()) {
       checkUdp(config, host, NodeFeed.liveEndpoint(config, self));
-    }
-    if (!config.httpPort().equals(NodeSettings.OFF)) {
-      checkTcp(config, host, new Endpoint(self.host(), httpPort(config)));
     }
   }
 
@@ -94,23 +89,6 @@ public final class EndpointCheck {
               + (isInUse(e)
                   ? owner(config, e) + "; the ports come from members"
                   : "; bind.address must be an address of this host"),
-          e);
-    }
-  }
-
-  private static void checkTcp(
-      final NodeConfig config, final InetAddress host, final Endpoint endpoint) {
-    try (ServerSocket socket = new ServerSocket()) {
-      socket.setReuseAddress(true);
-      socket.bind(new InetSocketAddress(host, endpoint.port()));
-    } catch (final IOException e) {
-      throw new IllegalStateException(
-          "the admin API cannot listen on TCP "
-              + endpoint
-              + ": "
-              + e.getMessage()
-              + owner(config, e)
-              + "; choose another http.port, or set http.port=off",
           e);
     }
   }

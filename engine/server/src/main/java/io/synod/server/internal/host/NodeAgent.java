@@ -1,12 +1,11 @@
 package io.synod.server.internal.host;
 
-import io.synod.server.internal.group.ConfigurationDiff;
-import io.synod.server.internal.runtime.NodeEvent.Kind;
 import io.aeron.exceptions.AeronException;
 import io.synod.api.Durability;
 import io.synod.api.StateMachine;
 import io.synod.server.common.StateDivergedException;
 import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.group.ConfigurationDiff;
 import io.synod.server.internal.group.DivergenceException;
 import io.synod.server.internal.group.Environment;
 import io.synod.server.internal.group.GroupConfig;
@@ -22,6 +21,7 @@ import io.synod.server.internal.metrics.ApplicationMetrics;
 import io.synod.server.internal.metrics.CountersFile;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.metrics.Metrics;
+import io.synod.server.internal.runtime.NodeEvent.Kind;
 import io.synod.server.internal.runtime.NodeLogger;
 import io.synod.server.internal.runtime.ThreadWorker;
 import io.synod.server.internal.snapshot.SnapshotDirectory;
@@ -82,7 +82,9 @@ public final class NodeAgent implements Agent {
   private long nowNs;
   private long slowWorkNs;
   private long longestCycleNs;
-  private long busyNs; private volatile long progressNs; private volatile boolean hasDiverged;
+  private long busyNs;
+  private volatile long progressNs;
+  private volatile boolean hasDiverged;
 
   /**
    * Creates an agent that opens nothing before {@link #onStart}.
@@ -92,7 +94,9 @@ public final class NodeAgent implements Agent {
   public NodeAgent(
       final NodeConfig config,
       final StateMachine stateMachine,
-      final BiFunction<JournalSettings, RecoveryProgress, Journal> journals, final NodeLogger log) { this.config = config;
+      final BiFunction<JournalSettings, RecoveryProgress, Journal> journals,
+      final NodeLogger log) {
+    this.config = config;
     this.journals = journals;
     this.stateMachine = stateMachine;
     applicationMetrics = ApplicationMetrics.of(stateMachine);
@@ -110,7 +114,9 @@ public final class NodeAgent implements Agent {
   /** Opens the files and the streams, and recovers. If that fails, nothing stays open. */
   @Override
   public void onStart() {
-    try { final long startNs = System.nanoTime(); safetyStop.check();
+    try {
+      final long startNs = System.nanoTime();
+      safetyStop.check();
       journal = journals.apply(JournalSettings.of(config), this::onRecovering);
       safetyStop.reserve();
       countersFile = CountersFile.create(config.dataDirectory().resolve(COUNTERS_FILE_NAME));
@@ -133,7 +139,10 @@ public final class NodeAgent implements Agent {
       registerMetrics();
       latency.start(group.replica(), journal, group::isSnapshotInProgress);
       nowNs = System.nanoTime();
-      slowWorkNs = nowNs; progressNs = nowNs; logRecovery(startNs); metrics.publish();
+      slowWorkNs = nowNs;
+      progressNs = nowNs;
+      logRecovery(startNs);
+      metrics.publish();
       isStarted = true;
     } catch (final RuntimeException | Error e) {
       onFailure(e);
@@ -193,7 +202,7 @@ public final class NodeAgent implements Agent {
     if (isStarted) {
       metrics.publish();
     }
-    
+
     // Stopping the group's workers can take long, so the streams close first. A worker deletes
     // segments, so the journal closes afterwards.
     CloseHelper.closeAll(
@@ -213,11 +222,17 @@ public final class NodeAgent implements Agent {
     return isRemoved && group.membership().mayEnd();
   }
 
-  /** Returns for how long the node's thread has not run its duty cycle. Any thread may call this. */
-long stalledNs() { return System.nanoTime() - progressNs; }
+  /**
+   * Returns for how long the node's thread has not run its duty cycle. Any thread may call this.
+   */
+  long stalledNs() {
+    return System.nanoTime() - progressNs;
+  }
 
-/** Whether the node has diverged. Any thread may call this, even while the evidence is saved. */
-boolean hasDiverged() { return hasDiverged; }
+  /** Whether the node has diverged. Any thread may call this, even while the evidence is saved. */
+  boolean hasDiverged() {
+    return hasDiverged;
+  }
 
   /** The group, for the methods that any thread may call. Null before {@link #onStart}. */
   public ReplicaGroup group() {
@@ -305,20 +320,30 @@ boolean hasDiverged() { return hasDiverged; }
   }
 
   /** A stall as long as the election timeout is the usual cause of an unexpected election. */
-private void checkStall() {
-final long stallMs = TimeUnit.NANOSECONDS.toMillis(nowNs - progressNs);
-progressNs = nowNs;
-if (stallMs >= config.electionTimeoutMs()) {
-log.onInfo(Kind.PAUSE, "did not run its duty cycle for {} ms, which exceeds election.timeout.ms", stallMs);
-}
-}
+  private void checkStall() {
+    final long stallMs = TimeUnit.NANOSECONDS.toMillis(nowNs - progressNs);
+    progressNs = nowNs;
+    if (stallMs >= config.electionTimeoutMs()) {
+      log.onInfo(
+          Kind.PAUSE,
+          "did not run its duty cycle for {} ms, which exceeds election.timeout.ms",
+          stallMs);
+    }
+  }
 
-private void logRecovery(final long startNs) {
-log.onInfo(Kind.RECOVERY, "has recovered its data in {} ms: the log is chosen through instance {} and ends" + " at {}; configuration {}: {}",
-TimeUnit.NANOSECONDS.toMillis(nowNs - startNs), group.replica().chosenThrough(), group.replica().tail(), group.replica().configuration().number(), new ConfigurationDiff(null, group.replica().configuration()));
-}
+  private void logRecovery(final long startNs) {
+    log.onInfo(
+        Kind.RECOVERY,
+        "has recovered its data in {} ms: the log is chosen through instance {} and ends"
+            + " at {}; configuration {}: {}",
+        TimeUnit.NANOSECONDS.toMillis(nowNs - startNs),
+        group.replica().chosenThrough(),
+        group.replica().tail(),
+        group.replica().configuration().number(),
+        new ConfigurationDiff(null, group.replica().configuration()));
+  }
 
-/** Serves Aeron while a long journal is read, because Aeron closes an inactive client. */
+  /** Serves Aeron while a long journal is read, because Aeron closes an inactive client. */
   private void onRecovering(final long readBytes, final long totalBytes) {
     runtime.doWork(System.nanoTime(), false);
   }
@@ -331,7 +356,8 @@ TimeUnit.NANOSECONDS.toMillis(nowNs - startNs), group.replica().chosenThrough(),
    * Persists the stop, because the node's snapshots may hold the wrong state, and saves evidence.
    */
   private StateDivergedException stopForDivergence(final DivergenceException cause) {
-    hasDiverged = true; final Path evidence = config.dataDirectory().resolve("evidence-" + cause.instance());
+    hasDiverged = true;
+    final Path evidence = config.dataDirectory().resolve("evidence-" + cause.instance());
     // Saving the state can take long, and the process may be killed meanwhile.
     safetyStop.record(
         SafetyStop.Reason.DIVERGENCE, cause.getMessage() + "; evidence in " + evidence);
@@ -420,7 +446,8 @@ TimeUnit.NANOSECONDS.toMillis(nowNs - startNs), group.replica().chosenThrough(),
     metrics.register(Metric.JOURNAL_WRITTEN_BYTES, journal::appendedBytes);
     metrics.register(Metric.JOURNAL_SEGMENTS, journal::segments);
     metrics.register(Metric.JOURNAL_RECYCLED_SEGMENTS, journal::recycledSegments);
-    metrics.register(Metric.LOG_EVENTS_DROPPED, log::dropped); metrics.register(Metric.DISK_FREE_BYTES, journal::freeBytes);
+    metrics.register(Metric.LOG_EVENTS_DROPPED, log::dropped);
+    metrics.register(Metric.DISK_FREE_BYTES, journal::freeBytes);
     if (config.self().member().isLearner()) {
       applicationMetrics.registerWith(metrics);
     }

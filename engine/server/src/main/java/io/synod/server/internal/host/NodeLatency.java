@@ -1,6 +1,5 @@
 package io.synod.server.internal.host;
 
-import io.synod.server.internal.runtime.ErrorLog;
 import io.synod.api.Durability;
 import io.synod.paxos.internal.Replica;
 import io.synod.server.common.IdleStrategyType;
@@ -14,6 +13,7 @@ import io.synod.server.internal.latency.LatencyEventLog;
 import io.synod.server.internal.latency.LatencyInterval;
 import io.synod.server.internal.latency.LatencyStats;
 import io.synod.server.internal.latency.Stage;
+import io.synod.server.internal.runtime.ErrorLog;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;

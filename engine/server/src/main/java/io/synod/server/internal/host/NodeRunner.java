@@ -23,12 +23,14 @@ import io.synod.server.internal.journal.Journal;
 import io.synod.server.internal.journal.JournalSettings;
 import io.synod.server.internal.journal.NativeLibraries;
 import io.synod.server.internal.journal.RecoveryProgress;
+import io.synod.server.internal.journal.StoredMembership;
 import io.synod.server.internal.latency.LatencyInterval;
 import io.synod.server.internal.latency.LatencyStats;
 import io.synod.server.internal.latency.Stage;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.rsm.DeterminismChecker;
 import io.synod.server.internal.rsm.SupportedVersions;
+import io.synod.server.internal.runtime.NodeEvent;
 import io.synod.server.internal.runtime.NodeLogger;
 import io.synod.server.internal.runtime.ThreadWorker;
 import io.synod.server.internal.snapshot.SnapshotDirectory;
@@ -41,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -57,9 +60,13 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   private static final String PROMOTED =
       "was promoted by synod unsafe-promote and ends: its next start is in the new cluster";
 
+  /** A node that has stalled for this long is not ready, whatever it has last published. */
+  private static final long MAX_READY_STALL_NS = TimeUnit.SECONDS.toNanos(5);
+
+  private final long startedMs = System.currentTimeMillis();
   private final NodeConfig config;
   private final NodeAgent agent;
-  private final NodeLogger log;
+  private final NodeLogger log = new NodeLogger();
   private final MembershipWarnings membershipWarnings;
   private final CompletableFuture<Void> started = new CompletableFuture<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -81,32 +88,81 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   private volatile boolean isPromoted;
   private volatile BackgroundRunner background;
   private volatile boolean isRunning = true;
-  private volatile String failure = "";
+  private volatile Throwable failure;
 
   private NodeRunner(
       final NodeConfig validated,
       final StateMachine stateMachine,
       final BiFunction<JournalSettings, RecoveryProgress, Journal> journals) {
-    final NodeConfig named =
-        NodeEntry.resolve(
-            Promotion.beforeStart(withDefaultsOf(stateMachine, withAvailableHttp(validated))),
-            NodeLogger::onUnidentified);
-    NativeLibraries.load();
-    config = named.withIndexableJournalBytes(new MemoryBudget(named, stateMachine).check());
-    agent =
-        new NodeAgent(
-            config,
-            config.determinismCheckInterval() > 0
-                ? new DeterminismChecker(stateMachine, config.determinismCheckInterval())
-                : stateMachine,
-            journals);
-    log = agent.log();
-    startupWarnings(config).forEach(log::onWarning);
-    membershipWarnings = new MembershipWarnings(config, log::onWarning);
+    try {
+      final NodeConfig named =
+          enter(Promotion.beforeStart(withDefaultsOf(stateMachine, withAvailableHttp(validated))));
+      log.identify(named.nodeId());
+      NativeLibraries.load();
+      config = named.withIndexableJournalBytes(new MemoryBudget(named, stateMachine).check());
+      agent =
+          new NodeAgent(
+              config,
+              config.determinismCheckInterval() > 0
+                  ? new DeterminismChecker(stateMachine, config.determinismCheckInterval())
+                  : stateMachine,
+              journals,
+              log);
+      // The ports are checked before anything is written, so a failed start can be repeated.
+      EndpointCheck.check(config, log);
+      listen(config, "is recovering its journal");
+      logStart();
+      startupWarnings(config).forEach(log::onWarning);
+      membershipWarnings = new MembershipWarnings(config, log::onWarning);
+    } catch (final RuntimeException | Error e) {
+      CloseHelper.quietCloseAll(adminServer, log);
+      throw e;
+    }
+  }
+
+  /** Finds the node's place in its cluster. A joining node answers probes while it waits. */
+  private NodeConfig enter(final NodeConfig settings) {
+    if (settings.isJoining() && !StoredMembership.exists(settings.dataDirectory())) {
+      listen(settings, "waits to join the cluster");
+    }
+    return NodeEntry.resolve(
+        settings,
+        text -> {
+          log.onEvent(NodeEvent.Level.WARN, NodeEvent.Kind.START, "{}", text);
+          listen(settings, text);
+        });
+  }
+
+  /** Starts the HTTP server unless it runs, and sets why the starting node is not ready. */
+  private void listen(final NodeConfig settings, final String notReadyReason) {
+    if (settings.httpPort().equals(NodeSettings.OFF)) {
+      return;
+    }
+    if (adminServer == null) {
+      adminServer = AdminProvider.find().orElseThrow().start(settings, log);
+    }
+    adminServer.notReady(notReadyReason);
+  }
+
+  private void logStart() {
+    final String cause;
+    if (StoredMembership.exists(config.dataDirectory())) {
+      cause = "restarts in";
+    } else {
+      cause = config.bootstrap() ? "bootstraps" : "joins";
+    }
+    log.onInfo(
+        NodeEvent.Kind.START,
+        "{} cluster {}: it runs on {}, application {}, data in {}",
+        cause,
+        config.clusterId(),
+        config.self().endpoint(),
+        config.applicationName(),
+        config.dataDirectory());
   }
 
   /** Checks the admin settings, or turns HTTP off if the module that serves it is missing. */
-  private static NodeConfig withAvailableHttp(final NodeConfig config) {
+  private NodeConfig withAvailableHttp(final NodeConfig config) {
     final AdminProvider provider = AdminProvider.find().orElse(null);
     if (provider == null && config.isJoining()) {
       throw new IllegalArgumentException(
@@ -124,7 +180,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
           "feed.max.bytes needs HTTP, from which subscribers fetch missed events: add the"
               + " dependency io.synod:synod-admin");
     }
-    NodeLogger.onUnidentified(
+    log.onWarning(
         "synod-admin is not on the class path, so this node runs as with http.port=off: it has no"
             + " admin API or metrics, and no node can join through it; add the dependency"
             + " io.synod:synod-admin, or set http.port=off");
@@ -162,7 +218,8 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       node.startServices();
       if (background != null) {
         node.background =
-            new BackgroundRunner(background, node.config, () -> node.agent.group().health().role());
+            new BackgroundRunner(
+                background, node.config, () -> node.agent.group().health().role(), node.log);
         node.background.start();
       }
       return node;
@@ -184,8 +241,13 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       final StateMachine stateMachine,
       final BiFunction<JournalSettings, RecoveryProgress, Journal> journals) {
     final NodeRunner node = new NodeRunner(config, stateMachine, journals);
-    EndpointCheck.check(node.config);
-    node.agent.onStart();
+    try {
+      node.agent.onStart();
+    } catch (final RuntimeException | Error e) {
+      // The agent has closed itself.
+      CloseHelper.quietCloseAll(node.adminServer, node.log);
+      throw e;
+    }
     try {
       node.startServices();
     } catch (final RuntimeException e) {
@@ -216,7 +278,10 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       }
       return work;
     } catch (final RuntimeException | Error e) {
-      failure = describe(e);
+      if (failure == null) {
+        onFailure(e);
+        log.flush();
+      }
       throw e;
     }
   }
@@ -240,6 +305,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     return agent.group().membership();
   }
 
+  /** Returns the log, which is closed with the node. */
   public NodeLogger log() {
     return log;
   }
@@ -320,6 +386,9 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     if (!certificateWarning.isEmpty()) {
       warnings.add(certificateWarning);
     }
+    if (failure == null && !hasLeft) {
+      warnings.addAll(agent.group().health().readiness().warnings());
+    }
     warnings.addAll(agent.transportWarnings());
     if (background != null && !background.problem().isEmpty()) {
       warnings.add(background.problem());
@@ -371,7 +440,43 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
 
   @Override
   public String failure() {
-    return failure;
+    return failure == null ? "" : describe(failure);
+  }
+
+  @Override
+  public String notReadyReason() {
+    if (failure != null) {
+      return Liveness.describeFailure(failure);
+    }
+    if (hasLeft) {
+      return "was removed from the cluster";
+    }
+    if (isPromoted || !isRunning) {
+      return isPromoted ? PROMOTED : "is stopping";
+    }
+    if (agent.hasDiverged()) {
+      return "has diverged from the other nodes, and is saving the evidence";
+    }
+    final long stalledNs = agent.stalledNs();
+    return stalledNs >= MAX_READY_STALL_NS
+        ? Liveness.describeStall(stalledNs)
+        : agent.group().health().readiness().notReadyReason();
+  }
+
+  @Override
+  public String notLiveReason() {
+    final boolean hasStopped = hasLeft || isPromoted || agent.hasDiverged();
+    return Liveness.notLiveReason(failure, hasStopped ? 0 : agent.stalledNs());
+  }
+
+  @Override
+  public List<NodeEvent> events(final long after) {
+    return log.events(after);
+  }
+
+  @Override
+  public long startedMs() {
+    return startedMs;
   }
 
   @Override
@@ -394,7 +499,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       knownMembership() { // A node that has failed while it led must not present itself as the
     // leader.
     final int leaderId =
-        failure.isEmpty() ? agent.group().health().role().leaderId() : AdminSource.ANY;
+        failure == null ? agent.group().health().role().leaderId() : AdminSource.ANY;
     return Memberships.of(agent.group().membership().view().latest(), leaderId);
   }
 
@@ -416,18 +521,33 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
 
   @Override
   public void close() {
-    CloseHelper.closeAll(search, background, adminServer);
-    if (thread == null) {
-      if (isRunning) {
-        isRunning = false;
+    try (log) {
+      CloseHelper.closeAll(search, background, adminServer);
+      final boolean wasRunning = isRunning;
+      isRunning = false;
+      if (thread != null) {
+        // An interrupt would close the journal's files, so the thread must end by itself.
+        thread.join();
+      } else if (wasRunning) {
+        logStop();
         agent.onClose();
         ended.complete(null);
       }
-      return;
     }
-    isRunning = false;
-    // An interrupt would close the journal's files, so the thread must end by itself.
-    thread.join();
+  }
+
+  private void onFailure(final Throwable cause) {
+    failure = cause;
+    log.onError("has failed and is stopping; it does not vote until it is restarted", cause);
+  }
+
+  private void logStop() {
+    if (hasLeft) {
+      log.onInfo(NodeEvent.Kind.MEMBERSHIP, "{}", removal());
+    } else if (failure == null) {
+      log.onInfo(
+          NodeEvent.Kind.START, "stops, because it was {}", isPromoted ? "promoted" : "told to");
+    }
   }
 
   @SuppressWarnings("unchecked") // It only ever fails.
@@ -451,11 +571,11 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
         idle.idle(agent.doWork());
       }
       hasLeft = agent.hasLeft();
+      logStop();
       agent.resign();
     } catch (final RuntimeException | Error e) {
       failed = e;
-      failure = describe(e);
-      log.onError("has failed and is stopping; it does not vote until it is restarted", e);
+      onFailure(e);
     }
     try {
       agent.onClose();
@@ -463,6 +583,8 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       failed = failed == null ? e : failed;
       log.onError("did not close cleanly", e);
     }
+    // The process may exit as soon as the node has ended.
+    log.flush();
     if (failed == null) {
       ended.complete(null);
     } else {
@@ -471,11 +593,9 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   }
 
   private void start() {
-    // The core and the ports are checked before anything is written, so a failed start can be
-    // repeated.
+    // The core is checked before anything is written, so a failed start can be repeated.
     final BitSet allowedCores = config.cpu() < 0 ? null : Affinity.getAffinity();
     pin();
-    EndpointCheck.check(config);
     if (allowedCores == null) {
       agent.onStart();
       return;
@@ -524,7 +644,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       pages.put(
           ConfigurationPage.PATH,
           query -> ConfigurationPage.of(config, watch()).answer(query, config.keys()));
-      adminServer = AdminProvider.find().orElseThrow().start(config, log);
+
       adminServer.serve(this, pages);
     }
   }

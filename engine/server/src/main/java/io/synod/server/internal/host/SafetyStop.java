@@ -151,6 +151,11 @@ public final class SafetyStop implements AutoCloseable {
     CloseHelper.quietClose(reserve);
   }
 
+  /** Returns true if a failure is persisted, so that the node would refuse to restart. */
+  static boolean isSafetyStop(final Throwable failure) {
+    return reasonOf(failure, false) != null;
+  }
+
   private static Reason reasonOf(final Throwable failure, final boolean hasFsyncFailed) {
     Throwable cause = failure;
     for (int depth = 0; cause != null && depth < MAX_CAUSE_DEPTH; depth++) {

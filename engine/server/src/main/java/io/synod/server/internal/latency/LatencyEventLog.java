@@ -1,7 +1,7 @@
 package io.synod.server.internal.latency;
 
-import io.synod.server.internal.runtime.NodeEvent;
 import io.synod.server.internal.runtime.ErrorLog;
+import io.synod.server.internal.runtime.NodeEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -17,9 +17,9 @@ public final class LatencyEventLog {
   public static final int CAPACITY = 1 << 12;
 
   /** Pauses of the host or the JVM from this length on also appear in the node's log. */
-private static final long LOGGED_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final long LOGGED_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
-private static final int SLOT = 5;
+  private static final int SLOT = 5;
   private static final int KIND = 1;
   private static final int START = 2;
   private static final int DURATION = 3;
@@ -27,15 +27,21 @@ private static final int SLOT = 5;
   private static final LatencyEvent.Kind[] KINDS = LatencyEvent.Kind.values();
   private static final LatencyJfrEvent PROBE = new LatencyJfrEvent();
 
-  private final int nodeId; private final ErrorLog log;
+  private final int nodeId;
+  private final ErrorLog log;
   private final AtomicLongArray slots = new AtomicLongArray(CAPACITY * SLOT);
   private final AtomicLong last = new AtomicLong();
 
   /** Creates an empty log. Flight Recorder events carry the node id. */
-  public LatencyEventLog(final int nodeId) { this(nodeId, null); }
+  public LatencyEventLog(final int nodeId) {
+    this(nodeId, null);
+  }
 
-/** Creates an empty log that also reports long pauses to the node's log, unless that is null. */
-public LatencyEventLog(final int nodeId, final ErrorLog log) { this.nodeId = nodeId; this.log = log; }
+  /** Creates an empty log that also reports long pauses to the node's log, unless that is null. */
+  public LatencyEventLog(final int nodeId, final ErrorLog log) {
+    this.nodeId = nodeId;
+    this.log = log;
+  }
 
   /**
    * Records a latency event that has ended.
@@ -54,10 +60,14 @@ public LatencyEventLog(final int nodeId, final ErrorLog log) { this.nodeId = nod
     slots.set(at + DETAIL, detail);
     slots.set(at, number);
     final boolean isGc = kind == LatencyEvent.Kind.GC;
-if (durationNs >= LOGGED_PAUSE_NS && (isGc || kind == LatencyEvent.Kind.PAUSE) && log != null) {
-log.onInfo(NodeEvent.Kind.PAUSE, "was paused for {} ms by {}", TimeUnit.NANOSECONDS.toMillis(durationNs), isGc ? "a garbage collection" : "its host or JVM");
-}
-if (PROBE.isEnabled()) {
+    if (durationNs >= LOGGED_PAUSE_NS && (isGc || kind == LatencyEvent.Kind.PAUSE) && log != null) {
+      log.onInfo(
+          NodeEvent.Kind.PAUSE,
+          "was paused for {} ms by {}",
+          TimeUnit.NANOSECONDS.toMillis(durationNs),
+          isGc ? "a garbage collection" : "its host or JVM");
+    }
+    if (PROBE.isEnabled()) {
       final LatencyJfrEvent event = new LatencyJfrEvent();
       event.node = nodeId;
       event.kind = kind.label();

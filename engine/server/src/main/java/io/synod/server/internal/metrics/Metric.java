@@ -116,6 +116,10 @@ public enum Metric {
   // Duty cycle
   DUTY_CYCLE_STALLS(
       COUNTER, NONE, "Gaps between duty cycles that exceeded a quarter of the election timeout."),
+  LOG_EVENTS_DROPPED(
+      COUNTER,
+      NONE,
+      "Events that were not logged, because the logging backend was blocked or failed."),
   DUTY_CYCLE_MAX_NANOSECONDS(GAUGE, NANOSECONDS, "Longest duty cycle since the node started."),
   DUTY_CYCLE_BUSY_NANOSECONDS(COUNTER, NANOSECONDS, "Time spent in duty cycles that did work."),
 

@@ -49,7 +49,9 @@ public final class NodeLogger implements ErrorLog, AutoCloseable {
     writer.start(this::run);
   }
 
-  /** Names the node in the lines that are written from now on. A joining node has no id at first. */
+  /**
+   * Names the node in the lines that are written from now on. A joining node has no id at first.
+   */
   public void identify(final int nodeId) {
     this.nodeId = nodeId;
   }

@@ -1,7 +1,5 @@
 package io.synod.server.internal.snapshot;
 
-import java.util.concurrent.TimeUnit;
-import io.synod.server.internal.runtime.NodeEvent.Kind;
 import io.synod.api.StateMachine;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
@@ -14,6 +12,7 @@ import io.synod.server.internal.metrics.Metrics;
 import io.synod.server.internal.rsm.CommandApplier;
 import io.synod.server.internal.rsm.SystemState;
 import io.synod.server.internal.runtime.ErrorLog;
+import io.synod.server.internal.runtime.NodeEvent.Kind;
 import io.synod.server.internal.runtime.Worker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,6 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
@@ -67,7 +67,9 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   private boolean isAlone;
 
   private CompletableFuture<Long> waiting;
-  private boolean isSaving; private boolean isLoading; private long saveStartNs;
+  private boolean isSaving;
+  private boolean isLoading;
+  private long saveStartNs;
 
   /** The header of the last snapshot that was fetched, or null. */
   private SnapshotMetadata lastFetched;
@@ -181,9 +183,11 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   }
 
   /** Whether another thread is loading a snapshot into the state machine. */
-public boolean isLoading() { return isLoading; }
+  public boolean isLoading() {
+    return isLoading;
+  }
 
-/** Advances the schedule after a value of {@code length} bytes has been applied. */
+  /** Advances the schedule after a value of {@code length} bytes has been applied. */
   public void onApplied(final long instance, final int length) {
     if (schedule.onApplied(instance, length, applier.clusterTimeNs())) {
       onTurn(instance);
@@ -306,12 +310,15 @@ public boolean isLoading() { return isLoading; }
       wantsCopy = true;
     } else {
       // This includes a leader that could not fetch a snapshot since its last turn.
-      wantsCopy = false; take(instance, schedule.trigger());
+      wantsCopy = false;
+      take(instance, schedule.trigger());
     }
   }
 
   /** Starts to save the state. Nothing is applied until the save has ended. */
-  private void take(final long instance, final String cause) { log.onInfo(Kind.SNAPSHOT, "takes a snapshot at instance {}, because {}", instance, cause); saveStartNs = nowNs;
+  private void take(final long instance, final String cause) {
+    log.onInfo(Kind.SNAPSHOT, "takes a snapshot at instance {}, because {}", instance, cause);
+    saveStartNs = nowNs;
     final long clusterTimeNs = applier.clusterTimeNs();
     final long logBytes = schedule.logBytes();
     isSaving = true;
@@ -382,7 +389,13 @@ public boolean isLoading() { return isLoading; }
 
   private void onSaved(final Stored stored) {
     isSaving = false;
-    taken++; log.onInfo(Kind.SNAPSHOT, "has saved the snapshot of instance {} ({} bytes) in {} ms", stored.newest, stored.bytes, TimeUnit.NANOSECONDS.toMillis(nowNs - saveStartNs));
+    taken++;
+    log.onInfo(
+        Kind.SNAPSHOT,
+        "has saved the snapshot of instance {} ({} bytes) in {} ms",
+        stored.newest,
+        stored.bytes,
+        TimeUnit.NANOSECONDS.toMillis(nowNs - saveStartNs));
     onNewest(stored);
     if (waiting != null) {
       compactor.freeSpace(newest);
@@ -483,11 +496,15 @@ public boolean isLoading() { return isLoading; }
       snapshot.close();
       throw e;
     }
-    final SystemState systemState = new SystemState(); log.onInfo(Kind.RECOVERY, "loads the snapshot of instance {}", instance); isLoading = true;
+    final SystemState systemState = new SystemState();
+    log.onInfo(Kind.RECOVERY, "loads the snapshot of instance {}", instance);
+    isLoading = true;
     task.submit(
         machine -> load(machine, systemState, snapshot),
         thrown -> {
-          onLoaded(systemState, thrown); isLoading = false; log.onInfo(Kind.RECOVERY, "has loaded the snapshot of instance {}", instance);
+          onLoaded(systemState, thrown);
+          isLoading = false;
+          log.onInfo(Kind.RECOVERY, "has loaded the snapshot of instance {}", instance);
           loaded.accept(snapshot.head());
         });
   }
@@ -627,8 +644,14 @@ public boolean isLoading() { return isLoading; }
 
     @Override
     public void onFetched(final long instance) {
-      fetched++; log.onInfo(Kind.SNAPSHOT, "has fetched the snapshot of instance {} from a peer, because {}", instance,
- replica.lacks(instance) ? "it lacks log entries that the snapshot covers" : "it needs one to compact its journal");
+      fetched++;
+      log.onInfo(
+          Kind.SNAPSHOT,
+          "has fetched the snapshot of instance {} from a peer, because {}",
+          instance,
+          replica.lacks(instance)
+              ? "it lacks log entries that the snapshot covers"
+              : "it needs one to compact its journal");
       fetchProblem = "";
       wantsCopy = false;
       if (replica.lacks(instance)) {

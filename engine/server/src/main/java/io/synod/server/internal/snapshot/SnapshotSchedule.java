@@ -23,7 +23,8 @@ public final class SnapshotSchedule {
   private long nextBytes;
   private long nextEntry;
   private long nextNs;
-  private boolean hasTime; private String trigger = "";
+  private boolean hasTime;
+  private String trigger = "";
 
   /**
    * Creates a schedule. An interval of 0 never triggers.
@@ -114,9 +115,15 @@ public final class SnapshotSchedule {
   }
 
   /** Names the setting that has caused this node's last turn, for the log. */
-String trigger() { return trigger; }
+  String trigger() {
+    return trigger;
+  }
 
-private boolean isOwn(final long turn, final String cause) { final boolean isOwn = turn % turns == ownTurn; trigger = isOwn ? cause : trigger; return isOwn; }
+  private boolean isOwn(final long turn, final String cause) {
+    final boolean isOwn = turn % turns == ownTurn;
+    trigger = isOwn ? cause : trigger;
+    return isOwn;
+  }
 
   private static long perTurn(final long interval, final int turns) {
     return interval == 0 ? 0 : Math.max(1, interval / turns);

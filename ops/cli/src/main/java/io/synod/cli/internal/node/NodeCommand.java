@@ -5,43 +5,33 @@ import io.synod.cli.internal.ApplicationLoader;
 import io.synod.cli.internal.ApplicationOptions;
 import io.synod.cli.internal.CompilerThreads;
 import io.synod.cli.internal.JvmSetup;
+import io.synod.cli.internal.LogOptions;
 import io.synod.cli.internal.Termination;
 import io.synod.cli.internal.UserException;
 import io.synod.client.internal.tuning.DriverTuning;
 import io.synod.server.common.NodeRemovedException;
-import io.synod.server.common.SafetyStopException;
-import io.synod.server.common.StateDivergedException;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
+import io.synod.server.internal.host.Liveness;
 import io.synod.server.internal.host.NodeRunner;
-import io.synod.server.internal.host.RoleReporter;
-import io.synod.server.internal.journal.JournalException;
 import io.synod.server.internal.journal.NativeLibraries;
+import io.synod.server.internal.runtime.NodeEvent;
 import io.synod.server.internal.transport.TransportException;
 import java.io.PrintWriter;
-import java.time.LocalDateTime;
-import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
-import java.util.Arrays;
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
-import org.slf4j.event.Level;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/**
- * {@code synod node}: runs one node as a process, and logs its start, its stop and each change of
- * leader.
- */
+/** {@code synod node}: runs one node as a process. Its log goes to standard error. */
 @Command(
     name = "node",
     description = {
@@ -59,14 +49,13 @@ public class NodeCommand implements Callable<Integer> {
   /** Not an exit code: the node was promoted, and must start again in its new cluster. */
   private static final int RESTART = -1;
 
-  private static final DateTimeFormatter TIME =
-      DateTimeFormatter.ofPattern(JvmSetup.LOG_TIME_FORMAT, Locale.ROOT);
-
   @Spec private CommandSpec spec;
 
   @Mixin private SettingsOptions settings;
 
   @Mixin private ApplicationOptions applications;
+
+  @Mixin private LogOptions logs;
 
   @Option(
       names = "--join",
@@ -87,6 +76,11 @@ public class NodeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    logs.apply(System.getenv());
+    return logs.reportingErrors(this::start);
+  }
+
+  private int start() throws Exception {
     final Map<String, String> options = new HashMap<>();
     options.put(NodeSettings.JOIN.name(), seeds);
     options.put(NodeSettings.ADDRESS.name(), address);
@@ -127,13 +121,7 @@ public class NodeCommand implements Callable<Integer> {
   private int runOnce(final NodeConfig config, final Application application) {
     final PrintWriter out = spec.commandLine().getOut();
     try (NodeRunner node = launch(config, application)) {
-      final RoleReporter roles =
-          RoleReporter.start(node, text -> log(out, Level.INFO, node.config(), text));
-      try {
-        return awaitEnd(node, node.config(), out);
-      } finally {
-        roles.close();
-      }
+      return awaitEnd(node);
     } catch (final NodeRemovedException e) {
       // A supervisor that restarts the node only after a failure then leaves it alone.
       out.println(e.getMessage());
@@ -152,25 +140,22 @@ public class NodeCommand implements Callable<Integer> {
   }
 
   /** Waits until the node ends or this thread is interrupted, and returns the exit code. */
-  private static int awaitEnd(
-      final NodeRunner node, final NodeConfig config, final PrintWriter out) {
+  private static int awaitEnd(final NodeRunner node) {
     try {
       node.terminationFuture().get();
       return node.isPromoted() ? RESTART : 0;
     } catch (final InterruptedException e) {
       return 0;
     } catch (final ExecutionException | CompletionException e) {
-      if (e.getCause() instanceof JournalException
-          || e.getCause() instanceof StateDivergedException
-          || isUnpersistedSafetyStop(e.getCause())) {
-        reportFailureUntilStopped(config, e.getCause(), out);
+      if (Liveness.needsOperator(e.getCause())) {
+        reportFailureUntilStopped(node);
       }
       if (e.getCause() instanceof TransportException) {
         // The node has already logged the reason.
         return FAILED;
       }
       throw new UserException(
-          "node " + config.nodeId() + " has failed: " + e.getCause().getMessage(), e);
+          "node " + node.config().nodeId() + " has failed: " + e.getCause().getMessage(), e);
     }
   }
 
@@ -179,36 +164,18 @@ public class NodeCommand implements Callable<Integer> {
    * failure. If the process exited, a supervisor would restart it on a failed disk or with a wrong
    * state.
    */
-  private static void reportFailureUntilStopped(
-      final NodeConfig config, final Throwable failure, final PrintWriter out) {
-    log(
-        out,
-        Level.ERROR,
-        config,
-        "has failed and no longer votes: "
-            + failure.getMessage()
-            + "; the admin API reports this until the process is stopped");
+  private static void reportFailureUntilStopped(final NodeRunner node) {
+    node.log()
+        .onEvent(
+            NodeEvent.Level.ERROR,
+            NodeEvent.Kind.WARNING,
+            "has failed and no longer votes: {}; the admin API reports this until the process is"
+                + " stopped",
+            node.failure());
     try {
       new CountDownLatch(1).await();
     } catch (final InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-  }
-
-  private static boolean isUnpersistedSafetyStop(final Throwable failure) {
-    return Arrays.stream(failure.getSuppressed()).anyMatch(SafetyStopException.class::isInstance);
-  }
-
-  /** Prints a line in the format that {@link JvmSetup} gives to the node's own log. */
-  private static void log(
-      final PrintWriter out, final Level level, final NodeConfig config, final String text) {
-    out.println(
-        TIME.format(LocalDateTime.now(ZoneId.systemDefault()))
-            + " "
-            + level
-            + " node "
-            + config.nodeId()
-            + ": "
-            + text);
   }
 }
