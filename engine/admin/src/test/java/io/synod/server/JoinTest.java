@@ -10,6 +10,10 @@ import io.synod.server.common.NodeRemovedException;
 import io.synod.server.internal.journal.StoredMembership;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -55,6 +59,14 @@ class JoinTest {
       new Thread(joining).start();
       commit(cluster, 1, 2);
       assertFalse(joining.isDone());
+      cluster.await(
+          "the reason for waiting",
+          () ->
+              get(cluster.endpoint(3), "/ready")
+                  .startsWith(
+                      "503 {\"ready\":false,\"reason\":\"waits, because its address belongs to node 3"));
+      assertTrue(get(cluster.endpoint(3), "/health").startsWith("200 {\"live\":true"));
+      assertTrue(get(cluster.endpoint(3), "/feed?from=1").startsWith("503 "));
       final MembershipChange replace = new MembershipChange().replace(3, cluster.endpoint(3));
       cluster.await("the node to join", () -> joining.isDone() || tryChange(cluster, replace));
       try (SynodNode replacement = joining.get()) {
@@ -64,6 +76,11 @@ class JoinTest {
       cluster.change(replace);
       commit(cluster, 1, 2, 4);
       assertEquals(3, cluster.metric(4, Metric.CONFIGURATION));
+      cluster.await("readiness", () -> get(cluster.endpoint(3), "/ready").startsWith("200 "));
+      final String events = get(cluster.endpoint(1), "/v1/events?after=1");
+      assertTrue(
+          events.contains("\"kind\":\"membership\",\"message\":\"enters configuration 2"), events);
+      assertFalse(events.contains("\"number\":1,"), events);
       assertEquals(
           List.of(),
           cluster.node(4).warnings().stream().filter(text -> text.contains("cluster")).toList());
@@ -85,6 +102,8 @@ class JoinTest {
       cluster.await("node " + id + " to end", removed.terminationFuture()::isDone);
       removed.terminationFuture().join();
       assertTrue(removed.warnings().toString().contains("was removed from cluster"));
+      assertEquals("was removed from the cluster", removed.notReadyReason());
+      assertEquals("", removed.notLiveReason());
       cluster.stop(id);
     }
     assertThrows(NodeRemovedException.class, () -> cluster.start(1, false, new EchoMachine()));
@@ -187,5 +206,20 @@ class JoinTest {
   private static void assertFails(final String expected, final Executable start) {
     final String message = assertThrows(RuntimeException.class, start).getMessage();
     assertTrue(message.contains(expected), message);
+  }
+
+  /** Returns the status code and the body, or the error. */
+  private static String get(final String endpoint, final String path) {
+    try {
+      final HttpURLConnection connection =
+          (HttpURLConnection) URI.create("http://" + endpoint + path).toURL().openConnection();
+      final int status = connection.getResponseCode();
+      try (InputStream body =
+          status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
+        return status + " " + new String(body.readAllBytes(), StandardCharsets.UTF_8);
+      }
+    } catch (final IOException e) {
+      return e.toString();
+    }
   }
 }

@@ -1,41 +1,146 @@
 package io.synod.testkit;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Reads what embedded nodes log through slf4j-simple, which writes to standard error. */
 class NodeLogTest {
+  private final PrintStream original = System.err;
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+  private volatile CompletableFuture<Void> released = CompletableFuture.completedFuture(null);
+
+  @BeforeEach
+  void capture() {
+    final OutputStream blocking =
+        new OutputStream() {
+          @Override
+          public void write(final int b) {
+            released.join();
+            err.write(b);
+          }
+        };
+    System.setErr(new PrintStream(blocking, true, UTF_8));
+  }
+
+  @AfterEach
+  void restore() {
+    released.complete(null);
+    System.setErr(original);
+  }
 
   @Test
-  void shouldLogTheStartTheRoleAndTheStopOfAnEmbeddedNode() throws InterruptedException {
-    final PrintStream original = System.err;
-    System.setErr(new PrintStream(err, true, StandardCharsets.UTF_8));
-    try {
-      try (LocalCluster cluster = LocalCluster.start(1, ScriptedMachine::new)) {
-        awaitLine("runs on " + cluster.endpoint(1) + ", application ScriptedMachine");
-        awaitLine("leads in ballot ");
-      }
-      awaitLine("stops");
-    } finally {
-      System.setErr(original);
+  void shouldLogTheStartTheRoleAndTheStopOfAnEmbeddedNode() {
+    try (LocalCluster cluster = LocalCluster.start(1, ScriptedMachine::new)) {
+      awaitReady(cluster, 1);
+    }
+    // Closing has flushed the log.
+    final String prefix = "[synod-log] INFO io.synod.server.SynodNode - node 1: ";
+    for (final String text :
+        new String[] {"bootstraps cluster", "has recovered its data", "leads in", "stops"}) {
+      assertTrue(log().contains(prefix + text), this::log);
     }
   }
 
-  private void awaitLine(final String text) throws InterruptedException {
-    final String line = "[synod-role-log-1] INFO io.synod.server.SynodNode - node 1: " + text;
-    final long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-    while (!log().contains(line)) {
-      assertTrue(System.nanoTime() - deadlineNs < 0, () -> line + " is missing in: " + log());
-      TimeUnit.MILLISECONDS.sleep(10);
+  @Test
+  @Tag("slow")
+  void shouldKeepWorkingWhileTheAppenderBlocksAndThenLogEveryCause() {
+    try (LocalCluster cluster = LocalCluster.start(3, ScriptedMachine::new)) {
+      cluster.nodeIds().forEach(id -> awaitReady(cluster, id));
+      released = new CompletableFuture<>();
+      try {
+        await("a transfer", () -> transfers(cluster));
+        final int isolated = cluster.awaitLeader();
+        cluster.isolate(isolated);
+        await("the loss of the quorum", () -> hasNoQuorum(cluster, isolated));
+        await("warnings", () -> warnsAboutPeers(cluster, isolated, 2));
+        final int leader = cluster.awaitLeader();
+        await("a warning", () -> warnsAboutPeers(cluster, leader, 1));
+        awaitReady(cluster, leader);
+        assertEquals("", cluster.node(isolated).notLiveReason());
+        cluster.reconnect(isolated);
+        awaitReady(cluster, isolated);
+        assertFalse(log().contains("transfers the leadership"), "the appender was not blocked");
+      } finally {
+        released.complete(null);
+      }
+      final int follower = cluster.awaitLeader() % 3 + 1;
+      cluster.takeSnapshot(follower);
+      cluster.stop(follower);
+      cluster.restart(follower);
+      awaitReady(cluster, follower);
+      awaitReady(cluster, cluster.add());
+    }
+    for (final String line :
+        new String[] {
+          "starts an election in ballot \\S+, because it has heard no leader for \\d+ ms",
+          "transfers the leadership to node \\d on request",
+          "steps down as the leader of ballot \\S+, because it has transferred the leadership",
+          "starts an election in ballot \\S+, because node \\d has transferred the leadership",
+          "follows node \\d in ballot \\S+, which succeeds node \\d",
+          "has lost its leader: node \\d has been silent for \\d+ ms",
+          "WARN .* steps down as the leader of ballot \\S+, because too few voters have answered",
+          "WARN .* has no quorum: it knows no leader",
+          "has a quorum: node \\d leads, after \\d+ ms without a leader",
+          "takes a snapshot at instance \\d+, because it was requested",
+          "has saved the snapshot of instance \\d+ \\(\\d+ bytes\\)",
+          "has loaded the snapshot of instance",
+          "enters configuration 2 after instance \\d+: added observer 4 at ",
+          "changed the role of node 4 from observer to server; changed the quorums from 2,2 to 3,3",
+          "because configuration 2 needs a leader",
+          "logged \\d+ ms late"
+        }) {
+      assertTrue(Pattern.compile(line).matcher(log()).find(), () -> line + " is not in " + log());
+    }
+  }
+
+  private static boolean transfers(final LocalCluster cluster) {
+    return cluster
+        .node(cluster.awaitLeader())
+        .transferLeadership()
+        .handle((leader, failure) -> failure == null)
+        .join();
+  }
+
+  private static boolean hasNoQuorum(final LocalCluster cluster, final int id) {
+    return cluster.node(id).notReadyReason().startsWith("has no quorum");
+  }
+
+  private static boolean warnsAboutPeers(
+      final LocalCluster cluster, final int id, final int peers) {
+    return cluster.node(id).warnings().stream()
+            .filter(text -> text.startsWith("has no contact"))
+            .count()
+        == peers;
+  }
+
+  private void awaitReady(final LocalCluster cluster, final int id) {
+    await("node " + id + " to be ready", () -> cluster.node(id).notReadyReason().isEmpty());
+  }
+
+  private void await(final String what, final BooleanSupplier condition) {
+    final long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+    while (!condition.getAsBoolean()) {
+      assertTrue(System.nanoTime() - deadlineNs < 0, () -> "timed out on " + what + ": " + log());
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
     }
   }
 
   private String log() {
-    return err.toString(StandardCharsets.UTF_8);
+    return err.toString(UTF_8);
   }
 }

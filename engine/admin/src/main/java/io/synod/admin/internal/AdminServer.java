@@ -71,7 +71,7 @@ public final class AdminServer implements AdminService {
     health.addTo(routes);
     ServiceLoader.load(AdminExtension.class, AdminExtension.class.getClassLoader())
         .forEach(extension -> extension.addRoutes(routes));
-    dispatcher = new Dispatcher(settings, routes, budget, audit, warn);
+    dispatcher = new Dispatcher(settings, routes, health::reasonWithoutNode, budget, audit, warn);
     server = newServer("synod-http-" + settings.port());
     server.setHandler(dispatcher);
     try {

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
@@ -29,10 +30,9 @@ import org.eclipse.jetty.util.Callback;
  */
 final class Dispatcher extends Handler.Abstract {
   private static final Set<String> PROBES = Set.of("/health", "/ready");
-  private static final AdminResponse STARTING =
-      Json.error(SERVICE_UNAVAILABLE_503, "the node is starting");
 
   private final Routes routes;
+  private final Supplier<String> reasonWithoutNode;
   private final ConnectionBudget budget;
   private final AdminAccess access;
   private final Consumer<String> audit;
@@ -43,10 +43,12 @@ final class Dispatcher extends Handler.Abstract {
   Dispatcher(
       final AdminSettings settings,
       final Routes routes,
+      final Supplier<String> reasonWithoutNode,
       final ConnectionBudget budget,
       final Consumer<String> audit,
       final Consumer<String> warn) {
     this.routes = routes;
+    this.reasonWithoutNode = reasonWithoutNode;
     this.budget = budget;
     this.audit = audit;
     this.warn = warn;
@@ -101,7 +103,7 @@ final class Dispatcher extends Handler.Abstract {
       return misdirected;
     }
     final AdminResponse refusal = access.checkCaller(request, route.access(), origin, node);
-    return refusal == null && node == null ? STARTING : refusal;
+    return refusal == null && node == null ? withoutNode() : refusal;
   }
 
   /** Reads the arguments of an authorised admin request, and records it in the audit log. */
@@ -142,7 +144,12 @@ final class Dispatcher extends Handler.Abstract {
     }
     // The data pages are not known yet, and 404 would tell a subscriber that there is no feed.
     return node == null
-        ? STARTING
+        ? withoutNode()
         : Json.error(NOT_FOUND_404, "there is no such path; /v1/openapi.yaml lists the paths");
+  }
+
+  private AdminResponse withoutNode() {
+    return Json.error(
+        SERVICE_UNAVAILABLE_503, "the node is not ready: it " + reasonWithoutNode.get());
   }
 }

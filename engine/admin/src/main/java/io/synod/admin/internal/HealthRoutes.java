@@ -26,6 +26,10 @@ final class HealthRoutes {
     reasonWithoutNode = reason;
   }
 
+  String reasonWithoutNode() {
+    return reasonWithoutNode;
+  }
+
   private static void health(final Exchange exchange) {
     final AdminSource node = exchange.node();
     answer(exchange, "live", node == null ? "" : node.notLiveReason());

@@ -78,9 +78,9 @@ class RunningClusterTest {
       // The ramp may add up to two loads around the knee.
       assertTrue(loads.getAsJsonArray("loads").size() >= 8, loads::toString);
 
-      final CommandRun all = CommandRun.of("status", "--nodes", nodes);
+      final CommandRun all = awaitStatus(0, nodes);
       assertEquals(0, all.exitCode(), all.out());
-      assertEquals(1, all.out().lines().filter(line -> line.contains(" leader ")).count());
+      assertEquals(1, all.out().lines().skip(1).filter(line -> line.contains(" leader ")).count());
 
       assertAnswersBesideHalfRequests(cluster.endpoints().get(0));
       assertCompilersHaveLowPriority(cluster.pid(1));
@@ -114,9 +114,17 @@ class RunningClusterTest {
       cluster.kill(VICTIM);
       final CommandRun some =
           CommandRun.of("status", directory.resolve("node-1.properties").toString());
-      assertEquals(1, some.exitCode(), some.out());
-      assertEquals(1, some.out().lines().filter(line -> line.contains(" down")).count());
-      assertEquals(1 + LoopbackCluster.NODES, some.out().lines().count(), some.out());
+      assertEquals(3, some.exitCode(), some.out());
+      assertTrue(
+          some.out().startsWith("degraded: node 1 leads, and 2 of 3 members are ready"),
+          some.out());
+      assertEquals(2, some.out().lines().filter(line -> line.endsWith(" down")).count());
+
+      cluster.kill(2);
+      final CommandRun none = awaitStatus(4, nodes);
+      assertTrue(
+          none.out().startsWith("unavailable: no leader, and 1 of 3 members are running"),
+          none.out());
     }
   }
 
@@ -162,5 +170,16 @@ class RunningClusterTest {
     } finally {
       CloseHelper.closeAll(unfinished);
     }
+  }
+
+  private static CommandRun awaitStatus(final int exitCode, final String nodes)
+      throws InterruptedException {
+    CommandRun run = CommandRun.of("status", "--nodes", nodes);
+    for (int attempt = 0; attempt < 300 && run.exitCode() != exitCode; attempt++) {
+      Thread.sleep(100);
+      run = CommandRun.of("status", "--nodes", nodes);
+    }
+    assertEquals(exitCode, run.exitCode(), run.out());
+    return run;
   }
 }

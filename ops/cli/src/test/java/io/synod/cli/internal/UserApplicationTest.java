@@ -138,7 +138,7 @@ class UserApplicationTest {
   @Test
   void shouldRunTheOnlyProviderOnTheClassPath() {
     assertEquals(0, nodeRun.exitCode(), nodeRun.err());
-    assertContains(nodeRun.out(), ", application ledger, ");
+    assertContains(nodeRun.err(), ", application ledger, ");
   }
 
   @Test

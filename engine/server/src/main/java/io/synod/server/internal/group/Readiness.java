@@ -45,7 +45,7 @@ public final class Readiness {
     BEHIND("is catching up"),
     READY("");
 
-    private final String text;
+    final String text;
 
     State(final String text) {
       this.text = text;

@@ -41,7 +41,7 @@ final class NodeEntry {
   /**
    * Returns the settings with the node's identity and the cluster's agreed settings.
    *
-   * @param log is told what a joining node is waiting for.
+   * @param log is told what a joining node is waiting for, in words that follow the node's name.
    * @throws NodeRemovedException if the directory records the node's removal.
    * @throws IllegalArgumentException if the settings contradict the cluster.
    * @throws IllegalStateException if the thread is interrupted, or the node must not bootstrap.
@@ -276,7 +276,7 @@ final class NodeEntry {
     if (!text.equals(reported) || nowNs - reportedNs >= REMINDER_INTERVAL_NS) {
       reported = text;
       reportedNs = nowNs;
-      log.accept("the node at " + config.address() + " " + text);
+      log.accept(text);
     }
   }
 }

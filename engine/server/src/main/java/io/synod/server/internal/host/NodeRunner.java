@@ -128,7 +128,12 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     return NodeEntry.resolve(
         settings,
         text -> {
-          log.onEvent(NodeEvent.Level.WARN, NodeEvent.Kind.START, "{}", text);
+          log.onEvent(
+              NodeEvent.Level.WARN,
+              NodeEvent.Kind.START,
+              "the node at {} {}",
+              settings.address(),
+              text);
           listen(settings, text);
         });
   }

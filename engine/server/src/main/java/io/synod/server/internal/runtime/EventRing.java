@@ -24,7 +24,7 @@ final class EventRing {
       Object[] arguments,
       Throwable cause) {
     String message() {
-      return MessageFormatter.basicArrayFormat(format, arguments);
+      return arguments.length == 0 ? format : MessageFormatter.basicArrayFormat(format, arguments);
     }
 
     NodeEvent toEvent() {

@@ -5,6 +5,7 @@ import io.synod.cli.internal.AdminClient;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
+import java.net.http.HttpTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,9 @@ import java.util.TreeMap;
  * @param settings the settings by name, or none if the node did not answer.
  * @param metrics the metrics by name, or none if the node did not answer.
  * @param warnings the current warnings, or none if the node did not answer.
+ * @param notReadyReason why the node is not ready, or an empty string if it is or did not answer.
+ * @param isRefusal whether the request failed although the node may be running, because of a token,
+ *     a certificate, a host name or another program on the port.
  */
 public record NodeStatus(
     Endpoint endpoint,
@@ -26,7 +30,9 @@ public record NodeStatus(
     String kind,
     Map<String, String> settings,
     Map<String, Long> metrics,
-    List<String> warnings) {
+    List<String> warnings,
+    String notReadyReason,
+    boolean isRefusal) {
   /** Fetches a node's status. If the request fails, the result has the reason as its problem. */
   public static NodeStatus of(final AdminClient client, final Endpoint endpoint)
       throws InterruptedException {
@@ -51,11 +57,18 @@ public record NodeStatus(
           answer.get("role").getAsString(),
           settings,
           metrics,
-          warnings);
+          warnings,
+          answer.get("notReadyReason").getAsString(),
+          false);
     } catch (final IOException e) {
-      return unavailable(endpoint, AdminClient.describe(e));
+      final String problem = AdminClient.describe(e);
+      final boolean isDown =
+          problem.equals("down")
+              || problem.contains("the node is not ready")
+              || e instanceof HttpTimeoutException;
+      return unavailable(endpoint, problem, !isDown);
     } catch (final RuntimeException e) {
-      return unavailable(endpoint, "is not a Synod node");
+      return unavailable(endpoint, "is not a Synod node", true);
     }
   }
 
@@ -64,12 +77,17 @@ public record NodeStatus(
     return problem.isEmpty();
   }
 
+  public boolean isReady() {
+    return isUp() && notReadyReason.isEmpty();
+  }
+
   /** Returns the value of a metric, or -1 if the node did not report it. */
   public long metric(final Metric metric) {
     return metrics.getOrDefault(metric.key(), -1L);
   }
 
-  private static NodeStatus unavailable(final Endpoint endpoint, final String problem) {
-    return new NodeStatus(endpoint, problem, "", Map.of(), Map.of(), List.of());
+  private static NodeStatus unavailable(
+      final Endpoint endpoint, final String problem, final boolean isRefusal) {
+    return new NodeStatus(endpoint, problem, "", Map.of(), Map.of(), List.of(), "", isRefusal);
   }
 }

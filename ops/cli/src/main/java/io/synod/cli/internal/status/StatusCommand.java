@@ -4,19 +4,30 @@ import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.AdminOptions;
 import io.synod.cli.internal.ClusterOptions;
 import io.synod.cli.internal.Json;
+import io.synod.cli.internal.Terminal;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.codec.internal.frame.DropReason;
 import io.synod.paxos.internal.Ballot;
 import io.synod.server.internal.metrics.Metric;
 import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -26,17 +37,29 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code synod status}: shows a table of all nodes, including those that are down, and their
- * warnings.
+ * {@code synod status}: shows a {@link Verdict} on the cluster, a table of all nodes including
+ * those that are down, and their warnings.
  */
 @Command(
     name = "status",
     description = {
-      "Shows the status of every current member, which it finds through the given nodes. The exit"
-          + " code is 1 if any member is down."
+      "Says whether the cluster is healthy, degraded or unavailable, and shows every current"
+          + " member, which it finds through the given nodes.",
+      "The exit code is 0 if all members are ready, 3 if a node leads but a member is down or"
+          + " not ready, and 4 if no node leads."
+    },
+    exitCodeList = {
+      "0:healthy",
+      "1:the state is unknown; the reason is printed",
+      "2:invalid arguments",
+      "3:degraded",
+      "4:unavailable"
     })
 public final class StatusCommand implements Callable<Integer> {
-  private static final int SOME_DOWN = 1;
+  private static final long WATCH_INTERVAL_MS = 1_000;
+  private static final long ELECTION_POLL_MS = 200;
+  private static final long ELECTION_WAIT_NS = TimeUnit.SECONDS.toNanos(3);
+  private static final String CLEAR_SCREEN = "\033[H\033[J";
   private static final String FORMAT = "%-22s%-6s%-21s%-9s%14s%14s%11s%11s%10s%14s%10s%13s%n";
 
   /**
@@ -68,25 +91,93 @@ public final class StatusCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster;
   @Mixin private AdminOptions admin;
 
-  @Option(names = "--json", description = "Print every setting and metric as JSON.")
+  @Option(names = "--json", description = "Print the verdict and every setting and metric as JSON.")
   private boolean json;
 
+  @Option(
+      names = "--watch",
+      description = "Repeat every second until Ctrl-C. With --json, print one line each time.")
+  private boolean watch;
+
   @Override
-  public Integer call() throws InterruptedException {
-    final List<NodeStatus> nodes = new ArrayList<>();
-    final List<Endpoint> seeds = cluster.adminEndpoints();
+  public Integer call() throws InterruptedException, ExecutionException {
+    final Set<Endpoint> seeds = new LinkedHashSet<>(cluster.adminEndpoints());
     final AdminClient client = admin.client(cluster.config());
-    for (final Endpoint endpoint : ClusterFinder.adminApis(client, seeds)) {
-      nodes.add(NodeStatus.of(client, endpoint));
-    }
     final PrintWriter out = spec.commandLine().getOut();
-    if (json) {
-      out.print(Json.text(Map.of("nodes", nodes.stream().map(StatusCommand::fields).toList())));
-    } else {
-      print(nodes, out);
-      printRecovering(nodes, out);
+    List<Endpoint> members = List.of();
+    while (true) {
+      // The members of the last round lead to the cluster after the given nodes have stopped.
+      final Set<Endpoint> known = new LinkedHashSet<>(seeds);
+      known.addAll(members);
+      members = ClusterFinder.adminApis(client, List.copyOf(known));
+      final List<NodeStatus> nodes = watch ? fetch(client, members) : fetchSettled(client, members);
+      final Verdict verdict = Verdict.of(nodes);
+      out.print(json ? json(verdict, nodes) : text(verdict, nodes));
+      // This also flushes. An error means that the reader of a pipe has gone.
+      if (out.checkError() || !watch) {
+        return verdict.state().exitCode;
+      }
+      Thread.sleep(WATCH_INTERVAL_MS);
     }
-    return nodes.stream().allMatch(NodeStatus::isUp) ? 0 : SOME_DOWN;
+  }
+
+  /** Waits for the end of an election, during which nodes are ready although none leads. */
+  private static List<NodeStatus> fetchSettled(
+      final AdminClient client, final List<Endpoint> endpoints)
+      throws InterruptedException, ExecutionException {
+    List<NodeStatus> nodes = fetch(client, endpoints);
+    final long deadlineNs = System.nanoTime() + ELECTION_WAIT_NS;
+    while (Verdict.of(nodes).state() == Verdict.State.UNAVAILABLE
+        && nodes.stream().anyMatch(NodeStatus::isReady)
+        && System.nanoTime() - deadlineNs < 0) {
+      Thread.sleep(ELECTION_POLL_MS);
+      nodes = fetch(client, endpoints);
+    }
+    return nodes;
+  }
+
+  /**
+   * Asks in parallel, so that the answers are of the same moment and dead hosts cost one timeout.
+   */
+  private static List<NodeStatus> fetch(final AdminClient client, final List<Endpoint> endpoints)
+      throws InterruptedException, ExecutionException {
+    final List<Callable<NodeStatus>> requests = new ArrayList<>();
+    endpoints.forEach(endpoint -> requests.add(() -> NodeStatus.of(client, endpoint)));
+    final ExecutorService threads = Executors.newCachedThreadPool();
+    try {
+      final List<NodeStatus> nodes = new ArrayList<>();
+      for (final Future<NodeStatus> answer : threads.invokeAll(requests)) {
+        nodes.add(answer.get());
+      }
+      return nodes;
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+
+  private String json(final Verdict verdict, final List<NodeStatus> nodes) {
+    final Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("verdict", verdict.state().toString());
+    fields.put("reason", verdict.reason());
+    fields.put("timeMs", System.currentTimeMillis());
+    fields.put("nodes", nodes.stream().map(StatusCommand::fields).toList());
+    return watch ? Json.line(fields) + System.lineSeparator() : Json.text(fields);
+  }
+
+  private String text(final Verdict verdict, final List<NodeStatus> nodes) {
+    final StringWriter text = new StringWriter();
+    final PrintWriter out = new PrintWriter(text);
+    if (watch && Terminal.columns() > 0) {
+      out.print(CLEAR_SCREEN);
+    }
+    out.println(verdict);
+    print(nodes, out);
+    printRecovering(nodes, out);
+    if (watch) {
+      out.println("as of " + LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS));
+      out.println();
+    }
+    return text.toString();
   }
 
   static void print(final List<NodeStatus> nodes, final PrintWriter out) {
@@ -133,6 +224,9 @@ public final class StatusCommand implements Callable<Integer> {
     }
     for (final NodeStatus node : nodes) {
       printLag(node, out);
+      if (node.isUp() && !node.isReady() && !node.warnings().contains(node.notReadyReason())) {
+        out.printf(Locale.ROOT, "%-22s%s%n", node.endpoint(), node.notReadyReason());
+      }
       node.warnings().forEach(w -> out.printf(Locale.ROOT, "%-22s%s%n", node.endpoint(), w));
       if (node.metric(Metric.LEADER_ID) < 0) {
         MISMATCHES.forEach((reason, setting) -> printMismatch(node, reason, setting, out));
@@ -235,7 +329,9 @@ public final class StatusCommand implements Callable<Integer> {
     final Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("node", node.endpoint().toString());
     fields.put("up", node.isUp());
+    fields.put("ready", node.isReady());
     if (node.isUp()) {
+      fields.put("notReadyReason", node.notReadyReason());
       fields.put("role", node.kind());
       fields.put("settings", node.settings());
       fields.put("metrics", node.metrics());

@@ -61,7 +61,9 @@ class StatusCommandTest {
             9L,
             Metric.APPLIED_INSTANCE.key(),
             8L),
-        List.of());
+        List.of(),
+        "",
+        false);
   }
 
   private static String print(final NodeStatus... nodes) {
@@ -77,6 +79,8 @@ class StatusCommandTest {
         "server",
         Map.of("node.id", Integer.toString(id)),
         Map.of(Metric.IS_LEADER.key(), leads, Metric.IS_RECOVERING_VOTES.key(), isRecoveringVotes),
-        List.of());
+        List.of(),
+        "",
+        false);
   }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.synod.admin.internal.AdminServer;
+import io.synod.cli.Synod;
 import io.synod.cli.internal.CommandRun;
 import io.synod.server.common.Membership;
 import io.synod.server.common.StateHash;
@@ -13,6 +14,8 @@ import io.synod.server.internal.admin.AdminSource;
 import io.synod.server.internal.group.ChangeRequest;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,12 +35,13 @@ class StatusTest {
     try (AdminServer server = serve(source(REASON, List.of()))) {
       final String endpoint = "127.0.0.1:" + server.port();
       final CommandRun text = CommandRun.of("status", "--nodes", endpoint);
-      assertEquals(1, text.exitCode(), text.out());
+      assertEquals(4, text.exitCode(), text.out());
       assertTrue(
           text.out().contains("7     has failed and no longer votes: " + REASON), text.out());
 
       final CommandRun json = CommandRun.of("status", "--json", "--nodes", endpoint);
-      assertEquals(1, json.exitCode());
+      assertEquals(4, json.exitCode());
+      assertTrue(json.out().contains("\"verdict\": \"unavailable\""), json.out());
       final JsonObject node = node(json);
       assertEquals(false, node.get("up").getAsBoolean());
       assertTrue(node.get("problem").getAsString().contains(REASON), json.out());
@@ -55,6 +59,31 @@ class StatusTest {
       final CommandRun json = CommandRun.of("status", "--json", "--nodes", endpoint);
       assertEquals(warning, node(json).getAsJsonArray("warnings").get(0).getAsString(), json.out());
     }
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldWatchUntilTheReaderHasGone() {
+    final StringWriter text = new StringWriter();
+    final PrintWriter out =
+        new PrintWriter(text) {
+          @Override
+          public boolean checkError() {
+            return text.toString().lines().count() == 2;
+          }
+        };
+    try (AdminServer server = serve(source("", List.of()))) {
+      assertEquals(
+          0,
+          Synod.run(out, out, "status", "--watch", "--json", "--nodes=127.0.0.1:" + server.port()));
+    }
+    text.toString()
+        .lines()
+        .forEach(
+            line ->
+                assertEquals(
+                    "healthy",
+                    JsonParser.parseString(line).getAsJsonObject().get("verdict").getAsString()));
   }
 
   @Test
@@ -121,7 +150,8 @@ class StatusTest {
   }
 
   private static AdminSource source(final String failure, final List<String> warnings) {
-    return source(failure, warnings, Map.of(Metric.IS_LEADER.key(), 1L));
+    return source(
+        failure, warnings, Map.of(Metric.IS_LEADER.key(), 1L, Metric.LEADER_ID.key(), 7L));
   }
 
   private static AdminSource source(
@@ -178,7 +208,16 @@ class StatusTest {
 
       @Override
       public Membership knownMembership() {
-        return new Membership(1, -1, List.of(), 1, 1, 1, 1, Map.of(), Map.of());
+        final List<Membership.Member> members =
+            settings.containsKey("node.id")
+                ? List.of(new Membership.Member(7, Membership.Role.SERVER, "127.0.0.1:1100", 0))
+                : List.of();
+        return new Membership(1, -1, members, 1, 1, 1, 1, Map.of(), Map.of());
+      }
+
+      @Override
+      public String notReadyReason() {
+        return counters.containsKey(Metric.IS_LEADER.key()) ? failure : "has no quorum";
       }
 
       @Override

@@ -1,0 +1,111 @@
+package io.synod.cli.internal.status;
+
+import io.synod.server.internal.metrics.Metric;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/**
+ * The state of a cluster in one line, as {@code synod status} derives it from the nodes' answers.
+ *
+ * @param reason says who leads, and what is wrong with each node that is down or not ready.
+ */
+record Verdict(State state, String reason) {
+  /** The states of a cluster, each with the command's exit code. */
+  enum State {
+    /** A node leads, and every member is ready. */
+    HEALTHY(0),
+    /** No node gave its status for a reason that lies with the caller, such as a wrong token. */
+    UNKNOWN(1),
+    /** A node leads, but a member is down or not ready. */
+    DEGRADED(3),
+    /** No node knows a leader, so the cluster accepts no commands. */
+    UNAVAILABLE(4);
+
+    final int exitCode;
+
+    State(final int exitCode) {
+      this.exitCode = exitCode;
+    }
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  static Verdict of(final List<NodeStatus> nodes) {
+    // A removed node may answer for a while, but the cluster does not need it.
+    final List<NodeStatus> members =
+        nodes.stream().filter(node -> !node.kind().equals("removed")).toList();
+    if (nodes.stream().allMatch(node -> node.kind().isEmpty())) {
+      final NodeStatus refusing =
+          nodes.stream().filter(NodeStatus::isRefusal).findFirst().orElse(null);
+      if (refusing != null) {
+        return new Verdict(State.UNKNOWN, refusing.endpoint() + ": " + refusing.problem());
+      }
+    }
+    final List<NodeStatus> unready = members.stream().filter(node -> !node.isReady()).toList();
+    final String problems =
+        unready.stream().map(Verdict::describe).collect(Collectors.joining("; "));
+    final long leader = leader(members);
+    if (leader < 0) {
+      final long up = members.stream().filter(NodeStatus::isUp).count();
+      return new Verdict(
+          State.UNAVAILABLE,
+          "no leader, and "
+              + count(up, members)
+              + " running"
+              + members.stream()
+                  .filter(node -> !node.isUp())
+                  .map(node -> "; " + describe(node))
+                  .collect(Collectors.joining()));
+    }
+    final String summary =
+        "node "
+            + leader
+            + " leads, and "
+            + count(members.size() - unready.size(), members)
+            + " ready";
+    return unready.isEmpty()
+        ? new Verdict(State.HEALTHY, summary)
+        : new Verdict(State.DEGRADED, summary + "; " + problems);
+  }
+
+  @Override
+  public String toString() {
+    return state + ": " + reason;
+  }
+
+  /**
+   * Returns the leader of the highest ballot, or -1. The word of a follower counts, because the
+   * leader's admin API may be out of the caller's reach, unless the leader itself contradicts it.
+   */
+  private static long leader(final List<NodeStatus> nodes) {
+    long leader = -1;
+    long ballot = Long.MIN_VALUE;
+    for (final NodeStatus node : nodes) {
+      final long id = node.metric(Metric.LEADER_ID);
+      final boolean isDenied =
+          nodes.stream()
+              .filter(other -> Long.toString(id).equals(other.settings().get("node.id")))
+              .anyMatch(other -> !other.isUp() || other.metric(Metric.IS_LEADER) != 1);
+      if (node.isUp() && id >= 0 && !isDenied && node.metric(Metric.BALLOT) > ballot) {
+        leader = id;
+        ballot = node.metric(Metric.BALLOT);
+      }
+    }
+    return leader;
+  }
+
+  private static String count(final long count, final List<NodeStatus> members) {
+    return count + " of " + members.size() + " members are";
+  }
+
+  private static String describe(final NodeStatus node) {
+    if (!node.kind().isEmpty()) {
+      return "node " + node.settings().getOrDefault("node.id", "?") + " " + node.notReadyReason();
+    }
+    return node.endpoint() + (node.problem().equals("down") ? " is " : ": ") + node.problem();
+  }
+}
