@@ -87,15 +87,16 @@ class PrometheusTest {
     try (LocalCluster cluster =
         LocalCluster.start(
             3, StateMachineMetricsTest::newBook, node -> node.set("session.timeout.ms", 600_000))) {
+      final int added = cluster.replace(3);
       final Process server = startPrometheus(program, cluster);
       try {
         try (SynodClient client = SynodClient.connect(cluster.clientContext())) {
           checkDashboard(client);
           checkExports(cluster);
           checkAlertsOfAHealthyCluster();
-          checkPeers(cluster, client);
+          checkPeers(cluster, client, added);
         }
-        cluster.stop(cluster.nodeIds().get(1));
+        cluster.stop(2);
         await("SynodNoLeader", () -> firingAlerts().contains("SynodNoLeader"));
         await("SynodNodeNotReady", () -> firingAlerts().contains("SynodNodeNotReady"));
       } finally {
@@ -165,9 +166,9 @@ class PrometheusTest {
     await("no outage", () -> firingAlerts().stream().noneMatch(availability::contains));
   }
 
-  /** Replaces a member, and then leaves another one stopped. */
-  private void checkPeers(final LocalCluster cluster, final SynodClient client) throws Exception {
-    final int added = cluster.replace(3);
+  /** The series of the peers must have followed the replacement of node 3. Then stops node 1. */
+  private void checkPeers(final LocalCluster cluster, final SynodClient client, final int added)
+      throws Exception {
     final String peers = "count by (peer) (synod_peer_is_up == 1)";
     await(peers, () -> labels(peers, "peer").equals(Set.of("1", "2", Integer.toString(added))));
     await("removal", () -> query("synod_peer_is_up{peer='3'}").isEmpty());
