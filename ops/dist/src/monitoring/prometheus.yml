@@ -14,11 +14,12 @@ scrape_configs:
         labels:
           cluster: main
 
+    # A cluster from synod init needs both options below. Their files are in its directory operator.
     # If the nodes have admin.read.token.file:
     # authorization:
-    #   credentials_file: /etc/prometheus/synod-read-token
+    #   credentials_file: /etc/prometheus/synod/read.token
 
     # If the nodes have admin.tls.certificate.file:
     # scheme: https
     # tls_config:
-    #   ca_file: /etc/prometheus/synod-ca.pem
+    #   ca_file: /etc/prometheus/synod/ca.crt
