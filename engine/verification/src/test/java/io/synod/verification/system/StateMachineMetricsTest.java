@@ -1,18 +1,30 @@
 package io.synod.verification.system;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.api.CommandContext;
+import io.synod.api.MetricRegistry;
+import io.synod.api.SnapshotInput;
+import io.synod.api.SnapshotOutput;
+import io.synod.api.StateMachine;
 import io.synod.examples.orderbook.BookLimits;
 import io.synod.examples.orderbook.OrderBookCommands;
 import io.synod.examples.orderbook.OrderBookMachine;
 import io.synod.examples.orderbook.codec.Side;
 import io.synod.examples.orderbook.codec.TimeInForce;
 import io.synod.server.NodeContext;
+import io.synod.testkit.LocalCluster;
+import io.synod.testkit.Simulation;
 import io.synod.testkit.StateMachineHarness;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -46,6 +58,41 @@ class StateMachineMetricsTest {
 
     harness.snapshotRoundTrip();
     assertEquals(List.of(0L, 0L, 0L, 1L), values(harness.metrics()));
+  }
+
+  @Test
+  void shouldRejectAnInvalidNameInTheHarnessTheSimulatorAndANode() {
+    for (final Executable start :
+        List.<Executable>of(
+            () -> StateMachineHarness.of(Misnamed::new),
+            () ->
+                Simulation.of(Misnamed::new)
+                    .commands((random, client, sequence) -> new byte[1])
+                    .run(1),
+            () -> LocalCluster.start(1, Misnamed::new).close())) {
+      final String message = assertThrows(Throwable.class, start).getMessage();
+      assertTrue(message.contains("\"orders\": the name of a counter must end in _total"), message);
+    }
+  }
+
+  private static final class Misnamed implements StateMachine {
+    @Override
+    public void registerMetrics(final MetricRegistry registry) {
+      registry.counter("orders", "Orders.");
+    }
+
+    @Override
+    public void onCommand(
+        final CommandContext context,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length) {}
+
+    @Override
+    public void saveSnapshot(final SnapshotOutput output) {}
+
+    @Override
+    public void loadSnapshot(final SnapshotInput input) {}
   }
 
   private static List<Long> values(final Map<String, Long> metrics) {
