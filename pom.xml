@@ -74,6 +74,7 @@
     <jmh.version>1.37</jmh.version>
     <jna.version>5.5.0</jna.version>
     <jnr-ffi.version>2.2.15</jnr-ffi.version>
+    <json-schema-validator.version>1.5.8</json-schema-validator.version>
     <junit.version>6.1.3</junit.version>
     <picocli.version>4.7.7</picocli.version>
     <sbe.version>1.38.1</sbe.version>
@@ -278,6 +279,18 @@
         <groupId>org.junit.jupiter</groupId>
         <artifactId>junit-jupiter</artifactId>
         <version>${junit.version}</version>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.swagger.parser.v3</groupId>
+        <artifactId>swagger-parser-v3</artifactId>
+        <version>${swagger-parser.version}</version>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.networknt</groupId>
+        <artifactId>json-schema-validator</artifactId>
+        <version>${json-schema-validator.version}</version>
         <scope>test</scope>
       </dependency>
       <dependency>
@@ -613,3 +626,4 @@
     </profile>
   </profiles>
 </project>
+    <swagger-parser.version>2.1.31</swagger-parser.version>

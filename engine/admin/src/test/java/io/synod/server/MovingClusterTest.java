@@ -3,6 +3,7 @@ package io.synod.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.admin.internal.TestSecrets;
 import io.synod.api.CommandContext;
 import io.synod.api.QueryContext;
 import io.synod.api.ReadConsistency;
@@ -17,6 +18,7 @@ import io.synod.server.internal.transport.UdpRelay;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -163,19 +165,23 @@ class MovingClusterTest {
     }
   }
 
+  /** Joining and the feed must work whatever protects the admin API. */
   private TestCluster start() {
+    final Map<String, String> secure = new TestSecrets(directory).settings();
     cluster =
         new TestCluster(
             directory,
             BASE_PORT,
-            node ->
-                node.set("http.port", "auto")
-                    .aeronDirectory(aeron(node.nodeId()))
-                    .feedMaxBytes(64 << 20)
-                    .set("disk.reserve.bytes", 1 << 20)
-                    .set("segment.length", 128 << 10)
-                    .snapshotIntervalBytes(300_000)
-                    .set("snapshot.retain.count", 1),
+            node -> {
+              secure.forEach(node::set);
+              node.set("http.port", "auto")
+                  .aeronDirectory(aeron(node.nodeId()))
+                  .feedMaxBytes(64 << 20)
+                  .set("disk.reserve.bytes", 1 << 20)
+                  .set("segment.length", 128 << 10)
+                  .snapshotIntervalBytes(300_000)
+                  .set("snapshot.retain.count", 1);
+            },
             "server",
             "server",
             "server");

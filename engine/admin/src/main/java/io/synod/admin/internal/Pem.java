@@ -93,8 +93,10 @@ public final class Pem {
               default -> key.getAlgorithm();
             });
     signature.initSign(key);
+    signature.update(publicKey.getEncoded());
     final byte[] signed = signature.sign();
     signature.initVerify(publicKey);
+    signature.update(publicKey.getEncoded());
     return signature.verify(signed);
   }
 

@@ -11,26 +11,27 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ChangeJsonTest {
+  static final List<Edit> EDITS =
+      List.of(
+          new Edit.Add("[::1]:9000", false, 2),
+          new Edit.Add("b:1&remove=1", true, 0),
+          new Edit.Promote(1),
+          new Edit.Demote(2),
+          new Edit.Remove(3),
+          new Edit.Replace(4, ""),
+          new Edit.Move(5, "c:2"),
+          new Edit.Upstream(6, 7),
+          new Edit.QuorumSizes(3, 2),
+          new Edit.Setting("lease.ms", "1,5"),
+          new Edit.ApplicationVersion(8),
+          new Edit.FormatVersion(9));
+
   @Test
   void shouldReadWhatItWrites() {
-    final List<Edit> edits =
-        List.of(
-            new Edit.Add("[::1]:9000", false, 2),
-            new Edit.Add("b:1&remove=1", true, 0),
-            new Edit.Promote(1),
-            new Edit.Demote(2),
-            new Edit.Remove(3),
-            new Edit.Replace(4, ""),
-            new Edit.Move(5, "c:2"),
-            new Edit.Upstream(6, 7),
-            new Edit.QuorumSizes(3, 2),
-            new Edit.Setting("lease.ms", "1,5"),
-            new Edit.ApplicationVersion(8),
-            new Edit.FormatVersion(9));
     assertEquals(
         Edit.class.getPermittedSubclasses().length,
-        edits.stream().map(Edit::getClass).distinct().count());
-    final ChangeRequest request = new ChangeRequest(-4, 6, 0, edits);
+        EDITS.stream().map(Edit::getClass).distinct().count());
+    final ChangeRequest request = new ChangeRequest(-4, 6, 0, EDITS);
     assertEquals(request, parse(ChangeJson.format(request).toString()));
   }
 

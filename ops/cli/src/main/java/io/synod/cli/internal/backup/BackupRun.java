@@ -82,16 +82,21 @@ final class BackupRun {
   private long committed() throws InterruptedException {
     // The leader's metrics may be 10 ms and one duty cycle old.
     Thread.sleep(PUBLISH_MS);
+    final StringBuilder problems = new StringBuilder();
     for (final NodeStatus node : statuses()) {
       if (node.metric(Metric.IS_LEADER) == 1) {
         return node.metric(Metric.APPLIED_INSTANCE);
+      }
+      if (!node.isUp()) {
+        problems.append("; ").append(node.endpoint()).append(": ").append(node.problem());
       }
     }
     throw new UserException(
         "none of "
             + endpoints
             + " is the leader, so the commit position is unknown: check that the"
-            + " cluster is running");
+            + " cluster is running"
+            + problems);
   }
 
   /**

@@ -92,7 +92,7 @@ final class TransferCommand implements Callable<Integer> {
       }
       known = Math.max(known, status.metric(Metric.LEADER_ID));
       if (!status.problem().isEmpty()) {
-        unavailable.add(endpoint + " is " + status.problem());
+        unavailable.add(endpoint + ": " + status.problem());
       }
     }
     throw new UserException(

@@ -3,6 +3,7 @@ package io.synod.cli.internal.recover;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.admin.internal.TestSecrets;
 import io.synod.api.ReadConsistency;
 import io.synod.cli.internal.CommandRun;
 import io.synod.cli.internal.SumMachine;
@@ -18,6 +19,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
@@ -31,7 +34,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real nodes in two sites. Nodes 1 to 3 bootstrap the cluster, and all others join it. */
+/**
+ * Real nodes in two sites, with TLS, tokens and a separate admin address. Nodes 1 to 3 bootstrap
+ * the cluster, and all others join it.
+ */
 @Tag("slow")
 class SecondSiteTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -43,6 +49,7 @@ class SecondSiteTest {
   private final int port = CommandRun.freePort();
   private final Map<Integer, SynodNode> nodes = new TreeMap<>();
   private final UnsafeBuffer command = new UnsafeBuffer(new byte[COMMAND_LENGTH]);
+  private Map<String, String> secure;
   private long sum;
 
   @AfterEach
@@ -52,6 +59,7 @@ class SecondSiteTest {
 
   @Test
   void shouldFeedASecondSiteMoveThereAndSurviveItsLoss() throws IOException {
+    secure = new TestSecrets(temp).settings();
     IntStream.rangeClosed(1, 3).forEach(this::start);
     try (SynodClient client = connect(1, 1)) {
       add(client, 1);
@@ -96,7 +104,7 @@ class SecondSiteTest {
       // A broadcast counts once, so the leader has sent each value to its followers and no further.
       assertTrue(metric(leader, Metric.PEER_SENT_BYTES) - sent < bytes * 3 / 2);
     }
-    final CommandRun status = CommandRun.of("status", "--nodes=" + address(5));
+    final CommandRun status = run("status", "--nodes=" + admin(5));
     assertTrue(status.out().contains("instances and last heard the leader"), status.out());
   }
 
@@ -133,7 +141,7 @@ class SecondSiteTest {
     nodes.remove(5).close();
     nodes.remove(6).close();
     final CommandRun refused =
-        CommandRun.of("unsafe-promote", "--yes", "--nodes=" + address(7) + "," + address(8));
+        run("unsafe-promote", "--yes", "--nodes=" + admin(7) + "," + admin(8));
     assertTrue(refused.err().contains("because node 4 at"), refused.err());
     nodes.remove(4).close();
     start(9);
@@ -171,10 +179,21 @@ class SecondSiteTest {
   }
 
   private CommandRun promote(final String... more) {
-    final String listed = "--nodes=" + address(7) + "," + address(8) + "," + address(9);
+    final String listed = "--nodes=" + admin(7) + "," + admin(8) + "," + admin(9);
     return more.length == 0
-        ? CommandRun.of("unsafe-promote", "--yes", listed)
-        : CommandRun.of("unsafe-promote", "--yes", listed, more[0]);
+        ? run("unsafe-promote", "--yes", listed)
+        : run("unsafe-promote", "--yes", listed, more[0]);
+  }
+
+  private CommandRun run(final String... arguments) {
+    final List<String> all = new ArrayList<>(List.of(arguments));
+    all.add("--token=" + secure.get("admin.token.file"));
+    all.add("--ca-cert=" + secure.get("admin.tls.certificate.file"));
+    return CommandRun.of(all.toArray(String[]::new));
+  }
+
+  private String admin(final int id) {
+    return address(id).replace("127.0.0.1", TestSecrets.ADMIN_HOST);
   }
 
   private void restartPromoted(final int id) {
@@ -259,6 +278,7 @@ class SecondSiteTest {
             .sessionTimeoutMs(300_000)
             .set("segment.length", 8 << 20)
             .set("term.length", 1 << 20);
+    secure.forEach(context::set);
     if (id <= 3) {
       context
           .nodeId(id)

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.admin.internal.TestSecrets;
 import io.synod.cli.internal.CommandRun;
 import io.synod.cli.internal.SumMachine;
 import io.synod.server.NodeContext;
@@ -13,7 +14,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +46,44 @@ class AdminTokenTest {
           CommandRun.of("backup", directory + "/backup", "--nodes=" + endpoint, "--token=" + token);
       assertEquals(0, backup.exitCode(), backup.err());
     }
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldTakeTlsAndTokensFromTheSettingsAndExplainEachRefusal() throws IOException {
+    final TestSecrets secrets = new TestSecrets(directory);
+    final Map<String, String> secure = secrets.settings();
+    final NodeContext context = context(directory);
+    secure.forEach(context::set);
+    final StringBuilder settings = new StringBuilder("members=1=" + endpoint + "\n");
+    secure.forEach((name, value) -> settings.append(name + "=" + value + "\n"));
+    final Path config = secrets.write("node.properties", settings.toString());
+    final String admin = endpoint.replace("127.0.0.1", TestSecrets.ADMIN_HOST);
+    final String trust = "--ca-cert=" + secure.get("admin.tls.certificate.file");
+    final String read = "--token=" + secure.get("admin.read.token.file");
+
+    try (SynodNode node = SynodNode.launch(context, new SumMachine())) {
+      while (node.metric(Metric.APPLIED_INSTANCE.key(), 0) == 0) {
+        assertTrue(!Thread.currentThread().isInterrupted(), "the node was not elected");
+        LockSupport.parkNanos(1_000_000);
+      }
+      final CommandRun change =
+          CommandRun.of("members", "add", "127.0.0.1:1", "--config=" + config);
+      assertEquals(0, change.exitCode(), change.err());
+      assertEquals(0, CommandRun.of("members", "list", "--nodes=" + admin, trust, read).exitCode());
+
+      assertFails("only with TLS", "members", "list", "--nodes=" + admin, read);
+      assertFails("not trusted", "members", "list", "--nodes=" + admin, "--tls", read);
+      assertFails("admin.bind.address", "members", "list", "--nodes=" + endpoint, trust, read);
+      assertFails("token is missing", "backup", directory + "/backup", "--nodes=" + admin, trust);
+      assertFails("read token does not allow", "snapshot", "take", admin, trust, read);
+      assertFails("no such file", "snapshot", "take", admin, "--ca-cert=" + directory + "/none");
+    }
+  }
+
+  private static void assertFails(final String expected, final String... arguments) {
+    final CommandRun run = CommandRun.of(arguments);
+    assertTrue(run.exitCode() != 0 && run.err().contains(expected), run.toString());
   }
 
   @Test
