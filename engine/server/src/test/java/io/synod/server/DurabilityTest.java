@@ -67,6 +67,8 @@ class DurabilityTest {
                 JournalException.class,
                 () -> cluster.await("the failure", () -> third.doWork() < 0));
         assertEquals(failure.getMessage(), third.failure());
+        assertTrue(third.notReadyReason().startsWith("has failed"), third::notReadyReason);
+        assertEquals("", third.notLiveReason());
         assertTrue(third.failure().contains("reason=Input/output error"), third::failure);
         assertThrows(IllegalStateException.class, () -> third.doWork());
       }

@@ -5,20 +5,24 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.api.SnapshotInput;
+import io.synod.server.SynodNode;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Reads what embedded nodes log through slf4j-simple, which writes to standard error. */
+/** Checks the health of embedded nodes, and what they log to standard error with slf4j-simple. */
 class NodeLogTest {
   private final PrintStream original = System.err;
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -106,6 +110,54 @@ class NodeLogTest {
         }) {
       assertTrue(Pattern.compile(line).matcher(log()).find(), () -> line + " is not in " + log());
     }
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldBeLiveButNotReadyWhileTheStateMachineIsSlow() {
+    final CompletableFuture<Void> loaded = new CompletableFuture<>();
+    final AtomicReference<CompletableFuture<Void>> hashed = new AtomicReference<>(released);
+    final Supplier<ScriptedMachine> machines =
+        () ->
+            new ScriptedMachine() {
+              @Override
+              public void loadSnapshot(final SnapshotInput input) {
+                loaded.join();
+                super.loadSnapshot(input);
+              }
+
+              @Override
+              public long stateHash() {
+                hashed.get().join();
+                return count;
+              }
+            };
+    try (LocalCluster cluster = LocalCluster.start(1, machines)) {
+      try {
+        awaitReady(cluster, 1);
+        cluster.awaitSameState();
+        assertTrue(cluster.takeSnapshot(1) > 0);
+        cluster.stop(1);
+        cluster.restart(1);
+        final SynodNode node = cluster.node(1);
+        assertEquals("is loading a snapshot", node.notReadyReason());
+        assertEquals("", node.notLiveReason());
+        loaded.complete(null);
+        awaitReady(cluster, 1);
+
+        hashed.set(new CompletableFuture<>());
+        final CompletableFuture<?> hash = node.stateHash();
+        await("a stall", () -> node.notReadyReason().startsWith("has not run its duty cycle"));
+        assertEquals("", node.notLiveReason());
+        hashed.get().complete(null);
+        hash.join();
+        awaitReady(cluster, 1);
+      } finally {
+        loaded.complete(null);
+        hashed.get().complete(null);
+      }
+    }
+    assertTrue(log().contains("did not run its duty cycle for"), this::log);
   }
 
   private static boolean transfers(final LocalCluster cluster) {

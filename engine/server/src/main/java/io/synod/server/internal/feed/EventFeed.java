@@ -91,7 +91,7 @@ public final class EventFeed implements AutoCloseable {
     message = new EventMessage(settings.clusterId());
     buffer = new EventBuffer(settings.clusterId(), this::lacks);
     members = settings.members();
-    queue = new EventQueue(settings, freeSpace);
+    queue = new EventQueue(settings, freeSpace, log::onWarning);
     try {
       live = settings.channel().isEmpty() ? null : new LiveStream(settings, isLeader, log);
     } catch (final RuntimeException e) {

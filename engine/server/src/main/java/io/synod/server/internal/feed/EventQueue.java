@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import net.openhft.chronicle.core.io.BackgroundResourceReleaser;
 import net.openhft.chronicle.core.io.Closeable;
@@ -31,8 +32,6 @@ import net.openhft.chronicle.queue.impl.table.SingleTableBuilder;
 import net.openhft.chronicle.threads.BusyTimedPauser;
 import net.openhft.chronicle.wire.DocumentContext;
 import org.agrona.MutableDirectBuffer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stores a node's events in a Chronicle Queue, which other processes can tail with Chronicle's own
@@ -56,7 +55,6 @@ final class EventQueue implements AutoCloseable {
   /** A read stops once it has returned this many bytes. */
   private static final int ANSWER_LENGTH = 1 << 18;
 
-  private static final Logger LOG = LoggerFactory.getLogger(EventQueue.class);
   private static final String BOOT = "boot";
   private static final String SALT = "salt";
   private static final int TIMEOUT_MS = 300;
@@ -66,6 +64,7 @@ final class EventQueue implements AutoCloseable {
 
   private final FeedSettings settings;
   private final FreeSpaceProbe freeSpace;
+  private final Consumer<String> warnings;
   private final long fileLength;
   private final long salt;
   private final EventDocument document;
@@ -82,7 +81,11 @@ final class EventQueue implements AutoCloseable {
    *
    * @throws IllegalStateException if the queue cannot be read or opened.
    */
-  EventQueue(final FeedSettings settings, final FreeSpaceProbe freeSpace) {
+  EventQueue(
+      final FeedSettings settings,
+      final FreeSpaceProbe freeSpace,
+      final Consumer<String> warnings) {
+    this.warnings = warnings;
     this.settings = settings;
     this.freeSpace = freeSpace;
     fileLength = settings.maxBytes() / FILES;
@@ -158,10 +161,11 @@ final class EventQueue implements AutoCloseable {
     for (final Path file : files) {
       Files.delete(aside(file));
     }
-    LOG.warn(
-        "discarded the events in {} because a file is corrupt: {}",
-        settings.directory(),
-        failure.toString());
+    warnings.accept(
+        "discarded the events in "
+            + settings.directory()
+            + " because a file is corrupt: "
+            + failure);
   }
 
   private static Path aside(final Path file) {

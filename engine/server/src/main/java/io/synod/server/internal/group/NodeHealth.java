@@ -159,7 +159,7 @@ public final class NodeHealth {
 
     @Override
     public long knownChosen() {
-      return replica.knownChosen();
+      return Math.max(replica.knownChosen(), replica.chosenThrough());
     }
 
     @Override

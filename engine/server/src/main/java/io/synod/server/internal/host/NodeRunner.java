@@ -153,8 +153,10 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     final String cause;
     if (StoredMembership.exists(config.dataDirectory())) {
       cause = "restarts in";
+    } else if (config.bootstrap()) {
+      cause = "bootstraps";
     } else {
-      cause = config.bootstrap() ? "bootstraps" : "joins";
+      cause = config.isJoining() ? "joins" : "starts without data in";
     }
     log.onInfo(
         NodeEvent.Kind.START,

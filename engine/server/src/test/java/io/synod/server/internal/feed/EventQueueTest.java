@@ -253,10 +253,10 @@ class EventQueueTest {
     final int count =
         2 * EventFile.CYCLE.defaultIndexCount() * EventFile.CYCLE.defaultIndexSpacing() + 1;
     final FeedSettings large = settings(directory, 8 * MAX_BYTES);
-    try (EventQueue queue = new EventQueue(large, FreeSpaceProbe.SYSTEM)) {
+    try (EventQueue queue = new EventQueue(large, FreeSpaceProbe.SYSTEM, warning -> {})) {
       append(queue, 1, count, 3);
     }
-    try (EventQueue queue = new EventQueue(large, FreeSpaceProbe.SYSTEM)) {
+    try (EventQueue queue = new EventQueue(large, FreeSpaceProbe.SYSTEM, warning -> {})) {
       assertEquals(count + 1L, queue.next());
     }
   }
@@ -289,7 +289,8 @@ class EventQueueTest {
 
   @Test
   void shouldReportTheSpaceNeededWhenTheDiskIsFull() {
-    try (EventQueue queue = new EventQueue(settings(directory), ignored -> MAX_BYTES / 16)) {
+    try (EventQueue queue =
+        new EventQueue(settings(directory), ignored -> MAX_BYTES / 16, warning -> {})) {
       final IllegalStateException thrown =
           assertThrows(IllegalStateException.class, () -> append(queue, 1, 1, 1));
       assertTrue(thrown.getMessage().contains("not enough free disk space"), thrown::getMessage);
@@ -301,7 +302,7 @@ class EventQueueTest {
   }
 
   static EventQueue open(final Path directory) {
-    return new EventQueue(settings(directory), FreeSpaceProbe.SYSTEM);
+    return new EventQueue(settings(directory), FreeSpaceProbe.SYSTEM, warning -> {});
   }
 
   private static FeedSettings settings(final Path directory) {

@@ -109,6 +109,10 @@ class DivergenceTest {
       assertTrue(thrown.getMessage().contains("instance=" + INTERVAL), thrown::getMessage);
       assertTrue(thrown.getMessage().contains("this node " + odd + "="), thrown::getMessage);
       assertEquals(thrown.getMessage(), cluster.node(odd).failure());
+      assertEquals(
+          "has failed and no longer votes (StateDivergedException)",
+          cluster.node(odd).notReadyReason());
+      assertEquals("", cluster.node(odd).notLiveReason());
       cluster.stop(odd);
       cluster.await("the others to go on", () -> replies >= offered);
       run(cluster, client, COMMANDS);
