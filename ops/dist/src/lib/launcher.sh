@@ -88,7 +88,7 @@ read_profile() {
 # The default collector and the size of its young generation give way to the user's collector.
 add_memory_flags() {
   for flag in $1; do
-    case $flag in -XX:+Use*GC | -Xmn*) ! has_collector || continue ;; esac
+    case $flag in -XX:+Use*GC | -Xmn* | -XX:MaxTenuringThreshold=*) ! has_collector || continue ;; esac
     flags="$flags $flag"
   done
 }

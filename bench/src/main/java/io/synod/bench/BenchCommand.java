@@ -12,7 +12,9 @@ import io.synod.bench.scenario.CatchUpScenario;
 import io.synod.bench.scenario.CommitScenario;
 import io.synod.bench.scenario.FailoverScenario;
 import io.synod.bench.scenario.FollowerScenario;
+import io.synod.bench.scenario.FootprintScenario;
 import io.synod.bench.scenario.MembershipScenario;
+import io.synod.bench.scenario.ObserveScenario;
 import io.synod.bench.scenario.ReadScenario;
 import io.synod.bench.scenario.RecoveryScenario;
 import io.synod.bench.scenario.SnapshotScenario;
@@ -184,6 +186,14 @@ public final class BenchCommand implements Callable<Integer> {
             "snapshot",
             "Commit latency while a follower snapshots a large order book",
             new SnapshotScenario(port, orders, rate, quick ? 4 : 20)),
+        new NamedScenario(
+            "observe",
+            "Commit latency and collections while Prometheus and the console watch",
+            new ObserveScenario(port, quick ? 2 : 45, quick ? 2 : 22, quick ? 1 : 3)),
+        new NamedScenario(
+            "footprint",
+            "Threads, memory, disk and idle CPU time of a node in each profile",
+            new FootprintScenario(port, quick ? 2 : 15)),
         new NamedScenario(
             "recovery",
             "Journal recovery against reading the same files once",

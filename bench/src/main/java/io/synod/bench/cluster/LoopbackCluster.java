@@ -86,10 +86,20 @@ public final class LoopbackCluster implements AutoCloseable {
       final int basePort,
       final Map<String, String> settings,
       final List<String> options) {
+    return processes(directory, basePort, settings, options, JVM_FLAGS);
+  }
+
+  /** Starts {@link #NODES} servers as child processes, with other flags than {@link #JVM_FLAGS}. */
+  public static LoopbackCluster processes(
+      final Path directory,
+      final int basePort,
+      final Map<String, String> settings,
+      final List<String> options,
+      final List<String> jvmFlags) {
     Preflight.checkSpace(
         directory, NODES * DISK_BYTES_PER_NODE, NODES * SHARED_MEMORY_BYTES_PER_NODE);
     final LoopbackCluster cluster = new LoopbackCluster(directory, basePort, NODES, 0, settings);
-    return cluster.startServers(id -> cluster.startProcess(id, options));
+    return cluster.startServers(id -> cluster.startProcess(id, options, jvmFlags));
   }
 
   /**
@@ -184,6 +194,11 @@ public final class LoopbackCluster implements AutoCloseable {
     return directory.resolve("node-" + id);
   }
 
+  /** Returns the directory of a node's media driver, which is in shared memory. */
+  public Path aeronDirectory(final int id) {
+    return buffers.path().resolve("node-" + id);
+  }
+
   public Path settingsFile(final int id) {
     return directory.resolve("node-" + id + ".properties");
   }
@@ -231,7 +246,7 @@ public final class LoopbackCluster implements AutoCloseable {
     }
   }
 
-  private void startProcess(final int id, final List<String> options) {
+  private void startProcess(final int id, final List<String> options, final List<String> jvmFlags) {
     final List<String> arguments = new ArrayList<>(List.of("node", writeSettings(id).toString()));
     arguments.addAll(options);
     if (options.contains("--application=echo") && !settings.containsKey("max.reply.length")) {
@@ -240,7 +255,7 @@ public final class LoopbackCluster implements AutoCloseable {
           "--set=max.reply.length=" + settings.getOrDefault("max.command.length", "65536"));
     }
     final Path log = directory.resolve("node-" + id + ".log");
-    processes.put(id, ChildProcess.start("node " + id, log, JVM_FLAGS, arguments));
+    processes.put(id, ChildProcess.start("node " + id, log, jvmFlags, arguments));
   }
 
   private Path writeSettings(final int id) {
@@ -261,7 +276,7 @@ public final class LoopbackCluster implements AutoCloseable {
     }
     all.put("data.dir", dataDirectory(id).toString());
     all.put("mtu", Integer.toString(MTU));
-    all.put("aeron.dir", buffers.path().resolve("node-" + id).toString());
+    all.put("aeron.dir", aeronDirectory(id).toString());
     all.putAll(settings);
     try {
       return Files.write(

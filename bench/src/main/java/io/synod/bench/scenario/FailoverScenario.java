@@ -77,7 +77,8 @@ public final class FailoverScenario implements Scenario {
         SynodConnection client = new SynodConnection(nodes.client());
         LoadRun load =
             LoadRun.start(client, CommandSource.echo(LENGTH), Pacing.closed(1), Idle.YIELD);
-        HiccupMeter ignored = new HiccupMeter(0, new StageHistograms(), hiccups);
+        HiccupMeter ignored =
+            new HiccupMeter(0, HiccupMeter.SLEEP_NS, new StageHistograms(), hiccups);
         Progress progress = Progress.ofSteps("failovers", 3L * rounds)) {
       cluster = nodes;
       connection = client;

@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,11 +15,17 @@ import io.synod.api.StateMachine;
 import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
 import io.synod.server.common.DriverMode;
+import java.io.IOException;
+import java.io.InputStream;
 import java.lang.management.ManagementFactory;
+import java.net.HttpURLConnection;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.agrona.CloseHelper;
@@ -38,6 +45,16 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class CommitAllocationTest {
   private static final String MEMBERS = "1=127.0.0.1:22700,2=127.0.0.1:22710,3=127.0.0.1:22720";
+  private static final List<String> SCRAPED_PATHS =
+      List.of(
+          "/metrics",
+          "/health",
+          "/ready",
+          "/v1/status",
+          "/v1/events",
+          "/v1/latency",
+          "/v1/latency/recent",
+          "/v1/members?probe=false");
   private static final int WARM_UP = 60_000;
   private static final int WINDOW = 5_000;
   private static final int WINDOWS = 400;
@@ -67,10 +84,14 @@ class CommitAllocationTest {
   private long pushed;
   private long feedBytes;
   private DriverMode driverMode = DriverMode.SHARED;
+  private FutureTask<Void> scraper;
+  private volatile boolean isScraping;
+  private final AtomicInteger scrapes = new AtomicInteger();
 
   @Test
   @Timeout(240)
-  void shouldAllocateNothingPerCommitWhenSteady(@TempDir final Path directory) {
+  void shouldAllocateNothingPerCommitWhileTheNodesAreScraped(@TempDir final Path directory) {
+    scraper = new FutureTask<>(this::scrape);
     checkAllocation(directory, () -> client.offer(command, 0, command.capacity()));
   }
 
@@ -119,12 +140,17 @@ class CommitAllocationTest {
     try {
       start(directory);
       run(send, WARM_UP);
+      if (scraper != null) {
+        isScraping = true;
+        new Thread(scraper, "scraper").start();
+      }
       int without = 0;
       long allocated = 0;
       for (int i = 0; i < WINDOWS && without < IN_A_ROW; i++) {
         final long before = threads.getCurrentThreadAllocatedBytes();
         final long startNs = System.nanoTime();
         run(send, WINDOW);
+        runThroughAScrape(send);
         allocated = threads.getCurrentThreadAllocatedBytes() - before;
         final long tookMs = (System.nanoTime() - startNs) / 1_000_000;
         without = allocated <= bytesOfAddresses(tookMs) ? without + 1 : 0;
@@ -132,9 +158,41 @@ class CommitAllocationTest {
       assertEquals(
           IN_A_ROW, without, "windows without garbage in a row; last one's bytes: " + allocated);
     } finally {
+      isScraping = false;
       CloseHelper.closeAll(client);
       CloseHelper.closeAll(nodes);
     }
+  }
+
+  /** The scrape in progress may have begun in the previous window, so this waits for two. */
+  private void runThroughAScrape(final LongSupplier send) {
+    final int target = scrapes.get() + 2;
+    while (scraper != null && scrapes.get() < target) {
+      if (scraper.isDone()) {
+        assertDoesNotThrow(() -> scraper.get());
+      }
+      run(send, OUTSTANDING);
+    }
+  }
+
+  private Void scrape() throws IOException {
+    while (isScraping) {
+      for (int port = 22_700; port <= 22_720; port += 10) {
+        for (final String path : SCRAPED_PATHS) {
+          final HttpURLConnection connection =
+              (HttpURLConnection)
+                  URI.create("http://127.0.0.1:" + port + path).toURL().openConnection();
+          // A node on a busy host may briefly not be ready.
+          final boolean isNotReady = path.equals("/ready") && connection.getResponseCode() == 503;
+          try (InputStream body =
+              isNotReady ? connection.getErrorStream() : connection.getInputStream()) {
+            body.readAllBytes();
+          }
+        }
+      }
+      scrapes.incrementAndGet();
+    }
+    return null;
   }
 
   private long bytesOfAddresses(final long ms) {
@@ -150,7 +208,7 @@ class CommitAllocationTest {
               .members(MEMBERS)
               .dataDirectory(directory.resolve("node-" + id))
               .bootstrap(true)
-              .set("http.port", feedBytes > 0 ? "auto" : "off")
+              .set("http.port", feedBytes > 0 || scraper != null ? "auto" : "off")
               .feedMaxBytes(feedBytes)
               .set("driver.mode", driverMode.name());
       nodes.add(SynodNode.launchOnCallerThread(context, new EchoMachine()));

@@ -79,11 +79,11 @@ class ArchiveTest {
         "17 | synod status 'a b' '*' | <a b><*> | --enable-native-access",
         "25 | synod status | <--enable-native-access=ALL-UNNAMED> | -Xmx",
         "17 | SYNOD_CLASS_PATH='/a b/*' synod | /lib/*:/a b/*> | -Xmx",
-        "17 | SYNOD_JAVA_OPTS='-XX:+UseZGC -Da=b' synod node | <-XX:+UseZGC><-Da=b> | ParallelGC",
-        "17 | synod node small | -Xmx | ParallelGC",
-        "17 | SYNOD_PROFILE=small synod node | -Xmx | ParallelGC",
-        "17 | SYNOD_PROFILE=default synod node small | ParallelGC | -Xmx",
-        "17 | SYNOD_PROFILE=default synod node --set profile=small | -Xmx | ParallelGC",
+        "17 | SYNOD_JAVA_OPTS='-XX:+UseZGC -Da=b' synod node | <-XX:+UseZGC><-Da=b> | SerialGC",
+        "17 | synod node small | -Xmx | InitialRAM",
+        "17 | SYNOD_PROFILE=small synod node | -Xmx | InitialRAM",
+        "17 | SYNOD_PROFILE=default synod node small | SerialGC | -Xmx",
+        "17 | SYNOD_PROFILE=default synod node --set profile=small | -Xmx | InitialRAM",
         "17 | synod status small | ParallelGC | -Xmx"
       })
   void shouldPassTheRightArgumentsToJava(

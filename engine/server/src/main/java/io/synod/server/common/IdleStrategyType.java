@@ -16,7 +16,14 @@ public enum IdleStrategyType {
    * Spins, yields and then sleeps for up to a millisecond. This saves CPU time on a lightly loaded
    * node.
    */
-  BACK_OFF;
+  BACK_OFF,
+
+  /**
+   * Like {@link #BACK_OFF}, but a node's own thread sleeps for 15 milliseconds at a time while it
+   * has no commands or queries. This uses the least CPU time, and the first commit after a quiet
+   * period takes tens of milliseconds.
+   */
+  SLEEP;
 
   private static final long SPINS = 100;
   private static final long YIELDS = 10;
@@ -29,7 +36,7 @@ public enum IdleStrategyType {
     return switch (this) {
       case BUSY_SPIN -> new BusySpinIdleStrategy();
       case YIELD -> new SharedCoreIdleStrategy();
-      case BACK_OFF ->
+      case BACK_OFF, SLEEP ->
           new BackoffIdleStrategy(
               SPINS, YIELDS, TimeUnit.MICROSECONDS.toNanos(1), TimeUnit.MILLISECONDS.toNanos(1));
     };

@@ -357,7 +357,8 @@ public final class NodeSettings {
               "idle.strategy",
               IdleStrategyType.YIELD,
               "How the node's thread waits for work. Use busy-spin on a dedicated core, yield"
-                  + " on shared cores, and back-off to save CPU time at the cost of latency."));
+                  + " on shared cores, and back-off to save CPU time at the cost of latency. With sleep,"
+                  + " an idle node uses even less, but its next commit takes tens of milliseconds."));
 
   public static final Setting<Long> CPU =
       add(

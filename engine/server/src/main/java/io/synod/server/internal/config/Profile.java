@@ -13,17 +13,19 @@ public enum Profile {
 
   /** For development and small containers, at the cost of latency and throughput. */
   SMALL(
-      "idle.strategy=back-off",
-      "term.length=1048576",
+      "idle.strategy=sleep",
+      "heartbeat.interval.ms=50",
+      "election.timeout.ms=500",
+      "term.length=1MiB",
       "window.instances=256",
-      "window.bytes=524288",
-      "segment.length=16777216",
+      "window.bytes=512KiB",
+      "segment.length=16MiB",
       "journal.recycled.segments=1",
-      "disk.reserve.bytes=33554432",
-      "snapshot.interval.bytes=33554432",
+      "disk.reserve.bytes=32MiB",
+      "snapshot.interval.bytes=32MiB",
       "session.limit=8",
-      "reply.cache.bytes=4194304",
-      "reply.buffer.length=262144");
+      "reply.cache.bytes=4MiB",
+      "reply.buffer.length=256KiB");
 
   private final String settings;
 

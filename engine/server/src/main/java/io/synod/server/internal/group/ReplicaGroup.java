@@ -308,6 +308,11 @@ public final class ReplicaGroup implements AutoCloseable {
     return frontend;
   }
 
+  /** Returns a number that changes if the node stores or applies a value, or answers a query. */
+  public long progress() {
+    return replica.tail() + replica.appliedThrough() + queries.answered();
+  }
+
   /** Whether a worker is saving or loading the state machine. */
   public boolean isSnapshotInProgress() {
     return snapshots.isSnapshotInProgress();

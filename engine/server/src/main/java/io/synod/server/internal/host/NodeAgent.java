@@ -1,5 +1,6 @@
 package io.synod.server.internal.host;
 
+import com.sun.management.ThreadMXBean;
 import io.aeron.exceptions.AeronException;
 import io.synod.api.Durability;
 import io.synod.api.StateMachine;
@@ -32,6 +33,7 @@ import io.synod.server.internal.transport.PeerTransport;
 import io.synod.server.internal.transport.TransportSettings;
 import io.synod.server.internal.wire.WireConfig;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -442,6 +444,10 @@ public final class NodeAgent implements Agent {
     feed.registerMetrics(metrics);
     metrics.register(Metric.DUTY_CYCLE_MAX_NANOSECONDS, () -> longestCycleNs);
     metrics.register(Metric.DUTY_CYCLE_BUSY_NANOSECONDS, () -> busyNs);
+    // Only the node's thread publishes the metrics.
+    metrics.register(
+        Metric.DUTY_CYCLE_ALLOCATED_BYTES,
+        ManagementFactory.getPlatformMXBean(ThreadMXBean.class)::getCurrentThreadAllocatedBytes);
     metrics.register(Metric.JOURNAL_COMPACTED_INSTANCE, journal::truncatedThrough);
     metrics.register(Metric.JOURNAL_WRITTEN_BYTES, journal::appendedBytes);
     metrics.register(Metric.JOURNAL_SEGMENTS, journal::segments);

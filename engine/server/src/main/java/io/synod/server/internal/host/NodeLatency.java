@@ -33,9 +33,12 @@ final class NodeLatency implements AutoCloseable {
   /** The back-off idle strategy sleeps for up to a millisecond, which is not a gap. */
   private static final long BACK_OFF_GAP_NS = TimeUnit.MILLISECONDS.toNanos(3);
 
+  private static final long SLEEP_GAP_NS = SleepWhenQuiet.SLEEP_NS + BACK_OFF_GAP_NS;
+
   private final int nodeId;
   private final long startedMs = System.currentTimeMillis();
   private final long gapNs;
+  private final long hiccupSleepNs;
   private final LatencyEventLog latencyEvents;
   private final CommitTimes times;
   private Replica replica;
@@ -51,7 +54,17 @@ final class NodeLatency implements AutoCloseable {
   /** Creates the tracer. No thread runs before {@link #start}. */
   NodeLatency(final NodeConfig config, final ErrorLog log) {
     nodeId = config.nodeId();
-    gapNs = config.idleStrategy() == IdleStrategyType.BACK_OFF ? BACK_OFF_GAP_NS : GAP_NS;
+    gapNs =
+        switch (config.idleStrategy()) {
+          case BUSY_SPIN, YIELD -> GAP_NS;
+          case BACK_OFF -> BACK_OFF_GAP_NS;
+          case SLEEP -> SLEEP_GAP_NS;
+        };
+    // Each wake-up costs CPU time, and a node that sleeps does not notice short pauses.
+    hiccupSleepNs =
+        config.idleStrategy() == IdleStrategyType.SLEEP
+            ? 10 * HiccupMeter.SLEEP_NS
+            : HiccupMeter.SLEEP_NS;
     latencyEvents = new LatencyEventLog(nodeId, log);
     times =
         config.latencyTracing()
@@ -76,7 +89,7 @@ final class NodeLatency implements AutoCloseable {
     segments = journal.begunSegments();
     leaderlessNs = System.nanoTime();
     if (times != null) {
-      hiccups = new HiccupMeter(nodeId, times.histograms(), latencyEvents);
+      hiccups = new HiccupMeter(nodeId, hiccupSleepNs, times.histograms(), latencyEvents);
     }
   }
 

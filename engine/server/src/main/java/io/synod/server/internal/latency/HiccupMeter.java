@@ -22,14 +22,15 @@ import javax.management.openmbean.CompositeData;
  */
 public final class HiccupMeter implements AutoCloseable {
   /**
-   * Long enough not to disturb the node's thread. A pause that overlaps the sleep is measured only
-   * in part.
+   * The usual sleep, which is long enough not to disturb the node's thread. A pause that overlaps
+   * the sleep is measured only in part.
    */
-  private static final long SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(5);
+  public static final long SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
   private static final long LATE_NS = TimeUnit.MILLISECONDS.toNanos(1);
   private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
+  private final long sleepNs;
   private final StageHistograms histograms;
   private final LatencyEventLog latencyEvents;
   private final ThreadWorker worker;
@@ -41,7 +42,11 @@ public final class HiccupMeter implements AutoCloseable {
    * latencyEvents}.
    */
   public HiccupMeter(
-      final int nodeId, final StageHistograms histograms, final LatencyEventLog latencyEvents) {
+      final int nodeId,
+      final long sleepNs,
+      final StageHistograms histograms,
+      final LatencyEventLog latencyEvents) {
+    this.sleepNs = sleepNs;
     this.histograms = histograms;
     this.latencyEvents = latencyEvents;
     worker = new ThreadWorker("synod-hiccups-" + nodeId);
@@ -63,13 +68,13 @@ public final class HiccupMeter implements AutoCloseable {
     long intervalStartNs = System.nanoTime();
     while (isRunning) {
       final long startNs = System.nanoTime();
-      LockSupport.parkNanos(this, SLEEP_NS);
-      final long lateNs = System.nanoTime() - startNs - SLEEP_NS;
+      LockSupport.parkNanos(this, sleepNs);
+      final long lateNs = System.nanoTime() - startNs - sleepNs;
       // Correct for coordinated omission: a wake-up that was due during a long pause would have
       // waited for the rest of it.
-      histograms.recordPause(lateNs, SLEEP_NS);
+      histograms.recordPause(lateNs, sleepNs);
       if (lateNs >= LATE_NS) {
-        latencyEvents.add(LatencyEvent.Kind.PAUSE, startNs + SLEEP_NS, lateNs, 0);
+        latencyEvents.add(LatencyEvent.Kind.PAUSE, startNs + sleepNs, lateNs, 0);
       }
       if (startNs - intervalStartNs >= INTERVAL_NS) {
         intervalStartNs = startNs;

@@ -122,6 +122,8 @@ public enum Metric {
       "Events that were not logged, because the logging backend was blocked or failed."),
   DUTY_CYCLE_MAX_NANOSECONDS(GAUGE, NANOSECONDS, "Longest duty cycle since the node started."),
   DUTY_CYCLE_BUSY_NANOSECONDS(COUNTER, NANOSECONDS, "Time spent in duty cycles that did work."),
+  DUTY_CYCLE_ALLOCATED_BYTES(
+      COUNTER, BYTES, "Heap allocated by the node's thread, which includes the state machine."),
 
   // Network
   PEER_SENT_BYTES(

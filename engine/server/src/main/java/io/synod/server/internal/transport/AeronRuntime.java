@@ -18,6 +18,7 @@ import io.synod.client.internal.driver.SocketBuffers;
 import io.synod.client.internal.driver.StockDutyCycle;
 import io.synod.client.internal.tuning.DriverTuning;
 import io.synod.server.common.DriverMode;
+import io.synod.server.common.IdleStrategyType;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.metrics.Metrics;
 import io.synod.server.internal.runtime.ErrorLog;
@@ -27,6 +28,7 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentInvoker;
+import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.NoOpLock;
 
 /**
@@ -279,8 +281,14 @@ public final class AeronRuntime implements AutoCloseable {
         Math.min(context.counterValuesBufferLength(), settings.limits().maxCountersBytes()));
     clock.configure(context, TimeUnit.MILLISECONDS.toNanos(settings.limits().clientLivenessMs()));
     try {
-      return DriverGuard.launch(
-          responses.configure(tuning.configure(GuardedSockets.configure(guard, context))));
+      responses.configure(tuning.configure(GuardedSockets.configure(guard, context)));
+      if (settings.driverIdle() == IdleStrategyType.SLEEP) {
+        // This thread only maps the buffers of new streams, so they open slightly later.
+        context.asyncExecutorIdleStrategy(
+            new BackoffIdleStrategy(
+                0, 0, TimeUnit.MILLISECONDS.toNanos(1), TimeUnit.MILLISECONDS.toNanos(32)));
+      }
+      return DriverGuard.launch(context);
     } catch (final RuntimeException ex) {
       throw new TransportException(
           "the media driver cannot start: aeron.dir="
