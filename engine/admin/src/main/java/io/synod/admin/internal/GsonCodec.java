@@ -9,7 +9,7 @@ import io.synod.server.internal.admin.JsonCodec;
 import java.lang.reflect.RecordComponent;
 
 /** Lets synod-server, which has no JSON library, read and write its records with Gson. */
-final class GsonCodec implements JsonCodec {
+public final class GsonCodec implements JsonCodec {
   static final Gson GSON =
       new GsonBuilder().disableHtmlEscaping().setStrictness(Strictness.STRICT).create();
 

@@ -2,7 +2,6 @@ package io.synod.admin.internal;
 
 import io.synod.server.internal.admin.AdminProvider;
 import io.synod.server.internal.admin.AdminService;
-import io.synod.server.internal.admin.JsonCodec;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.runtime.NodeLogger;
 
@@ -17,10 +16,5 @@ public final class JettyAdminProvider implements AdminProvider {
   @Override
   public AdminService start(final NodeConfig config, final NodeLogger log) {
     return new AdminServer(AdminSettings.of(config), log::onAdminRequest, log::onWarning);
-  }
-
-  @Override
-  public JsonCodec json() {
-    return new GsonCodec();
   }
 }

@@ -18,11 +18,16 @@ public final class Json {
     void writeTo(JsonWriter json) throws IOException;
   }
 
+  /** Each of the few HTTP threads keeps its buffer, which saves growing one for each response. */
+  private static final ThreadLocal<StringWriter> BUFFER =
+      ThreadLocal.withInitial(StringWriter::new);
+
   private Json() {}
 
   /** Returns a response whose body is one JSON object. */
   public static AdminResponse response(final int status, final Fields fields) {
-    final StringWriter text = new StringWriter();
+    final StringWriter text = BUFFER.get();
+    text.getBuffer().setLength(0);
     try (JsonWriter json = new JsonWriter(text)) {
       fields.writeTo(json.beginObject());
       json.endObject();

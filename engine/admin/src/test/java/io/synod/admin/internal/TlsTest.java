@@ -150,8 +150,8 @@ class TlsTest {
     final ServerCertificate certificate =
         new ServerCertificate(
             secrets.copy("ec.crt", "tls.crt"), secrets.copy("ec.key", "tls.key"), Instant.now());
-    final InetAddress node = InetAddress.getByName(NODE_HOST);
-    final InetAddress admin = InetAddress.getByName(TestSecrets.ADMIN_HOST);
+    final InetAddress node = InetAddress.getAllByName(NODE_HOST)[0];
+    final InetAddress admin = InetAddress.getAllByName(TestSecrets.ADMIN_HOST)[0];
     server =
         new AdminServer(
             new AdminSettings(node, admin, 0, certificate, null, null, List.of()),

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.synod.admin.internal.TestSecrets;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.codec.internal.frame.PrivateFile;
 import io.synod.server.NodeContext;
@@ -43,7 +44,7 @@ class MembersCommandTest {
 
   @Test
   void shouldExplainWrongArgumentsAndAMissingCluster() {
-    token = temp;
+    token = new TestSecrets(temp).write("token", TestSecrets.ADMIN_TOKEN);
     assertEquals(2, CommandRun.of("members", "remove", "3").exitCode());
     fails(2, "two sizes", "members remove 3 --quorums 2");
     fails(2, "NAME=VALUE", "settings set lease.ms");

@@ -30,7 +30,4 @@ public interface AdminProvider {
    * @throws IllegalStateException if a port is in use or an address is not local.
    */
   AdminService start(NodeConfig config, NodeLogger log);
-
-  /** Returns the JSON library. */
-  JsonCodec json();
 }

@@ -1,5 +1,7 @@
 package io.synod.server.internal.admin;
 
+import java.util.ServiceLoader;
+
 /**
  * Converts records to and from JSON for the pages that synod-server defines. The JSON library
  * belongs to synod-admin, which supplies the implementation.
@@ -11,9 +13,9 @@ public interface JsonCodec {
    * @throws IllegalStateException if the module synod-admin is missing.
    */
   static JsonCodec get() {
-    return AdminProvider.find()
-        .orElseThrow(() -> new IllegalStateException("add the dependency io.synod:synod-admin"))
-        .json();
+    return ServiceLoader.load(JsonCodec.class, JsonCodec.class.getClassLoader())
+        .findFirst()
+        .orElseThrow(() -> new IllegalStateException("add the dependency io.synod:synod-admin"));
   }
 
   /** Returns a record or a map as one line of JSON, with a final line feed. */

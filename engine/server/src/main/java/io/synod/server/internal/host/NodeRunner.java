@@ -68,6 +68,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
 
   private final long startedMs = System.currentTimeMillis();
   private final NodeConfig config;
+  private final Map<String, String> settings;
   private final NodeAgent agent;
   private final NodeLogger log = new NodeLogger();
   private final MembershipWarnings membershipWarnings;
@@ -103,6 +104,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       log.identify(named.nodeId());
       NativeLibraries.load();
       config = named.withIndexableJournalBytes(new MemoryBudget(named, stateMachine).check());
+      settings = config.asText();
       agent =
           new NodeAgent(
               config,
@@ -341,7 +343,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
 
   @Override
   public Map<String, String> settings() {
-    return config.asText();
+    return settings;
   }
 
   @Override

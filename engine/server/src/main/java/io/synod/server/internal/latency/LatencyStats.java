@@ -37,7 +37,9 @@ public record LatencyStats(
 
   static String encode(final Histogram histogram, final ByteBuffer bytes) {
     final int length = histogram.encodeIntoCompressedByteBuffer(bytes.clear());
-    return Base64.getEncoder().encodeToString(Arrays.copyOf(bytes.array(), length));
+    return Base64.getEncoder()
+        .encodeToString(
+            Arrays.copyOfRange(bytes.array(), bytes.arrayOffset(), bytes.arrayOffset() + length));
   }
 
   /** Decodes the result of {@link #encode}. Corrupt text causes an IllegalStateException. */
