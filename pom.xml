@@ -82,6 +82,7 @@
     <prometheus.version>1.10.0</prometheus.version>
     <logback.version>1.5.32</logback.version>
     <slf4j.version>2.0.20</slf4j.version>
+    <swagger-parser.version>2.1.31</swagger-parser.version>
     <tlatools.version>1.1.0</tlatools.version>
     <uplot.version>1.6.30</uplot.version>
     <xchart.version>4.0.3</xchart.version>
@@ -626,4 +627,3 @@
     </profile>
   </profiles>
 </project>
-    <swagger-parser.version>2.1.31</swagger-parser.version>
