@@ -13,10 +13,16 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/** Reads secrets from a file that only its owner may read. */
+/**
+ * Reads secrets from a file that only its owner may read. If root owns the file, its group may read
+ * it too, as PostgreSQL allows for its TLS key. Kubernetes and systemd pass secrets in such files.
+ */
 public final class PrivateFile {
   private static final Set<PosixFilePermission> OWNER_ONLY =
       PosixFilePermissions.fromString("rwx------");
+
+  private static final Set<PosixFilePermission> GROUP_READS =
+      PosixFilePermissions.fromString("rwxr-----");
 
   private PrivateFile() {}
 
@@ -30,7 +36,7 @@ public final class PrivateFile {
     try {
       if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
         final Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file);
-        if (!OWNER_ONLY.containsAll(permissions)) {
+        if (!OWNER_ONLY.containsAll(permissions) && !isSharedByRoot(file, permissions)) {
           throw new IllegalArgumentException(
               String.format(
                   Locale.ROOT,
@@ -105,5 +111,13 @@ public final class PrivateFile {
       }
     }
     return pairs;
+  }
+
+  private static boolean isSharedByRoot(final Path file, final Set<PosixFilePermission> permissions)
+      throws IOException {
+    // The number is compared, because a container may have no user database.
+    return GROUP_READS.containsAll(permissions)
+        && file.getFileSystem().supportedFileAttributeViews().contains("unix")
+        && Files.getAttribute(file, "unix:uid").equals(0);
   }
 }
