@@ -17,6 +17,7 @@ import io.synod.cli.internal.leader.LeaderCommand;
 import io.synod.cli.internal.members.MembersCommand;
 import io.synod.cli.internal.members.SettingsCommand;
 import io.synod.cli.internal.members.VersionCommand;
+import io.synod.cli.internal.node.BootstrapCommand;
 import io.synod.cli.internal.node.NodeCommand;
 import io.synod.cli.internal.recover.UnsafePromoteCommand;
 import io.synod.cli.internal.recover.UnsafeRecoverCommand;
@@ -53,6 +54,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     subcommands = {
       InitCommand.class,
       NodeCommand.class,
+      BootstrapCommand.class,
       StatusCommand.class,
       LatencyCommand.class,
       FeedCommand.class,

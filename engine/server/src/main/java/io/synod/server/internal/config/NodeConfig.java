@@ -106,6 +106,12 @@ public final class NodeConfig {
       return set(setting.name(), Long.toString(value));
     }
 
+    /** Forgets the value of a setting, wherever it came from. */
+    public Builder unset(final Setting<?> setting) {
+      texts.remove(setting.name());
+      return this;
+    }
+
     /** Returns the unvalidated text of a setting or else its default, or null if it has neither. */
     public String get(final String name) {
       return texts.containsKey(name)

@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
@@ -110,39 +111,54 @@ final class Discovery {
   }
 
   private Answer fetch(final Endpoint node, final String query) {
-    HttpURLConnection connection = null;
     try {
-      connection =
-          (HttpURLConnection)
-              URI.create("http://" + node + ConfigurationPage.PATH + "?" + query)
-                  .toURL()
-                  .openConnection(Proxy.NO_PROXY);
+      return get(
+          node,
+          ConfigurationPage.PATH + "?" + query,
+          (json, signature) ->
+              new Answer(node, ConfigurationPage.parse(query, json, signature, config.keys()), ""));
+    } catch (final IOException | RuntimeException e) {
+      return new Answer(node, null, describe(e));
+    }
+  }
+
+  /**
+   * Fetches a page on the caller's thread.
+   *
+   * @param parser receives the body, and the signature or null.
+   */
+  static <T> T get(
+      final Endpoint node, final String target, final BiFunction<String, String, T> parser)
+      throws IOException {
+    final HttpURLConnection connection =
+        (HttpURLConnection)
+            URI.create("http://" + node + target).toURL().openConnection(Proxy.NO_PROXY);
+    try {
       connection.setConnectTimeout(SOCKET_TIMEOUT_MS);
       connection.setReadTimeout(SOCKET_TIMEOUT_MS);
       connection.setInstanceFollowRedirects(false);
       connection.setRequestProperty("Connection", "close");
       if (connection.getResponseCode() == HttpURLConnection.HTTP_UNAVAILABLE) {
-        return new Answer(node, null, "it is starting");
+        throw new IOException("it is starting");
       }
       if (connection.getResponseCode() != HttpURLConnection.HTTP_OK) {
-        return new Answer(
-            node,
-            null,
+        throw new IOException(
             "it answers with HTTP " + connection.getResponseCode() + ", so it is not an admin API");
       }
       try (InputStream body = connection.getInputStream()) {
-        final String json = new String(body.readNBytes(MAX_PAGE_LENGTH), StandardCharsets.UTF_8);
-        final String signature = connection.getHeaderField(ConfigurationPage.SIGNATURE_HEADER);
-        return new Answer(node, ConfigurationPage.parse(query, json, signature, config.keys()), "");
+        return parser.apply(
+            new String(body.readNBytes(MAX_PAGE_LENGTH), StandardCharsets.UTF_8),
+            connection.getHeaderField(ConfigurationPage.SIGNATURE_HEADER));
       }
-    } catch (final UnknownHostException e) {
-      return new Answer(node, null, "its name does not resolve");
-    } catch (final IOException | RuntimeException e) {
-      return new Answer(node, null, Objects.requireNonNullElse(e.getMessage(), e.toString()));
     } finally {
-      if (connection != null) {
-        connection.disconnect();
-      }
+      connection.disconnect();
     }
+  }
+
+  /** Says why a node has given no valid answer. */
+  static String describe(final Exception problem) {
+    return problem instanceof UnknownHostException
+        ? "its name does not resolve"
+        : Objects.requireNonNullElse(problem.getMessage(), problem.toString());
   }
 }

@@ -3,6 +3,7 @@ package io.synod.cli.internal.members;
 import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.AdminOptions;
 import io.synod.cli.internal.ClusterOptions;
+import io.synod.cli.internal.SettingsSources;
 import io.synod.cli.internal.status.ClusterFinder;
 import io.synod.client.internal.protocol.Endpoint;
 import java.nio.file.Path;
@@ -14,14 +15,17 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The options that name a cluster, for commands whose positional arguments mean something else. */
+/**
+ * The options that name a cluster, for commands whose positional arguments mean something else.
+ * Without them, the {@code SYNOD_} environment variables name it.
+ */
 final class SeedOptions {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
 
   @Mixin private AdminOptions admin;
 
-  @ArgGroup(multiplicity = "1")
+  @ArgGroup(multiplicity = "0..1")
   private Source source;
 
   /** The two mutually exclusive alternatives. */
@@ -41,9 +45,13 @@ final class SeedOptions {
   }
 
   ClusterFinder finder() {
-    if (source.nodes == null) {
-      final List<Endpoint> seeds = ClusterOptions.of(source.config).adminEndpoints();
-      return new ClusterFinder(admin.client(source.config), seeds);
+    if (source == null && !SettingsSources.isClusterInEnvironment()) {
+      throw new ParameterException(
+          spec.commandLine(), "specify the cluster with --nodes=HOST:PORT or with --config=FILE");
+    }
+    if (source == null || source.nodes == null) {
+      final Path config = source == null ? null : source.config;
+      return new ClusterFinder(admin.client(config), ClusterOptions.of(config).adminEndpoints());
     }
     final AdminClient client = admin.client(null);
     try {

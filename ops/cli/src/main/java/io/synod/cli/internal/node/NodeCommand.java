@@ -14,6 +14,7 @@ import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.host.Liveness;
 import io.synod.server.internal.host.NodeRunner;
+import io.synod.server.internal.host.Standby;
 import io.synod.server.internal.journal.NativeLibraries;
 import io.synod.server.internal.runtime.NodeEvent;
 import io.synod.server.internal.transport.TransportException;
@@ -74,6 +75,20 @@ public class NodeCommand implements Callable<Integer> {
   @Option(names = "--data-dir", paramLabel = "DIR", description = "This node's data directory.")
   private String dataDirectory;
 
+  @Option(
+      names = "--supervised",
+      description =
+          "For systemd and containers, whose command line never changes. A node without data waits"
+              + " for synod bootstrap, or for synod members replace or add if the cluster exists.")
+  private boolean isSupervised;
+
+  @Option(
+      names = "--stay-if-removed",
+      description =
+          "Keeps the process of a removed node alive and not ready, for a supervisor that would"
+              + " restart it.")
+  private boolean staysIfRemoved;
+
   @Override
   public Integer call() throws Exception {
     logs.apply(System.getenv());
@@ -90,8 +105,10 @@ public class NodeCommand implements Callable<Integer> {
     try (ApplicationLoader loader = applications.open()) {
       final Application application =
           application(loader, builder.get(NodeSettings.APPLICATION_NAME.name()));
+      builder.set(NodeSettings.APPLICATION_NAME, application.name());
+      final SupervisedSettings supervised = isSupervised ? new SupervisedSettings(builder) : null;
       final NodeConfig config =
-          SettingsOptions.build(builder.set(NodeSettings.APPLICATION_NAME, application.name()));
+          isSupervised ? supervised.preliminary() : SettingsOptions.build(builder);
       try {
         JvmSetup.allowNativeLibrariesIn(config.dataDirectory());
         NativeLibraries.load();
@@ -101,7 +118,7 @@ public class NodeCommand implements Callable<Integer> {
       if (config.driverTuning() && DriverTuning.isAllowed()) {
         CompilerThreads.lowerPriority();
       }
-      return Termination.guard(() -> run(config, application));
+      return Termination.guard(() -> run(isSupervised ? supervised.await() : config, application));
     }
   }
 
@@ -114,6 +131,10 @@ public class NodeCommand implements Callable<Integer> {
     int result = runOnce(config, application);
     while (result == RESTART) {
       result = runOnce(config, application);
+    }
+    // Apart from a signal, only a removal ends a node successfully.
+    if (result == 0 && staysIfRemoved && !Termination.isInProgress()) {
+      Standby.stayRemoved(config);
     }
     return result;
   }

@@ -1,0 +1,110 @@
+package io.synod.server.internal.host;
+
+import io.synod.client.internal.protocol.Endpoint;
+import io.synod.server.internal.config.NodeConfig;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Creates a cluster from members that wait in {@link Standby}. It orders them to bootstrap only if
+ * all of them are without data at the same time. A member that has lost its disk is therefore never
+ * bootstrapped again while another member has its data, even if that one is down, and running this
+ * a second time is harmless.
+ */
+public final class ClusterBootstrap {
+  private static final long TIMEOUT_MS = 1_000;
+
+  private final NodeConfig config;
+  private final Discovery discovery;
+  private final List<Endpoint> members;
+  private Map<Endpoint, String> previousTickets = Map.of();
+  private Map<Endpoint, String> orderedTickets = Map.of();
+
+  /** Prepares the bootstrap of the cluster that the settings of any of its members describe. */
+  public ClusterBootstrap(final NodeConfig config) {
+    this.config = config;
+    discovery = new Discovery(config);
+    members = httpEndpoints(config);
+  }
+
+  private static List<Endpoint> httpEndpoints(final NodeConfig config) {
+    return config.listedMembers().stream()
+        .map(each -> new Endpoint(each.endpoint().host(), EndpointCheck.httpPort(config, each)))
+        .toList();
+  }
+
+  /** Returns true if this object has ordered a bootstrap, and false if it has changed nothing. */
+  public boolean hasOrdered() {
+    return !orderedTickets.isEmpty();
+  }
+
+  /**
+   * Asks every member once, and sends the orders that are due.
+   *
+   * @return what the bootstrap waits for, or an empty string if the cluster exists.
+   * @throws IllegalStateException if a member has lost its order while others have started.
+   */
+  public String step() throws InterruptedException {
+    final Set<Endpoint> running = running(config, discovery);
+    if (hasOrdered() ? running.containsAll(members) : !running.isEmpty()) {
+      return "";
+    }
+    final List<String> obstacles = new ArrayList<>();
+    final Map<Endpoint, String> tickets = new HashMap<>();
+    for (final Endpoint member : members) {
+      try {
+        if (!running.contains(member)) {
+          tickets.put(member, fetchTicket(member));
+        }
+      } catch (final IOException | IllegalArgumentException e) {
+        obstacles.add(member + ": " + Discovery.describe(e));
+      }
+    }
+    // Two equal rounds prove that all members were waiting at the moment between the rounds.
+    if (tickets.size() == members.size() && tickets.equals(previousTickets)) {
+      orderedTickets = tickets;
+    }
+    previousTickets = tickets;
+    tickets.forEach((member, ticket) -> order(member, ticket, !running.isEmpty()));
+    return obstacles.isEmpty() ? "the members are starting" : String.join("; ", obstacles);
+  }
+
+  /** Returns the members that run as nodes of the cluster. */
+  static Set<Endpoint> running(final NodeConfig config, final Discovery discovery)
+      throws InterruptedException {
+    return discovery.ask(Set.copyOf(httpEndpoints(config)), TIMEOUT_MS).stream()
+        .filter(answer -> answer.page() != null && answer.page().clusterId() == config.clusterId())
+        .map(Discovery.Answer::node)
+        .collect(Collectors.toSet());
+  }
+
+  private String fetchTicket(final Endpoint member) throws IOException {
+    final String query = "nonce=" + BootstrapPage.randomHex();
+    return Discovery.get(
+        member,
+        BootstrapPage.PATH + "?" + query,
+        (body, signature) -> BootstrapPage.ticketOf(query, body, signature, config));
+  }
+
+  private void order(final Endpoint member, final String ticket, final boolean hasClusterStarted) {
+    if (ticket.equals(orderedTickets.get(member))) {
+      final String query = BootstrapPage.orderFor(ticket, config.keys());
+      try {
+        Discovery.get(member, BootstrapPage.PATH + "?" + query, (body, signature) -> body);
+      } catch (final IOException ignored) {
+        // The next step repeats the order if the member is still waiting.
+      }
+    } else if (hasClusterStarted) {
+      throw new IllegalStateException(
+          "the cluster was created, but the member at "
+              + member
+              + " has restarted without data: fix the cause in its log, and run synod members"
+              + " replace");
+    }
+  }
+}

@@ -1,0 +1,84 @@
+package io.synod.server.internal.host;
+
+import io.synod.server.internal.admin.AdminProvider;
+import io.synod.server.internal.admin.AdminService;
+import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.config.NodeSettings;
+import io.synod.server.internal.journal.StoredMembership;
+import io.synod.server.internal.runtime.NodeEvent;
+import io.synod.server.internal.runtime.NodeLogger;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The states in which a supervised process has no node to run: before the bootstrap, and after the
+ * node's removal. The process stays alive and says why, because a supervisor would answer an exit
+ * with a restart.
+ */
+public final class Standby {
+  private static final long POLL_INTERVAL_MS = 250;
+  private static final long REMINDER_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
+
+  private static final String WAITING =
+      "has no data and finds no running member. For a new cluster, start all members and run synod"
+          + " bootstrap once. Otherwise start the other members, and run synod members replace";
+
+  private static final String REMOVED =
+      "was removed from its cluster and stays idle: scale it down, or delete its data and add it"
+          + " again with synod members add";
+
+  private Standby() {}
+
+  /**
+   * Waits until {@link ClusterBootstrap} starts this node, or until the cluster proves to exist.
+   * Nothing is written meanwhile.
+   *
+   * @param config the settings of a joining node, with cluster.id and members.
+   * @return true if the node must bootstrap, and false if it must join.
+   * @throws IllegalStateException if the node cannot listen.
+   */
+  public static boolean awaitBootstrap(final NodeConfig config) throws InterruptedException {
+    final BootstrapPage page = new BootstrapPage(config);
+    final Discovery discovery = new Discovery(config);
+    long remindedNs = System.nanoTime() - REMINDER_INTERVAL_NS;
+    try (NodeLogger log = new NodeLogger();
+        AdminService http = listen(config, log, WAITING)) {
+      http.serve(null, Map.of(BootstrapPage.PATH, page::answer));
+      do {
+        // The other members of a new cluster may start before this one has received its order.
+        if (!ClusterBootstrap.running(config, discovery).isEmpty() && !page.isOrderExpected()) {
+          return false;
+        }
+        if (System.nanoTime() - remindedNs >= REMINDER_INTERVAL_NS) {
+          remindedNs = System.nanoTime();
+          log.onInfo(NodeEvent.Kind.START, "the node at {} {}", config.address(), WAITING);
+        }
+      } while (!page.awaitOrder(POLL_INTERVAL_MS));
+      return true;
+    }
+  }
+
+  /** Reports that a removed node is alive but not ready, until this thread is interrupted. */
+  public static void stayRemoved(final NodeConfig settings) {
+    final NodeConfig config = StoredMembership.resolve(settings);
+    final boolean hasHttp = !config.httpPort().equals(NodeSettings.OFF);
+    try (NodeLogger log = new NodeLogger()) {
+      log.identify(config.nodeId());
+      log.onWarning(REMOVED);
+      final AdminService http = hasHttp ? listen(config, log, REMOVED) : null;
+      try (http) {
+        new CountDownLatch(1).await();
+      }
+    } catch (final InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private static AdminService listen(
+      final NodeConfig config, final NodeLogger log, final String notReadyReason) {
+    final AdminService http = AdminProvider.find().orElseThrow().start(config, log);
+    http.notReady(notReadyReason);
+    return http;
+  }
+}

@@ -1,0 +1,77 @@
+package io.synod.server.internal.host;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.synod.codec.internal.frame.MessageKeys;
+import io.synod.server.internal.admin.AdminResponse;
+import io.synod.server.internal.config.NodeConfig;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class BootstrapPageTest {
+  private static final MessageKeys KEYS = new MessageKeys(List.of("a".repeat(64)));
+  private static final MessageKeys OTHER_KEYS = new MessageKeys(List.of("b".repeat(64)));
+  private static final String MEMBERS = "1=a:9000,2=b:9000";
+
+  private final NodeConfig config = config(7, MEMBERS, KEYS);
+  private final BootstrapPage page = new BootstrapPage(config);
+
+  @Test
+  void shouldObeyOnlyASignedOrderForThisProcess() throws InterruptedException {
+    assertFalse(page.isOrderExpected());
+    final String ticket = ticket(page, "nonce=1", config);
+    assertTrue(page.isOrderExpected());
+    for (final String order :
+        Arrays.asList(
+            null,
+            "start=",
+            BootstrapPage.orderFor(ticket, null),
+            BootstrapPage.orderFor(ticket, OTHER_KEYS),
+            BootstrapPage.orderFor(ticket(new BootstrapPage(config), "nonce=1", config), KEYS))) {
+      assertEquals(403, page.answer(order).status());
+    }
+    assertFalse(page.awaitOrder(0));
+    assertEquals(200, page.answer(BootstrapPage.orderFor(ticket, KEYS)).status());
+    assertTrue(page.awaitOrder(0));
+  }
+
+  @Test
+  void shouldRejectAReplayedTicketAndThatOfAnotherCluster() {
+    assertThrows(IllegalArgumentException.class, () -> ticket(page, "nonce=2", config));
+    for (final NodeConfig other :
+        List.of(
+            config(8, MEMBERS, KEYS),
+            config(7, "1=a:9000", KEYS),
+            config(7, MEMBERS, OTHER_KEYS),
+            config(7, MEMBERS, null))) {
+      assertThrows(IllegalArgumentException.class, () -> ticket(page, "nonce=1", other));
+    }
+  }
+
+  /** Parses the answer to nonce=1 as if it were the answer to the given query. */
+  private static String ticket(
+      final BootstrapPage page, final String query, final NodeConfig caller) {
+    final AdminResponse answer = page.answer("nonce=1");
+    return BootstrapPage.ticketOf(
+        query,
+        new String(answer.body(), StandardCharsets.UTF_8),
+        answer.headers().get(ConfigurationPage.SIGNATURE_HEADER),
+        caller);
+  }
+
+  private static NodeConfig config(
+      final int cluster, final String members, final MessageKeys keys) {
+    return NodeConfig.builder()
+        .set("cluster.id", Integer.toString(cluster))
+        .set("node.id", "1")
+        .set("members", members)
+        .set("data.dir", "unused")
+        .keys(keys)
+        .build();
+  }
+}

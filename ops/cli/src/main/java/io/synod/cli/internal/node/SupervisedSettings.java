@@ -1,0 +1,139 @@
+package io.synod.cli.internal.node;
+
+import static io.synod.server.internal.config.NodeSettings.ADDRESS;
+import static io.synod.server.internal.config.NodeSettings.BOOTSTRAP;
+import static io.synod.server.internal.config.NodeSettings.CLUSTER_ID;
+import static io.synod.server.internal.config.NodeSettings.DATA_DIR;
+import static io.synod.server.internal.config.NodeSettings.HTTP_PORT;
+import static io.synod.server.internal.config.NodeSettings.JOIN;
+import static io.synod.server.internal.config.NodeSettings.MEMBERS;
+import static io.synod.server.internal.config.NodeSettings.NODE_ID;
+
+import io.synod.cli.internal.UserException;
+import io.synod.server.internal.config.ClusterMember;
+import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.config.NodeSettings;
+import io.synod.server.internal.host.Standby;
+import io.synod.server.internal.journal.JournalException;
+import io.synod.server.internal.journal.StoredMembership;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * Derives the settings of one start of {@code synod node --supervised} from settings that never
+ * change. A unit file or a pod template cannot tell a first start from a lost disk, so it must not
+ * contain {@code bootstrap=true}. A supervised node therefore starts as a joining node, which takes
+ * its id from its data or from the cluster, unless {@code synod bootstrap} orders otherwise.
+ */
+final class SupervisedSettings {
+  private final NodeConfig.Builder builder;
+  private final NodeConfig joining;
+
+  /** This node's entry in members, or null if the node cannot take part in a bootstrap. */
+  private final ClusterMember self;
+
+  /**
+   * Validates the settings, and changes the builder.
+   *
+   * @throws UserException if the settings or the data directory are invalid.
+   */
+  SupervisedSettings(final NodeConfig.Builder builder) {
+    this.builder = builder;
+    try {
+      if (builder.parse(BOOTSTRAP)) {
+        throw new UserException(
+            "--supervised cannot be combined with bootstrap=true, which would also apply after the"
+                + " loss of a disk: delete the setting, and run synod bootstrap once");
+      }
+      self = builder.parse(JOIN).isEmpty() ? turnIntoJoiningNode() : null;
+      joining = builder.build();
+    } catch (final IllegalArgumentException | JournalException e) {
+      throw new UserException(e.getMessage(), e);
+    }
+  }
+
+  /** Returns the settings with which the first member would bootstrap, to validate them. */
+  static NodeConfig ofFirstMember(final NodeConfig.Builder builder) {
+    try {
+      requireHttp(builder);
+      return founding(builder.unset(ADDRESS), builder.parseMembers().get(0));
+    } catch (final IllegalArgumentException e) {
+      throw new UserException(e.getMessage(), e);
+    }
+  }
+
+  /** Returns valid settings that do not depend on what the node will do. */
+  NodeConfig preliminary() {
+    return joining;
+  }
+
+  /** Returns the settings to start with. Blocks while the cluster may not have been created yet. */
+  NodeConfig await() throws InterruptedException {
+    try {
+      if (self != null && Standby.awaitBootstrap(joining)) {
+        return founding(builder, self);
+      }
+    } catch (final IllegalStateException e) {
+      throw new UserException(e.getMessage(), e);
+    }
+    // The ids in members are only those of the bootstrap, so they must not cause warnings later.
+    return SettingsOptions.build(builder.unset(MEMBERS));
+  }
+
+  private ClusterMember turnIntoJoiningNode() {
+    requireHttp(builder);
+    builder.parse(CLUSTER_ID);
+    final List<ClusterMember> members = builder.parseMembers();
+    final String port = builder.parse(HTTP_PORT);
+    builder.set(
+        JOIN,
+        members.stream()
+            .map(ClusterMember::endpoint)
+            .map(each -> port.equals(NodeSettings.AUTO) ? "" + each : each.host() + ":" + port)
+            .distinct()
+            .collect(Collectors.joining(",")));
+    final Path data = Path.of(builder.parse(DATA_DIR));
+    if (StoredMembership.exists(data)) {
+      // A replacement has a new id. Otherwise node.id still guards against a wrong directory.
+      if (!StoredMembership.read(data).enrollment().isBootstrapped()) {
+        builder.unset(NODE_ID);
+      }
+      return null;
+    }
+    final ClusterMember listed = findSelf(members);
+    if (listed != null && builder.parse(ADDRESS).isEmpty()) {
+      builder.set(ADDRESS, listed.endpoint().toString());
+    }
+    builder.unset(NODE_ID);
+    return listed;
+  }
+
+  private ClusterMember findSelf(final List<ClusterMember> members) {
+    final String address = builder.parse(ADDRESS);
+    if (!address.isEmpty()) {
+      return members.stream()
+          .filter(each -> each.endpoint().toString().equalsIgnoreCase(address))
+          .findFirst()
+          .orElse(null);
+    }
+    final long id = builder.get(NODE_ID.name()) == null ? 0 : builder.parse(NODE_ID);
+    return members.stream()
+        .filter(each -> each.member().id() == id)
+        .findFirst()
+        .orElseThrow(
+            () -> new UserException("--supervised needs address, or a node.id that is in members"));
+  }
+
+  private static NodeConfig founding(final NodeConfig.Builder builder, final ClusterMember member) {
+    return SettingsOptions.build(
+        builder.unset(JOIN).set(NODE_ID, member.member().id()).set(BOOTSTRAP, true));
+  }
+
+  private static void requireHttp(final NodeConfig.Builder builder) {
+    if (builder.parse(HTTP_PORT).equals(NodeSettings.OFF)) {
+      throw new UserException(
+          "supervised nodes find each other over HTTP: set http.port to auto or a port");
+    }
+  }
+}

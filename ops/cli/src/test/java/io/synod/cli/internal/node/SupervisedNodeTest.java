@@ -1,0 +1,135 @@
+package io.synod.cli.internal.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.synod.cli.internal.CommandRun;
+import io.synod.cli.internal.SumMachine;
+import io.synod.server.internal.journal.StoredMembership;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.agrona.IoUtil;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs nodes as the systemd unit does, with one command line and one settings file for life. */
+@Timeout(120)
+class SupervisedNodeTest {
+  private final Map<Integer, Thread> nodes = new HashMap<>();
+  private final int port = CommandRun.freePort();
+
+  @TempDir private Path directory;
+
+  @BeforeEach
+  void writeSettings() throws IOException {
+    final Path keys = Files.writeString(directory.resolve("keys"), "a".repeat(64));
+    Files.setPosixFilePermissions(keys, PosixFilePermissions.fromString("rw-------"));
+    for (int id = 1; id <= 3; id++) {
+      Files.write(
+          Path.of(settings(id)),
+          List.of(
+              "cluster.id=7",
+              "node.id=" + id,
+              "members=1=" + address(1) + ",2=" + address(2) + ",3=" + address(3),
+              "data.dir=" + data(id),
+              "key.file=" + keys,
+              "profile=small",
+              "driver.tuning=false"));
+    }
+  }
+
+  @AfterEach
+  void stopAll() throws InterruptedException {
+    for (final int id : List.copyOf(nodes.keySet())) {
+      stop(id);
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldBootstrapOnlyIfAllMembersAreWithoutData() throws InterruptedException {
+    start(1, 2);
+    assertRun(1, address(3), "bootstrap", settings(1), "--timeout=1s");
+    assertFalse(Files.exists(data(1)));
+    start(3);
+    assertRun(0, "created cluster 7", "bootstrap", settings(2));
+    assertRun(0, "caught up", "members", "wait", "--nodes", address(1));
+
+    // No node that is running knows that node 3 has ever voted.
+    stopAll();
+    IoUtil.delete(data(3).toFile(), false);
+    start(3);
+    assertRun(1, "not all members wait", "bootstrap", settings(3), "--timeout=1s");
+    stop(3);
+    start(1, 2, 3);
+    assertRun(0, "nothing was changed", "bootstrap", settings(3));
+    assertFalse(Files.exists(data(3)));
+
+    assertRun(
+        0, "node 4 to server", "members", "replace", "3", "--nodes", address(1) + "," + address(2));
+    stop(3);
+    start(3);
+    assertRun(0, "caught up", "members", "wait", "--nodes", address(3));
+    assertEquals(4, StoredMembership.read(data(3)).nodeId());
+
+    stopAll();
+    assertNodeFails("nodeId=1, not to", "--data-dir=" + data(1));
+  }
+
+  @Test
+  void shouldRejectSettingsThatCannotBeSupervised() {
+    assertNodeFails("run synod bootstrap once", "--set=bootstrap=true");
+    assertNodeFails("set http.port to auto", "--set=http.port=off");
+    assertNodeFails("needs address, or a node.id", "--set=node.id=9");
+    assertRun(1, "need not intersect", "bootstrap", settings(1), "--set=quorum.phase2=1");
+  }
+
+  private void assertNodeFails(final String text, final String option) {
+    assertRun(1, text, "node", settings(2), "--supervised", application(), option);
+  }
+
+  private static void assertRun(final int exitCode, final String text, final String... arguments) {
+    final CommandRun run = CommandRun.of(arguments);
+    assertEquals(exitCode, run.exitCode(), run.toString());
+    assertTrue((run.out() + run.err()).contains(text), run.toString());
+  }
+
+  private void start(final int... ids) {
+    for (final int id : ids) {
+      nodes.put(
+          id, new Thread(() -> CommandRun.of("node", settings(id), "--supervised", application())));
+      nodes.get(id).start();
+    }
+  }
+
+  private void stop(final int id) throws InterruptedException {
+    nodes.get(id).interrupt();
+    nodes.remove(id).join();
+  }
+
+  private static String application() {
+    return "--application=" + SumMachine.class.getName();
+  }
+
+  private String address(final int id) {
+    return "127.0.0.1:" + (port + 100 * (id - 1));
+  }
+
+  private String settings(final int id) {
+    return directory.resolve(id + ".properties").toString();
+  }
+
+  private Path data(final int id) {
+    return directory.resolve("data" + id);
+  }
+}
