@@ -17,4 +17,14 @@
     <module>dist</module>
     <module>checkout</module>
   </modules>
+
+  <profiles>
+    <profile>
+      <!-- Also builds the container image. This needs Linux with glibc. -->
+      <id>image</id>
+      <modules>
+        <module>image</module>
+      </modules>
+    </profile>
+  </profiles>
 </project>

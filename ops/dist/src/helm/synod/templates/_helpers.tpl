@@ -1,0 +1,91 @@
+{{/* The name of the StatefulSet and the Service. It leaves room for suffixes. */}}
+{{- define "synod.name" -}}
+{{- ternary .Release.Name (printf "%s-synod" .Release.Name) (contains "synod" .Release.Name) | trunc 50 | trimSuffix "-" -}}
+{{- end }}
+
+{{/* The part of a node's address that follows its pod's name. */}}
+{{- define "synod.addressSuffix" -}}
+.{{ include "synod.name" . }}.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}:9000
+{{- end }}
+
+{{- define "synod.labels" -}}
+app.kubernetes.io/name: synod
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{/* Selects the nodes' pods, but not the pod of the bootstrap Job. */}}
+{{- define "synod.nodeLabels" -}}
+{{ include "synod.labels" . }}
+app.kubernetes.io/component: node
+{{- end }}
+
+{{/* All settings except members, as environment variables. */}}
+{{- define "synod.settings" -}}
+{{- $settings := dict
+  "cluster.id" .Values.clusterId
+  "bind.address" "0.0.0.0"
+  "data.dir" "/var/lib/synod/data"
+  "key.file" "/etc/synod/keys"
+  "admin.token.file" "/etc/synod/admin-token"
+  "admin.read.token.file" "/etc/synod/read-token" }}
+{{- if .Values.clientsSecret }}
+{{- $_ := set $settings "clients.file" "/etc/synod/clients" }}
+{{- end }}
+{{- if .Values.tlsSecret }}
+{{- $_ := set $settings "admin.tls.certificate.file" "/etc/synod/tls.crt" }}
+{{- $_ := set $settings "admin.tls.key.file" "/etc/synod/tls.key" }}
+{{- end }}
+{{- range $name, $value := mergeOverwrite $settings .Values.settings }}
+{{- /* Helm reads every number as a float, and would print a large one with an exponent. */}}
+SYNOD_{{ $name | upper | replace "." "_" }}: {{ kindIs "float64" $value | ternary (int64 $value) $value | quote }}
+{{- end }}
+{{- end }}
+
+{{/* The fields that the pods of the nodes and of the Job share. */}}
+{{- define "synod.pod" -}}
+automountServiceAccountToken: false
+# The variables of a Service named synod would look like settings.
+enableServiceLinks: false
+securityContext: {{- toYaml .Values.podSecurityContext | nindent 2 }}
+{{- with pick .Values "imagePullSecrets" "nodeSelector" "tolerations" "priorityClassName" }}
+{{ toYaml . }}
+{{- end }}
+{{- end }}
+
+{{/* The fields that the containers of the nodes and of the Job share. */}}
+{{- define "synod.container" -}}
+image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+envFrom:
+  - configMapRef:
+      name: {{ include "synod.name" . }}
+terminationMessagePolicy: FallbackToLogsOnError
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities:
+    drop: [ALL]
+{{- end }}
+
+{{- define "synod.volumes" -}}
+# Native libraries are unpacked here.
+- name: tmp
+  emptyDir: {}
+- name: secrets
+  projected:
+    # The files belong to root and fsGroup. The node refuses them if others can read them.
+    defaultMode: 0440
+    sources:
+      {{- range compact (list (.Values.existingSecret | default (include "synod.name" .)) .Values.clientsSecret .Values.tlsSecret) | uniq }}
+      - secret:
+          name: {{ . | quote }}
+      {{- end }}
+{{- end }}
+
+{{- define "synod.volumeMounts" -}}
+- name: tmp
+  mountPath: /tmp
+- name: secrets
+  mountPath: /etc/synod
+  readOnly: true
+{{- end }}

@@ -1,0 +1,34 @@
+{{- /*
+The pod template outlives the install, so it cannot allow a bootstrap. This Job does instead. It is
+not a post-install hook, because helm install --wait runs hooks only after the pods are ready.
+A reinstall or a rollback runs it again, which does nothing while any pod has its data.
+*/}}
+{{- if and .Values.bootstrap .Release.IsInstall -}}
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: {{ include "synod.name" . }}-bootstrap
+  labels: {{- include "synod.labels" . | nindent 4 }}
+spec:
+  backoffLimit: 2
+  template:
+    metadata:
+      labels:
+        {{- include "synod.labels" . | nindent 8 }}
+        app.kubernetes.io/component: bootstrap
+    spec:
+      restartPolicy: Never
+      {{- include "synod.pod" . | nindent 6 }}
+      containers:
+        - name: bootstrap
+          {{- include "synod.container" . | nindent 10 }}
+          args: [bootstrap]
+          resources:
+            requests:
+              cpu: 100m
+              memory: 256Mi
+            limits:
+              memory: 256Mi
+          volumeMounts: {{- include "synod.volumeMounts" . | nindent 12 }}
+      volumes: {{- include "synod.volumes" . | nindent 8 }}
+{{- end }}

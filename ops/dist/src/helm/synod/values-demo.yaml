@@ -1,0 +1,18 @@
+# The example order book with the small profile, for a test cluster with a single host.
+settings:
+  profile: small
+  application.name: orderbook
+env:
+  - name: SYNOD_CLASS_PATH
+    value: /opt/synod/examples/synod-examples.jar
+javaOptions: ""
+resources:
+  requests:
+    cpu: 100m
+    memory: 512Mi
+  limits:
+    memory: 512Mi
+sharedMemory: 64Mi
+storage:
+  size: 1Gi
+antiAffinity: preferred
