@@ -53,7 +53,7 @@ class Host:
             self.config = json.load(archive.extractfile(manifest["Config"]))["config"]
             self.root.mkdir()
             for layer in manifest["Layers"]:
-                subprocess.run(["tar", "-xzpC", self.root], check=True,
+                subprocess.run(["tar", "--warning=none", "-xzpC", self.root], check=True,
                                input=archive.extractfile(layer).read())
         self.resolver = work / "resolv.conf"
         self.resolver.write_text(f"nameserver {GATEWAY}\n")
@@ -146,7 +146,7 @@ class Sandbox:
 
     def exec(self, *command, check=True):
         """Runs a command in the container, as kubectl exec does."""
-        return run("nsenter", "-t", self.pid(), "-mnip", *self._confined(command), check=check)
+        return run("nsenter", "-t", self.pid(), "-m", "-n", "-i", "-p", *self._confined(command), check=check)
 
     def log(self):
         return self.log_file.read_text()

@@ -62,7 +62,7 @@ public final class ClusterBootstrap {
           tickets.put(member, fetchTicket(member));
         }
       } catch (final IOException | IllegalArgumentException e) {
-        obstacles.add(member + ": " + Discovery.describe(e));
+        obstacles.add(member + ": " + (hasOrdered() ? "it is starting" : Discovery.describe(e)));
       }
     }
     // Two equal rounds prove that all members were waiting at the moment between the rounds.

@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
 public final class MembersCommand {
   @Command(name = "list", description = "Lists the members with their roles and their progress.")
   static final class ListMembers extends ListCommand {
-    private static final String FORMAT = "%-6s%-24s%-20s%-10s%14s%12s  %s%n";
+    private static final String FORMAT = "%-6s%-23s %-20s%-10s%14s%12s  %s%n";
 
     @Override
     void print(final Membership membership, final PrintWriter out) {

@@ -22,7 +22,7 @@ public final class SettingsCommand {
       name = "list",
       description = "Shows the agreed settings, and the values that each member can support.")
   static final class ListSettings extends ListCommand {
-    private static final String FORMAT = "%-6s%-24s%-18s%s%n";
+    private static final String FORMAT = "%-6s%-23s %-18s%s%n";
 
     @Override
     void print(final Membership membership, final PrintWriter out) {

@@ -20,7 +20,7 @@ public final class VersionCommand {
       name = "list",
       description = "Shows the active versions, and the versions that each member supports.")
   static final class ListVersions extends ListCommand {
-    private static final String FORMAT = "%-6s%-24s%-18s%s%n";
+    private static final String FORMAT = "%-6s%-23s %-18s%s%n";
 
     @Override
     void print(final Membership membership, final PrintWriter out) {

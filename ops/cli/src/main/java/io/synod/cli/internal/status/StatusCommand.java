@@ -60,7 +60,8 @@ public final class StatusCommand implements Callable<Integer> {
   private static final long ELECTION_POLL_MS = 200;
   private static final long ELECTION_WAIT_NS = TimeUnit.SECONDS.toNanos(3);
   private static final String CLEAR_SCREEN = "\033[H\033[J";
-  private static final String FORMAT = "%-22s%-6s%-21s%-9s%14s%14s%11s%11s%10s%14s%10s%13s%n";
+  private static final int MIN_NODE_WIDTH = 22;
+  private static final String COLUMNS = "%-6s%-21s%-9s%14s%14s%11s%11s%10s%14s%10s%13s%n";
 
   /**
    * The setting that differs between two nodes if one drops the other's messages for this reason.
@@ -181,9 +182,10 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   static void print(final List<NodeStatus> nodes, final PrintWriter out) {
+    final String nodeColumn = nodeColumn(nodes);
     out.printf(
         Locale.ROOT,
-        FORMAT,
+        nodeColumn + COLUMNS,
         "node",
         "id",
         "role",
@@ -200,7 +202,7 @@ public final class StatusCommand implements Callable<Integer> {
       if (!node.isUp()) {
         out.printf(
             Locale.ROOT,
-            "%-22s%-6s%s%n",
+            nodeColumn + "%-6s%s%n",
             node.endpoint(),
             node.settings().getOrDefault("node.id", "-"),
             node.problem());
@@ -208,7 +210,7 @@ public final class StatusCommand implements Callable<Integer> {
       }
       out.printf(
           Locale.ROOT,
-          FORMAT,
+          nodeColumn + COLUMNS,
           node.endpoint(),
           node.settings().getOrDefault("node.id", "?"),
           role(node),
@@ -223,20 +225,23 @@ public final class StatusCommand implements Callable<Integer> {
           node.metric(Metric.JOURNAL_SIZE_BYTES) >> 20);
     }
     for (final NodeStatus node : nodes) {
-      printLag(node, out);
+      printLag(nodeColumn, node, out);
       if (node.isUp() && !node.isReady() && !node.warnings().contains(node.notReadyReason())) {
-        out.printf(Locale.ROOT, "%-22s%s%n", node.endpoint(), node.notReadyReason());
+        out.printf(Locale.ROOT, nodeColumn + "%s%n", node.endpoint(), node.notReadyReason());
       }
-      node.warnings().forEach(w -> out.printf(Locale.ROOT, "%-22s%s%n", node.endpoint(), w));
+      node.warnings()
+          .forEach(w -> out.printf(Locale.ROOT, nodeColumn + "%s%n", node.endpoint(), w));
       if (node.metric(Metric.LEADER_ID) < 0) {
-        MISMATCHES.forEach((reason, setting) -> printMismatch(node, reason, setting, out));
-        printMismatch(node, DropReason.FOREIGN_CONFIGURATION, differing(nodes), out);
+        MISMATCHES.forEach(
+            (reason, setting) -> printMismatch(nodeColumn, node, reason, setting, out));
+        printMismatch(nodeColumn, node, DropReason.FOREIGN_CONFIGURATION, differing(nodes), out);
       }
       final long differed = node.metric(Metric.PEER_DIVERGED_INSTANCE);
       if (differed > 0) {
         out.printf(
             Locale.ROOT,
-            "%-22sfound that another node had diverged at instance %d: its log names that"
+            nodeColumn
+                + "found that another node had diverged at instance %d: its log names that"
                 + " node%n",
             node.endpoint(),
             differed);
@@ -245,11 +250,19 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   /** An observer does not vote, so nothing else shows that it has fallen behind or is cut off. */
-  private static void printLag(final NodeStatus node, final PrintWriter out) {
+  /** Returns the format of the first column, which must fit long names such as those of pods. */
+  private static String nodeColumn(final List<NodeStatus> nodes) {
+    final int longest =
+        nodes.stream().mapToInt(node -> node.endpoint().toString().length()).max().orElse(0);
+    return "%-" + Math.max(MIN_NODE_WIDTH, longest + 2) + "s";
+  }
+
+  private static void printLag(
+      final String nodeColumn, final NodeStatus node, final PrintWriter out) {
     if (node.isUp() && node.kind().equals("observer")) {
       out.printf(
           Locale.ROOT,
-          "%-22slags by %,d instances and last heard the leader %,d ms ago%s%n",
+          nodeColumn + "lags by %,d instances and last heard the leader %,d ms ago%s%n",
           node.endpoint(),
           node.metric(Metric.LAG_INSTANCES),
           TimeUnit.NANOSECONDS.toMillis(node.metric(Metric.LEADER_SILENCE_NANOSECONDS)),
@@ -274,12 +287,18 @@ public final class StatusCommand implements Callable<Integer> {
 
   /** Explains why a node may have no leader although the other nodes are running. */
   private static void printMismatch(
-      final NodeStatus node, final DropReason reason, final String setting, final PrintWriter out) {
+      final String nodeColumn,
+      final NodeStatus node,
+      final DropReason reason,
+      final String setting,
+      final PrintWriter out) {
     final long dropped = node.metrics().getOrDefault(Metric.PEER_MESSAGES_DROPPED.key(reason), 0L);
     if (dropped > 0) {
       out.printf(
           Locale.ROOT,
-          "%-22shas dropped %,d messages from nodes with a different %s: its log names" + " them%n",
+          nodeColumn
+              + "has dropped %,d messages from nodes with a different %s: its log names"
+              + " them%n",
           node.endpoint(),
           dropped,
           setting);
