@@ -86,6 +86,7 @@ class UserApplicationTest {
   private static CommandRun nodeRun;
   private static CommandRun formattedFeed;
   private static CommandRun hexFeed;
+  private static CommandRun status;
 
   /** Compiles the application, and runs one node with it. The directory has no service file. */
   @BeforeAll
@@ -129,6 +130,7 @@ class UserApplicationTest {
       }
       formattedFeed = CommandRun.of("feed", nodes, "--from=3", "--limit=1", "--json", jar);
       hexFeed = CommandRun.of("feed", nodes, "--from=3", "--limit=1");
+      status = CommandRun.of("status", "--json", nodes);
       succeed("backup", backup, nodes);
     } finally {
       nodeRun = node.stop();
@@ -138,7 +140,7 @@ class UserApplicationTest {
   @Test
   void shouldRunTheOnlyProviderOnTheClassPath() {
     assertEquals(0, nodeRun.exitCode(), nodeRun.err());
-    assertContains(nodeRun.err(), ", application ledger, ");
+    assertContains(status.out(), "\"application.name\": \"ledger\"");
   }
 
   @Test
