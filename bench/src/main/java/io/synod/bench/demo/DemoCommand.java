@@ -29,12 +29,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
  * Runs {@code synod demo}. It starts three node processes, warms them up with an order flow, and
  * measures first one command in flight and then the load that the options describe. It ends with a
- * short report and compares the state hashes of the nodes.
+ * short report and compares the state hashes of the nodes. With {@code --console}, it runs a {@link
+ * LiveDemo} instead.
  */
 @Command(
     name = "demo",
@@ -49,6 +51,10 @@ public final class DemoCommand implements Callable<Integer> {
   /** Results count as steady if the JIT compilers demanded at most this share of one core. */
   private static final double MAX_COMPILER_SHARE = 0.1;
 
+  private static final int CONSOLE_RATE = 5_000;
+  private static final List<String> NOT_WITH_CONSOLE =
+      List.of("--kill-leader", "--payload", "--orders", "--duration", "--warm-up", "--json");
+
   @Spec private CommandSpec spec;
   @Mixin private LoadOptions options;
 
@@ -56,6 +62,20 @@ public final class DemoCommand implements Callable<Integer> {
       names = "--kill-leader",
       description = "Kill the leader halfway through the measurement under load, and restart it.")
   private boolean killLeader;
+
+  @Option(
+      names = "--console",
+      description =
+          "Keep running until Ctrl-C, and serve the web console at port N + 300, with the order book and a button that kills the leader. The default load is --rate "
+              + CONSOLE_RATE
+              + ".")
+  private boolean console;
+
+  @Option(
+      names = "--set",
+      paramLabel = "NAME=VALUE",
+      description = "With --console: a setting of the nodes, such as idle.strategy=back-off.")
+  private List<String> settings = new ArrayList<>();
 
   @Option(
       names = "--data",
@@ -75,6 +95,17 @@ public final class DemoCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     Arguments.checkRange(spec, "--port", port, 1024, MAX_PORT);
+    for (final String option : NOT_WITH_CONSOLE) {
+      if (console && spec.commandLine().getParseResult().hasMatchedOption(option)) {
+        throw new ParameterException(
+            spec.commandLine(), option + " cannot be combined with --console");
+      }
+    }
+    if (console) {
+      options.defaultRate(CONSOLE_RATE);
+    } else if (!settings.isEmpty()) {
+      throw new ParameterException(spec.commandLine(), "--set needs --console");
+    }
     options.pacing();
     options.defaultDuration(DURATION);
     final CommandSource source = options.source();
@@ -98,6 +129,10 @@ public final class DemoCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     final PrintWriter out = spec.commandLine().getOut();
     out.println("Host: " + HostInfo.summary());
+    if (console) {
+      new LiveDemo(options, settings, out).run(source, directory, port);
+      return 0;
+    }
     try (LoopbackCluster cluster =
             LoopbackCluster.processes(directory, port, Map.of(), options.nodeOptions());
         FlowRun flow = new FlowRun(options, options.pacing().window(), cluster::client, out)) {

@@ -85,6 +85,11 @@ public final class FlowRun implements AutoCloseable {
     return sessions.connections().get(0);
   }
 
+  /** Starts the flow without measuring it. It runs until the caller closes the result. */
+  public LoadRun start(final CommandSource source, final Idle idle) {
+    return LoadRun.start(combined, source, options.pacing(), idle);
+  }
+
   /**
    * Waits until every session is connected to a leader, and returns the leader's id.
    *

@@ -189,6 +189,13 @@ public final class LoadOptions {
     }
   }
 
+  /** Selects an open loop with this many commands per second, unless the options give a pacing. */
+  public void defaultRate(final long rate) {
+    if (!isPaced()) {
+      pace.rate = rate;
+    }
+  }
+
   /** Returns the value of {@code --warm-up}, which may be zero, or empty if it was not given. */
   Optional<Duration> warmUp() {
     return Optional.ofNullable(warmUp);

@@ -63,6 +63,7 @@ class ArgumentsTest {
         "bench compare --systems raft|'raft' is not one of aeron-cluster, synod",
         "bench compare --loads open|--loads=open needs a --rate",
         "bench compare --loads all|'all' is neither open nor a number",
+        "demo --console --kill-leader|--kill-leader cannot be combined with --console",
         "fly|there is no command fly"
       })
   void shouldExplainInvalidArguments(final String arguments, final String expected) {

@@ -27,7 +27,9 @@ public record CommandRun(int exitCode, String out, String err) {
   /** Finds a free base port for three nodes whose ports are 100 apart. */
   public static int freePort() {
     return IntStream.iterate(FIRST_PORT, port -> port <= LAST_PORT, port -> port + 10)
-        .filter(port -> IntStream.of(port, port + 100, port + 200).allMatch(CommandRun::isFree))
+        .filter(
+            port ->
+                IntStream.of(port, port + 100, port + 200, port + 300).allMatch(CommandRun::isFree))
         .findFirst()
         .orElseThrow(() -> new IllegalStateException("no ports are free from " + FIRST_PORT));
   }

@@ -1,0 +1,109 @@
+// Assembles the console: it polls the cluster once a second and renders every panel afterwards.
+import {setToken, tokens} from './api.js';
+import {createCharts, leaderChanges} from './charts.js';
+import {Cluster, POLL_MS} from './cluster.js';
+import {byId, load, onSegment, setText, store} from './dom.js';
+import {integer, nanos} from './format.js';
+import {verdictOf} from './health.js';
+import {renderMembers} from './members.js';
+import {renderStages} from './stages.js';
+import {renderTimeline} from './timeline.js';
+
+const view = {rangeMs: 60_000, filter: 'all', charts: null};
+
+function renderSummary(cluster) {
+  const verdict = verdictOf(cluster);
+  const sample = cluster.samples.at(-1);
+  const clusterId = cluster.members.find((member) => member.status)?.status.settings['cluster.id'];
+  byId('verdict').dataset.tone = verdict.tone;
+  setText(byId('verdict-title'), verdict.title);
+  setText(byId('verdict-detail'), verdict.detail);
+  setText(byId('cluster-name'), clusterId ? `Cluster ${clusterId}` : '');
+  setText(byId('figure-rate'), integer(sample?.rates?.commands));
+  setText(byId('figure-p50'), nanos(cluster.currentStages?.commit.p50Ns));
+  setText(byId('figure-p99'), nanos(cluster.currentStages?.commit.p99Ns));
+  setText(byId('figure-sessions'), integer(cluster.reference?.metric('sessions')));
+  document.title = `${verdict.title} · Synod console`;
+}
+
+function render(cluster) {
+  renderSummary(cluster);
+  byId('forget').hidden = tokens.read === null && tokens.admin === null;
+  byId('sign-in').hidden = !cluster.needsToken;
+  byId('panels').hidden = cluster.needsToken || cluster.configuration === null;
+  if (!byId('panels').hidden) {
+    const toMs = cluster.samples.at(-1)?.timeMs ?? Date.now();
+    const range = [toMs - view.rangeMs, toMs];
+    const inRange = (sample) => sample.timeMs >= range[0];
+    const samples = cluster.samples.filter(inRange);
+    renderMembers(cluster);
+    renderStages(cluster);
+    renderTimeline(cluster, samples, range, view.filter);
+    view.charts ??= createCharts();
+    const changes = leaderChanges(samples);
+    view.charts.throughput.render(samples, range, changes);
+    view.charts.latency.render(cluster.latencies.filter(inRange), range, changes);
+  }
+}
+
+function bindControls(cluster) {
+  const root = document.documentElement;
+  const dark = matchMedia('(prefers-color-scheme: dark)');
+  root.dataset.theme = load('theme') ?? '';
+  byId('theme').addEventListener('click', () => {
+    const isDark = root.dataset.theme ? root.dataset.theme === 'dark' : dark.matches;
+    root.dataset.theme = isDark ? 'light' : 'dark';
+    store('theme', root.dataset.theme);
+    render(cluster);
+  });
+  onSegment(byId('range'), (seconds) => {
+    view.rangeMs = 1000 * seconds;
+    render(cluster);
+  });
+  onSegment(byId('filter'), (filter) => {
+    view.filter = filter;
+    render(cluster);
+  });
+  byId('forget').addEventListener('click', async () => {
+    setToken('read', null);
+    setToken('admin', null);
+    await cluster.poll();
+    render(cluster);
+  });
+  byId('sign-in').addEventListener('submit', async (event) => {
+    event.preventDefault();
+    setText(byId('sign-in-error'), '');
+    setToken('read', byId('read-token').value.trim());
+    byId('read-token').value = '';
+    await cluster.poll();
+    if (cluster.needsToken) {
+      setToken('read', null);
+      setText(byId('sign-in-error'), 'The nodes rejected this token.');
+    }
+    render(cluster);
+  });
+}
+
+/**
+ * Runs the console for as long as the page is open.
+ *
+ * @param seeds the roots of the admin APIs that are asked for the members.
+ */
+export async function start(seeds) {
+  const cluster = new Cluster(seeds);
+  bindControls(cluster);
+  for (;;) {
+    const next = new Promise((resolve) => setTimeout(resolve, POLL_MS));
+    try {
+      // A node logs every request that it refuses, so nothing is polled until there is a new token.
+      if (!cluster.needsToken) {
+        await cluster.poll();
+      }
+      render(cluster);
+    } catch (error) {
+      // One unexpected answer must not freeze the page on a verdict that is no longer true.
+      reportError(error);
+    }
+    await next;
+  }
+}

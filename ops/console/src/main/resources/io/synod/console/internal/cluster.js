@@ -1,0 +1,276 @@
+// Polls the members of a cluster, and keeps the history that the panels show.
+//
+// The browser asks each member directly, so the console outlives the node that served the page.
+// A member has at most one poll in flight, and a slow member does not delay the others.
+import {ApiError, read} from './api.js';
+
+export const POLL_MS = 1000;
+const ROUND_MS = 700;
+export const STALE_MS = 3500;
+const MEMBERS_MS = 5000;
+const HISTORY_MS = 900_000;
+const MAX_EVENTS = 300;
+
+const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
+
+/** Adds a sample to a history. After a silence, an empty sample leaves a gap in the charts. */
+function append(history, sample) {
+  const previous = history.at(-1);
+  if (previous && sample.timeMs - previous.timeMs > STALE_MS) {
+    history.push({timeMs: previous.timeMs + POLL_MS, states: {}});
+  }
+  history.push(sample);
+  while (history[0].timeMs < sample.timeMs - HISTORY_MS) {
+    history.shift();
+  }
+}
+
+/** One member, and its most recent answers. */
+class Member {
+  /** The roots of the admin API that may reach this member. The first one is in use. */
+  bases = [];
+  /** The last body of /v1/status, which is kept while the member is down. */
+  status = null;
+  seenMs = 0;
+  /** Why the last poll failed, or null. */
+  error = null;
+  /** The member's status according to a peer that has probed it, or null. */
+  probed = null;
+  /** Commands and instances per second between the last two polls, or null. */
+  rates = null;
+  lastEvent = 0;
+  isPolling = false;
+
+  constructor(id) {
+    this.id = id;
+  }
+
+  get base() {
+    return this.bases[0];
+  }
+
+  get isAnswering() {
+    return this.error === null && Date.now() - this.seenMs < STALE_MS;
+  }
+
+  get isVoter() {
+    return this.role === 'server' || this.role === 'witness';
+  }
+
+  metric(name) {
+    return this.status?.metrics[`synod_${name}`];
+  }
+}
+
+export class Cluster {
+  /** The members in the order of their ids. */
+  members = [];
+  /** The newest body of /v1/members, or null before the first answer. */
+  configuration = null;
+  /** One sample for each round of polls, oldest first. */
+  samples = [];
+  /** The events of all members, newest first. The array is replaced if it changes. */
+  events = [];
+  /** The commit latency of each second in which a leader committed, oldest first. */
+  latencies = [];
+  /** The stages of the last of these seconds, with `nodeId` and `timeMs`, or null. */
+  latency = null;
+  /** Why no seed has answered yet, or null. */
+  error = null;
+
+  #seeds;
+  #membersDueMs = 0;
+  #membersTurn = 0;
+  #latencyAfterMs = 0;
+  #isReadingMembers = false;
+
+  /** @param seeds the roots of admin APIs, each with a trailing slash. */
+  constructor(seeds) {
+    this.#seeds = seeds;
+  }
+
+  get answering() {
+    return this.members.filter((member) => member.isAnswering);
+  }
+
+  /** The answering member that leads. A deposed leader may not know yet, so the ballot decides. */
+  get leader() {
+    return this.answering
+        .filter((member) => member.metric('is_leader') === 1)
+        .sort((a, b) => b.metric('ballot') - a.metric('ballot'))[0];
+  }
+
+  /** The id of the leader, even if this browser cannot reach it, or -1. */
+  get leaderId() {
+    const follower = this.answering.find((member) => member.status.ready);
+    return this.leader?.id ?? follower?.metric('leader_id') ?? -1;
+  }
+
+  /** The answering member that knows most about the log. */
+  get reference() {
+    return this.leader ??
+        this.answering.sort((a, b) => b.metric('applied_instance') - a.metric('applied_instance'))[0];
+  }
+
+  /** The stages of the commits of the last second, or null if there were none. */
+  get currentStages() {
+    return this.latency?.timeMs > Date.now() - STALE_MS ? this.latency.stages : null;
+  }
+
+  get needsToken() {
+    const errors = [this.error, ...this.members.map((member) => member.error)];
+    return this.answering.length === 0 && errors.some((error) => error?.status === 401);
+  }
+
+  /** Polls every member once, and adds a sample after all have answered or the time is up. */
+  async poll() {
+    const members = this.#readMembers();
+    if (this.configuration === null) {
+      await members;
+    }
+    await Promise.race([Promise.all(this.members.map((each) => this.#poll(each))), sleep(ROUND_MS)]);
+    this.#sample();
+  }
+
+  async #readMembers() {
+    const isChanged = this.answering.some((each) => each.metric('configuration') > this.configuration.number);
+    if (this.#isReadingMembers || (Date.now() < this.#membersDueMs && !isChanged)) {
+      return;
+    }
+    const sources = this.answering.length > 0 ? this.answering.map((each) => each.base) : this.#seeds;
+    const base = this.leader?.base ?? sources[this.#membersTurn++ % sources.length];
+    // A probe costs the node's thread some work, so it is only used to tell a member that is down
+    // from one that this browser cannot reach.
+    const isProbing = this.members.some((member) => member.error !== null);
+    this.#isReadingMembers = true;
+    try {
+      this.#adopt(await read(base, isProbing ? 'members' : 'members?probe=false'), base);
+      this.error = null;
+      this.#membersDueMs = Date.now() + MEMBERS_MS;
+    } catch (error) {
+      this.error = error;
+      this.members.forEach((member) => (member.probed = null));
+    } finally {
+      this.#isReadingMembers = false;
+    }
+  }
+
+  #adopt(configuration, base) {
+    const known = this.configuration;
+    if (known?.clusterId === configuration.clusterId && known.number > configuration.number) {
+      return;
+    }
+    this.members = configuration.members.map(({id, role, address}) => {
+      const member = this.members.find((each) => each.id === id) ?? new Member(id);
+      const api = configuration.adminApis[id];
+      const advertised = `${api.includes('://') ? '' : `${location.protocol}//`}${api}/`;
+      if (!member.bases.includes(advertised)) {
+        member.bases = [advertised];
+      }
+      // Through a tunnel or a proxy, the page's own address may be the only one that works.
+      if (id === configuration.nodeId && !member.bases.includes(base)) {
+        member.bases.unshift(base);
+      }
+      return Object.assign(member, {role, address, probed: configuration.statuses?.[id] ?? null});
+    }).sort((a, b) => a.id - b.id);
+    this.configuration = configuration;
+  }
+
+  async #poll(member) {
+    if (member.isPolling) {
+      return;
+    }
+    member.isPolling = true;
+    try {
+      this.#onStatus(member, await read(member.base, 'status'));
+      // The status decides the member's health. The next round repeats a request that fails here.
+      await Promise.allSettled([this.#readEvents(member), member === this.leader && this.#readLatency(member)]);
+    } catch (error) {
+      this.#onFailure(member, error);
+    } finally {
+      member.isPolling = false;
+    }
+  }
+
+  #onStatus(member, status) {
+    const {'cluster.id': clusterId, 'node.id': nodeId} = status.settings;
+    if (Number(clusterId) !== Number(this.configuration.clusterId) || Number(nodeId) !== member.id) {
+      throw new ApiError(0, `node ${nodeId} of cluster ${clusterId} answers at this address`);
+    }
+    const nowMs = Date.now();
+    const before = member.status;
+    const isRestarted = before !== null && before.startedMs !== status.startedMs;
+    const rate = (name) => 1000 * (status.metrics[name] - before.metrics[name]) / (nowMs - member.seenMs);
+    member.rates = member.isAnswering && !isRestarted && nowMs > member.seenMs ?
+        {commands: rate('synod_commands_applied_total'), instances: rate('synod_applied_instance')} : null;
+    if (isRestarted) {
+      member.lastEvent = 0;
+    }
+    Object.assign(member, {status, seenMs: nowMs, error: null, probed: null});
+  }
+
+  #onFailure(member, error) {
+    if (member.error === null) {
+      member.probed = null;
+      this.#membersDueMs = 0;
+      if (member.status !== null && error.status !== 401) {
+        // A node that was killed cannot report it.
+        const message = `stopped answering this console (${error.message})`;
+        this.#addEvents(member, [{timeMs: Date.now(), level: 'warn', kind: 'down', message}]);
+      }
+    }
+    member.error = error;
+    if (!error.status) {
+      member.bases.push(member.bases.shift());
+    }
+  }
+
+  async #readEvents(member) {
+    const {events} = await read(member.base, `events?after=${member.lastEvent}`);
+    if (events.length > 0) {
+      member.lastEvent = events.at(-1).number;
+      this.#addEvents(member, events);
+    }
+  }
+
+  #addEvents(member, events) {
+    const added = events.map((event) => ({...event, nodeId: member.id})).reverse();
+    // A busy host pauses all the time, and its pauses must not displace the rarer events.
+    const counts = {pauses: 0, others: 0};
+    this.events = [...added, ...this.events]
+        .sort((a, b) => b.timeMs - a.timeMs)
+        .filter((event) => counts[event.kind === 'pause' ? 'pauses' : 'others']++ < MAX_EVENTS);
+  }
+
+  async #readLatency(member) {
+    const {intervals} = await read(member.base, `latency/recent?after=${this.#latencyAfterMs}`);
+    // If the node's clock differs from the browser's, its values would fall outside the chart.
+    const skewMs = Date.now() - intervals.at(-1)?.timeMs;
+    const offsetMs = Math.abs(skewMs) > STALE_MS ? skewMs : 0;
+    for (const {timeMs, stages} of intervals) {
+      this.#latencyAfterMs = timeMs;
+      if (stages.commit && timeMs + offsetMs > (this.latency?.timeMs ?? 0)) {
+        this.latency = {timeMs: timeMs + offsetMs, stages, nodeId: member.id};
+        append(this.latencies, {timeMs: this.latency.timeMs, commit: stages.commit});
+      }
+    }
+  }
+
+  #sample() {
+    const leaderId = this.leaderId;
+    const state = (member) => {
+      if (!member.isAnswering && !member.probed) {
+        return member.error ? 'down' : undefined;
+      }
+      if (member.isAnswering && !member.status.ready) {
+        return 'unready';
+      }
+      return member.id === leaderId ? 'leader' : 'follower';
+    };
+    append(this.samples, {
+      timeMs: Date.now(),
+      rates: this.reference?.rates,
+      states: Object.fromEntries(this.members.map((member) => [member.id, state(member)])),
+    });
+  }
+}
