@@ -40,6 +40,7 @@ final class RunbookHosts implements AutoCloseable {
   private static final int FIRST_PORT = 29_000;
   private static final int PORTS_PER_NODE = 16;
   private static final int EXIT_TIMEOUT_S = 60;
+  private static final int STATUS_ATTEMPTS = 300;
   private static final Pattern ADDRESS = Pattern.compile("10\\.0\\.[0-9]+\\.[0-9]+:[0-9]+");
   private static final Pattern DIRECTORY = Pattern.compile("(?<=[ =])/(?=etc/|var/)");
   private static final String SERVICE = "synod node /etc/synod/node.properties";
@@ -107,7 +108,15 @@ final class RunbookHosts implements AutoCloseable {
         run(host, SERVICE);
       }
     } else if (words.get(0).equals("synod")) {
-      final CommandRun result = CommandRun.of(words.stream().skip(1).toArray(String[]::new));
+      final String[] arguments = words.stream().skip(1).toArray(String[]::new);
+      CommandRun result = CommandRun.of(arguments);
+      // A cluster is degraded until a node that has just started is ready.
+      for (int i = 0;
+          i < STATUS_ATTEMPTS && line.startsWith("synod status") && result.exitCode() != 0;
+          i++) {
+        Thread.sleep(100);
+        result = CommandRun.of(arguments);
+      }
       record(result.out() + result.err());
       assertEquals(0, result.exitCode(), line);
     } else {
