@@ -23,7 +23,7 @@ public enum Profile {
       "journal.recycled.segments=1",
       "disk.reserve.bytes=32MiB",
       "snapshot.interval.bytes=32MiB",
-      "session.limit=8",
+      "session.limit=6",
       "reply.cache.bytes=4MiB",
       "reply.buffer.length=256KiB");
 

@@ -38,7 +38,8 @@ final class ClientResources {
     }
     limit(config, runtime, peerBytes);
     final long replyBytes = replyBytes(config);
-    final long freeBytes = HostLimits.usableBytes(runtime.aeronDirectory()) - peerBytes;
+    // The streams to the peers are not open yet, and take as much as the streams from them.
+    final long freeBytes = HostLimits.usableBytes(runtime.aeronDirectory()) - 2 * peerBytes;
     final long bySpace = freeBytes / (replyBytes + HostLimits.logLength(USUAL_TERM_LENGTH));
     final long byDescriptors = HostLimits.maxLogs() / STREAMS_PER_CLIENT;
     if (Math.min(bySpace, byDescriptors) < config.sessionLimit()) {

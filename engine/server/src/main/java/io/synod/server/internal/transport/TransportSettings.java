@@ -80,7 +80,7 @@ public record TransportSettings(
         new Limits(
             1 << 20, 2 << 20, 2 << 20, 2_000, 60_000, 1_000, 3_000, Integer.MAX_VALUE, 320L << 20);
 
-    /** Leaves space for about four clients, and has Aeron's minimum of 8,192 counters. */
+    /** Leaves space for about three clients, and has Aeron's minimum of 8,192 counters. */
     static final Limits SMALL =
         new Limits(256 << 10, 2 << 20, 2 << 20, 2_000, 60_000, 1_000, 3_000, 1 << 20, 24L << 20);
   }
