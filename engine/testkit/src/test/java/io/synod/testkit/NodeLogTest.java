@@ -55,7 +55,7 @@ class NodeLogTest {
     // Closing has flushed the log.
     final String prefix = "[synod-log] INFO io.synod.server.SynodNode - node 1: ";
     for (final String text :
-        new String[] {"bootstraps cluster", "has recovered its data", "leads in", "stops"}) {
+        new String[] {"is bootstrapping cluster", "recovered its journal", "became leader", "is shutting down"}) {
       assertTrue(log().contains(prefix + text), this::log);
     }
   }
@@ -78,7 +78,7 @@ class NodeLogTest {
         assertEquals("", cluster.node(isolated).notLiveReason());
         cluster.reconnect(isolated);
         awaitReady(cluster, isolated);
-        assertFalse(log().contains("transfers the leadership"), "the appender was not blocked");
+        assertFalse(log().contains("is transferring leadership"), "the appender was not blocked");
       } finally {
         released.complete(null);
       }
@@ -91,21 +91,21 @@ class NodeLogTest {
     }
     for (final String line :
         new String[] {
-          "starts an election in ballot \\S+, because it has heard no leader for \\d+ ms",
-          "transfers the leadership to node \\d on request",
-          "steps down as the leader of ballot \\S+, because it has transferred the leadership",
-          "starts an election in ballot \\S+, because node \\d has transferred the leadership",
-          "follows node \\d in ballot \\S+, which succeeds node \\d",
-          "has lost its leader: node \\d has been silent for \\d+ ms",
-          "WARN .* steps down as the leader of ballot \\S+, because too few voters have answered",
+          "started an election in ballot \\S+: no heartbeat from a leader for \\d+ ms",
+          "is transferring leadership to node \\d on request",
+          "stepped down as leader in ballot \\S+: leadership transfer",
+          "started an election in ballot \\S+: leadership transfer from node \\d",
+          "became follower of node \\d in ballot \\S+ \\(the previous leader was node \\d\\)",
+          "lost its leader: no heartbeat from node \\d for \\d+ ms",
+          "WARN .* stepped down as leader in ballot \\S+: no quorum responded",
           "WARN .* has no quorum: it knows no leader",
-          "has a quorum: node \\d leads, after \\d+ ms without a leader",
-          "takes a snapshot at instance \\d+, because it was requested",
-          "has saved the snapshot of instance \\d+ \\(\\d+ bytes\\)",
-          "has loaded the snapshot of instance",
-          "enters configuration 2 after instance \\d+: added observer 4 at ",
+          "has a quorum: node \\d is the leader, after \\d+ ms without one",
+          "is taking a snapshot at instance \\d+ on request",
+          "saved the snapshot of instance \\d+ \\(\\d+ bytes\\)",
+          "loaded the snapshot of instance",
+          "applied membership configuration 2 after instance \\d+: added observer 4 at ",
           "changed the role of node 4 from observer to server; changed the quorums from 2,2 to 3,3",
-          "because configuration 2 needs a leader",
+          ": configuration 2 needs a leader",
           "logged \\d+ ms late"
         }) {
       assertTrue(Pattern.compile(line).matcher(log()).find(), () -> line + " is not in " + log());

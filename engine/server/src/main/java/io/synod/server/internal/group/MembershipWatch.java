@@ -129,7 +129,7 @@ public final class MembershipWatch {
     if (hasChanged) {
       log.onInfo(
           NodeEvent.Kind.MEMBERSHIP,
-          "enters configuration {} after instance {}: {}",
+          "applied membership configuration {} after instance {}: {}",
           effective.number(),
           effective.instance(),
           new ConfigurationDiff(view.effective(), effective));

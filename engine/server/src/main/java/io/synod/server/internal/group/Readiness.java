@@ -165,7 +165,7 @@ public final class Readiness {
     final boolean wasReady = state == State.READY;
     state = next;
     if (next == State.READY) {
-      log.onInfo(Kind.RECOVERY, "is ready at instance {}", node.position());
+      log.onInfo(Kind.RECOVERY, "became ready at instance {}", node.position());
     } else if (wasReady && next == State.BEHIND) {
       log.onEvent(
           Level.WARN,
@@ -205,7 +205,7 @@ public final class Readiness {
       isQuorumLost = false;
       log.onInfo(
           Kind.QUORUM,
-          "has a quorum: node {} leads, after {} ms without a leader",
+          "has a quorum: node {} is the leader, after {} ms without one",
           leaderId,
           TimeUnit.NANOSECONDS.toMillis(leaderlessNs));
       // The cluster may have moved on without this node.

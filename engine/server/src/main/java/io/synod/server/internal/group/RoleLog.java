@@ -38,16 +38,16 @@ final class RoleLog {
     final String format;
     long detail = 0;
     if (cause == TransitionCause.TIMEOUT) {
-      format = "starts an election in ballot {}, because it has heard no leader for {} ms";
+      format = "started an election in ballot {}: no heartbeat from a leader for {} ms";
       detail = ms(replica.leaderSilenceNs());
     } else if (cause == TransitionCause.TRANSFER) {
-      format = "starts an election in ballot {}, because node {} has transferred the leadership";
+      format = "started an election in ballot {}: leadership transfer from node {}";
       detail = followed;
     } else if (cause == TransitionCause.CONFIGURATION) {
-      format = "starts an election in ballot {}, because configuration {} needs a leader";
+      format = "started an election in ballot {}: configuration {} needs a leader";
       detail = Ballot.configuration(ballot);
     } else {
-      format = "starts an election in ballot {} on request";
+      format = "started an election in ballot {} on request";
     }
     isFollowing = false;
     log.onInfo(Kind.ELECTION, format, new BallotText(ballot), detail);
@@ -57,7 +57,7 @@ final class RoleLog {
     followed = Replica.NO_LEADER;
     log.onInfo(
         Kind.ROLE,
-        "leads in ballot {}, after an election of {} ms",
+        "became leader in ballot {} (the election took {} ms)",
         new BallotText(ballot),
         ms(replica.electionTimes().leadNs() - replica.electionTimes().prepareNs()));
   }
@@ -69,8 +69,8 @@ final class RoleLog {
     log.onInfo(
         Kind.ROLE,
         followed == Replica.NO_LEADER || followed == leader
-            ? "follows node {} in ballot {}"
-            : "follows node {} in ballot {}, which succeeds node {}",
+            ? "became follower of node {} in ballot {}"
+            : "became follower of node {} in ballot {} (the previous leader was node {})",
         leader,
         new BallotText(ballot),
         followed);
@@ -85,8 +85,8 @@ final class RoleLog {
         wasLeader && isFault ? Level.WARN : Level.INFO,
         wasLeader ? Kind.ROLE : Kind.ELECTION,
         wasLeader
-            ? "steps down as the leader of ballot {}, because {}"
-            : "gives up its election in ballot {}, because {}",
+            ? "stepped down as leader in ballot {}: {}"
+            : "abandoned its election in ballot {}: {}",
         new BallotText(ballot),
         describe(cause));
   }
@@ -97,24 +97,24 @@ final class RoleLog {
       isFollowing = false;
       log.onInfo(
           Kind.ROLE,
-          "has lost its leader: node {} has been silent for {} ms",
+          "lost its leader: no heartbeat from node {} for {} ms",
           followed,
           ms(replica.leaderSilenceNs()));
     } else if (!isFollowing && followed != Replica.NO_LEADER && replica.leaderId() == followed) {
       isFollowing = true;
-      log.onInfo(Kind.ROLE, "hears its leader, node {}, again", followed);
+      log.onInfo(Kind.ROLE, "is receiving heartbeats from its leader, node {}, again", followed);
     }
   }
 
   private static String describe(final TransitionCause cause) {
     return switch (cause) {
-      case TRANSFER -> "it has transferred the leadership";
-      case CONFIGURATION -> "a configuration change has ended that ballot";
-      case HIGHER_BALLOT -> "another node leads or campaigns in a higher ballot";
-      case NO_QUORUM -> "too few voters have answered within election.timeout.ms";
+      case TRANSFER -> "leadership transfer";
+      case CONFIGURATION -> "configuration change";
+      case HIGHER_BALLOT -> "another node has a higher ballot";
+      case NO_QUORUM -> "no quorum responded within election.timeout.ms";
       case NO_PROGRESS -> "it could not fetch or store log entries within election.timeout.ms";
-      case SNAPSHOT -> "it installs another node's snapshot";
-      case TIMEOUT, REQUEST -> "it starts another election";
+      case SNAPSHOT -> "it is installing another node's snapshot";
+      case TIMEOUT, REQUEST -> "it is starting another election";
     };
   }
 

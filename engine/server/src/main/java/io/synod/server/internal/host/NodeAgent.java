@@ -336,7 +336,7 @@ public final class NodeAgent implements Agent {
   private void logRecovery(final long startNs) {
     log.onInfo(
         Kind.RECOVERY,
-        "has recovered its data in {} ms: the log is chosen through instance {} and ends"
+        "recovered its journal in {} ms: the log is chosen through instance {} and ends"
             + " at {}; configuration {}: {}",
         TimeUnit.NANOSECONDS.toMillis(nowNs - startNs),
         group.replica().chosenThrough(),

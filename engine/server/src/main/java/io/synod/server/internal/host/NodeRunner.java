@@ -157,15 +157,15 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   private void logStart() {
     final String cause;
     if (StoredMembership.exists(config.dataDirectory())) {
-      cause = "restarts in";
+      cause = "is restarting in";
     } else if (config.bootstrap()) {
-      cause = "bootstraps";
+      cause = "is bootstrapping";
     } else {
-      cause = config.isJoining() ? "joins" : "starts without data in";
+      cause = config.isJoining() ? "is joining" : "is starting without data in";
     }
     log.onInfo(
         NodeEvent.Kind.START,
-        "{} cluster {}: it runs on {}, application {}, data in {}",
+        "{} cluster {}: address={} application={} data.dir={}",
         cause,
         config.clusterId(),
         config.self().endpoint(),
@@ -558,7 +558,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       log.onInfo(NodeEvent.Kind.MEMBERSHIP, "{}", removal());
     } else if (failure == null) {
       log.onInfo(
-          NodeEvent.Kind.START, "stops, because it was {}", isPromoted ? "promoted" : "told to");
+          NodeEvent.Kind.START, "is shutting down {}", isPromoted ? "after its promotion" : "on request");
     }
   }
 

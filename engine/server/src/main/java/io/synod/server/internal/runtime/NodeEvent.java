@@ -8,7 +8,7 @@ import java.util.Locale;
  *
  * @param number counts the events of a node since its start, from 1.
  * @param timeMs when the event happened, in milliseconds since the Unix epoch.
- * @param message a sentence that follows the node's name, such as "is the leader".
+ * @param message a sentence that follows the node's name, such as "became leader".
  */
 public record NodeEvent(long number, long timeMs, Level level, Kind kind, String message) {
   /** The severity of an event. Its string form is the name in the admin API. */

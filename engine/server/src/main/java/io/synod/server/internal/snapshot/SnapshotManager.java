@@ -317,7 +317,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
 
   /** Starts to save the state. Nothing is applied until the save has ended. */
   private void take(final long instance, final String cause) {
-    log.onInfo(Kind.SNAPSHOT, "takes a snapshot at instance {}, because {}", instance, cause);
+    log.onInfo(Kind.SNAPSHOT, "is taking a snapshot at instance {} {}", instance, cause);
     saveStartNs = nowNs;
     final long clusterTimeNs = applier.clusterTimeNs();
     final long logBytes = schedule.logBytes();
@@ -392,7 +392,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     taken++;
     log.onInfo(
         Kind.SNAPSHOT,
-        "has saved the snapshot of instance {} ({} bytes) in {} ms",
+        "saved the snapshot of instance {} ({} bytes) in {} ms",
         stored.newest,
         stored.bytes,
         TimeUnit.NANOSECONDS.toMillis(nowNs - saveStartNs));
@@ -497,14 +497,14 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
       throw e;
     }
     final SystemState systemState = new SystemState();
-    log.onInfo(Kind.RECOVERY, "loads the snapshot of instance {}", instance);
+    log.onInfo(Kind.RECOVERY, "is loading the snapshot of instance {}", instance);
     isLoading = true;
     task.submit(
         machine -> load(machine, systemState, snapshot),
         thrown -> {
           onLoaded(systemState, thrown);
           isLoading = false;
-          log.onInfo(Kind.RECOVERY, "has loaded the snapshot of instance {}", instance);
+          log.onInfo(Kind.RECOVERY, "loaded the snapshot of instance {}", instance);
           loaded.accept(snapshot.head());
         });
   }
@@ -579,7 +579,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
       request.complete(newest);
     } else {
       waiting = request;
-      take(replica.appliedThrough(), "it was requested");
+      take(replica.appliedThrough(), "on request");
     }
   }
 
@@ -647,7 +647,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
       fetched++;
       log.onInfo(
           Kind.SNAPSHOT,
-          "has fetched the snapshot of instance {} from a peer, because {}",
+          "fetched the snapshot of instance {} from a peer: {}",
           instance,
           replica.lacks(instance)
               ? "it lacks log entries that the snapshot covers"

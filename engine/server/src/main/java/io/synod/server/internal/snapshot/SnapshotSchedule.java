@@ -92,15 +92,15 @@ public final class SnapshotSchedule {
     }
     boolean isOwn = false;
     while (logBytes >= nextBytes) {
-      isOwn |= isOwn(nextBytes / bytesPerTurn, "it is due by snapshot.interval.bytes");
+      isOwn |= isOwn(nextBytes / bytesPerTurn, "because of snapshot.interval.bytes");
       nextBytes += bytesPerTurn;
     }
     if (instance >= nextEntry) {
-      isOwn |= isOwn(instance / entriesPerTurn, "it is due by snapshot.interval.entries");
+      isOwn |= isOwn(instance / entriesPerTurn, "because of snapshot.interval.entries");
       nextEntry += entriesPerTurn;
     }
     if (clusterTimeNs >= nextNs) {
-      isOwn |= isOwn(clusterTimeNs / nsPerTurn, "it is due by snapshot.interval.ms");
+      isOwn |= isOwn(clusterTimeNs / nsPerTurn, "because of snapshot.interval.ms");
       nextNs = following(clusterTimeNs, nsPerTurn);
     }
     return isOwn;
