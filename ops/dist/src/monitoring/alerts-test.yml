@@ -31,6 +31,22 @@ tests:
           - {labels: '{alertname="SynodNodeDown",cluster="b",instance="4"}', value: 1}
           - {labels: '{alertname="SynodPeerUnreachable",cluster="b"}', value: 1}
 
+  - name: The state machine hangs in one cluster, so its leader never steps down
+    interval: 1m
+    input_series:
+      - {series: 'up{job="synod",cluster="a",instance="1"}', values: 1x10}
+      - {series: 'synod_is_leader{job="synod",cluster="a",instance="1"}', values: 1x10}
+      - {series: 'synod_is_ready{job="synod",cluster="a",instance="1"}', values: 1 0x9}
+      - {series: 'up{job="synod",cluster="b",instance="2"}', values: 1x10}
+      - {series: 'synod_is_leader{job="synod",cluster="b",instance="2"}', values: 1x10}
+      - {series: 'synod_is_ready{job="synod",cluster="b",instance="2"}', values: 1x10}
+      - {series: 'synod_is_ready{job="synod",cluster="b",instance="3"}', values: 0x10}
+    promql_expr_test:
+      - expr: count by (alertname, cluster, instance) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples:
+          - {labels: '{alertname="SynodNoLeader",cluster="a"}', value: 1}
+
   - name: All nodes are down
     interval: 1m
     input_series:

@@ -4,15 +4,18 @@
 groups:
   - name: synod-availability
     rules:
+      # A node whose thread hangs keeps its last synod_is_leader, but is not ready.
       - alert: SynodNoLeader
         expr: |
-          group by (job, cluster) (up{job="synod"}) unless on (job, cluster) (synod_is_leader == 1)
+          group by (job, cluster) (up{job="synod"}) unless on (job, cluster) (
+            synod_is_leader == 1 unless on (job, instance) synod_is_ready == 0
+          )
         for: 30s
         labels:
           severity: critical
         annotations:
-          summary: The cluster has no leader.
-          description: "No node that Prometheus can reach is the leader, so the cluster accepts no commands."
+          summary: The cluster has no working leader.
+          description: "No node that Prometheus can reach is the leader and ready, so commands are probably not answered."
           runbook_url: https://example.org/synod/blob/main/engine/doc/operations/alerts.md#synodnoleader
 
       - alert: SynodNodeDown
