@@ -75,6 +75,7 @@ class NodeContextTest {
             "window.instances=1000",
             "mtu=1401",
             "election.timeout.ms=30",
+            "idle.strategy=sleep",
             "durability=maybe",
             "driver.mode=external",
             "bootstrap=true",
@@ -91,6 +92,7 @@ class NodeContextTest {
     assertContains(message, "window.instances=1000 must be a power of two");
     assertContains(message, "mtu=1401 must be a multiple of 32");
     assertContains(message, "election.timeout.ms=30 must be at least twice");
+    assertContains(message, "election.timeout.ms=30 must be at least 100 with idle.strategy=sleep");
     assertContains(message, "durability=maybe must be one of replicated, durable, memory");
     assertContains(message, "driver.mode=external needs aeron.dir");
     assertContains(message, "'nonsense' is not of the form name=value");

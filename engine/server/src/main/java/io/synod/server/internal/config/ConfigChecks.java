@@ -4,12 +4,16 @@ import io.synod.client.internal.protocol.Endpoint;
 import io.synod.codec.internal.frame.ReplyBuilder;
 import io.synod.paxos.internal.Member;
 import io.synod.server.common.DriverMode;
+import io.synod.server.common.IdleStrategyType;
 import io.synod.server.internal.wire.MessageKind;
 import java.util.List;
 import java.util.Locale;
 
 /** Checks the constraints between settings, and adds a line to a list for each violation. */
 final class ConfigChecks {
+  /** A heartbeat and its answer can wait for three sleeps of 15 ms, and for half the timeout. */
+  private static final long MIN_SLEEPING_ELECTION_TIMEOUT_MS = 100;
+
   private static final int MAX_PORT = 0xFFFF;
 
   private final NodeConfig config;
@@ -133,6 +137,13 @@ final class ConfigChecks {
           "election.timeout.ms=%d must be at least twice heartbeat.interval.ms=%d: one lost"
               + " heartbeat must not start an election",
           config.electionTimeoutMs(), config.heartbeatIntervalMs());
+    }
+    if (config.idleStrategy() == IdleStrategyType.SLEEP
+        && config.electionTimeoutMs() < MIN_SLEEPING_ELECTION_TIMEOUT_MS) {
+      report(
+          "election.timeout.ms=%d must be at least %d with idle.strategy=sleep, because a sleeping"
+              + " node answers late: raise it, or set idle.strategy=back-off",
+          config.electionTimeoutMs(), MIN_SLEEPING_ELECTION_TIMEOUT_MS);
     }
     if (config.leaseMs() > config.electionTimeoutMs()) {
       report(
