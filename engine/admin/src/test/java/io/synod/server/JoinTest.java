@@ -79,7 +79,9 @@ class JoinTest {
       cluster.await("readiness", () -> get(cluster.endpoint(3), "/ready").startsWith("200 "));
       final String events = get(cluster.endpoint(1), "/v1/events?after=1");
       assertTrue(
-          events.contains("\"kind\":\"membership\",\"message\":\"applied membership configuration 2"), events);
+          events.contains(
+              "\"kind\":\"membership\",\"message\":\"applied membership configuration 2"),
+          events);
       assertFalse(events.contains("\"number\":1,"), events);
       assertEquals(
           List.of(),

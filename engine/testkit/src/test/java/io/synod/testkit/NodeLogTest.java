@@ -55,7 +55,9 @@ class NodeLogTest {
     // Closing has flushed the log.
     final String prefix = "[synod-log] INFO io.synod.server.SynodNode - node 1: ";
     for (final String text :
-        new String[] {"is bootstrapping cluster", "recovered its journal", "became leader", "is shutting down"}) {
+        new String[] {
+          "is bootstrapping cluster", "recovered its journal", "became leader", "is shutting down"
+        }) {
       assertTrue(log().contains(prefix + text), this::log);
     }
   }
@@ -158,6 +160,7 @@ class NodeLogTest {
       }
     }
     assertTrue(log().contains("did not run its duty cycle for"), this::log);
+    assertTrue(log().contains("is not ready: it was paused"), this::log);
   }
 
   private static boolean transfers(final LocalCluster cluster) {

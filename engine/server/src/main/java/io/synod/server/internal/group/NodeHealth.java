@@ -92,6 +92,7 @@ public final class NodeHealth {
     logUpstream();
     // A node hears nobody while it is paused, which says nothing about its peers.
     final long elapsedNs = Math.min(nowNs - updatedNs, PeerClocks.PROBE_INTERVAL_NS);
+    readiness.onGap(nowNs - updatedNs);
     updatedNs = nowNs;
     contact.update(elapsedNs);
     readiness.update(elapsedNs);

@@ -42,6 +42,7 @@ public final class Readiness {
     JOINING("is joining: it is fetching the log up to the change that added it"),
     RECOVERING_VOTES("is recovering its votes from the leader"),
     LEADER_UNREACHABLE("hears the leader, but the leader does not answer its messages"),
+    RESUMING("was paused, and does not know yet how far behind it is"),
     BEHIND("is catching up"),
     READY("");
 
@@ -110,6 +111,9 @@ public final class Readiness {
   private long target = -1;
   private long targetAgeNs;
 
+  /** For how much longer the node may be reading messages that were queued during a pause. */
+  private long resumingNs;
+
   Readiness(
       final Probe node,
       final PeerContact contact,
@@ -148,6 +152,18 @@ public final class Readiness {
   }
 
   /**
+   * Reports the time since the last update. After a long pause the node may be far behind without
+   * knowing it, so it must measure its lag again before it is ready.
+   */
+  void onGap(final long gapNs) {
+    if (gapNs >= MAX_LAG_NS) {
+      resumingNs = CAUGHT_UP_NS;
+      isBehind = true;
+      target = -1;
+    }
+  }
+
+  /**
    * Reads the node's condition, and logs a change. This allocates nothing if there is none.
    *
    * @param elapsedNs the time since the last call, less any pause of this node.
@@ -155,7 +171,8 @@ public final class Readiness {
   void update(final long elapsedNs) {
     final int leaderId = node.leaderId();
     checkQuorum(leaderId, elapsedNs);
-    checkLag(leaderId != Replica.NO_LEADER, elapsedNs);
+    checkLag(leaderId != Replica.NO_LEADER && resumingNs == 0, elapsedNs);
+    resumingNs = Math.max(0, resumingNs - elapsedNs);
     final State obstacle = node.obstacle();
     final State replication = replicationState(leaderId);
     final State next = obstacle.compareTo(replication) < 0 ? obstacle : replication;
@@ -188,6 +205,9 @@ public final class Readiness {
     if (contact.isDown(leaderId) && leaderNs >= PeerContact.TIMEOUT_NS) {
       return State.LEADER_UNREACHABLE;
     }
+    if (resumingNs > 0) {
+      return State.RESUMING;
+    }
     return isBehind ? State.BEHIND : State.READY;
   }
 
@@ -217,14 +237,14 @@ public final class Readiness {
     leaderNs += elapsedNs;
   }
 
-  private void checkLag(final boolean hasLeader, final long elapsedNs) {
+  private void checkLag(final boolean knowsChosen, final long elapsedNs) {
     final long position = node.position();
     targetAgeNs += elapsedNs;
     if (target >= 0 && position >= target) {
       isBehind &= targetAgeNs > CAUGHT_UP_NS;
       target = -1;
     }
-    if (target < 0 && hasLeader) {
+    if (target < 0 && knowsChosen) {
       target = node.knownChosen();
       targetAgeNs = 0;
     }

@@ -141,7 +141,8 @@ public final class TransferCoordinator {
     } else {
       try {
         replica.transferLeadership(successor);
-        log.onInfo(NodeEvent.Kind.ROLE, "is transferring leadership to node {} {}", successor, cause);
+        log.onInfo(
+            NodeEvent.Kind.ROLE, "is transferring leadership to node {} {}", successor, cause);
         running = request;
         transferee = successor;
         deadlineNs = nowNs + TIMEOUTS_TO_WAIT * electionTimeoutNs;
@@ -162,7 +163,9 @@ public final class TransferCoordinator {
       reject(request, "has resigned, but no new leader is known yet");
     } else if (leader == nodeId) {
       log.onInfo(
-          NodeEvent.Kind.ROLE, "remains leader: the leadership transfer to node {} failed", transferee);
+          NodeEvent.Kind.ROLE,
+          "remains leader: the leadership transfer to node {} failed",
+          transferee);
       reject(
           request,
           "is still the leader: the successor is down, or did not catch up within an election timeout");

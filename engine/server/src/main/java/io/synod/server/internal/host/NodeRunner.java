@@ -477,7 +477,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
 
   @Override
   public String notLiveReason() {
-    final boolean hasStopped = hasLeft || isPromoted || agent.hasDiverged();
+    final boolean hasStopped = !isRunning || hasLeft || isPromoted || agent.hasDiverged();
     return Liveness.notLiveReason(failure, hasStopped ? 0 : agent.stalledNs());
   }
 
@@ -558,7 +558,9 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       log.onInfo(NodeEvent.Kind.MEMBERSHIP, "{}", removal());
     } else if (failure == null) {
       log.onInfo(
-          NodeEvent.Kind.START, "is shutting down {}", isPromoted ? "after its promotion" : "on request");
+          NodeEvent.Kind.START,
+          "is shutting down {}",
+          isPromoted ? "after its promotion" : "on request");
     }
   }
 

@@ -96,6 +96,20 @@ class ReadinessTest implements Readiness.Probe {
   }
 
   @Test
+  void shouldMeasureItsLagAgainAfterALongPause() {
+    leaderId = 2;
+    run(100, 1, 1);
+    readiness.onGap(TimeUnit.SECONDS.toNanos(1));
+    assertEquals("", run(STEP_MS, 1, 1));
+
+    readiness.onGap(TimeUnit.MINUTES.toNanos(1));
+    assertEquals(State.RESUMING.text, run(100, 1, 1), "the queued messages are old");
+    chosen += 1_000;
+    assertEquals("is catching up: it is 1000 instances behind", run(1_000, 0, 0));
+    assertEquals("", run(2_000, 0, 100));
+  }
+
+  @Test
   void shouldNotBeReadyIfTheLeaderDoesNotHearThisNode() {
     leaderId = 2;
     answering = Set.of(2);
