@@ -34,11 +34,13 @@ import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
  * {@link Dispatcher}. With TLS, the same port also accepts plain HTTP, and the first bytes of a
  * connection tell the two apart.
  *
- * <p>Except while it reads the request body of an admin, no thread waits for a caller or for the
- * node, so slow callers cannot starve others.
+ * <p>An admin request may wait for its body, for the audit log or for the disk, so it runs in a
+ * separate thread pool, which is empty while unused. No other thread waits for a caller or for the
+ * node, so nobody can starve the probes or the event feed.
  */
 public final class AdminServer implements AdminService {
   private static final int MAX_THREADS = 6;
+  private static final int MAX_ADMIN_THREADS = 4;
   private static final int ACCEPT_BACKLOG = 128;
   private static final int SEND_BUFFER_BYTES = 256 * 1024;
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(40);
@@ -52,6 +54,7 @@ public final class AdminServer implements AdminService {
   private final Consumer<String> warn;
   private final Dispatcher dispatcher;
   private final HealthRoutes health = new HealthRoutes();
+  private final QueuedThreadPool adminThreads;
   private final Server server;
   private String loggedWarning = "";
 
@@ -71,9 +74,19 @@ public final class AdminServer implements AdminService {
     health.addTo(routes);
     ServiceLoader.load(AdminExtension.class, AdminExtension.class.getClassLoader())
         .forEach(extension -> extension.addRoutes(routes));
-    dispatcher = new Dispatcher(settings, routes, health::reasonWithoutNode, budget, audit, warn);
-    server = newServer("synod-http-" + settings.port());
+    final String name = "synod-http-" + settings.port();
+    adminThreads = newThreads(name + "-admin", 0, MAX_ADMIN_THREADS);
+    dispatcher =
+        new Dispatcher(
+            settings, routes, health::reasonWithoutNode, budget, adminThreads, audit, warn);
+    server =
+        new Server(
+            newThreads(name, 2, MAX_THREADS),
+            new ScheduledExecutorScheduler(name + "-timer", true),
+            null);
+    server.addBean(adminThreads);
     server.setHandler(dispatcher);
+    server.setErrorHandler(Dispatcher::handleError);
     try {
       int port = settings.port();
       for (final InetAddress address : settings.listeners()) {
@@ -139,21 +152,25 @@ public final class AdminServer implements AdminService {
     // Jetty cannot wait for its threads if the interrupt flag is set.
     final boolean wasInterrupted = Thread.interrupted();
     // Jetty 12.1 can wait forever if it cancels a response whose write fails at the same time.
-    // Stopping the thread pool interrupts that wait. A normal stop cancels this task.
-    server.getScheduler().schedule(() -> LifeCycle.stop(server.getThreadPool()), STOP_TIMEOUT);
+    // Stopping the thread pools interrupts that wait. A normal stop cancels this task.
+    server
+        .getScheduler()
+        .schedule(
+            () -> List.of(adminThreads, server.getThreadPool()).forEach(LifeCycle::stop),
+            STOP_TIMEOUT);
     CloseHelper.quietClose(server::stop);
     if (wasInterrupted) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private static Server newServer(final String name) {
-    final QueuedThreadPool threads = new QueuedThreadPool(MAX_THREADS, 2);
+  private static QueuedThreadPool newThreads(final String name, final int min, final int max) {
+    final QueuedThreadPool threads = new QueuedThreadPool(max, min);
     threads.setName(name);
     threads.setDaemon(true);
     threads.setReservedThreads(0);
     threads.setStopTimeout(STOP_TIMEOUT.toMillis());
-    return new Server(threads, new ScheduledExecutorScheduler(name + "-timer", true), null);
+    return threads;
   }
 
   /** Opens a connector, and returns its port. */

@@ -10,15 +10,19 @@ import static org.eclipse.jetty.http.HttpStatus.SERVICE_UNAVAILABLE_503;
 import io.synod.server.internal.admin.AdminResponse;
 import io.synod.server.internal.admin.AdminSource;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.server.handler.ErrorHandler;
 import org.eclipse.jetty.util.Callback;
 
 /**
@@ -30,10 +34,12 @@ import org.eclipse.jetty.util.Callback;
  */
 final class Dispatcher extends Handler.Abstract {
   private static final Set<String> PROBES = Set.of("/health", "/ready");
+  private static final String FAILED = "the request failed: see the node's log";
 
   private final Routes routes;
   private final Supplier<String> reasonWithoutNode;
   private final ConnectionBudget budget;
+  private final Executor adminThreads;
   private final AdminAccess access;
   private final Consumer<String> audit;
   private final Consumer<String> warn;
@@ -45,11 +51,13 @@ final class Dispatcher extends Handler.Abstract {
       final Routes routes,
       final Supplier<String> reasonWithoutNode,
       final ConnectionBudget budget,
+      final Executor adminThreads,
       final Consumer<String> audit,
       final Consumer<String> warn) {
     this.routes = routes;
     this.reasonWithoutNode = reasonWithoutNode;
     this.budget = budget;
+    this.adminThreads = adminThreads;
     this.audit = audit;
     this.warn = warn;
     access = new AdminAccess(settings, warn);
@@ -75,20 +83,47 @@ final class Dispatcher extends Handler.Abstract {
               : check(request, route, origin, node);
       if (answer != null) {
         exchange.send(answer);
+      } else if (route.access() == Access.ADMIN) {
+        budget.release(request.getConnectionMetaData().getConnection());
+        adminThreads.execute(() -> handleAdmin(request, route, exchange));
       } else {
-        if (route.access() == Access.ADMIN) {
-          admit(request, route, exchange);
-        }
         route.handler().handle(exchange);
       }
-    } catch (final BadRequestException e) {
-      exchange.send(Json.error(BAD_REQUEST_400, e.getMessage()));
     } catch (final IOException | RuntimeException e) {
-      warn.accept("could not answer " + request.getMethod() + " " + path + ": " + e);
-      exchange.send(
-          Json.error(INTERNAL_SERVER_ERROR_500, "the request failed: see the node's log"));
+      fail(request, exchange, e);
     }
     return true;
+  }
+
+  /** Answers a request that Jetty has rejected, or whose response has failed before it began. */
+  static boolean handleError(final Request request, final Response response, final Callback done) {
+    final int status = response.getStatus();
+    final AdminResponse answer =
+        Json.error(
+            status,
+            HttpStatus.isServerError(status)
+                ? FAILED
+                : "the request is not valid HTTP: "
+                    + request.getAttribute(ErrorHandler.ERROR_MESSAGE));
+    CrossSitePolicy.protect(response.getHeaders());
+    answer.headers().forEach(response.getHeaders()::put);
+    response.write(true, ByteBuffer.wrap(answer.body()), done);
+    return true;
+  }
+
+  private void fail(final Request request, final Exchange exchange, final Throwable error) {
+    if (error instanceof BadRequestException) {
+      exchange.send(Json.error(BAD_REQUEST_400, error.getMessage()));
+    } else {
+      warn.accept(
+          "could not answer "
+              + request.getMethod()
+              + " "
+              + request.getHttpURI().getPath()
+              + ": "
+              + error);
+      exchange.send(Json.error(INTERNAL_SERVER_ERROR_500, FAILED));
+    }
   }
 
   /** Returns the response that refuses a request, or null if the route may handle it. */
@@ -106,19 +141,23 @@ final class Dispatcher extends Handler.Abstract {
     return refusal == null && node == null ? withoutNode() : refusal;
   }
 
-  /** Reads the arguments of an authorised admin request, and records it in the audit log. */
-  private void admit(final Request request, final Routes.Route route, final Exchange exchange)
-      throws IOException {
-    budget.release(request.getConnectionMetaData().getConnection());
-    final String body = route.hasJsonBody() ? " " + exchange.readBody() : "";
-    audit.accept(
-        "admin request "
-            + route.method()
-            + " "
-            + request.getHttpURI().getPathQuery()
-            + body
-            + " from "
-            + AdminAccess.caller(request).getHostAddress());
+  /** Reads the arguments of an authorised admin request, logs it, and calls its handler. */
+  private void handleAdmin(
+      final Request request, final Routes.Route route, final Exchange exchange) {
+    try {
+      final String body = route.hasJsonBody() ? " " + exchange.readBody() : "";
+      audit.accept(
+          "admin request "
+              + route.method()
+              + " "
+              + request.getHttpURI().getPathQuery()
+              + body
+              + " from "
+              + AdminAccess.caller(request).getHostAddress());
+      route.handler().handle(exchange);
+    } catch (final IOException | RuntimeException | Error e) {
+      fail(request, exchange, e);
+    }
   }
 
   private AdminResponse answerWithoutRoute(
@@ -135,7 +174,10 @@ final class Dispatcher extends Handler.Abstract {
     }
     final String methods = routes.methods(path);
     if (!methods.isEmpty()) {
-      if (request.getMethod().equals("OPTIONS") && origin != CrossSitePolicy.Origin.FOREIGN) {
+      // A load balancer may probe with OPTIONS, and must not mistake a preflight for readiness.
+      if (request.getMethod().equals("OPTIONS")
+          && request.getHeaders().contains(HttpHeader.ORIGIN)
+          && origin != CrossSitePolicy.Origin.FOREIGN) {
         CrossSitePolicy.allowRequests(response.getHeaders());
         return new AdminResponse(NO_CONTENT_204, Map.of(), new byte[0]);
       }

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.eclipse.jetty.http.HttpException;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.io.Connection;
@@ -92,11 +93,16 @@ public final class Exchange {
   }
 
   /** Waits for the body of a POST request, and parses it as a JSON object. */
-  JsonFields readBody() throws IOException {
+  JsonFields readBody() {
     if (query() != null) {
       throw new BadRequestException("this operation takes no query; send a JSON body instead");
     }
-    final byte[] bytes = Request.asInputStream(request).readNBytes(MAX_BODY_BYTES + 1);
+    final byte[] bytes;
+    try {
+      bytes = Request.asInputStream(request).readNBytes(MAX_BODY_BYTES + 1);
+    } catch (final IOException | HttpException.RuntimeException e) {
+      throw new BadRequestException("the body did not arrive completely; repeat the request");
+    }
     if (bytes.length > MAX_BODY_BYTES) {
       throw new BadRequestException("the body must have at most " + MAX_BODY_BYTES + " bytes");
     }

@@ -232,6 +232,46 @@ class AdminServerTest implements AdminSource {
   }
 
   @Test
+  void shouldAnswerProbesWhileAdminsStall() throws IOException {
+    start(null);
+    final List<Socket> stalled = new ArrayList<>();
+    for (int i = 0; i < 10; i++) {
+      stalled.add(send("POST /v1/leader HTTP/1.1\r\nHost: a\r\nContent-Length: 9\r\n\r\n{}"));
+      assertEquals(200, status("GET /health"));
+    }
+
+    for (final Socket socket : stalled) {
+      socket.shutdownOutput();
+    }
+    for (final Socket socket : stalled) {
+      assertEquals("HTTP/1.1 400", new String(socket.getInputStream().readNBytes(12), US_ASCII));
+    }
+    assertEquals(0, operations.get());
+  }
+
+  @Test
+  void shouldNotLookReadyToALoadBalancerThatSendsOptions() throws IOException {
+    start(null);
+    server.serve(null, Map.of());
+
+    assertEquals(503, status("GET /ready"));
+    assertEquals(405, status("OPTIONS /ready"));
+  }
+
+  @Test
+  void shouldRejectMalformedHttpWithAJsonError() throws IOException {
+    start(null);
+
+    for (final String response :
+        List.of(text("GET /console/%2e%2e/x"), text("GET /health", "Long: " + "x".repeat(9_000)))) {
+      assertTrue(
+          response.startsWith("HTTP/1.1 4") && response.contains("X-Frame-Options: DENY"),
+          response);
+      assertTrue(response.contains("{\"error\":\"the request is not valid HTTP: "), response);
+    }
+  }
+
+  @Test
   void shouldEvictCallersThatLeaveLargeResponsesUnread() throws IOException {
     start(null);
     final byte[] body = new byte[6 << 20];
