@@ -17,6 +17,7 @@ import java.net.UnknownHostException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -30,7 +31,12 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManagerFactory;
@@ -40,6 +46,9 @@ import javax.net.ssl.X509TrustManager;
  * The client of the admin API that every command uses. {@link AdminOptions} creates it from the
  * command line. If a node refuses a request, the IOException has the node's reason as its message.
  * This class is thread-safe.
+ *
+ * <p>Without TLS, a token is sent only to an address that has shown that it serves the admin API
+ * without TLS. A forgotten {@code --ca-cert} or a mistyped port therefore does not disclose it.
  */
 public final class AdminClient {
   /** A client without TLS and tokens, for clusters that a tool has started itself. */
@@ -73,6 +82,7 @@ public final class AdminClient {
   private final HttpClient tls;
   private final String readToken;
   private final String adminToken;
+  private final Set<Endpoint> plainApis = ConcurrentHashMap.newKeySet();
 
   /**
    * Creates a client.
@@ -122,13 +132,13 @@ public final class AdminClient {
   /** Returns the response of an operation that only reads, within a timeout. */
   public JsonObject get(final Endpoint node, final String path, final Duration timeout)
       throws IOException, InterruptedException {
-    return call(node, request(node, path, readToken).timeout(timeout));
+    return call(node, request(node, path, readToken, timeout).timeout(timeout));
   }
 
   /** Asks a node for its state hash and the instance that the hash belongs to. */
   public Hash stateHash(final Endpoint node) throws IOException, InterruptedException {
     final JsonObject answer =
-        call(node, request(node, "/v1/state-hash", adminToken).timeout(TIMEOUT));
+        call(node, request(node, "/v1/state-hash", adminToken, TIMEOUT).timeout(TIMEOUT));
     return new Hash(
         answer.get("appliedThrough").getAsLong(), answer.get("stateHash").getAsString());
   }
@@ -171,7 +181,7 @@ public final class AdminClient {
   public JsonObject changeMembers(final Endpoint leader, final ChangeRequest change)
       throws IOException, InterruptedException {
     final HttpRequest request = post(leader, "/v1/members", ChangeJson.format(change)).build();
-    return parse(leader, http().send(request, HttpResponse.BodyHandlers.ofString()).body());
+    return parse(leader, send(leader, request).body());
   }
 
   /** Starts to download the snapshot of an instance. The caller must close the result. */
@@ -180,7 +190,9 @@ public final class AdminClient {
     final HttpResponse<InputStream> response =
         http()
             .send(
-                request(node, "/v1/snapshot/" + instance, adminToken).build(),
+                request(node, "/v1/snapshot/" + instance, adminToken, TIMEOUT)
+                    .timeout(TIMEOUT)
+                    .build(),
                 HttpResponse.BodyHandlers.ofInputStream());
     if (response.statusCode() != OK) {
       try (InputStream body = response.body()) {
@@ -196,7 +208,7 @@ public final class AdminClient {
       throws IOException, InterruptedException {
     call(
         node,
-        request(node, path, adminToken)
+        request(node, path, adminToken, TIMEOUT)
             .header("Content-Type", "application/octet-stream")
             .POST(HttpRequest.BodyPublishers.ofInputStream(() -> body)));
   }
@@ -245,8 +257,12 @@ public final class AdminClient {
     return tls == null ? Shared.HTTP : tls;
   }
 
-  private HttpRequest.Builder request(final Endpoint node, final String path, final String token)
-      throws UnknownHostException {
+  private HttpRequest.Builder request(
+      final Endpoint node, final String path, final String token, final Duration checkTimeout)
+      throws IOException, InterruptedException {
+    if (token != null && tls == null && !plainApis.contains(node)) {
+      checkPlainApi(node, checkTimeout);
+    }
     final URI plain = HostLookup.httpUri(node, path);
     final HttpRequest.Builder request =
         HttpRequest.newBuilder(
@@ -254,9 +270,43 @@ public final class AdminClient {
     return token == null ? request : request.header("Authorization", "Bearer " + token);
   }
 
+  /** The description needs no token, but a node refuses it if it requires TLS. */
+  private void checkPlainApi(final Endpoint node, final Duration timeout)
+      throws IOException, InterruptedException {
+    final HttpResponse<String> response =
+        send(node, request(node, "/v1/openapi.yaml", null, timeout).timeout(timeout).build());
+    if (response.statusCode() != OK) {
+      throw refusal(node, response, response.body());
+    }
+    if (!response.body().contains("title: Synod")) {
+      throw new IOException(node + " is not a Synod node: it does not describe the admin API");
+    }
+    plainApis.add(node);
+  }
+
+  /** Applies the request's timeout to the whole response. HttpClient stops it at the headers. */
+  private HttpResponse<String> send(final Endpoint node, final HttpRequest request)
+      throws IOException, InterruptedException {
+    final CompletableFuture<HttpResponse<String>> response =
+        http().sendAsync(request, HttpResponse.BodyHandlers.ofString());
+    try {
+      return response.get(
+          request.timeout().map(Duration::toNanos).orElse(Long.MAX_VALUE), TimeUnit.NANOSECONDS);
+    } catch (final TimeoutException e) {
+      plainApis.remove(node);
+      throw new HttpTimeoutException("request timed out");
+    } catch (final ExecutionException e) {
+      // The node may come back with TLS.
+      plainApis.remove(node);
+      throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
+    } finally {
+      response.cancel(true);
+    }
+  }
+
   private HttpRequest.Builder post(final Endpoint node, final String path, final JsonObject body)
-      throws UnknownHostException {
-    return request(node, path, adminToken)
+      throws IOException, InterruptedException {
+    return request(node, path, adminToken, TIMEOUT)
         .timeout(POST_TIMEOUT)
         .header("Content-Type", "application/json")
         .POST(HttpRequest.BodyPublishers.ofString(body.toString()));
@@ -264,8 +314,7 @@ public final class AdminClient {
 
   private JsonObject call(final Endpoint node, final HttpRequest.Builder request)
       throws IOException, InterruptedException {
-    final HttpResponse<String> response =
-        http().send(request.build(), HttpResponse.BodyHandlers.ofString());
+    final HttpResponse<String> response = send(node, request.build());
     if (response.statusCode() != OK && response.statusCode() != ACCEPTED) {
       throw refusal(node, response, response.body());
     }

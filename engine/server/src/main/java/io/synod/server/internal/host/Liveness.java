@@ -14,7 +14,14 @@ public final class Liveness {
   /** Far longer than an fsync of a busy disk, a full garbage collection or a slow state hash. */
   static final long STUCK_NS = TimeUnit.SECONDS.toNanos(60);
 
+  private static final String STALL = "has not run its duty cycle for ";
+
   private Liveness() {}
+
+  /** Returns true if the reason of a probe says that the node's thread is blocked. */
+  public static boolean isStall(final String reason) {
+    return reason.startsWith(STALL);
+  }
 
   /**
    * Returns true if a failure needs an operator. A restart would run the node on a failed disk or
@@ -47,7 +54,7 @@ public final class Liveness {
   }
 
   static String describeStall(final long stalledNs) {
-    return "has not run its duty cycle for "
+    return STALL
         + TimeUnit.NANOSECONDS.toSeconds(stalledNs)
         + " s: take a thread dump to see where it is blocked";
   }

@@ -507,9 +507,8 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   }
 
   @Override
-  public Membership
-      knownMembership() { // A node that has failed while it led must not present itself as the
-    // leader.
+  public Membership knownMembership() {
+    // A node that has failed while it led must not present itself as the leader.
     final int leaderId =
         failure == null ? agent.group().health().role().leaderId() : AdminSource.ANY;
     return Memberships.of(agent.group().membership().view().latest(), leaderId);

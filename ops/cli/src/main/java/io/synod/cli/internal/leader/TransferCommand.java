@@ -87,7 +87,7 @@ final class TransferCommand implements Callable<Integer> {
         ClusterFinder.adminApis(client, nodes.stream().map(Endpoint::parse).toList());
     for (final Endpoint endpoint : members) {
       final NodeStatus status = NodeStatus.of(client, endpoint);
-      if (status.metric(Metric.IS_LEADER) == 1) {
+      if (status.isCurrent() && status.metric(Metric.IS_LEADER) == 1) {
         return status;
       }
       known = Math.max(known, status.metric(Metric.LEADER_ID));

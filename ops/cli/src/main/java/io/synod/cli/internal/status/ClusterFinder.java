@@ -63,7 +63,19 @@ public final class ClusterFinder {
       }
     }
     final Set<Endpoint> result = new LinkedHashSet<>(members.values());
+    // Two names of one member must not count as two members. A node that answers at the address of
+    // another member is misconfigured, and stays in the list.
+    final Set<Endpoint> aliases =
+        finder.ofCluster().stream()
+            .filter(view -> members.containsKey(view.nodeId()))
+            .filter(
+                view ->
+                    view.endpoint().equals(newest.adminApis().get(view.nodeId()))
+                        || !newest.adminApis().containsValue(view.endpoint()))
+            .map(ClusterView::endpoint)
+            .collect(Collectors.toSet());
     seeds.stream()
+        .filter(seed -> !aliases.contains(seed))
         .filter(seed -> newest.membership().number() == 1 || !finder.problems.containsKey(seed))
         .forEach(result::add);
     return List.copyOf(result);

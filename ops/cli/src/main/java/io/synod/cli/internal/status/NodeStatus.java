@@ -3,6 +3,7 @@ package io.synod.cli.internal.status;
 import com.google.gson.JsonObject;
 import io.synod.cli.internal.AdminClient;
 import io.synod.client.internal.protocol.Endpoint;
+import io.synod.server.internal.host.Liveness;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
 import java.net.http.HttpTimeoutException;
@@ -79,6 +80,14 @@ public record NodeStatus(
 
   public boolean isReady() {
     return isUp() && notReadyReason.isEmpty();
+  }
+
+  /**
+   * Returns whether the node's metrics are recent. A node that has failed or whose thread is
+   * blocked keeps reporting its last role.
+   */
+  public boolean isCurrent() {
+    return isUp() && !Liveness.isStall(notReadyReason);
   }
 
   /** Returns the value of a metric, or -1 if the node did not report it. */

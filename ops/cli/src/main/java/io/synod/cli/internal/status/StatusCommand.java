@@ -249,7 +249,6 @@ public final class StatusCommand implements Callable<Integer> {
     }
   }
 
-  /** An observer does not vote, so nothing else shows that it has fallen behind or is cut off. */
   /** Returns the format of the first column, which must fit long names such as those of pods. */
   private static String nodeColumn(final List<NodeStatus> nodes) {
     final int longest =
@@ -257,6 +256,7 @@ public final class StatusCommand implements Callable<Integer> {
     return "%-" + Math.max(MIN_NODE_WIDTH, longest + 2) + "s";
   }
 
+  /** An observer does not vote, so nothing else shows that it has fallen behind or is cut off. */
   private static void printLag(
       final String nodeColumn, final NodeStatus node, final PrintWriter out) {
     if (node.isUp() && node.kind().equals("observer")) {

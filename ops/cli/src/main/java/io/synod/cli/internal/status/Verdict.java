@@ -89,8 +89,8 @@ record Verdict(State state, String reason) {
       final boolean isDenied =
           nodes.stream()
               .filter(other -> Long.toString(id).equals(other.settings().get("node.id")))
-              .anyMatch(other -> !other.isUp() || other.metric(Metric.IS_LEADER) != 1);
-      if (node.isUp() && id >= 0 && !isDenied && node.metric(Metric.BALLOT) > ballot) {
+              .anyMatch(other -> !other.isCurrent() || other.metric(Metric.IS_LEADER) != 1);
+      if (node.isCurrent() && id >= 0 && !isDenied && node.metric(Metric.BALLOT) > ballot) {
         leader = id;
         ballot = node.metric(Metric.BALLOT);
       }

@@ -42,6 +42,10 @@ class AdminTokenTest {
       assertEquals(without.err(), CommandRun.of("snapshot", "take", endpoint, "--token=").err());
       assertEquals(1, CommandRun.of("snapshot", "take", endpoint, "--token=" + wrong).exitCode());
 
+      final String alias = endpoint.replace("127.0.0.1", "localhost");
+      final CommandRun status = CommandRun.of("status", "--nodes=" + alias + "," + endpoint);
+      assertTrue(status.out().contains(" of 1 members"), status.out());
+
       final CommandRun backup =
           CommandRun.of("backup", directory + "/backup", "--nodes=" + endpoint, "--token=" + token);
       assertEquals(0, backup.exitCode(), backup.err());

@@ -54,6 +54,18 @@ class VerdictTest {
   }
 
   @Test
+  void shouldNotBelieveTheLastMetricsOfABlockedNode() {
+    final String stall = "has not run its duty cycle for 9 s";
+    for (final int leader : List.of(1, 2)) {
+      check(
+          4,
+          "unavailable: no leader, and 1 of 2 members are running; 127.0.0.1:1002 is down",
+          node(1, leader, stall),
+          silent(2, "down", false));
+    }
+  }
+
+  @Test
   void shouldNotMistakeAWrongTokenForAnOutage() {
     check(
         1,
