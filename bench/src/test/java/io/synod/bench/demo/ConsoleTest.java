@@ -108,6 +108,15 @@ class ConsoleTest {
     screenshot(browser, "sign-in");
     browser.submit("#read-token", READ_TOKEN);
     browser.await("#verdict", "Healthy.*\\s+Node \\d leads, and the cluster tolerates 1 failure");
+
+    // A token must also be accepted if the answers take longer than a round of polls.
+    browser.click("#forget");
+    browser.await("#verdict", "Token required");
+    browser.driver.executeScript(
+        "const direct = fetch; window.fetch = (...all) =>"
+            + " new Promise(go => setTimeout(go, 1000)).then(() => direct(...all))");
+    browser.submit("#read-token", READ_TOKEN);
+    browser.await("#verdict", "leads");
   }
 
   private void checkPanels(final Browser browser) throws Exception {

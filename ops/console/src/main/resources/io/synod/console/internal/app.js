@@ -75,6 +75,7 @@ function bindControls(cluster) {
     setText(byId('sign-in-error'), '');
     setToken('read', byId('read-token').value.trim());
     byId('read-token').value = '';
+    cluster.onNewToken();
     await cluster.poll();
     if (cluster.needsToken) {
       setToken('read', null);

@@ -122,6 +122,15 @@ export class Cluster {
     return this.answering.length === 0 && errors.some((error) => error?.status === 401);
   }
 
+  /** Forgets the refusals of the former token, which would count against a new one on a slow link. */
+  onNewToken() {
+    for (const each of [this, ...this.members]) {
+      if (each.error?.status === 401) {
+        each.error = null;
+      }
+    }
+  }
+
   /** Polls every member once, and adds a sample after all have answered or the time is up. */
   async poll() {
     const members = this.#readMembers();
@@ -162,8 +171,7 @@ export class Cluster {
     }
     this.members = configuration.members.map(({id, role, address}) => {
       const member = this.members.find((each) => each.id === id) ?? new Member(id);
-      const api = configuration.adminApis[id];
-      const advertised = `${api.includes('://') ? '' : `${location.protocol}//`}${api}/`;
+      const advertised = `${location.protocol}//${configuration.adminApis[id]}/`;
       if (!member.bases.includes(advertised)) {
         member.bases = [advertised];
       }
