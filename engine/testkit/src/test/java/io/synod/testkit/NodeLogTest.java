@@ -56,7 +56,7 @@ class NodeLogTest {
     final String prefix = "[synod-log] INFO io.synod.server.SynodNode - node 1: ";
     for (final String text :
         new String[] {
-          "is bootstrapping cluster", "recovered its journal", "became leader", "is shutting down"
+          "is bootstrapping cluster", "started in", "became leader", "is shutting down"
         }) {
       assertTrue(log().contains(prefix + text), this::log);
     }

@@ -336,7 +336,7 @@ public final class NodeAgent implements Agent {
   private void logRecovery(final long startNs) {
     log.onInfo(
         Kind.RECOVERY,
-        "recovered its journal in {} ms: the log is chosen through instance {} and ends"
+        "started in {} ms: the recovered log is chosen through instance {} and ends"
             + " at {}; configuration {}: {}",
         TimeUnit.NANOSECONDS.toMillis(nowNs - startNs),
         group.replica().chosenThrough(),
