@@ -3,7 +3,15 @@ The pod template outlives the install, so it cannot allow a bootstrap. This Job 
 not a post-install hook, because helm install --wait runs hooks only after the pods are ready.
 A reinstall or a rollback runs it again, which does nothing while any pod has its data.
 */}}
-{{- if and .Values.bootstrap .Release.IsInstall -}}
+{{- if and .Values.bootstrap .Release.IsInstall }}
+{{- /* The Job asks only the pods below replicas, so it would overlook the data of any other pod. */}}
+{{- $prefix := printf "data-%s-" (include "synod.name" .) }}
+{{- range (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "").items }}
+{{- $ordinal := trimPrefix $prefix .metadata.name }}
+{{- if and (hasPrefix $prefix .metadata.name) (regexMatch "^[0-9]+$" $ordinal) (ge (atoi $ordinal) (int $.Values.replicas)) }}
+{{- fail (printf "the claim %s is left from an earlier cluster with more pods: raise replicas to include it, delete it, or set bootstrap=false" .metadata.name) }}
+{{- end }}
+{{- end -}}
 apiVersion: batch/v1
 kind: Job
 metadata:

@@ -1,6 +1,7 @@
 package io.synod.server.internal.host;
 
 import io.synod.codec.internal.frame.MessageKeys;
+import io.synod.paxos.internal.Configuration;
 import io.synod.server.internal.admin.AdminResponse;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
@@ -18,7 +19,9 @@ import java.util.concurrent.TimeUnit;
  * The page {@code /bootstrap}, which only a member that has no data and knows no running cluster
  * serves. {@code ?nonce=HEX} returns a random ticket that identifies this process, and {@code
  * ?start=PROOF} orders the process to bootstrap. An order is derived from the ticket, so it has no
- * effect on a later process. If the cluster has keys, the answer and the order are signed.
+ * effect on a later process. The answer also names the member, so that a stale DNS record or a
+ * relay cannot make one waiting process stand in for another member. If the cluster has keys, the
+ * answer and the order are signed.
  *
  * <p>Any thread may use this class.
  */
@@ -30,11 +33,20 @@ final class BootstrapPage {
   /** How long after handing out its ticket a node expects the order. */
   private static final long ORDER_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
 
+  /**
+   * A waiting process.
+   *
+   * @param id is different for every process.
+   * @param terms a checksum of the settings on which all members must agree.
+   */
+  record Ticket(String id, String terms) {}
+
   private final NodeConfig config;
   private final String ticket = randomHex();
   private final CountDownLatch order = new CountDownLatch(1);
   private volatile long askedNs = System.nanoTime() - ORDER_TIMEOUT_NS;
 
+  /** Creates the page of a member, from the settings with which it would bootstrap. */
   BootstrapPage(final NodeConfig config) {
     this.config = config;
   }
@@ -44,7 +56,8 @@ final class BootstrapPage {
     final MessageKeys keys = config.keys();
     if (query != null && query.matches("nonce=[0-9a-f]{1,64}")) {
       askedNs = System.nanoTime();
-      final String body = ticket + " " + describeCluster(config);
+      final String body =
+          ticket + " " + terms() + " " + config.nodeId() + " " + describeCluster(config);
       final Map<String, String> headers = new HashMap<>();
       headers.put("Content-Type", "text/plain; charset=utf-8");
       if (keys != null) {
@@ -79,27 +92,49 @@ final class BootstrapPage {
    * Authenticates an answer and returns its ticket.
    *
    * @param signature null if the answer is not signed.
-   * @throws IllegalArgumentException if the node has other keys, members or another cluster id.
+   * @param nodeId the member that was asked.
+   * @throws IllegalArgumentException if the node is another member, or has other keys, other
+   *     members or another cluster id.
    */
-  static String ticketOf(
-      final String query, final String body, final String signature, final NodeConfig config) {
+  static Ticket ticketOf(
+      final String query,
+      final String body,
+      final String signature,
+      final NodeConfig config,
+      final int nodeId) {
     final MessageKeys keys = config.keys();
     if (keys == null
         ? signature != null
         : signature == null || !signature.equals(sign(keys, query + "\n" + body))) {
       throw new IllegalArgumentException("it has another key.file");
     }
-    final String[] parts = body.split(" ", 2);
-    if (parts.length != 2 || !parts[1].equals(describeCluster(config))) {
+    final String[] parts = body.split(" ", 4);
+    if (parts.length != 4 || !parts[3].equals(describeCluster(config))) {
       throw new IllegalArgumentException("it has another cluster.id or other members");
     }
-    return parts[0];
+    if (!parts[2].equals(Integer.toString(nodeId))) {
+      throw new IllegalArgumentException(
+          "node "
+              + parts[2]
+              + " has answered instead of node "
+              + nodeId
+              + ", so check node.id, address and DNS");
+    }
+    return new Ticket(parts[0], parts[1]);
   }
 
   static String randomHex() {
     final byte[] random = new byte[RANDOM_LENGTH];
     new SecureRandom().nextBytes(random);
     return HexFormat.of().formatHex(random);
+  }
+
+  /** Omits the application's version, whose default is unknown until a state machine exists. */
+  private String terms() {
+    final Configuration origin = config.configuration();
+    return Integer.toHexString(
+        NodeConfig.fingerprint(
+            origin.withTerms(origin.terms().withApplicationVersion(1)), config.applicationName()));
   }
 
   private static String describeCluster(final NodeConfig config) {

@@ -2,6 +2,7 @@ package io.synod.server.internal.host;
 
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.host.BootstrapPage.Ticket;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,13 +18,19 @@ import java.util.stream.Collectors;
  * a second time is harmless.
  */
 public final class ClusterBootstrap {
+  /** The remedy if a bootstrap has started too few members to form a quorum. */
+  public static final String START_OVER =
+      "If the cluster has never had a quorum, it holds no commands: stop all nodes, empty their data"
+          + " directories, start them and run synod bootstrap again";
+
   private static final long TIMEOUT_MS = 1_000;
 
   private final NodeConfig config;
   private final Discovery discovery;
   private final List<Endpoint> members;
-  private Map<Endpoint, String> previousTickets = Map.of();
-  private Map<Endpoint, String> orderedTickets = Map.of();
+  private Set<Endpoint> running = Set.of();
+  private Map<Endpoint, Ticket> previousTickets = Map.of();
+  private Map<Endpoint, Ticket> orderedTickets = Map.of();
 
   /** Prepares the bootstrap of the cluster that the settings of any of its members describe. */
   public ClusterBootstrap(final NodeConfig config) {
@@ -43,6 +50,11 @@ public final class ClusterBootstrap {
     return !orderedTickets.isEmpty();
   }
 
+  /** Returns the HTTP addresses of the members that did not run as nodes during the last step. */
+  public List<Endpoint> absentMembers() {
+    return members.stream().filter(member -> !running.contains(member)).toList();
+  }
+
   /**
    * Asks every member once, and sends the orders that are due.
    *
@@ -50,23 +62,28 @@ public final class ClusterBootstrap {
    * @throws IllegalStateException if a member has lost its order while others have started.
    */
   public String step() throws InterruptedException {
-    final Set<Endpoint> running = running(config, discovery);
+    running = running(config, discovery);
     if (hasOrdered() ? running.containsAll(members) : !running.isEmpty()) {
       return "";
     }
     final List<String> obstacles = new ArrayList<>();
-    final Map<Endpoint, String> tickets = new HashMap<>();
-    for (final Endpoint member : members) {
+    final Map<Endpoint, Ticket> tickets = new HashMap<>();
+    for (int i = 0; i < members.size(); i++) {
+      final Endpoint member = members.get(i);
       try {
         if (!running.contains(member)) {
-          tickets.put(member, fetchTicket(member));
+          tickets.put(member, fetchTicket(member, config.listedMembers().get(i).member().id()));
         }
       } catch (final IOException | IllegalArgumentException e) {
         obstacles.add(member + ": " + (hasOrdered() ? "it is starting" : Discovery.describe(e)));
       }
     }
-    // Two equal rounds prove that all members were waiting at the moment between the rounds.
-    if (tickets.size() == members.size() && tickets.equals(previousTickets)) {
+    if (tickets.values().stream().map(Ticket::terms).distinct().count() > 1) {
+      obstacles.add(
+          "the members differ in their application, roles, quorums, durability, leases, maximum"
+              + " lengths or format version, so give them the same settings and release");
+    } else if (tickets.size() == members.size() && tickets.equals(previousTickets)) {
+      // Two equal rounds prove that all members were waiting at the moment between the rounds.
       orderedTickets = tickets;
     }
     previousTickets = tickets;
@@ -83,17 +100,17 @@ public final class ClusterBootstrap {
         .collect(Collectors.toSet());
   }
 
-  private String fetchTicket(final Endpoint member) throws IOException {
+  private Ticket fetchTicket(final Endpoint member, final int nodeId) throws IOException {
     final String query = "nonce=" + BootstrapPage.randomHex();
     return Discovery.get(
         member,
         BootstrapPage.PATH + "?" + query,
-        (body, signature) -> BootstrapPage.ticketOf(query, body, signature, config));
+        (body, signature) -> BootstrapPage.ticketOf(query, body, signature, config, nodeId));
   }
 
-  private void order(final Endpoint member, final String ticket, final boolean hasClusterStarted) {
+  private void order(final Endpoint member, final Ticket ticket, final boolean hasClusterStarted) {
     if (ticket.equals(orderedTickets.get(member))) {
-      final String query = BootstrapPage.orderFor(ticket, config.keys());
+      final String query = BootstrapPage.orderFor(ticket.id(), config.keys());
       try {
         Discovery.get(member, BootstrapPage.PATH + "?" + query, (body, signature) -> body);
       } catch (final IOException ignored) {
@@ -104,7 +121,8 @@ public final class ClusterBootstrap {
           "the cluster was created, but the member at "
               + member
               + " has restarted without data: fix the cause in its log, and run synod members"
-              + " replace");
+              + " replace. "
+              + START_OVER);
     }
   }
 }

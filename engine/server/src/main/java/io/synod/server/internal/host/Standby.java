@@ -4,6 +4,7 @@ import io.synod.server.internal.admin.AdminProvider;
 import io.synod.server.internal.admin.AdminService;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
+import io.synod.server.internal.journal.JournalException;
 import io.synod.server.internal.journal.StoredMembership;
 import io.synod.server.internal.runtime.NodeEvent;
 import io.synod.server.internal.runtime.NodeLogger;
@@ -35,11 +36,16 @@ public final class Standby {
    * Nothing is written meanwhile.
    *
    * @param config the settings of a joining node, with cluster.id and members.
+   * @param founding the settings with which this member would bootstrap.
    * @return true if the node must bootstrap, and false if it must join.
    * @throws IllegalStateException if the node cannot listen.
+   * @throws JournalException if the data directory is not empty or not writable.
    */
-  public static boolean awaitBootstrap(final NodeConfig config) throws InterruptedException {
-    final BootstrapPage page = new BootstrapPage(config);
+  public static boolean awaitBootstrap(final NodeConfig config, final NodeConfig founding)
+      throws InterruptedException {
+    // The other members rely on a ticket: this node has no votes, and will be able to start.
+    StoredMembership.requireEmpty(founding.dataDirectory(), founding.nodeId());
+    final BootstrapPage page = new BootstrapPage(founding);
     final Discovery discovery = new Discovery(config);
     long remindedNs = System.nanoTime() - REMINDER_INTERVAL_NS;
     try (NodeLogger log = new NodeLogger();

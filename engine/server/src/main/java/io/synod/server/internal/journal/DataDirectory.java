@@ -233,6 +233,19 @@ final class DataDirectory implements AutoCloseable {
     if (hasIdentity) {
       return;
     }
+    checkEmpty(directory, settings.nodeId());
+    if (!settings.bootstrap()) {
+      throw new JournalException(
+          "the data directory "
+              + directory
+              + " is empty; check data.dir. Set bootstrap=true only for the first start of a new"
+              + " cluster. A node that lost its disk must not vote again under the same id: "
+              + Remedies.replace(settings.nodeId()));
+    }
+  }
+
+  /** Refuses a directory without a manifest that has other files, or that cannot be listed. */
+  static void checkEmpty(final Path directory, final int nodeId) throws IOException {
     if (Files.isDirectory(directory) && !Files.isExecutable(directory)) {
       throw new AccessDeniedException(directory.toString());
     }
@@ -246,15 +259,7 @@ final class DataDirectory implements AutoCloseable {
               + others.get(0)
               + "; either it is not a data directory or its manifest was lost. For a new"
               + " node, use an empty directory or a new subdirectory. If the manifest was lost, "
-              + Remedies.replace(settings.nodeId()));
-    }
-    if (!settings.bootstrap()) {
-      throw new JournalException(
-          "the data directory "
-              + directory
-              + " is empty; check data.dir. Set bootstrap=true only for the first start of a new"
-              + " cluster. A node that lost its disk must not vote again under the same id: "
-              + Remedies.replace(settings.nodeId()));
+              + Remedies.replace(nodeId));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.synod.server.internal.journal;
 
+import io.synod.client.internal.driver.HostLimits;
 import io.synod.paxos.internal.ClusterTerms;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
@@ -30,6 +31,34 @@ public record StoredMembership(
   /** Returns true if a node has created its data in this directory. */
   public static boolean exists(final Path directory) {
     return Files.exists(directory.resolve(NodeManifest.FILE_NAME));
+  }
+
+  /**
+   * Checks that a node could create its data in this directory, and writes nothing. A missing
+   * manifest does not prove that a node has no data: it may be lost, or hidden by permissions.
+   *
+   * @param nodeId the id that an error message names.
+   * @throws JournalException if the directory has files, or cannot be read, written or created.
+   */
+  public static void requireEmpty(final Path directory, final int nodeId) {
+    final Path existing = HostLimits.nearestExisting(directory);
+    if (!Files.isDirectory(existing)
+        || !Files.isWritable(existing)
+        || !Files.isExecutable(existing)) {
+      throw new JournalException(
+          "the data directory "
+              + directory
+              + " cannot be used, because "
+              + existing
+              + " is not a directory that this user can write: correct data.dir, or the owner"
+              + " and mode of the volume");
+    }
+    try {
+      DataDirectory.checkEmpty(directory, nodeId);
+    } catch (final IOException ex) {
+      throw new JournalException(
+          "the data directory " + directory + " cannot be read: " + Directories.reason(ex), ex);
+    }
   }
 
   /**

@@ -48,7 +48,8 @@ public final class BootstrapCommand implements Callable<Integer> {
             "gave up after --timeout, because "
                 + (bootstrap.hasOrdered()
                     ? "not all members have started; see their logs: "
-                    : "not all members wait in synod node --supervised without data: ")
+                    : "not all members wait in synod node --supervised, without data and with the"
+                        + " same settings: ")
                 + obstacle);
       }
       if (waited.dividedBy(REPORT_INTERVAL) > reports) {
@@ -63,6 +64,15 @@ public final class BootstrapCommand implements Callable<Integer> {
             bootstrap.hasOrdered()
                 ? "created cluster " + config.clusterId()
                 : "cluster " + config.clusterId() + " is already running; nothing was changed");
+    if (!bootstrap.absentMembers().isEmpty()) {
+      spec.commandLine()
+          .getErr()
+          .println(
+              "warning: no node runs at "
+                  + bootstrap.absentMembers()
+                  + ". Run synod members replace for a node that has lost its data. "
+                  + ClusterBootstrap.START_OVER);
+    }
     return 0;
   }
 

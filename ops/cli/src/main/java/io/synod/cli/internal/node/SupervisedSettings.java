@@ -16,6 +16,7 @@ import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.host.Standby;
 import io.synod.server.internal.journal.JournalException;
 import io.synod.server.internal.journal.StoredMembership;
+import io.synod.server.internal.runtime.NodeLogger;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -70,15 +71,27 @@ final class SupervisedSettings {
 
   /** Returns the settings to start with. Blocks while the cluster may not have been created yet. */
   NodeConfig await() throws InterruptedException {
+    // The ids in members are only those of the bootstrap, so they must not cause warnings later.
+    final String members = builder.get(MEMBERS.name());
+    final NodeConfig later = SettingsOptions.build(builder.unset(MEMBERS));
+    if (self == null) {
+      return later;
+    }
+    final NodeConfig founding;
     try {
-      if (self != null && Standby.awaitBootstrap(joining)) {
-        return founding(builder, self);
+      founding = founding(builder.set(MEMBERS, members), self);
+    } catch (final IllegalArgumentException e) {
+      // Settings that suit a running cluster need not describe a new one.
+      try (NodeLogger log = new NodeLogger()) {
+        log.onWarning("can join a cluster, but cannot take part in a bootstrap: " + e.getMessage());
       }
-    } catch (final IllegalStateException e) {
+      return later;
+    }
+    try {
+      return Standby.awaitBootstrap(joining, founding) ? founding : later;
+    } catch (final IllegalStateException | JournalException e) {
       throw new UserException(e.getMessage(), e);
     }
-    // The ids in members are only those of the bootstrap, so they must not cause warnings later.
-    return SettingsOptions.build(builder.unset(MEMBERS));
   }
 
   private ClusterMember turnIntoJoiningNode() {
@@ -126,8 +139,7 @@ final class SupervisedSettings {
   }
 
   private static NodeConfig founding(final NodeConfig.Builder builder, final ClusterMember member) {
-    return SettingsOptions.build(
-        builder.unset(JOIN).set(NODE_ID, member.member().id()).set(BOOTSTRAP, true));
+    return builder.unset(JOIN).set(NODE_ID, member.member().id()).set(BOOTSTRAP, true).build();
   }
 
   private static void requireHttp(final NodeConfig.Builder builder) {

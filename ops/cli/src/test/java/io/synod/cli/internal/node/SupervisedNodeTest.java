@@ -57,10 +57,20 @@ class SupervisedNodeTest {
 
   @Test
   @Tag("slow")
-  void shouldBootstrapOnlyIfAllMembersAreWithoutData() throws InterruptedException {
+  void shouldBootstrapOnlyIfAllMembersAreWithoutData() throws InterruptedException, IOException {
     start(1, 2);
     assertRun(1, address(3), "bootstrap", settings(1), "--timeout=1s");
+    final String third = Files.readString(Path.of(settings(3)));
+    Files.writeString(Path.of(settings(3)), third + "durability=durable\n");
+    start(3);
+    while (!CommandRun.of("bootstrap", settings(1), "--timeout=1s")
+        .err()
+        .contains("members differ")) {
+      assertFalse(Files.exists(data(1)));
+    }
+    stop(3);
     assertFalse(Files.exists(data(1)));
+    Files.writeString(Path.of(settings(3)), third);
     start(3);
     assertRun(0, "created cluster 7", "bootstrap", settings(2));
     assertRun(0, "caught up", "members", "wait", "--nodes", address(1));
@@ -73,6 +83,7 @@ class SupervisedNodeTest {
     stop(3);
     start(1, 2, 3);
     assertRun(0, "nothing was changed", "bootstrap", settings(3));
+    assertRun(0, address(3) + "]. Run synod members replace", "bootstrap", settings(3));
     assertFalse(Files.exists(data(3)));
 
     assertRun(
@@ -92,6 +103,14 @@ class SupervisedNodeTest {
     assertNodeFails("set http.port to auto", "--set=http.port=off");
     assertNodeFails("needs address, or a node.id", "--set=node.id=9");
     assertRun(1, "need not intersect", "bootstrap", settings(1), "--set=quorum.phase2=1");
+  }
+
+  @Test
+  void shouldNotWaitForABootstrapUnlessTheDataDirectoryIsEmptyAndWritable() throws IOException {
+    Files.createDirectories(data(2).resolve("segments"));
+    assertNodeFails("has no manifest file but contains other files", "--data-dir=" + data(2));
+    assertNodeFails(
+        "is not a directory that this user can write", "--data-dir=" + settings(1) + "/data");
   }
 
   private void assertNodeFails(final String text, final String option) {

@@ -53,25 +53,40 @@ class BootstrapPageTest {
     }
   }
 
+  @Test
+  void shouldNotLetOneWaitingMemberAnswerForAnother() {
+    final BootstrapPage second =
+        new BootstrapPage(settings(7, MEMBERS, KEYS).set("node.id", "2").build());
+    final Exception problem =
+        assertThrows(IllegalArgumentException.class, () -> ticket(second, "nonce=1", config));
+    assertTrue(problem.getMessage().startsWith("node 2 has answered instead of node 1"));
+  }
+
   /** Parses the answer to nonce=1 as if it were the answer to the given query. */
   private static String ticket(
       final BootstrapPage page, final String query, final NodeConfig caller) {
     final AdminResponse answer = page.answer("nonce=1");
     return BootstrapPage.ticketOf(
-        query,
-        new String(answer.body(), StandardCharsets.UTF_8),
-        answer.headers().get(ConfigurationPage.SIGNATURE_HEADER),
-        caller);
+            query,
+            new String(answer.body(), StandardCharsets.UTF_8),
+            answer.headers().get(ConfigurationPage.SIGNATURE_HEADER),
+            caller,
+            1)
+        .id();
   }
 
   private static NodeConfig config(
+      final int cluster, final String members, final MessageKeys keys) {
+    return settings(cluster, members, keys).build();
+  }
+
+  private static NodeConfig.Builder settings(
       final int cluster, final String members, final MessageKeys keys) {
     return NodeConfig.builder()
         .set("cluster.id", Integer.toString(cluster))
         .set("node.id", "1")
         .set("members", members)
         .set("data.dir", "unused")
-        .keys(keys)
-        .build();
+        .keys(keys);
   }
 }
