@@ -9,6 +9,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.synod.client.internal.protocol.Endpoint;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
@@ -71,7 +72,7 @@ class AdminClientTest {
   }
 
   private Endpoint serve(final HttpHandler handler) throws IOException {
-    server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext("/", handler);
     server.start();
     return new Endpoint("127.0.0.1", server.getAddress().getPort());
