@@ -87,7 +87,7 @@ class SupervisedNodeTest {
     assertFalse(Files.exists(data(3)));
 
     assertRun(
-        0, "node 4 to server", "members", "replace", "3", "--nodes", address(1) + "," + address(2));
+        0, "configuration 3:", "members", "replace", "3", "--nodes", address(1) + "," + address(2));
     stop(3);
     start(3);
     assertRun(0, "caught up", "members", "wait", "--nodes", address(3));
