@@ -72,7 +72,9 @@ final class Dispatcher extends Handler.Abstract {
   public boolean handle(final Request request, final Response response, final Callback done) {
     final AdminSource node = source;
     final String path = String.valueOf(request.getHttpURI().getPath());
-    final Routes.Route route = routes.find(request.getMethod(), path);
+    // Load balancers probe with HEAD. Jetty omits the body of the response.
+    final boolean isHeadProbe = request.getMethod().equals("HEAD") && PROBES.contains(path);
+    final Routes.Route route = routes.find(isHeadProbe ? "GET" : request.getMethod(), path);
     final Exchange exchange = new Exchange(request, response, done, budget, node, route);
     CrossSitePolicy.protect(response.getHeaders());
     try {

@@ -1,10 +1,12 @@
 package io.synod.admin.internal;
 
 import static org.eclipse.jetty.http.HttpStatus.ACCEPTED_202;
+import static org.eclipse.jetty.http.HttpStatus.CONFLICT_409;
 import static org.eclipse.jetty.http.HttpStatus.NOT_FOUND_404;
 import static org.eclipse.jetty.http.HttpStatus.OK_200;
 import static org.eclipse.jetty.http.HttpStatus.SERVICE_UNAVAILABLE_503;
 
+import io.synod.server.common.Membership;
 import io.synod.server.common.MembershipChangeException;
 import io.synod.server.internal.admin.AdminResponse;
 import io.synod.server.internal.admin.AdminSource;
@@ -108,6 +110,26 @@ final class NodeRoutes {
     final JsonFields body = exchange.body();
     final int transferee = body.has("leader") ? body.count("leader") : AdminSource.ANY;
     body.rejectOthers();
+    if (transferee != AdminSource.ANY) {
+      final Membership known = exchange.node().knownMembership();
+      if (transferee == known.leaderId()) {
+        exchange.sendJson(OK_200, json -> json.name("leader").value(transferee));
+        return;
+      }
+      final Membership.Role role =
+          known.member(transferee).map(Membership.Member::role).orElse(null);
+      if (role != Membership.Role.SERVER) {
+        exchange.send(
+            Json.error(
+                CONFLICT_409,
+                "node "
+                    + transferee
+                    + " cannot lead, because it is not a "
+                    + (role == null ? "member" : "server")
+                    + ": choose a server from synod members list"));
+        return;
+      }
+    }
     exchange.sendLater(
         exchange.node().transferLeadership(transferee),
         TRANSFER_TIMEOUT,

@@ -58,7 +58,7 @@ class AdminServerTest implements AdminSource {
           "POST /v1/snapshot {}",
           "GET /v1/snapshot/7",
           "POST /v1/leader {}",
-          "POST /v1/leader {\"leader\":2}",
+          "POST /v1/leader {\"leader\":1}",
           "POST /v1/members {\"edits\":[{\"op\":\"remove\",\"id\":3}]}");
 
   @TempDir private Path directory;
@@ -256,6 +256,16 @@ class AdminServerTest implements AdminSource {
 
     assertEquals(503, status("GET /ready"));
     assertEquals(405, status("OPTIONS /ready"));
+  }
+
+  @Test
+  void shouldAnswerAHeadProbeWithoutABody() throws IOException {
+    start(null);
+    server.serve(null, Map.of());
+
+    assertEquals(200, status("HEAD /health"));
+    assertEquals(503, status("HEAD /ready"));
+    assertTrue(text("HEAD /health").endsWith("\r\n\r\n"));
   }
 
   @Test

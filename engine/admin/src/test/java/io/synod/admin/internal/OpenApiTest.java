@@ -147,6 +147,8 @@ class OpenApiTest {
     call(leader, 409, "POST /v1/members", "{\"edits\":[{\"op\":\"promote\",\"id\":9}]}");
     call(follower, 421, "POST /v1/members", add);
     assertEquals(2, call(leader, 200, "POST /v1/members", add).get("number").asInt());
+    call(leader, 409, "POST /v1/leader", "{\"leader\":99}");
+    call(leader, 200, "POST /v1/leader", "{\"leader\":" + leader + "}");
     call(leader, 200, "POST /v1/leader", "{\"leader\":" + follower + "}");
   }
 
