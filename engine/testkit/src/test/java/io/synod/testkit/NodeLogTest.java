@@ -178,7 +178,10 @@ class NodeLogTest {
   private static boolean warnsAboutPeers(
       final LocalCluster cluster, final int id, final int peers) {
     return cluster.node(id).warnings().stream()
-            .filter(text -> text.startsWith("has no contact"))
+            .filter(text -> text.contains("no contact") || text.contains("it is down"))
+            .flatMap(text -> Pattern.compile("node \\d+").matcher(text).results())
+            .map(match -> match.group())
+            .distinct()
             .count()
         == peers;
   }

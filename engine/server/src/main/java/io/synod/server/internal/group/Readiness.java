@@ -9,6 +9,7 @@ import io.synod.server.internal.runtime.NodeEvent.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 
 /**
  * Decides whether a node is ready: it is a working member of a cluster that has a leader, and its
@@ -135,14 +136,22 @@ public final class Readiness {
     };
   }
 
-  /** Describes the loss of the quorum, and each member that this node has no contact with. */
-  public List<String> warnings() {
+  /**
+   * Describes the loss of the quorum, and each member that this node has no contact with. A member
+   * gets no warning of its own if the loss of the quorum names it.
+   *
+   * @param isExplained tells by id whether the transport already warns that a member is down.
+   */
+  public List<String> warnings(final IntPredicate isExplained) {
     final List<String> warnings = new ArrayList<>();
-    if (isQuorumLost) {
+    final boolean namesVoters = isQuorumLost;
+    if (namesVoters) {
       warnings.add(quorumLoss().toString());
     }
     for (final Member member : contact.down()) {
-      warnings.add("has no contact with node " + member.id() + " at " + member.address());
+      if (!(namesVoters && member.isAcceptor()) && !isExplained.test(member.id())) {
+        warnings.add("has no contact with node " + member.id() + " at " + member.address());
+      }
     }
     return warnings;
   }

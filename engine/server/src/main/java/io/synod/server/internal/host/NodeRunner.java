@@ -36,6 +36,7 @@ import io.synod.server.internal.runtime.NodeLogger;
 import io.synod.server.internal.runtime.ThreadWorker;
 import io.synod.server.internal.snapshot.SnapshotDirectory;
 import io.synod.server.internal.snapshot.SnapshotManager;
+import io.synod.server.internal.transport.PeerTransport;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -398,10 +399,12 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     if (!certificateWarning.isEmpty()) {
       warnings.add(certificateWarning);
     }
+    final List<String> links = agent.transportWarnings();
     if (failure == null && !hasLeft) {
-      warnings.addAll(agent.group().health().readiness().warnings());
+      warnings.addAll(
+          agent.group().health().readiness().warnings(id -> PeerTransport.reportsDown(links, id)));
     }
-    warnings.addAll(agent.transportWarnings());
+    warnings.addAll(links);
     if (background != null && !background.problem().isEmpty()) {
       warnings.add(background.problem());
     }

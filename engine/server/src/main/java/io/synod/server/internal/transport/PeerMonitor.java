@@ -104,6 +104,11 @@ final class PeerMonitor implements AutoCloseable {
     return problem;
   }
 
+  /** Returns the start of every {@link #problem} that means that a peer may be down. */
+  static String downPrefix(final int peerId) {
+    return "node " + peerId + " does not";
+  }
+
   /** Asks for a check before the next regular one. */
   void wakeUp() {
     wakeUps.release();
@@ -221,14 +226,14 @@ final class PeerMonitor implements AutoCloseable {
           ? ""
           : String.format(
               Locale.ROOT,
-              "node %d does not answer at UDP %s: it is down, or a firewall drops the traffic",
-              peerId,
+              "%s answer at UDP %s: it is down, or a firewall drops the traffic",
+              downPrefix(peerId),
               describeTarget());
     } catch (final PortUnreachableException e) {
       return String.format(
           Locale.ROOT,
-          "node %d does not listen on UDP %s: it is down, or it listens on another address",
-          peerId,
+          "%s listen on UDP %s: it is down, or it listens on another address",
+          downPrefix(peerId),
           describeTarget());
     } catch (final IOException e) {
       return describeSendError(e);

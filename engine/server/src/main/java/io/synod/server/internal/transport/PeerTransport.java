@@ -264,6 +264,11 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
     return problems.get().filter(problem -> !problem.isEmpty()).toList();
   }
 
+  /** Returns true if a result of {@link #warnings} says that a peer does not listen or answer. */
+  public static boolean reportsDown(final List<String> warnings, final int nodeId) {
+    return warnings.stream().anyMatch(text -> text.startsWith(PeerMonitor.downPrefix(nodeId)));
+  }
+
   @Override
   public boolean isConnected(final int nodeId) {
     final PeerLink link = linksById.get(nodeId);

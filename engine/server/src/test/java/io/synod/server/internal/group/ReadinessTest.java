@@ -49,6 +49,17 @@ class ReadinessTest implements Readiness.Probe {
   }
 
   @Test
+  void shouldWarnAboutASilentPeerUnlessTheTransportDoes() {
+    leaderId = 2;
+    answering = Set.of(2);
+    run(2_100, 0, 0);
+
+    assertEquals(
+        List.of("has no contact with node 3 at 127.0.0.1:9200"), readiness.warnings(id -> false));
+    assertEquals(List.of(), readiness.warnings(id -> id == 3));
+  }
+
+  @Test
   void shouldOutlastAnElectionButNotTheLossOfTheQuorum() {
     assertEquals("has not heard a leader since it started", run(100, 0, 0));
     leaderId = 2;
@@ -65,18 +76,13 @@ class ReadinessTest implements Readiness.Probe {
         "has no quorum: it knows no leader, and reaches 1 of 3 voters (2 are needed); no contact"
             + " with node 2, node 3";
     assertEquals(reason, run(2_100, 0, 0));
-    assertEquals(
-        List.of(
-            reason,
-            "has no contact with node 2 at 127.0.0.1:9100",
-            "has no contact with node 3 at 127.0.0.1:9200"),
-        readiness.warnings());
+    assertEquals(List.of(reason), readiness.warnings(id -> false));
 
     leaderId = 2;
     answering = Set.of(2, 3);
     chosen = 500;
     assertEquals("is catching up: it is 500 instances behind", run(100, 0, 0));
-    assertEquals(List.of(), readiness.warnings());
+    assertEquals(List.of(), readiness.warnings(id -> false));
     assertEquals("", run(600, 0, 10));
   }
 
