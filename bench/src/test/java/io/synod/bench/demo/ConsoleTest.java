@@ -183,7 +183,7 @@ class ConsoleTest {
 
     browser.driver.switchTo().window(nodeTab);
     browser.await("#verdict", "Degraded\\s+Node " + killed + " is unreachable.* leads");
-    browser.await("#member-" + killed + ".stale", "Unreachable");
+    browser.await("#member-" + killed + ".stale", "–\\s+Unreachable");
     screenshot(browser, "degraded");
     checkNarrow(browser, "narrow");
     browser.emulate(1280, 900, "dark");

@@ -12,7 +12,7 @@ export function healthOf(member) {
     if (!ready) {
       return health('warn', 'Not ready', false, ...new Set([notReadyReason, ...warnings]));
     }
-    return warnings.length > 0 ? health('warn', 'Warning', true, ...warnings) : health('good', 'Ready', true);
+    return health('good', 'Ready', true, ...warnings);
   }
   const cause = member.error?.message ?? 'no answer';
   if (member.probed) {

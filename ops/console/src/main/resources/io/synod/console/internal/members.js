@@ -44,7 +44,10 @@ function roleOf(cluster, member) {
   if (member.id === cluster.leaderId) {
     return 'leader';
   }
-  return member.role === 'server' && (member.isAnswering || member.probed) ? 'follower' : member.role;
+  if (member.role !== 'server') {
+    return member.role;
+  }
+  return member.isAnswering || member.probed ? 'follower' : 'unknown';
 }
 
 /** The nodes answer at different times, so the difference between two answers is not a lag. */
@@ -62,9 +65,9 @@ function updateRow(cluster, row) {
   row.role.dataset.role = role;
   row.health.dataset.tone = health.tone;
   setText(row.address, member.address);
-  setText(row.role, capital(role.replace('-witness', ' witness')));
+  setText(row.role, role === 'unknown' ? '–' : capital(role.replace('-witness', ' witness')));
   setText(row.health, health.label);
-  setText(row.reasons, health.reasons.join(' '));
+  setText(row.reasons, health.reasons.join('\n'));
   setText(row.applied, integer((member.isAnswering ? null : member.probed)?.appliedThrough ?? member.metric('applied_instance')));
   setText(row.lag, integer(lagOf(cluster, member)));
   setText(row.snapshot, member.metric('snapshot_instance') === 0 ? 'none' : integer(member.metric('snapshot_instance')));

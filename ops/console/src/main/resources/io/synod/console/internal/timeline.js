@@ -3,7 +3,7 @@ import {byId, element} from './dom.js';
 import {clock, plural} from './format.js';
 
 const STATES = {leader: 'Leader', follower: 'Following', unready: 'Not ready', down: 'Unreachable'};
-const GROUPS = {role: 'election', quorum: 'election'};
+const GROUPS = {role: 'election'};
 const MARKED = ['election', 'pause', 'snapshot'];
 
 let listed = {};
