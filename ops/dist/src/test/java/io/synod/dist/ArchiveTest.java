@@ -58,6 +58,7 @@ class ArchiveTest {
         List.of("", "conf/", "conf/node.properties", "LICENSE", "README.md", "examples/")) {
       assertTrue(listing.contains(root + path + "\n"), path);
     }
+    assertTrue(listing.contains(root + "doc/operations/alerts.md\n"), "the alerts' runbooks");
   }
 
   @Test
