@@ -54,7 +54,7 @@ securityContext: {{- toYaml .Values.podSecurityContext | nindent 2 }}
 
 {{/* The fields that the containers of the nodes and of the Job share. */}}
 {{- define "synod.container" -}}
-image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+image: "{{ .Values.image.repository }}:{{ kindIs "float64" .Values.image.tag | ternary (int64 .Values.image.tag) .Values.image.tag | default .Chart.AppVersion }}"
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 envFrom:
   - configMapRef:

@@ -6,12 +6,19 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.codec.internal.frame.MessageKeys;
+import io.synod.server.internal.admin.AdminProvider;
 import io.synod.server.internal.admin.AdminResponse;
+import io.synod.server.internal.admin.AdminService;
 import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.runtime.NodeLogger;
+import java.io.IOException;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class BootstrapPageTest {
   private static final MessageKeys KEYS = new MessageKeys(List.of("a".repeat(64)));
@@ -20,6 +27,26 @@ class BootstrapPageTest {
 
   private final NodeConfig config = config(7, MEMBERS, KEYS);
   private final BootstrapPage page = new BootstrapPage(config);
+
+  @Test
+  @Timeout(60)
+  void shouldReportAMemberThatHasEndedAfterItsOrder() throws IOException, InterruptedException {
+    final NodeConfig single;
+    try (ServerSocket free = new ServerSocket(0)) {
+      single = config(7, "1=127.0.0.1:" + free.getLocalPort(), KEYS);
+    }
+    final ClusterBootstrap bootstrap = new ClusterBootstrap(single, 0);
+    assertTrue(bootstrap.step().contains("does not answer"));
+    try (NodeLogger log = new NodeLogger();
+        AdminService http = AdminProvider.find().orElseThrow().start(single, log)) {
+      http.serve(null, Map.of(BootstrapPage.PATH, new BootstrapPage(single)::answer));
+      while (!bootstrap.hasOrdered()) {
+        bootstrap.step();
+      }
+    }
+    final Exception problem = assertThrows(IllegalStateException.class, bootstrap::step);
+    assertTrue(problem.getMessage().contains("has ended during the bootstrap"));
+  }
 
   @Test
   void shouldObeyOnlyASignedOrderForThisProcess() throws InterruptedException {

@@ -4,11 +4,16 @@ import io.synod.client.internal.protocol.Endpoint;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.host.BootstrapPage.Ticket;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
@@ -25,7 +30,12 @@ public final class ClusterBootstrap {
 
   private static final long TIMEOUT_MS = 1_000;
 
+  /** A starting member closes its HTTP port briefly. If it stays closed, the process has ended. */
+  private static final long MAX_CLOSED_NS = TimeUnit.SECONDS.toNanos(15);
+
   private final NodeConfig config;
+  private final long maxClosedNs;
+  private final Map<Endpoint, Long> closedSinceNs = new HashMap<>();
   private final Discovery discovery;
   private final List<Endpoint> members;
   private Set<Endpoint> running = Set.of();
@@ -34,7 +44,12 @@ public final class ClusterBootstrap {
 
   /** Prepares the bootstrap of the cluster that the settings of any of its members describe. */
   public ClusterBootstrap(final NodeConfig config) {
+    this(config, MAX_CLOSED_NS);
+  }
+
+  ClusterBootstrap(final NodeConfig config, final long maxClosedNs) {
     this.config = config;
+    this.maxClosedNs = maxClosedNs;
     discovery = new Discovery(config);
     members = httpEndpoints(config);
   }
@@ -59,7 +74,8 @@ public final class ClusterBootstrap {
    * Asks every member once, and sends the orders that are due.
    *
    * @return what the bootstrap waits for, or an empty string if the cluster exists.
-   * @throws IllegalStateException if a member has lost its order while others have started.
+   * @throws IllegalStateException if a member has ended after its order, or has lost its order
+   *     while others have started.
    */
   public String step() throws InterruptedException {
     running = running(config, discovery);
@@ -70,10 +86,16 @@ public final class ClusterBootstrap {
     final Map<Endpoint, Ticket> tickets = new HashMap<>();
     for (int i = 0; i < members.size(); i++) {
       final Endpoint member = members.get(i);
+      final Long sinceNs = closedSinceNs.remove(member);
       try {
         if (!running.contains(member)) {
           tickets.put(member, fetchTicket(member, config.listedMembers().get(i).member().id()));
         }
+      } catch (final SocketException | SocketTimeoutException | UnknownHostException e) {
+        if (hasOrdered() && e instanceof ConnectException) {
+          onClosed(member, sinceNs == null ? System.nanoTime() : sinceNs);
+        }
+        obstacles.add(member + ": it does not answer: " + Discovery.describe(e));
       } catch (final IOException | IllegalArgumentException e) {
         obstacles.add(member + ": " + (hasOrdered() ? "it is starting" : Discovery.describe(e)));
       }
@@ -89,6 +111,18 @@ public final class ClusterBootstrap {
     previousTickets = tickets;
     tickets.forEach((member, ticket) -> order(member, ticket, !running.isEmpty()));
     return obstacles.isEmpty() ? "the members are starting" : String.join("; ", obstacles);
+  }
+
+  private void onClosed(final Endpoint member, final long sinceNs) {
+    closedSinceNs.put(member, sinceNs);
+    if (System.nanoTime() - sinceNs >= maxClosedNs) {
+      throw new IllegalStateException(
+          "the member at "
+              + member
+              + " has ended during the bootstrap: fix the cause in its log and start it. If it then"
+              + " waits without data, run synod members replace. "
+              + START_OVER);
+    }
   }
 
   /** Returns the members that run as nodes of the cluster. */

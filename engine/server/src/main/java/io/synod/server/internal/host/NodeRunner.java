@@ -126,6 +126,25 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     }
   }
 
+  /**
+   * Runs the checks of a start that concern the application, the memory, the UDP ports and the
+   * core. It writes nothing.
+   *
+   * @throws IllegalArgumentException if the settings do not suit the state machine or the JVM.
+   * @throws IllegalStateException if a port or the core is not available.
+   */
+  static void checkStart(
+      final NodeConfig validated, final StateMachine stateMachine, final NodeLogger log) {
+    final NodeConfig config = withDefaultsOf(stateMachine, validated);
+    new MemoryBudget(config, stateMachine).check();
+    EndpointCheck.check(config, log);
+    if (config.cpu() >= 0) {
+      final BitSet allowedCores = Affinity.getAffinity();
+      pin(config);
+      Affinity.setAffinity(allowedCores);
+    }
+  }
+
   /** Finds the node's place in its cluster. A joining node answers probes while it waits. */
   private NodeConfig enter(final NodeConfig settings) {
     if (settings.isJoining() && !StoredMembership.exists(settings.dataDirectory())) {
@@ -622,7 +641,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   private void start() {
     // The core is checked before anything is written, so a failed start can be repeated.
     final BitSet allowedCores = config.cpu() < 0 ? null : Affinity.getAffinity();
-    pin();
+    pin(config);
     if (allowedCores == null) {
       agent.onStart();
       return;
@@ -633,7 +652,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     Affinity.setAffinity(config.cpu());
   }
 
-  private void pin() {
+  private static void pin(final NodeConfig config) {
     final int cpu = config.cpu();
     if (cpu < 0) {
       return;

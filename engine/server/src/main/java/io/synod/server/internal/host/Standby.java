@@ -1,5 +1,6 @@
 package io.synod.server.internal.host;
 
+import io.synod.api.StateMachine;
 import io.synod.server.internal.admin.AdminProvider;
 import io.synod.server.internal.admin.AdminService;
 import io.synod.server.internal.config.NodeConfig;
@@ -11,6 +12,7 @@ import io.synod.server.internal.runtime.NodeLogger;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * The states in which a supervised process has no node to run: before the bootstrap, and after the
@@ -37,19 +39,30 @@ public final class Standby {
    *
    * @param config the settings of a joining node, with cluster.id and members.
    * @param founding the settings with which this member would bootstrap.
+   * @param stateMachines creates a state machine, which is only checked and never started.
    * @return true if the node must bootstrap, and false if it must join.
-   * @throws IllegalStateException if the node cannot listen.
+   * @throws IllegalStateException if the node cannot listen, or cannot use its core.
+   * @throws IllegalArgumentException if the TLS files are invalid, or the memory is too small.
    * @throws JournalException if the data directory is not empty or not writable.
    */
-  public static boolean awaitBootstrap(final NodeConfig config, final NodeConfig founding)
+  public static boolean awaitBootstrap(
+      final NodeConfig config,
+      final NodeConfig founding,
+      final Supplier<StateMachine> stateMachines)
       throws InterruptedException {
     // The other members rely on a ticket: this node has no votes, and will be able to start.
     StoredMembership.requireEmpty(founding.dataDirectory(), founding.nodeId());
+    AdminProvider.find().orElseThrow().check(founding);
     final BootstrapPage page = new BootstrapPage(founding);
     final Discovery discovery = new Discovery(config);
     long remindedNs = System.nanoTime() - REMINDER_INTERVAL_NS;
     try (NodeLogger log = new NodeLogger();
         AdminService http = listen(config, log, WAITING)) {
+      // A node that joins a running cluster does not use the founding settings.
+      if (!ClusterBootstrap.running(config, discovery).isEmpty()) {
+        return false;
+      }
+      NodeRunner.checkStart(founding, stateMachines.get(), log);
       http.serve(null, Map.of(BootstrapPage.PATH, page::answer));
       do {
         // The other members of a new cluster may start before this one has received its order.

@@ -42,7 +42,7 @@ public final class DoctorCommand implements Callable<Integer> {
   private static final long SPIN_NS = TimeUnit.SECONDS.toNanos(1);
   private static final Path ROOT = Path.of("/");
   private static final Path SHARED_MEMORY = Path.of("/dev/shm");
-  private static final String FORMAT = "%-8s%-26s%s%n";
+  private static final String FORMAT = "%-8s%-25s %s%n";
 
   @Spec private CommandSpec spec;
 

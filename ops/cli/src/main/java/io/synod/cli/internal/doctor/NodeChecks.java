@@ -3,7 +3,9 @@ package io.synod.cli.internal.doctor;
 import io.synod.api.Durability;
 import io.synod.server.common.DriverMode;
 import io.synod.server.common.IdleStrategyType;
+import io.synod.server.internal.admin.AdminProvider;
 import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.config.NodeSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -13,6 +15,8 @@ import java.util.Set;
 
 /** Checks a node's settings against the host that it will run on. */
 final class NodeChecks {
+  private static final String ADMIN_API = "admin API";
+
   /** The length of the IPv4 and UDP headers. */
   private static final int HEADERS = 28;
 
@@ -82,7 +86,28 @@ final class NodeChecks {
 
   List<Finding> findings() {
     return List.of(
-        core(), distance(), idle(), datagrams(), driver(), terms(), recycledSegments(), disks());
+        core(),
+        distance(),
+        idle(),
+        datagrams(),
+        driver(),
+        terms(),
+        recycledSegments(),
+        disks(),
+        adminApi());
+  }
+
+  /** Checks the TLS files and the admin address as a starting node does. */
+  private Finding adminApi() {
+    if (node.httpPort().equals(NodeSettings.OFF)) {
+      return Finding.good(ADMIN_API, "off");
+    }
+    try {
+      AdminProvider.find().ifPresent(provider -> provider.check(node));
+      return Finding.good(ADMIN_API, "its settings and files are valid");
+    } catch (final IllegalArgumentException e) {
+      return Finding.change(ADMIN_API, "the node would not start", e.getMessage());
+    }
   }
 
   private boolean hasOwnCore() {

@@ -37,10 +37,10 @@ final class ClusterFiles {
   private static final String KEY = "cluster.key";
   private static final String CLIENTS = "clients.secrets";
   private static final String ADMIN_TOKEN = "admin.token";
-  private static final String READ_TOKEN = "read.token";
+  static final String READ_TOKEN = "read.token";
   private static final String CERTIFICATE = "tls.crt";
   private static final String PRIVATE_KEY = "tls.key";
-  private static final String CA_CERTIFICATE = "ca.crt";
+  static final String CA_CERTIFICATE = "ca.crt";
   private static final int SECRET_LENGTH = 32;
 
   private final SecureRandom random = new SecureRandom();
@@ -141,7 +141,9 @@ final class ClusterFiles {
     final PrivateDirectory operator = root.createDirectory(OPERATOR);
     operator.write(
         CLUSTER_SETTINGS,
-        "# Give this file to synod status and the other admin commands.\n" + lines(cluster));
+        "# Give this file to synod status and the other admin commands.\n"
+            + "# Only synod bootstrap needs a node.properties instead, for the cluster's key.\n"
+            + lines(cluster));
     operator.write(ADMIN_TOKEN, adminToken + "\n");
     operator.write(READ_TOKEN, readToken + "\n");
     operator.write(CA_CERTIFICATE, ca.certificate());

@@ -203,15 +203,18 @@ public final class InitCommand implements Callable<Integer> {
   }
 
   private Path dataDirectoryOf(final ClusterMember member) {
-    final String host = member.endpoint().host();
     final Path base =
         dataDirectory != null
             ? dataDirectory
             : isLocal() ? directory.toAbsolutePath().resolve("data") : DEFAULT_DATA_DIRECTORY;
-    final boolean sharesHost =
-        isLocal()
-            || members.stream().filter(each -> each.endpoint().host().equals(host)).count() > 1;
-    return sharesHost ? base.resolve(ClusterFiles.nodeDirectory(member.member().id())) : base;
+    return isLocal() || sharesHost(member)
+        ? base.resolve(ClusterFiles.nodeDirectory(member.member().id()))
+        : base;
+  }
+
+  private boolean sharesHost(final ClusterMember member) {
+    final String host = member.endpoint().host();
+    return members.stream().filter(each -> each.endpoint().host().equals(host)).count() > 1;
   }
 
   /** Returns true if all nodes are on loopback addresses, and so run on this host. */
@@ -241,18 +244,57 @@ public final class InitCommand implements Callable<Integer> {
       out.println("Start the nodes. Give bootstrap=true at the first start only:");
       members.forEach(member -> out.println("  " + nodeCommand(localPath(member)) + " &"));
     } else {
-      out.println("Copy each node's directory to its host, as the user that will run the node:");
-      for (final ClusterMember member : members) {
-        out.println("  scp -rp " + quote(localPath(member)) + " " + member.endpoint().host() + ":");
-      }
-      out.println("Start each node on its host. Give bootstrap=true at the first start only:");
-      members.forEach(member -> out.println("  " + nodeCommand(localPath(member).getFileName())));
+      printInstallation(out);
     }
     out.println("Check the cluster:");
     out.println(
         "  synod status "
             + quote(
                 directory.resolve(ClusterFiles.OPERATOR).resolve(ClusterFiles.CLUSTER_SETTINGS)));
+    printConsole(out);
+  }
+
+  /** Prints the steps of install.md for each host. */
+  private void printInstallation(final PrintWriter out) {
+    out.println("Copy each node's directory to its host:");
+    for (final ClusterMember member : members) {
+      out.println("  scp -rp " + quote(localPath(member)) + " " + member.endpoint().host() + ":");
+    }
+    out.println("To run the nodes under systemd, continue with operations/systemd.md in the");
+    out.println(
+        "documentation. To start them by hand, give bootstrap=true at the first start only.");
+    for (final ClusterMember member : members) {
+      final Path name = localPath(member).getFileName();
+      final Path target = Path.of(sharesHost(member) ? "/etc/synod-" + name : "/etc/synod");
+      final String data = quote(dataDirectoryOf(member));
+      out.println("On " + member.endpoint().host() + ":");
+      out.println("  id synod || sudo useradd --system --user-group synod");
+      out.println("  sudo mv -T " + name + " " + target);
+      out.println("  sudo install -d -m 700 " + data);
+      out.println("  sudo chown -R synod: " + target + " " + data);
+      out.println("  sudo -u synod " + nodeCommand(target));
+    }
+  }
+
+  private void printConsole(final PrintWriter out) {
+    final String port = settings.getOrDefault(NodeSettings.HTTP_PORT.name(), NodeSettings.AUTO);
+    if (port.equals(NodeSettings.OFF)) {
+      return;
+    }
+    final Endpoint first = members.get(0).endpoint();
+    final Path operator = directory.resolve(ClusterFiles.OPERATOR);
+    final boolean hasTls = !"".equals(settings.get(NodeSettings.ADMIN_TLS_CERTIFICATE_FILE.name()));
+    out.println(
+        "Open the console with the token in "
+            + operator.resolve(ClusterFiles.READ_TOKEN)
+            + (hasTls
+                ? ", in a browser that trusts " + operator.resolve(ClusterFiles.CA_CERTIFICATE)
+                : "")
+            + ":");
+    out.println(
+        (hasTls ? "  https://" : "  http://")
+            + (port.equals(NodeSettings.AUTO) ? first.toString() : first.host() + ":" + port)
+            + "/");
   }
 
   private Path localPath(final ClusterMember member) {

@@ -118,7 +118,8 @@ public class NodeCommand implements Callable<Integer> {
       if (config.driverTuning() && DriverTuning.isAllowed()) {
         CompilerThreads.lowerPriority();
       }
-      return Termination.guard(() -> run(isSupervised ? supervised.await() : config, application));
+      return Termination.guard(
+          () -> run(isSupervised ? supervised.await(application) : config, application));
     }
   }
 

@@ -9,6 +9,7 @@ import static io.synod.server.internal.config.NodeSettings.JOIN;
 import static io.synod.server.internal.config.NodeSettings.MEMBERS;
 import static io.synod.server.internal.config.NodeSettings.NODE_ID;
 
+import io.synod.api.Application;
 import io.synod.cli.internal.UserException;
 import io.synod.server.internal.config.ClusterMember;
 import io.synod.server.internal.config.NodeConfig;
@@ -56,6 +57,12 @@ final class SupervisedSettings {
 
   /** Returns the settings with which the first member would bootstrap, to validate them. */
   static NodeConfig ofFirstMember(final NodeConfig.Builder builder) {
+    if (builder.get(DATA_DIR.name()) == null) {
+      throw new UserException(
+          "these are not the settings of a node, because data.dir is missing. The bootstrap needs"
+              + " the cluster's key, which operator/cluster.properties does not have: give it the"
+              + " file of any member, such as node-1/node.properties or /etc/synod/node.properties");
+    }
     try {
       requireHttp(builder);
       return founding(builder.unset(ADDRESS), builder.parseMembers().get(0));
@@ -70,7 +77,7 @@ final class SupervisedSettings {
   }
 
   /** Returns the settings to start with. Blocks while the cluster may not have been created yet. */
-  NodeConfig await() throws InterruptedException {
+  NodeConfig await(final Application application) throws InterruptedException {
     // The ids in members are only those of the bootstrap, so they must not cause warnings later.
     final String members = builder.get(MEMBERS.name());
     final NodeConfig later = SettingsOptions.build(builder.unset(MEMBERS));
@@ -88,8 +95,10 @@ final class SupervisedSettings {
       return later;
     }
     try {
-      return Standby.awaitBootstrap(joining, founding) ? founding : later;
-    } catch (final IllegalStateException | JournalException e) {
+      return Standby.awaitBootstrap(joining, founding, application::createStateMachine)
+          ? founding
+          : later;
+    } catch (final IllegalArgumentException | IllegalStateException | JournalException e) {
       throw new UserException(e.getMessage(), e);
     }
   }

@@ -34,6 +34,9 @@ public record NodeStatus(
     List<String> warnings,
     String notReadyReason,
     boolean isRefusal) {
+  /** The admin API's answer while the process has no node, for example before the bootstrap. */
+  private static final String WAITING = "the node is not ready";
+
   /** Fetches a node's status. If the request fails, the result has the reason as its problem. */
   public static NodeStatus of(final AdminClient client, final Endpoint endpoint)
       throws InterruptedException {
@@ -64,9 +67,7 @@ public record NodeStatus(
     } catch (final IOException e) {
       final String problem = AdminClient.describe(e);
       final boolean isDown =
-          problem.equals("down")
-              || problem.contains("the node is not ready")
-              || e instanceof HttpTimeoutException;
+          problem.equals("down") || problem.contains(WAITING) || e instanceof HttpTimeoutException;
       return unavailable(endpoint, problem, !isDown);
     } catch (final RuntimeException e) {
       return unavailable(endpoint, "is not a Synod node", true);
@@ -76,6 +77,11 @@ public record NodeStatus(
   /** Returns whether the node answered and has not failed. */
   public boolean isUp() {
     return problem.isEmpty();
+  }
+
+  /** Returns whether the process answered, even if it is still waiting to start its node. */
+  boolean isRunning() {
+    return isUp() || problem.contains(WAITING);
   }
 
   public boolean isReady() {

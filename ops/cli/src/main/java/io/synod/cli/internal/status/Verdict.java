@@ -1,9 +1,11 @@
 package io.synod.cli.internal.status;
 
 import io.synod.server.internal.metrics.Metric;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
+import java.util.Map;
 
 /**
  * The state of a cluster in one line, as {@code synod status} derives it from the nodes' answers.
@@ -46,20 +48,15 @@ record Verdict(State state, String reason) {
       }
     }
     final List<NodeStatus> unready = members.stream().filter(node -> !node.isReady()).toList();
-    final String problems =
-        unready.stream().map(Verdict::describe).collect(Collectors.joining("; "));
     final long leader = leader(members);
     if (leader < 0) {
-      final long up = members.stream().filter(NodeStatus::isUp).count();
+      final long up = members.stream().filter(NodeStatus::isRunning).count();
       return new Verdict(
           State.UNAVAILABLE,
           "no leader, and "
               + count(up, members)
               + " running"
-              + members.stream()
-                  .filter(node -> !node.isUp())
-                  .map(node -> "; " + describe(node))
-                  .collect(Collectors.joining()));
+              + problems(members.stream().filter(node -> !node.isUp()).toList()));
     }
     final String summary =
         "node "
@@ -69,7 +66,7 @@ record Verdict(State state, String reason) {
             + " ready";
     return unready.isEmpty()
         ? new Verdict(State.HEALTHY, summary)
-        : new Verdict(State.DEGRADED, summary + "; " + problems);
+        : new Verdict(State.DEGRADED, summary + problems(unready));
   }
 
   @Override
@@ -100,6 +97,24 @@ record Verdict(State state, String reason) {
 
   private static String count(final long count, final List<NodeStatus> members) {
     return count + " of " + members.size() + " members are";
+  }
+
+  /** Describes each node after a semicolon. Nodes that wait for the same thing share one entry. */
+  private static String problems(final List<NodeStatus> nodes) {
+    final Map<String, List<NodeStatus>> groups = new LinkedHashMap<>();
+    for (final NodeStatus node : nodes) {
+      final boolean isWaiting = node.isRunning() && !node.isUp();
+      groups
+          .computeIfAbsent(isWaiting ? node.problem() : describe(node), key -> new ArrayList<>())
+          .add(node);
+    }
+    final StringBuilder text = new StringBuilder();
+    for (final List<NodeStatus> group : groups.values()) {
+      text.append("; ");
+      group.subList(0, group.size() - 1).forEach(node -> text.append(node.endpoint()).append(", "));
+      text.append(describe(group.get(group.size() - 1)));
+    }
+    return text.toString();
   }
 
   private static String describe(final NodeStatus node) {

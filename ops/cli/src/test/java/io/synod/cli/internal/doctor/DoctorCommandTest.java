@@ -6,9 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.cli.internal.CommandRun;
 import io.synod.cli.internal.doctor.Finding.Verdict;
 import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.config.NodeSettings;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +22,23 @@ import org.junit.jupiter.api.io.TempDir;
 
 class DoctorCommandTest {
   @TempDir private Path root;
+
+  @Test
+  void shouldReportACertificateThatTheNodeWouldRefuse() throws IOException {
+    final Path file = Files.writeString(root.resolve("tls"), "no certificate");
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+    final NodeConfig node =
+        settings("1=127.0.0.1:9000")
+            .set("profile", "small")
+            .set(NodeSettings.ADMIN_TLS_CERTIFICATE_FILE.name(), file.toString())
+            .set(NodeSettings.ADMIN_TLS_KEY_FILE.name(), file.toString())
+            .build();
+    final StringWriter out = new StringWriter();
+    DoctorCommand.print(
+        new NodeChecks(node, new SystemFiles(root), 2, null).findings(), new PrintWriter(out));
+    assertTrue(out.toString().contains("the node would not start"), out.toString());
+    assertTrue(out.toString().contains("segments=1 segments kept"), out.toString());
+  }
 
   @Test
   void shouldFindWhatCostsLatency() throws IOException {
@@ -130,7 +151,7 @@ class DoctorCommandTest {
 
   private List<Verdict> own(final NodeConfig node) {
     return new NodeChecks(node, new SystemFiles(root), 16, null)
-        .findings().stream().map(Finding::verdict).skip(4).toList();
+        .findings().stream().map(Finding::verdict).skip(4).limit(4).toList();
   }
 
   @Test

@@ -33,7 +33,16 @@ class InitCommandTest {
     final CommandRun run =
         init("--hosts=a.example,[fd00::2]:7000,a.example/witness --clients=ann,bob --set=mtu=8KiB");
     assertEquals(0, run.exitCode(), run.err());
-    assertTrue(run.out().contains("synod node node-3/node.properties"), run.out());
+    for (final String step :
+        List.of(
+            "sudo install -d -m 700 /var/lib/synod\n",
+            "synod node /etc/synod/node.properties",
+            "synod node /etc/synod-node-3/node.properties",
+            "systemd",
+            "operator/ca.crt",
+            "https://a.example:9000/")) {
+      assertTrue(run.out().contains(step), run.out());
+    }
 
     final Path root = Files.move(parent.resolve("c"), parent.resolve("moved"));
     assertEquals(List.of("moved"), names(parent));

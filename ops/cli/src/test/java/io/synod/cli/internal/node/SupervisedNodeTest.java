@@ -8,6 +8,7 @@ import io.synod.cli.internal.CommandRun;
 import io.synod.cli.internal.SumMachine;
 import io.synod.server.internal.journal.StoredMembership;
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -111,6 +112,23 @@ class SupervisedNodeTest {
     assertNodeFails("has no manifest file but contains other files", "--data-dir=" + data(2));
     assertNodeFails(
         "is not a directory that this user can write", "--data-dir=" + settings(1) + "/data");
+  }
+
+  @Test
+  void shouldNotWaitForABootstrapIfTheNodeCouldNotStart() throws IOException {
+    assertNodeFails("cannot pin node 2", "--set=cpu=1000");
+    assertNodeFails("is too small", "--set=journal.max.bytes=100000000000000");
+    try (DatagramSocket taken = new DatagramSocket(port + 100)) {
+      assertNodeFails("UDP 127.0.0.1:" + taken.getLocalPort(), "--data-dir=" + data(2));
+    }
+    assertFalse(Files.exists(data(2)));
+  }
+
+  @Test
+  void shouldNameTheFileThatABootstrapNeeds() throws IOException {
+    final Path operator =
+        Files.write(directory.resolve("operator"), List.of("cluster.id=7", "members=1=a:9000"));
+    assertRun(1, "such as node-1/node.properties", "bootstrap", operator.toString());
   }
 
   private void assertNodeFails(final String text, final String option) {

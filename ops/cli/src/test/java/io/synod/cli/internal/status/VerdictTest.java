@@ -10,6 +10,19 @@ import org.junit.jupiter.api.Test;
 
 class VerdictTest {
   @Test
+  void shouldCountWaitingMembersAndGiveTheirReasonOnce() {
+    final String waiting = "the node is not ready: it has no data";
+    check(
+        4,
+        "unavailable: no leader, and 2 of 3 members are running; 127.0.0.1:1001, 127.0.0.1:1003: "
+            + waiting
+            + "; 127.0.0.1:1002 is down",
+        silent(1, waiting, false),
+        silent(2, "down", false),
+        silent(3, waiting, false));
+  }
+
+  @Test
   void shouldBeHealthyIfAllMembersAreReady() {
     check(
         0,
