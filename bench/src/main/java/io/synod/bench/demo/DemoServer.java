@@ -41,6 +41,7 @@ final class DemoServer implements AutoCloseable {
    *
    * @throws UserException if the port is in use.
    */
+  @SuppressWarnings("AddressSelection") // The host is a numeric address.
   DemoServer(final int port, final String token) {
     this.token = token;
     try {

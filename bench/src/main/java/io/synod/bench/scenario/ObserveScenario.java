@@ -36,7 +36,7 @@ public final class ObserveScenario implements Scenario {
   private final int port;
   private final int warmUpS;
   private final int pairs;
-  private final int periodS;
+  private final int periodSeconds;
 
   /** The sum of all periods of one kind. */
   private static final class Periods {
@@ -53,11 +53,12 @@ public final class ObserveScenario implements Scenario {
   }
 
   /** Creates a scenario with {@code pairs} unobserved and as many observed periods. */
-  public ObserveScenario(final int port, final int warmUpS, final int pairs, final int periodS) {
+  public ObserveScenario(
+      final int port, final int warmUpS, final int pairs, final int periodSeconds) {
     this.port = port;
     this.warmUpS = warmUpS;
     this.pairs = pairs;
-    this.periodS = periodS;
+    this.periodSeconds = periodSeconds;
   }
 
   @Override
@@ -84,14 +85,14 @@ public final class ObserveScenario implements Scenario {
         observers.awaitNodes();
         report.progress("warming up for " + warmUpS + " s, while observed");
         measure(cluster, load, warmUpS, watch, warmUp);
-        report.progress("measuring for " + 2 * pairs * periodS + " s");
+        report.progress("measuring for " + 2 * pairs * periodSeconds + " s");
         for (int i = 0; i < 2 * pairs; i++) {
           // The order within a pair alternates, which cancels a steady drift.
           final boolean isObserved = i % 4 == 1 || i % 4 == 2;
           measure(
               cluster,
               load,
-              periodS,
+              periodSeconds,
               isObserved ? watch : () -> {},
               isObserved ? observed : unobserved);
         }
