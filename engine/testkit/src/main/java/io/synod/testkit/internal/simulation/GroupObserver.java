@@ -4,6 +4,7 @@ import io.synod.codec.internal.client.RejectCode;
 import io.synod.paxos.internal.Replica;
 import io.synod.paxos.internal.ReplicaCounter;
 import io.synod.paxos.internal.ReplicaListener;
+import io.synod.paxos.internal.TransitionCause;
 import io.synod.paxos.internal.ValueView;
 import io.synod.server.internal.group.Interceptor;
 import io.synod.server.internal.group.ReplicaGroup;
@@ -171,6 +172,17 @@ final class GroupObserver implements Interceptor {
       @Override
       public void onReconfigured() {
         target.onReconfigured();
+      }
+
+      @Override
+      public void onCampaign(final long ballot, final TransitionCause cause) {
+        target.onCampaign(ballot, cause);
+      }
+
+      @Override
+      public void onStepDown(
+          final long ballot, final boolean wasLeader, final TransitionCause cause) {
+        target.onStepDown(ballot, wasLeader, cause);
       }
     };
   }

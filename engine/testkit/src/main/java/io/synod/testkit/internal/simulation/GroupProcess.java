@@ -10,8 +10,10 @@ import io.synod.server.internal.latency.CommitTracer;
 import io.synod.server.internal.metrics.Metrics;
 import io.synod.server.internal.rsm.UnsupportedVersionException;
 import io.synod.server.internal.runtime.ErrorLog;
+import io.synod.server.internal.runtime.NodeEvent;
 import io.synod.server.internal.snapshot.SnapshotDirectory;
 import io.synod.testkit.SimulationFailure;
+import java.util.Arrays;
 import java.util.Map;
 
 /**
@@ -176,6 +178,16 @@ final class GroupProcess implements NodeProcess, ErrorLog, CommitTracer {
       throw new SimulationFailure(
           "messages to peers were not flushed before applying: node=" + node.id());
     }
+  }
+
+  /** Formats the arguments as the log's thread would, so that an exception there fails the run. */
+  @Override
+  public void onEvent(
+      final NodeEvent.Level level,
+      final NodeEvent.Kind kind,
+      final String format,
+      final Object... arguments) {
+    final String unused = Arrays.toString(arguments);
   }
 
   @Override
