@@ -118,7 +118,9 @@ class LatencyCommandTest {
     final JsonObject whole = cluster.getAsJsonObject("commit");
     assertTrue(commits.getTotalCount() > 0);
     assertEquals(whole.get("count").getAsLong(), commits.getTotalCount());
-    assertEquals(whole.get("p50Us").getAsDouble(), commits.getValueAtPercentile(50) / 1e3);
+    // The command reports the upper end of a bucket, and a node's buckets have two digits.
+    final double p50Us = whole.get("p50Us").getAsDouble();
+    assertEquals(p50Us, commits.getValueAtPercentile(50) / 1e3, p50Us / 100);
     assertEquals(cluster.getAsJsonObject("vote").get("count").getAsInt(), votes);
     for (final JsonElement node : reported.getAsJsonArray("nodes")) {
       final String id = node.getAsJsonObject().get("node").getAsString();
