@@ -126,7 +126,7 @@ public final class Readiness {
     graceNs = Math.max(MIN_GRACE_NS, GRACE_TIMEOUTS * electionTimeoutNs);
   }
 
-  /** Returns why the node is not ready, in words that follow its name, or an empty string. */
+  /** Returns why the node is not ready, as a phrase that follows its name, or an empty string. */
   public String notReadyReason() {
     final State now = state;
     return switch (now) {

@@ -38,7 +38,7 @@ public final class Standby {
    * Nothing is written meanwhile.
    *
    * @param config the settings of a joining node, with cluster.id and members.
-   * @param founding the settings with which this member would bootstrap.
+   * @param bootstrapConfig the settings with which this member would bootstrap.
    * @param stateMachines creates a state machine, which is only checked and never started.
    * @return true if the node must bootstrap, and false if it must join.
    * @throws IllegalStateException if the node cannot listen, or cannot use its core.
@@ -47,22 +47,22 @@ public final class Standby {
    */
   public static boolean awaitBootstrap(
       final NodeConfig config,
-      final NodeConfig founding,
+      final NodeConfig bootstrapConfig,
       final Supplier<StateMachine> stateMachines)
       throws InterruptedException {
     // The other members rely on a ticket: this node has no votes, and will be able to start.
-    StoredMembership.requireEmpty(founding.dataDirectory(), founding.nodeId());
-    AdminProvider.find().orElseThrow().check(founding);
-    final BootstrapPage page = new BootstrapPage(founding);
+    StoredMembership.requireEmpty(bootstrapConfig.dataDirectory(), bootstrapConfig.nodeId());
+    AdminProvider.find().orElseThrow().check(bootstrapConfig);
+    final BootstrapPage page = new BootstrapPage(bootstrapConfig);
     final Discovery discovery = new Discovery(config);
     long remindedNs = System.nanoTime() - REMINDER_INTERVAL_NS;
     try (NodeLogger log = new NodeLogger();
         AdminService http = listen(config, log, WAITING)) {
-      // A node that joins a running cluster does not use the founding settings.
+      // A node that joins a running cluster does not use the bootstrap settings.
       if (!ClusterBootstrap.running(config, discovery).isEmpty()) {
         return false;
       }
-      NodeRunner.checkStart(founding, stateMachines.get(), log);
+      NodeRunner.checkStart(bootstrapConfig, stateMachines.get(), log);
       http.serve(null, Map.of(BootstrapPage.PATH, page::answer));
       do {
         // The other members of a new cluster may start before this one has received its order.

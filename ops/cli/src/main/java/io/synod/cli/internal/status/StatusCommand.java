@@ -256,7 +256,7 @@ public final class StatusCommand implements Callable<Integer> {
     return "%-" + Math.max(MIN_NODE_WIDTH, longest + 2) + "s";
   }
 
-  /** An observer does not vote, so nothing else shows that it has fallen behind or is cut off. */
+  /** An observer does not vote, so nothing else shows that it is lagging or partitioned. */
   private static void printLag(
       final String nodeColumn, final NodeStatus node, final PrintWriter out) {
     if (node.isUp() && node.kind().equals("observer")) {
