@@ -6,6 +6,7 @@ import io.synod.bench.load.Idle;
 import io.synod.bench.load.LoadRun;
 import io.synod.bench.load.Pacing;
 import io.synod.bench.report.LatencyReport;
+import io.synod.bench.report.PauseMeter;
 import io.synod.bench.report.StealTime;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -22,8 +23,10 @@ public record Measurement(Idle idle, long warmUpMs, long measuredMs) {
    * The latencies, with the readings of the meter before and after them.
    *
    * @param stealShare see {@link StealTime#shareSince}.
+   * @param pauses the pauses of the host during the measurement.
    */
-  public record Result<T>(LatencyReport report, T before, T after, double stealShare) {}
+  public record Result<T>(
+      LatencyReport report, T before, T after, double stealShare, PauseMeter.Pauses pauses) {}
 
   /** Measures a closed loop of echo commands of {@code length} bytes. */
   public LatencyReport run(
@@ -41,15 +44,18 @@ public record Measurement(Idle idle, long warmUpMs, long measuredMs) {
       final Pacing pacing,
       final Supplier<T> meter)
       throws InterruptedException {
-    try (LoadRun run = LoadRun.start(connection, source, pacing, idle)) {
+    try (LoadRun run = LoadRun.start(connection, source, pacing, idle);
+        PauseMeter pauseMeter = PauseMeter.start()) {
       run.awaitFirstReply();
       WarmUp.ofOwnProcesses().await(warmUpMs);
       final StealTime steal = StealTime.now();
       run.restartMeasurement();
+      pauseMeter.take();
       final T before = meter.get();
       TimeUnit.MILLISECONDS.sleep(measuredMs);
       final T after = meter.get();
-      return new Result<>(run.finish(name), before, after, StealTime.now().shareSince(steal));
+      return new Result<>(
+          run.finish(name), before, after, StealTime.now().shareSince(steal), pauseMeter.take());
     }
   }
 }
