@@ -1,6 +1,5 @@
 package io.synod.bench.aeroncluster;
 
-import io.aeron.Publication;
 import io.aeron.cluster.client.AeronCluster;
 import io.aeron.cluster.client.EgressListener;
 import io.aeron.cluster.codecs.EventCode;
@@ -18,6 +17,9 @@ import org.agrona.concurrent.IdleStrategy;
  * The client of Aeron Cluster in a comparison. Its media driver runs on the polling thread, as that
  * of Synod's client does. Commands are written with {@code tryClaim}. Their first 8 bytes hold the
  * sequence number, which the echo service returns.
+ *
+ * <p>Aeron Cluster drops the commands in flight if its leader fails, so this client sends them
+ * again to the new leader. The echo service needs only their sequence numbers and their length.
  */
 public final class AeronClusterConnection implements Connection, EgressListener {
   private static final int REPLY_LIMIT = 64;
@@ -29,6 +31,15 @@ public final class AeronClusterConnection implements Connection, EgressListener 
   private final BufferClaim claim = new BufferClaim();
   private ReplyHandler replyHandler = (sequence, buffer, offset, length) -> {};
   private long sequence;
+
+  /** All commands up to this one have been answered. */
+  private long answered;
+
+  /** All commands up to this one have been answered, or sent to the current leader. */
+  private long sent;
+
+  private int lastLength;
+  private volatile int leaderId;
   private long keptAliveNs = System.nanoTime();
   private int lastWork;
 
@@ -42,6 +53,7 @@ public final class AeronClusterConnection implements Connection, EgressListener 
     transport = new BaselineTransport(settings.transport());
     try {
       cluster = connect(settings);
+      leaderId = cluster.leaderMemberId() + 1;
     } catch (final RuntimeException e) {
       CloseHelper.quietClose(transport);
       throw e;
@@ -55,6 +67,8 @@ public final class AeronClusterConnection implements Connection, EgressListener 
             new AeronCluster.Context()
                 .aeron(transport.aeron())
                 .ownsAeronClient(false)
+                .agentInvoker(transport.aeron().context().driverAgentInvoker())
+                .newLeaderTimeoutNs(CONNECT_TIMEOUT_NS)
                 .messageTimeoutNs(CONNECT_TIMEOUT_NS)
                 .ingressChannel("aeron:udp")
                 .ingressEndpoints(settings.ingressEndpoints())
@@ -76,21 +90,36 @@ public final class AeronClusterConnection implements Connection, EgressListener 
   }
 
   @Override
+  public int leaderId() {
+    return leaderId;
+  }
+
+  @Override
   public long offer(final DirectBuffer buffer, final int offset, final int length) {
+    if (sent < sequence || !tryClaim(length)) {
+      return 0;
+    }
+    claim
+        .buffer()
+        .putBytes(claim.offset() + AeronCluster.SESSION_HEADER_LENGTH, buffer, offset, length);
+    commitNext();
+    lastLength = length;
+    return ++sequence;
+  }
+
+  private boolean tryClaim(final int length) {
     final long position = cluster.tryClaim(length, claim);
-    if (position > 0) {
-      sequence++;
-      final int start = claim.offset() + AeronCluster.SESSION_HEADER_LENGTH;
-      claim.buffer().putBytes(start, buffer, offset, length);
-      claim.buffer().putLong(start, sequence, ByteOrder.LITTLE_ENDIAN);
-      claim.commit();
-      lastWork++;
-      return sequence;
+    if (position < 0 && cluster.isClosed()) {
+      throw new IllegalStateException("the session is closed: position=" + position);
     }
-    if (position == Publication.CLOSED || position == Publication.MAX_POSITION_EXCEEDED) {
-      throw new IllegalStateException("the publication is closed: position=" + position);
-    }
-    return 0;
+    return position > 0;
+  }
+
+  private void commitNext() {
+    final int start = claim.offset() + AeronCluster.SESSION_HEADER_LENGTH;
+    claim.buffer().putLong(start, ++sent, ByteOrder.LITTLE_ENDIAN);
+    claim.commit();
+    lastWork++;
   }
 
   @Override
@@ -106,6 +135,9 @@ public final class AeronClusterConnection implements Connection, EgressListener 
     } while (taken > 0 && replies < REPLY_LIMIT);
     workCount += replies;
     lastWork = workCount;
+    while (sent < sequence && tryClaim(lastLength)) {
+      commitNext();
+    }
     final long nowNs = System.nanoTime();
     if (nowNs - keptAliveNs > KEEP_ALIVE_NS && cluster.sendKeepAlive()) {
       keptAliveNs = nowNs;
@@ -121,7 +153,21 @@ public final class AeronClusterConnection implements Connection, EgressListener 
       final int offset,
       final int length,
       final Header header) {
-    replyHandler.onReply(buffer.getLong(offset, ByteOrder.LITTLE_ENDIAN), buffer, offset, length);
+    final long replied = buffer.getLong(offset, ByteOrder.LITTLE_ENDIAN);
+    if (replied == answered + 1) {
+      answered = replied;
+    }
+    replyHandler.onReply(replied, buffer, offset, length);
+  }
+
+  @Override
+  public void onNewLeader(
+      final long clusterSessionId,
+      final long leadershipTermId,
+      final int leaderMemberId,
+      final String ingressEndpoints) {
+    leaderId = leaderMemberId + 1;
+    sent = answered;
   }
 
   @Override

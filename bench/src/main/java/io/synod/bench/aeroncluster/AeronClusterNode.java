@@ -10,9 +10,13 @@ import io.synod.bench.aeroncluster.AeronClusterSettings.Threads;
 import io.synod.bench.baseline.BaselineSettings;
 import io.synod.client.internal.driver.OwnedDirectory;
 import io.synod.client.internal.tuning.DriverTuning;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
@@ -64,6 +68,21 @@ public final class AeronClusterNode implements AutoCloseable {
     } catch (final RuntimeException e) {
       close();
       throw e;
+    }
+  }
+
+  /**
+   * Deletes the mark files of a killed member. Otherwise the member would refuse to start for 10
+   * seconds, because the files show it as active.
+   */
+  public static void deleteMarkFiles(final Path directory) throws IOException {
+    for (final String component : List.of("archive", "cluster")) {
+      try (DirectoryStream<Path> files =
+          Files.newDirectoryStream(directory.resolve(component), "*-mark*.dat")) {
+        for (final Path file : files) {
+          Files.delete(file);
+        }
+      }
     }
   }
 

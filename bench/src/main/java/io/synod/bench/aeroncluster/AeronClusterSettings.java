@@ -1,6 +1,7 @@
 package io.synod.bench.aeroncluster;
 
 import io.synod.bench.baseline.BaselineSettings;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -15,6 +16,17 @@ import java.util.stream.IntStream;
  */
 public record AeronClusterSettings(BaselineSettings transport, Threads threads, int fileSyncLevel) {
   public static final int MEMBERS = 3;
+
+  /**
+   * The system properties that give Aeron Cluster the heartbeat interval and the election timeout
+   * of Synod. By default, it waits 10 seconds for a silent leader.
+   */
+  public static final Map<String, String> SYNOD_TIMEOUTS =
+      Map.of(
+          "aeron.cluster.leader.heartbeat.interval", "25ms",
+          "aeron.cluster.leader.heartbeat.timeout", "200ms",
+          "aeron.cluster.election.timeout", "200ms",
+          "aeron.cluster.election.status.interval", "25ms");
 
   private static final int PORTS_PER_MEMBER = 5;
   public static final int PORT_COUNT = MEMBERS * PORTS_PER_MEMBER + 1;

@@ -2,6 +2,7 @@ package io.synod.bench.compare;
 
 import io.synod.api.Application;
 import io.synod.bench.aeroncluster.AeronClusterConnection;
+import io.synod.bench.aeroncluster.AeronClusterNode;
 import io.synod.bench.aeroncluster.AeronClusterSettings;
 import io.synod.bench.baseline.BaselineConnection;
 import io.synod.bench.baseline.BaselineSettings;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -34,6 +36,7 @@ import org.agrona.CloseHelper;
 public final class RunningSystem implements AutoCloseable {
   private final Deployment deployment;
   private final Path directory;
+  private final Map<String, String> overrides;
 
   /** In reverse order of creation, which is the order of closing. */
   private final Deque<AutoCloseable> resources = new ArrayDeque<>();
@@ -50,7 +53,23 @@ public final class RunningSystem implements AutoCloseable {
    */
   public RunningSystem(final Deployment deployment, final Path directory, final int window)
       throws IOException {
+    this(deployment, directory, window, Map.of());
+  }
+
+  /**
+   * Starts the system with further settings.
+   *
+   * @param overrides node settings for Synod, or system properties of the node processes for the
+   *     other systems.
+   */
+  public RunningSystem(
+      final Deployment deployment,
+      final Path directory,
+      final int window,
+      final Map<String, String> overrides)
+      throws IOException {
     this.deployment = deployment;
+    this.overrides = overrides;
     this.directory = directory;
     try {
       connection =
@@ -75,6 +94,34 @@ public final class RunningSystem implements AutoCloseable {
 
   public Connection connection() {
     return connection;
+  }
+
+  /** Returns Synod's nodes, or null if another system is running. */
+  public LoopbackCluster cluster() {
+    return cluster;
+  }
+
+  /**
+   * Sends SIGKILL to a node process and waits for it to exit.
+   *
+   * @param id the node's id, from 1, such as {@link Connection#leaderId()}.
+   */
+  public void kill(final int id) {
+    if (cluster != null) {
+      cluster.kill(id);
+    } else {
+      referenceNodes.get(id - 1).kill();
+    }
+  }
+
+  /** Starts a killed node process again, with its data. It does not wait for the node. */
+  public void restart(final int id) throws IOException {
+    if (cluster != null) {
+      cluster.start(id);
+    } else {
+      AeronClusterNode.deleteMarkFiles(directory.resolve("node-" + (id - 1)));
+      referenceNodes.set(id - 1, startReferenceProcess(id - 1));
+    }
   }
 
   /** Returns the CPU time of this process and of the node processes that it started. */
@@ -119,7 +166,8 @@ public final class RunningSystem implements AutoCloseable {
   }
 
   private Connection startSynod(final Application application, final int window) {
-    final Map<String, String> settings = deployment.synodSettings();
+    final Map<String, String> settings = new HashMap<>(deployment.synodSettings());
+    settings.putAll(overrides);
     cluster =
         deployment.setup().isOneJvm()
             ? LoopbackCluster.embedded(
@@ -146,21 +194,31 @@ public final class RunningSystem implements AutoCloseable {
 
   private void startReferenceNodes(final int portCount) throws IOException {
     Preflight.checkPorts(deployment.port(), portCount);
-    final Path file = directory.resolve("deployment.json").toAbsolutePath();
-    Json.write(file, deployment);
+    Json.write(deploymentFile(), deployment);
     for (int index = 0; index < LoopbackCluster.NODES; index++) {
       if (deployment.setup().isOneJvm()) {
         resources.push(deployment.startNode(index, directory));
       } else {
-        final ChildProcess node =
-            ChildProcess.start(
-                "node " + index,
-                directory.resolve("node-" + index + ".log"),
-                LoopbackCluster.JVM_FLAGS,
-                List.of("bench-node", file.toString(), Integer.toString(index)));
-        resources.push(node);
-        referenceNodes.add(node);
+        referenceNodes.add(startReferenceProcess(index));
       }
     }
+  }
+
+  private ChildProcess startReferenceProcess(final int index) {
+    final List<String> flags = new ArrayList<>(LoopbackCluster.JVM_FLAGS);
+    overrides.forEach((name, value) -> flags.add("-D" + name + "=" + value));
+    final ChildProcess node =
+        ChildProcess.start(
+            "node " + index,
+            directory.resolve("node-" + index + ".log"),
+            flags,
+            List.of("bench-node", deploymentFile().toString(), Integer.toString(index)));
+    // The client must close before the nodes, also before a restarted one.
+    resources.addLast(node);
+    return node;
+  }
+
+  private Path deploymentFile() {
+    return directory.resolve("deployment.json").toAbsolutePath();
   }
 }

@@ -7,6 +7,9 @@ import org.agrona.DirectBuffer;
  * must both send and poll.
  */
 public interface Connection extends AutoCloseable {
+  /** The value of {@link #leaderId()} while the client is not connected to a leader. */
+  int NO_LEADER = -1;
+
   /** Receives replies. */
   @FunctionalInterface
   interface ReplyHandler {
@@ -39,6 +42,14 @@ public interface Connection extends AutoCloseable {
    */
   default String settings() {
     return "";
+  }
+
+  /**
+   * Returns the id of the leader as the client knows it, or {@link #NO_LEADER}. Ids start at 1. Any
+   * thread may call this.
+   */
+  default int leaderId() {
+    return NO_LEADER;
   }
 
   @Override

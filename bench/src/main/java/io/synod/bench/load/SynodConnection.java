@@ -8,9 +8,6 @@ import org.agrona.DirectBuffer;
 
 /** Adapts a {@link SynodClient} to the load generator. */
 public final class SynodConnection implements Connection {
-  /** The value of {@link #leaderId()} while the client is not connected to a leader. */
-  public static final int NO_LEADER = -1;
-
   private static final ReplyHandler IGNORE_REPLIES = (sequence, buffer, offset, length) -> {};
 
   private final ClientContext context;
@@ -59,10 +56,7 @@ public final class SynodConnection implements Connection {
     };
   }
 
-  /**
-   * Returns the id of the leader as the client knows it, or {@link #NO_LEADER}. Any thread may call
-   * this.
-   */
+  @Override
   public int leaderId() {
     return leaderId;
   }
