@@ -15,6 +15,7 @@ import io.synod.bench.scenario.FollowerScenario;
 import io.synod.bench.scenario.FootprintScenario;
 import io.synod.bench.scenario.MembershipScenario;
 import io.synod.bench.scenario.ObserveScenario;
+import io.synod.bench.scenario.OwnCoreScenario;
 import io.synod.bench.scenario.ReadScenario;
 import io.synod.bench.scenario.RecoveryScenario;
 import io.synod.bench.scenario.SnapshotScenario;
@@ -162,6 +163,10 @@ public final class BenchCommand implements Callable<Integer> {
             "baseline",
             "The same messages over plain Aeron, without a protocol",
             new CommitScenario(port, quick, false, false)),
+        new NamedScenario(
+            "own-core",
+            "Commit latency while the leader spins on a core of its own",
+            new OwnCoreScenario(port, quick ? 1 : 3, quick ? 1_000 : 15_000, quick ? 500 : 2_000)),
         new NamedScenario(
             "reads",
             "Linearizable reads and lease reads against reads through the log",

@@ -38,6 +38,7 @@ public record Deployment(SystemUnderTest system, Setup setup, Tuning tuning, int
         Integer.toString(tuning.mtu()),
         "idle.strategy",
         switch (tuning.otherIdle()) {
+          case AUTO -> "auto";
           case BUSY_SPIN -> "busy-spin";
           case YIELD, YIELD_ONLY -> "yield";
           case BACK_OFF -> "back-off";

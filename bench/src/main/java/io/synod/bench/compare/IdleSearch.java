@@ -8,6 +8,7 @@ import io.synod.cli.internal.UserException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
@@ -39,7 +40,7 @@ final class IdleSearch {
     final List<Candidate> candidates = new ArrayList<>();
     report.progress("choosing " + title);
     long rate = plan.ratePerSecond();
-    for (final Idle idle : Idle.values()) {
+    for (final Idle idle : EnumSet.complementOf(EnumSet.of(Idle.AUTO))) {
       if (idle == Idle.BUSY_SPIN && Runtime.getRuntime().availableProcessors() < THREADS) {
         continue;
       }

@@ -1,5 +1,6 @@
 package io.synod.bench.load;
 
+import io.synod.client.internal.tuning.AutoIdleStrategy;
 import io.synod.client.internal.tuning.SharedCoreIdleStrategy;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.BusySpinIdleStrategy;
@@ -8,6 +9,8 @@ import org.agrona.concurrent.YieldingIdleStrategy;
 
 /** The idle strategies that the polling threads of a benchmark can use. */
 public enum Idle {
+  /** Spins while the thread has a core to itself, and otherwise acts like {@link #YIELD}. */
+  AUTO,
   /** Spins, which needs a dedicated core. */
   BUSY_SPIN,
   /**
@@ -23,6 +26,7 @@ public enum Idle {
   /** Returns an idle strategy for use by one thread. */
   public IdleStrategy strategy() {
     return switch (this) {
+      case AUTO -> new AutoIdleStrategy();
       case BUSY_SPIN -> new BusySpinIdleStrategy();
       case YIELD -> new SharedCoreIdleStrategy();
       case YIELD_ONLY -> YieldingIdleStrategy.INSTANCE;

@@ -1,5 +1,6 @@
 package io.synod.server.common;
 
+import io.synod.client.internal.tuning.AutoIdleStrategy;
 import io.synod.client.internal.tuning.SharedCoreIdleStrategy;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.BackoffIdleStrategy;
@@ -8,6 +9,12 @@ import org.agrona.concurrent.IdleStrategy;
 
 /** Determines how a node's thread waits for work. */
 public enum IdleStrategyType {
+  /**
+   * Spins while the thread has a core to itself, and otherwise acts like {@link #YIELD}. It
+   * observes the Linux scheduler: it stops spinning within 40 milliseconds if another thread needs
+   * the core, and tries again once a second.
+   */
+  AUTO,
   /** Spins. This has the lowest latency, but only if the thread has a core to itself. */
   BUSY_SPIN,
   /** Yields to other threads. This has low latency on shared cores. */
@@ -34,6 +41,7 @@ public enum IdleStrategyType {
    */
   public IdleStrategy create() {
     return switch (this) {
+      case AUTO -> new AutoIdleStrategy();
       case BUSY_SPIN -> new BusySpinIdleStrategy();
       case YIELD -> new SharedCoreIdleStrategy();
       case BACK_OFF, SLEEP ->

@@ -355,9 +355,10 @@ public final class NodeSettings {
       add(
           choice(
               "idle.strategy",
-              IdleStrategyType.YIELD,
-              "How the node's thread waits for work. Use busy-spin on a dedicated core, yield"
-                  + " on shared cores, and back-off to save CPU time at the cost of latency. With sleep,"
+              IdleStrategyType.AUTO,
+              "How the node's thread waits for work. With auto, it spins while it has a"
+                  + " core to itself, and yields otherwise. Use busy-spin only on a dedicated core, and"
+                  + " back-off to save CPU time at the cost of latency. With sleep,"
                   + " an idle node uses even less, but its next commit takes tens of milliseconds."));
 
   public static final Setting<Long> CPU =

@@ -4,6 +4,8 @@ import com.sun.management.ThreadMXBean;
 import io.aeron.exceptions.AeronException;
 import io.synod.api.Durability;
 import io.synod.api.StateMachine;
+import io.synod.client.internal.tuning.AutoIdleStrategy;
+import io.synod.server.common.IdleStrategyType;
 import io.synod.server.common.StateDivergedException;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.group.ConfigurationDiff;
@@ -45,7 +47,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.BusySpinIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.SleepingIdleStrategy;
 import org.agrona.concurrent.SystemNanoClock;
 
 /**
@@ -76,6 +80,10 @@ public final class NodeAgent implements Agent {
   private PeerTransport peers;
   private AeronClientTransport clients;
   private ReplicaGroup group;
+
+  /** Null if the node runs on the caller's thread. */
+  private IdleStrategy ownIdle;
+
   private int peerCount;
   private boolean isStarted;
   private boolean isFailed;
@@ -201,6 +209,9 @@ public final class NodeAgent implements Agent {
 
   @Override
   public void onClose() {
+    if (ownIdle instanceof AutoIdleStrategy auto) {
+      auto.close();
+    }
     if (isStarted) {
       metrics.publish();
     }
@@ -438,10 +449,31 @@ public final class NodeAgent implements Agent {
         Interceptor.NONE);
   }
 
+  /**
+   * Returns the idle strategy for the node's own thread. The agent reports its state as a metric.
+   */
+  IdleStrategy startIdling() {
+    ownIdle = config.idleStrategy().create();
+    return config.idleStrategy() == IdleStrategyType.SLEEP
+        ? new SleepWhenQuiet(
+            ownIdle,
+            new SleepingIdleStrategy(SleepWhenQuiet.SLEEP_NS),
+            group::progress,
+            SystemNanoClock.INSTANCE)
+        : ownIdle;
+  }
+
+  private boolean isSpinning() {
+    return ownIdle instanceof AutoIdleStrategy auto
+        ? auto.isSpinning()
+        : ownIdle instanceof BusySpinIdleStrategy;
+  }
+
   private void registerMetrics() {
     peers.counts().registerMetrics(metrics);
     runtime.registerMetrics(metrics);
     feed.registerMetrics(metrics);
+    metrics.register(Metric.IS_SPINNING, () -> isSpinning() ? 1 : 0);
     metrics.register(Metric.DUTY_CYCLE_MAX_NANOSECONDS, () -> longestCycleNs);
     metrics.register(Metric.DUTY_CYCLE_BUSY_NANOSECONDS, () -> busyNs);
     // Only the node's thread publishes the metrics.

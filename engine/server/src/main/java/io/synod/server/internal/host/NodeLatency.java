@@ -56,7 +56,7 @@ final class NodeLatency implements AutoCloseable {
     nodeId = config.nodeId();
     gapNs =
         switch (config.idleStrategy()) {
-          case BUSY_SPIN, YIELD -> GAP_NS;
+          case AUTO, BUSY_SPIN, YIELD -> GAP_NS;
           case BACK_OFF -> BACK_OFF_GAP_NS;
           case SLEEP -> SLEEP_GAP_NS;
         };

@@ -5,7 +5,6 @@ import io.synod.api.StateMachine;
 import io.synod.codec.internal.frame.PrivateFile;
 import io.synod.server.common.BackgroundAgent;
 import io.synod.server.common.DriverMode;
-import io.synod.server.common.IdleStrategyType;
 import io.synod.server.common.Membership;
 import io.synod.server.common.StateHash;
 import io.synod.server.internal.admin.AdminProvider;
@@ -53,8 +52,6 @@ import net.openhft.affinity.Affinity;
 import org.HdrHistogram.Histogram;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.IdleStrategy;
-import org.agrona.concurrent.SleepingIdleStrategy;
-import org.agrona.concurrent.SystemNanoClock;
 
 /**
  * Starts and stops a node: its agent, the agent's thread, the admin server and the background
@@ -601,7 +598,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     started.complete(null);
     Throwable failed = null;
     try {
-      final IdleStrategy idle = newIdleStrategy();
+      final IdleStrategy idle = agent.startIdling();
       while (isRunning && !isPromoted && !agent.hasLeft()) {
         idle.idle(agent.doWork());
       }
@@ -625,17 +622,6 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     } else {
       ended.completeExceptionally(failed);
     }
-  }
-
-  private IdleStrategy newIdleStrategy() {
-    final IdleStrategy idle = config.idleStrategy().create();
-    return config.idleStrategy() == IdleStrategyType.SLEEP
-        ? new SleepWhenQuiet(
-            idle,
-            new SleepingIdleStrategy(SleepWhenQuiet.SLEEP_NS),
-            agent.group()::progress,
-            SystemNanoClock.INSTANCE)
-        : idle;
   }
 
   private void start() {

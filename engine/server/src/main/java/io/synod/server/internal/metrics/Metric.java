@@ -120,6 +120,10 @@ public enum Metric {
       COUNTER,
       NONE,
       "Events that were not logged, because the logging backend was blocked or failed."),
+  IS_SPINNING(
+      GAUGE,
+      BOOLEAN,
+      "1 while the node's own thread busy-spins. With idle.strategy=auto, 0 means that it shares its core."),
   DUTY_CYCLE_MAX_NANOSECONDS(GAUGE, NANOSECONDS, "Longest duty cycle since the node started."),
   DUTY_CYCLE_BUSY_NANOSECONDS(COUNTER, NANOSECONDS, "Time spent in duty cycles that did work."),
   DUTY_CYCLE_ALLOCATED_BYTES(

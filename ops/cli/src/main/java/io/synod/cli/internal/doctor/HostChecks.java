@@ -59,7 +59,7 @@ final class HostChecks {
         cores + " for this process",
         "use a host with "
             + CORES_TO_SPIN
-            + " or more, or keep idle.strategy=yield: busy-spin needs one core for each local"
+            + " or more, or keep idle.strategy=auto: busy-spin needs one core for each local"
             + " node and two more, or it starves other threads for milliseconds");
   }
 

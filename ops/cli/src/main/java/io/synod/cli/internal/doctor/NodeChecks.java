@@ -143,15 +143,18 @@ final class NodeChecks {
   }
 
   private Finding idle() {
+    if (node.idleStrategy() == IdleStrategyType.AUTO) {
+      return Finding.good("idle.strategy", "spins if it has a core to itself");
+    }
     final boolean isSpinning = node.idleStrategy() == IdleStrategyType.BUSY_SPIN;
     return Finding.of(
         "idle.strategy",
         isSpinning ? hasOwnCore() || hasCoresToSpin : !hasOwnCore(),
         isSpinning ? "busy-spin" : "yields its core",
         isSpinning
-            ? "set idle.strategy=yield, or cpu to an isolated core: a spinning thread without"
+            ? "set idle.strategy=auto, or cpu to an isolated core: a spinning thread without"
                 + " its own core starves other threads"
-            : "set idle.strategy=busy-spin: the core is isolated, and yielding it only adds microseconds");
+            : "set idle.strategy=auto: the core is isolated, and yielding it only adds microseconds");
   }
 
   private Finding driver() {
