@@ -384,7 +384,8 @@ public final class ClientContext {
         token,
         resumeFrom,
         readOnly,
-        relay);
+        relay,
+        true);
   }
 
   TransportConfig transport() {

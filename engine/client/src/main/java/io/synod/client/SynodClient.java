@@ -256,6 +256,14 @@ public final class SynodClient implements AutoCloseable {
     return core.resentCommands();
   }
 
+  /**
+   * Returns how many keep-alives were sent early because a reply or a query result was overdue.
+   * Such a probe speeds up the repair of a lost datagram. An unusually slow reply also causes one.
+   */
+  public long tailLossProbes() {
+    return core.tailLossProbes();
+  }
+
   /** Returns how many replies were discarded, because they were duplicates or out of order. */
   public long duplicateReplies() {
     return core.duplicateReplies();

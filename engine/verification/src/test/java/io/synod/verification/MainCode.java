@@ -11,6 +11,7 @@ import java.util.List;
 public final class MainCode {
   static final List<String> DETERMINISTIC_PACKAGES =
       List.of(
+          "io.synod.codec.internal.loss..",
           "io.synod.paxos..",
           "io.synod.client.internal.core..",
           "io.synod.server.internal.group..",

@@ -1,5 +1,6 @@
 package io.synod.paxos.internal;
 
+import io.synod.codec.internal.loss.ProbeTimer;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -31,12 +32,16 @@ final class Leader {
   private final DurableProgress ownVotes;
   private final Lease lease;
   private final FetchWindow reproposalWindow;
+  private final ProbeTimer probeTimer = new ProbeTimer();
   private final ValueView view = new ValueView();
   private final ExpandableArrayBuffer reproposed = new ExpandableArrayBuffer();
   private final int[] lengths;
   private final int ownIndex;
   private final boolean ownCounts;
   private final int[] observers;
+
+  /** False if this node is a phase-2 quorum by itself, so that no loss can delay a value. */
+  private final boolean sendsProbes;
 
   private boolean active;
   private long ballot;
@@ -86,6 +91,8 @@ final class Leader {
     ownVotes = new DurableProgress(settings.windowInstances());
     ownIndex = configuration.indexOf(settings.nodeId());
     ownCounts = ownIndex >= 0 && configuration.members().get(ownIndex).isAcceptor();
+    sendsProbes =
+        settings.probesTailLoss() && !(ownCounts && configuration.quorums().phase2() == 1);
     observers =
         configuration.members().stream()
             .filter(member -> awaitsChosen(configuration, member))
@@ -223,6 +230,7 @@ final class Leader {
     reproposalWindow.reset();
     progress.reset(chosen, nowNs);
     ownVotes.reset(chosen);
+    probeTimer.restart(chosen);
     return true;
   }
 
@@ -620,10 +628,14 @@ final class Leader {
    * Sends a heartbeat if one is due. Heartbeats are sent under load too, because vote recovery
    * depends on them. They list no incarnations until all values or a change are re-proposed: before
    * that, the tail does not cover every instance that a recovering acceptor must obtain.
+   *
+   * <p>A heartbeat also serves as a tail-loss probe. It follows the Accepts in their stream, and
+   * every acceptor acknowledges it in the stream of its votes.
    */
   private int heartbeat(final long nowNs) {
     final long silenceNs = nowNs - heartbeatNs;
-    if (silenceNs < settings.heartbeatIntervalNs() && !isConfirmationDue(silenceNs)) {
+    final boolean isProbe = sendsProbes && probeTimer.isDue(sentThrough, chosenThrough, nowNs);
+    if (!isProbe && silenceNs < settings.heartbeatIntervalNs() && !isConfirmationDue(silenceNs)) {
       return unannounced != 0 ? announce() : 0;
     }
     final long[] named =
@@ -639,6 +651,10 @@ final class Leader {
     unannounced = 0;
     heartbeatNs = nowNs;
     lease.onSent(sequence, nowNs);
+    if (isProbe) {
+      probeTimer.onProbe(nowNs);
+      counts.increment(ReplicaCounter.TAIL_LOSS_PROBES);
+    }
     return 1;
   }
 

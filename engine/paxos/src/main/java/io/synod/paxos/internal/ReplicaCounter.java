@@ -30,6 +30,8 @@ public enum ReplicaCounter {
   RESENDS_REQUESTED,
   /** Accepts retransmitted. */
   RESENT,
+  /** Heartbeats sent early because acknowledgements were overdue. */
+  TAIL_LOSS_PROBES,
   /** Requests for chosen values. */
   FETCHES,
   /** Chosen values learned from another node. */

@@ -16,6 +16,7 @@ package io.synod.paxos.internal;
  *     twice the heartbeat interval. Each election draws a timeout of 1 to 1.5 times this value.
  * @param retryIntervalNs the time after which an unanswered request is repeated.
  * @param applyLimit the maximum number of instances applied in one duty cycle.
+ * @param probesTailLoss whether a leader sends an early heartbeat if acknowledgements are overdue.
  */
 public record ReplicaSettings(
     int nodeId,
@@ -26,7 +27,8 @@ public record ReplicaSettings(
     long heartbeatIntervalNs,
     long electionTimeoutNs,
     long retryIntervalNs,
-    int applyLimit) {
+    int applyLimit,
+    boolean probesTailLoss) {
   /** The upper bound of {@link #windowInstances}. */
   public static final int MAX_WINDOW_INSTANCES = 1 << 16;
 
@@ -55,7 +57,7 @@ public record ReplicaSettings(
     require(applyLimit >= 1, "applyLimit", applyLimit, "at least 1");
   }
 
-  /** Creates the settings of a member of the configuration. */
+  /** Creates the settings of a member of the configuration, without tail-loss probes. */
   public ReplicaSettings(
       final int nodeId,
       final Configuration configuration,
@@ -74,7 +76,8 @@ public record ReplicaSettings(
         heartbeatIntervalNs,
         electionTimeoutNs,
         retryIntervalNs,
-        applyLimit);
+        applyLimit,
+        false);
   }
 
   /** Returns these settings with another configuration. */
@@ -88,7 +91,8 @@ public record ReplicaSettings(
         heartbeatIntervalNs,
         electionTimeoutNs,
         retryIntervalNs,
-        applyLimit);
+        applyLimit,
+        probesTailLoss);
   }
 
   /** Returns these settings with other lease terms in the configuration. */

@@ -142,7 +142,8 @@ final class ScriptedCluster {
             ReplicaFixture.HEARTBEAT_NS,
             TIMEOUT_NS,
             ReplicaFixture.RETRY_NS,
-            64);
+            64,
+            false);
     node.store.opened();
     node.replica = new Replica(settings, sender(node), node.store, node, new SplittableRandom(id));
     node.isUp = true;

@@ -5,6 +5,7 @@ import io.synod.cli.internal.DurationConverter;
 import io.synod.cli.internal.Termination;
 import io.synod.testkit.SimulationFailure;
 import io.synod.testkit.SimulationResult;
+import io.synod.testkit.internal.simulation.Fault;
 import io.synod.testkit.internal.simulation.PlanChanges;
 import io.synod.testkit.internal.simulation.RunTrace;
 import io.synod.testkit.internal.simulation.SequenceDiagram;
@@ -88,6 +89,12 @@ public final class SimulateCommand implements Callable<Integer> {
           "Change the members, quorums, addresses, leases and application versions during every"
               + " run. Otherwise only every third seed of --seeds and --duration does.")
   private boolean reconfigure;
+
+  @Option(
+      names = "--tail-loss",
+      description =
+          "Also lose datagrams as Aeron does, and let leaders and clients send tail-loss probes.")
+  private boolean tailLoss;
 
   @Option(
       names = "--shrink",
@@ -174,6 +181,8 @@ public final class SimulateCommand implements Callable<Integer> {
     Arguments.check(spec, !journal || hasSeeds, "--journal is for --seed, --seeds and --duration");
     Arguments.check(
         spec, !reconfigure || hasSeeds, "--reconfigure is for --seed, --seeds and --duration");
+    Arguments.check(
+        spec, !tailLoss || hasSeeds, "--tail-loss is for --seed, --seeds and --duration");
     Arguments.checkRange(spec, "--threads", threads == null ? 1 : threads, 1, MAX_THREADS);
     Arguments.checkPositive(spec, "--seeds", extent.seeds);
     Arguments.check(
@@ -244,8 +253,9 @@ public final class SimulateCommand implements Callable<Integer> {
   }
 
   private SimulationPlan plan(final long seed) {
-    final SimulationPlan plan =
+    final SimulationPlan drawn =
         hasJournals(seed) ? JournalRun.draw(seed) : StandardWorkload.plan(seed);
+    final SimulationPlan plan = tailLoss ? drawn.withFault(Fault.TAIL_LOSS) : drawn;
     return reconfigures(seed) ? plan.withReconfiguration() : plan;
   }
 
@@ -331,6 +341,7 @@ public final class SimulateCommand implements Callable<Integer> {
         + seed
         + (hasJournals(seed) ? " --journal" : "")
         + (reconfigures(seed) ? " --reconfigure" : "")
+        + (tailLoss ? " --tail-loss" : "")
         + (changes.isEmpty() ? "" : " --with " + changes);
   }
 

@@ -1,5 +1,6 @@
 package io.synod.verification.modelcheck;
 
+import io.synod.codec.internal.loss.ProbeTimer;
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.ElectionTimes;
@@ -31,16 +32,17 @@ import org.agrona.DirectBuffer;
  * Hashes a replica to 128 bits by walking its fields with reflection. Replicas with the same digest
  * behave identically from then on.
  *
- * <p>The digest omits counters, state that only election timeouts read (none expires here), scratch
- * buffers, the state of inactive roles, whatever follows from the configurations, and state that
- * matters only for corrupt records or upstreams. Everything else is included. A field of an unknown
- * type is an error, so that new state cannot be overlooked.
+ * <p>The digest omits counters, the unused probe timer, state that only election timeouts read
+ * (none expires here), scratch buffers, the state of inactive roles, whatever follows from the
+ * configurations, and state that matters only for corrupt records or upstreams. Everything else is
+ * included. A field of an unknown type is an error, so that new state cannot be overlooked.
  */
 final class CoreDigest {
   private static final List<Class<?>> LEFT_OUT_TYPES =
       List.of(
           ReplicaCounts.class,
           ElectionTimes.class,
+          ProbeTimer.class,
           ReplicaSettings.class,
           Configuration.class,
           Member.class,

@@ -2,10 +2,7 @@ package io.synod.verification.workload;
 
 import io.synod.testkit.SimulationResult;
 import io.synod.testkit.internal.simulation.Fault;
-import io.synod.testkit.internal.simulation.SimulationPlan;
 import io.synod.testkit.internal.simulation.SimulationRun;
-import java.util.EnumSet;
-import java.util.Set;
 
 /** The simulation of one seed in which clients cannot reach the leader, with fixed members. */
 public final class RelayRun {
@@ -18,10 +15,7 @@ public final class RelayRun {
 
   /** Prepares the run of a seed. */
   public static SimulationRun of(final long seed) {
-    final SimulationPlan plan = StandardWorkload.plan(seed);
-    final Set<Fault> faults = EnumSet.of(Fault.UNREACHABLE_LEADER);
-    faults.addAll(plan.faults());
-    return new SimulationRun(plan.withFaults(faults));
+    return new SimulationRun(StandardWorkload.plan(seed).withFault(Fault.UNREACHABLE_LEADER));
   }
 
   /** Runs the simulation and its checkers, and throws if one finds a violation. */

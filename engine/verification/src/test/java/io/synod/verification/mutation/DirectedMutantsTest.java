@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.synod.verification.scenario.RejectedCandidateRun;
 import java.lang.reflect.AccessibleObject;
@@ -13,10 +14,14 @@ import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Mutants whose trigger is too rare in the default mix, so a scripted run provides it. */
@@ -48,6 +53,40 @@ class DirectedMutantsTest {
           .edit("Learner", "&& !isChangeHidden()", "")
           .edit("Learner", "&& log.isReadableIfChange(through)", "");
 
+  /** Each mutant with the method of {@code TailLossTest} that must catch it. */
+  static final List<Map.Entry<Mutant, String>> TAIL_LOSS =
+      List.of(
+          Map.entry(
+              mutant("leader never probes", "a lost Accept or vote does not wait for a heartbeat")
+                  .edit("Leader", "isProbe = sendsProbes &&", "isProbe = false &&"),
+              "shouldRepairALossBetweenNodes"),
+          Map.entry(
+              mutant(
+                      "commands not probed",
+                      "a lost command or reply does not wait for a keep-alive")
+                  .edit("ClientCore", "commands.probe(nowNs) +", ""),
+              "shouldRepairALostCommandOrReply"),
+          Map.entry(
+              mutant("queries not probed", "a lost query or result does not wait for a keep-alive")
+                  .edit("ClientCore", "+ queries.probe(nowNs)", ""),
+              "shouldRepairALostQueryOrResult"),
+          Map.entry(
+              mutant("probes while idle", "only an unanswered request causes a probe")
+                  .edit("ProbeTimer", "answered >= sent ||", ""),
+              "shouldNotProbeWithoutLoss"),
+          Map.entry(
+              mutant("probes never back off", "the probe timeout doubles")
+                  .edit("ProbeTimer", "timeoutNs *= 2;", ""),
+              "shouldBackOffAndAdaptOnASlowLink"),
+          Map.entry(
+              mutant("round trip measured once", "the probe timeout follows the round trip")
+                  .edit(
+                      "ProbeTimer",
+                      "smoothedNs += (roundTripNs - smoothedNs) / 8;",
+                      "variationNs = 0;"),
+              "shouldBackOffAndAdaptOnASlowLink"));
+
+  private static final String TAIL_LOSS_TEST = "io.synod.testkit.internal.simulation.TailLossTest";
   private static final String SEAL_TEST = "io.synod.paxos.internal.SealTest";
 
   @TempDir private Path temp;
@@ -80,6 +119,16 @@ class DirectedMutantsTest {
   @Test
   void shouldFindThatAValueIsLearnedPastAHiddenChange() throws Exception {
     assertCaught(HIDDEN_CHANGE, SEAL_TEST, "shouldRepairACorruptChangeBeforeItLearnsLaterValues");
+  }
+
+  @TestFactory
+  Stream<DynamicTest> shouldFindEachMutantOfTheTailLossProbe() {
+    return TAIL_LOSS.stream()
+        .map(
+            each ->
+                dynamicTest(
+                    each.getKey().name(),
+                    () -> assertCaught(each.getKey(), TAIL_LOSS_TEST, each.getValue())));
   }
 
   /** Asserts that a unit test passes without the mutant, and fails with it. */

@@ -3,6 +3,7 @@ package io.synod.verification.mutation;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -22,6 +23,7 @@ class MutantCatalogueTest {
             ReconfigurationMutants.WITH_JOURNALS,
             CatchUpMutantsTest.ALL,
             RelayMutantsTest.ALL,
+            DirectedMutantsTest.TAIL_LOSS.stream().map(Map.Entry::getKey).toList(),
             List.of(
                 DirectedMutantsTest.REJECTS_IGNORED,
                 DirectedMutantsTest.TORN_TAIL_IGNORED,

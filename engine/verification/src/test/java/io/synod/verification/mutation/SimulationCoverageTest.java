@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import com.tngtech.archunit.core.domain.JavaClass;
 import io.synod.verification.MainCode;
 import io.synod.verification.workload.ReconfigurationRun;
+import io.synod.verification.workload.TailLossRun;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Test;
 class SimulationCoverageTest {
   private static final int SEEDS = Integer.getInteger("synod.test.coverageSeeds", 120);
   private static final int RECONFIGURATION_SEEDS = 40;
+  private static final int TAIL_LOSS_SEEDS = 10;
   private static final int JOURNAL_SEEDS = 10;
   private static final double MIN_COVERAGE = 0.9;
 
@@ -75,6 +77,7 @@ class SimulationCoverageTest {
       final ClassLoader loader = new MutantLoader(instrumented);
       run(new SeedRunner(SeedRunner.IN_MEMORY, loader), SEEDS);
       run(new SeedRunner(ReconfigurationRun.class.getName(), loader), RECONFIGURATION_SEEDS);
+      run(new SeedRunner(TailLossRun.class.getName(), loader), TAIL_LOSS_SEEDS);
       run(new SeedRunner(SeedRunner.WITH_JOURNALS, loader), JOURNAL_SEEDS);
       final ExecutionDataStore executions = new ExecutionDataStore();
       data.collect(executions, new SessionInfoStore(), false);

@@ -36,6 +36,7 @@ public final class ClientCore {
   private final CommandStream commands;
   private final QueryStream queries;
   private final PushSequencer pushes;
+  private final boolean probesTailLoss;
   private int leaderId = -1;
   private long duplicateReplies;
   private boolean isClosed;
@@ -62,6 +63,7 @@ public final class ClientCore {
       final RandomGenerator random) {
     this.connector = connector;
     this.clock = clock;
+    probesTailLoss = config.probesTailLoss();
     replies = listeners.replies();
     listener = listeners.connection();
     final boolean isNewSession = config.resumeToken() == null;
@@ -216,6 +218,10 @@ public final class ClientCore {
     return commands.resent();
   }
 
+  public long tailLossProbes() {
+    return commands.probes() + queries.probes();
+  }
+
   public long duplicateReplies() {
     return duplicateReplies;
   }
@@ -261,10 +267,18 @@ public final class ClientCore {
       return work;
     }
     session.checkNotEnded();
-    hasSentControlMessage = connection.doWork(clock.nanoTime()) > 0;
+    final long nowNs = clock.nanoTime();
+    hasSentControlMessage = connection.doWork(nowNs) + probe(nowNs) > 0;
     work += hasSentControlMessage ? 1 : 0;
     notifyBackPressure();
     return work;
+  }
+
+  /** Commands and queries have different round trips. Shared memory loses nothing. */
+  private int probe(final long nowNs) {
+    return probesTailLoss && connection.isConnected() && !connection.isLocal()
+        ? commands.probe(nowNs) + queries.probe(nowNs)
+        : 0;
   }
 
   private void notifyBackPressure() {

@@ -10,7 +10,6 @@ final class CommandStream extends Retransmitter {
   /** The reply timeout counts keep-alive responses, so that pauses of either side do not count. */
   private static final long MIN_REPLY_TIMEOUT_KEEP_ALIVES = 50;
 
-  private final IngressPublisher publisher;
   private final InFlightBuffer inFlight;
   private final int maxCommandLength;
   private final boolean isReadOnly;
@@ -26,8 +25,7 @@ final class CommandStream extends Retransmitter {
       final ClientConfig config,
       final LeaderConnection connection,
       final IngressPublisher publisher) {
-    super(connection, IngressPublisher.COMMANDS_OVERHEAD);
-    this.publisher = publisher;
+    super(connection, publisher, IngressPublisher.COMMANDS_OVERHEAD);
     inFlight = new InFlightBuffer(config.maxInFlightCommands(), config.maxInFlightBytes());
     maxCommandLength = config.maxCommandLength();
     leaderMaxCommandLength = maxCommandLength;

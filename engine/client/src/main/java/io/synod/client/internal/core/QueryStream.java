@@ -11,7 +11,6 @@ import org.agrona.concurrent.EpochNanoClock;
  * query changes nothing, so it is harmless if two nodes execute it.
  */
 final class QueryStream extends Retransmitter {
-  private final IngressPublisher publisher;
   private final EpochNanoClock wallClock;
   private final QueryListener listener;
   private final int maxInFlight;
@@ -28,8 +27,7 @@ final class QueryStream extends Retransmitter {
       final IngressPublisher publisher,
       final EpochNanoClock wallClock,
       final QueryListener listener) {
-    super(connection, IngressPublisher.QUERIES_OVERHEAD);
-    this.publisher = publisher;
+    super(connection, publisher, IngressPublisher.QUERIES_OVERHEAD);
     this.wallClock = wallClock;
     this.listener = listener;
     maxInFlight = config.maxInFlightCommands();

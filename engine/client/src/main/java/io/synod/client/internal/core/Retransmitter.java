@@ -1,6 +1,7 @@
 package io.synod.client.internal.core;
 
 import io.synod.client.internal.protocol.MessageChannel;
+import io.synod.codec.internal.loss.ProbeTimer;
 
 /**
  * Sends in-flight commands or queries in order, as many in each message as fit. After every new
@@ -10,15 +11,20 @@ abstract class Retransmitter {
   private static final int MAX_MESSAGES_PER_CYCLE = 64;
 
   final LeaderConnection connection;
+  final IngressPublisher publisher;
   private final int overhead;
+  private final ProbeTimer probeTimer = new ProbeTimer();
+  private long probes;
   private InFlightBuffer entries;
   private long nextToSend;
   private boolean isBackPressured;
   private boolean hasUnsent;
 
   /** The overhead is the number of bytes that precede the entries in a message. */
-  Retransmitter(final LeaderConnection connection, final int overhead) {
+  Retransmitter(
+      final LeaderConnection connection, final IngressPublisher publisher, final int overhead) {
     this.connection = connection;
+    this.publisher = publisher;
     this.overhead = overhead;
   }
 
@@ -26,6 +32,7 @@ abstract class Retransmitter {
   final void restart(final InFlightBuffer inFlight) {
     entries = inFlight;
     nextToSend = inFlight.first();
+    probeTimer.restart(nextToSend - 1);
     hasUnsent = inFlight.first() < inFlight.next();
   }
 
@@ -62,6 +69,25 @@ abstract class Retransmitter {
     }
     hasUnsent = entries != null && nextToSend < entries.next();
     return work;
+  }
+
+  /**
+   * Sends a keep-alive as a tail-loss probe if a response is overdue, and returns the message
+   * count. The client must be connected.
+   */
+  final int probe(final long nowNs) {
+    if (entries == null
+        || !probeTimer.isDue(nextToSend - 1, entries.first() - 1, nowNs)
+        || publisher.keepAlive(connection.channel()) <= 0) {
+      return 0;
+    }
+    probeTimer.onProbe(nowNs);
+    probes++;
+    return 1;
+  }
+
+  final long probes() {
+    return probes;
   }
 
   private boolean sendBatch() {

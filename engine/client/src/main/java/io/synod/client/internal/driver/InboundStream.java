@@ -4,6 +4,7 @@ import static io.aeron.protocol.DataHeaderFlyweight.HEADER_LENGTH;
 
 import io.aeron.Aeron;
 import io.aeron.driver.PublicationImage;
+import io.aeron.driver.media.ImageConnection;
 import io.aeron.logbuffer.LogBufferDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.SetupFlyweight;
@@ -34,6 +35,10 @@ final class InboundStream {
   /** True if the source has proved that it receives what is sent to its address. */
   final boolean isVerified;
 
+  /** The destination of NAKs, in the form that Aeron expects. */
+  final ImageConnection[] connections;
+
+  private final boolean isGroup;
   private final int initialTermId;
   private final int termLength;
   private final int positionBits;
@@ -52,6 +57,11 @@ final class InboundStream {
   private long stuckNs;
   private long nextNakNs;
 
+  /** The end of the gap that {@link #isNakDue} has reported last. */
+  private long gapEnd;
+
+  private long datagramsAfterGap;
+
   InboundStream(
       final SetupFlyweight setup,
       final InetSocketAddress source,
@@ -62,6 +72,8 @@ final class InboundStream {
     this.isVerified = isVerified;
     this.limits = limits;
     sessionId = setup.sessionId();
+    connections = new ImageConnection[] {new ImageConnection(nowNs, source)};
+    isGroup = (setup.flags() & SetupFlyweight.GROUP_FLAG) != 0;
     initialTermId = setup.initialTermId();
     termLength = setup.termLength();
     positionBits = LogBufferDescriptor.positionBitsToShift(termLength);
@@ -152,6 +164,40 @@ final class InboundStream {
     if (end > start) {
       received.add(start, end);
     }
+  }
+
+  /**
+   * Returns true if the first gap should be requested now. Call this after {@link #onInserted}.
+   *
+   * <p>The driver needs several full duty cycles to send a NAK, and up to 50 ms to repeat a lost
+   * one. A gap is therefore requested with the first datagram after it, and again with the 2nd,
+   * 4th, 8th and so on. The receivers of a group are left to the driver, which spreads their NAKs.
+   */
+  boolean isNakDue() {
+    if (!received.hasGap() || !isTrusted || isGroup) {
+      return false;
+    }
+    final long frontier = received.frontier();
+    if (frontier >= gapEnd) {
+      final long termEnd = (frontier | (termLength - 1)) + 1;
+      gapEnd = Math.min(received.nextBoundary(frontier), termEnd);
+      datagramsAfterGap = 1;
+      return true;
+    }
+    return start > frontier && Long.bitCount(++datagramsAfterGap) == 1;
+  }
+
+  int gapTermId() {
+    return LogBufferDescriptor.computeTermIdFromPosition(
+        received.frontier(), positionBits, initialTermId);
+  }
+
+  int gapTermOffset() {
+    return (int) received.frontier() & (termLength - 1);
+  }
+
+  int gapLength() {
+    return (int) (gapEnd - received.frontier());
   }
 
   /**

@@ -111,6 +111,15 @@ public class ReceiveEndpoint extends ReceiveChannelEndpoint {
         super.onDataPacket(header, buffer, stream.acceptedLength(), source, transportIndex);
     if (taken > 0) {
       stream.onInserted();
+      if (stream.isNakDue()) {
+        sendNakMessage(
+            stream.connections,
+            header.sessionId(),
+            header.streamId(),
+            stream.gapTermId(),
+            stream.gapTermOffset(),
+            stream.gapLength());
+      }
     }
     return taken;
   }

@@ -28,6 +28,10 @@ final class ReceivedRanges {
     return frontier;
   }
 
+  boolean hasGap() {
+    return size > 0;
+  }
+
   boolean contains(final long position) {
     return position < frontier || (boundsUpTo(position) & 1) == 1;
   }

@@ -90,6 +90,7 @@ class ClientCoreTest {
         null,
         0,
         false,
+        true,
         true);
   }
 

@@ -274,7 +274,43 @@ class DriverGuardTest {
     await(() -> receive().stream().anyMatch(datagram -> RawFrames.type(datagram) == HDR_TYPE_DATA));
   }
 
+  /** The driver's own NAKs are delayed for longer than the test runs. */
+  @Test
+  void shouldRequestAGapAtOnceAndThenLessAndLessOften() {
+    launch(ThreadingMode.INVOKER, "|nak-delay=3600s");
+    connect();
+    send(FRAMES.data(0, 64));
+    assertEquals(List.of(), naksAfter(FRAMES.data(128, 64)));
+    guard.trust(subscription.imageAtIndex(0));
+
+    final List<Integer> counts = new ArrayList<>();
+    for (int i = 0; i < 8; i++) {
+      final List<ByteBuffer> naks = naksAfter(FRAMES.data(320 + 64 * i, 64));
+      naks.forEach(nak -> assertEquals(FRAMES.nak(TERM_ID, 64, 64), nak));
+      counts.add(naks.size());
+    }
+
+    assertEquals(List.of(1, 1, 0, 1, 0, 0, 0, 1), counts);
+    assertEquals(List.of(FRAMES.nak(TERM_ID, 192, 128)), naksAfter(FRAMES.data(64, 64)));
+    assertEquals(List.of(), naksAfter(FRAMES.data(192, 64)));
+    assertEquals(List.of(), naksAfter(FRAMES.data(256, 64)));
+    assertEquals(13, fragments.size());
+  }
+
+  /** Sends a datagram twice. If the duplicate has been dropped, the first one has been handled. */
+  private List<ByteBuffer> naksAfter(final ByteBuffer datagram) {
+    send(datagram.duplicate());
+    assertDropped(DUPLICATE, datagram);
+    return receive().stream()
+        .filter(each -> RawFrames.type(each) == HeaderFlyweight.HDR_TYPE_NAK)
+        .toList();
+  }
+
   private void launch(final ThreadingMode mode) {
+    launch(mode, "");
+  }
+
+  private void launch(final ThreadingMode mode, final String parameters) {
     final MediaDriver.Context context =
         new MediaDriver.Context()
             .publicationConnectionTimeoutNs(TimeUnit.HOURS.toNanos(1))
@@ -299,7 +335,7 @@ class DriverGuardTest {
                 .useConductorAgentInvoker(true)
                 .driverAgentInvoker(driver.sharedAgentInvoker())
                 .errorHandler(errors::add));
-    subscription = aeron.addSubscription("aeron:udp?endpoint=127.0.0.1:0", STREAM);
+    subscription = aeron.addSubscription("aeron:udp?endpoint=127.0.0.1:0" + parameters, STREAM);
     await(() -> subscription.resolvedEndpoint() != null);
     target = address(endpoint());
   }

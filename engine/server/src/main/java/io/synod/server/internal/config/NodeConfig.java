@@ -552,7 +552,8 @@ public final class NodeConfig {
         TimeUnit.MILLISECONDS.toNanos(heartbeatIntervalMs()),
         TimeUnit.MILLISECONDS.toNanos(electionTimeoutMs()),
         defaults.retryIntervalNs(),
-        defaults.applyLimit());
+        defaults.applyLimit(),
+        true);
   }
 
   /** The length of the longest batch of several commands, whose Accept fits one datagram. */

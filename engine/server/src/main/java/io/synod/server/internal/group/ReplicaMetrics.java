@@ -80,6 +80,7 @@ public final class ReplicaMetrics {
       case REJECTS_RECEIVED -> Metric.REJECTS_RECEIVED;
       case RESENDS_REQUESTED -> Metric.RESEND_REQUESTS;
       case RESENT -> Metric.ACCEPTS_RESENT;
+      case TAIL_LOSS_PROBES -> Metric.TAIL_LOSS_PROBES;
       case FETCHES -> Metric.CATCH_UP_REQUESTS;
       case LEARNED -> Metric.CATCH_UP_VALUES;
       case STALE -> Metric.STALE_MESSAGES;

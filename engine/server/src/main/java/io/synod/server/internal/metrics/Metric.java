@@ -95,6 +95,8 @@ public enum Metric {
   REJECTS_RECEIVED(COUNTER, NONE, "Prepare and Accept messages of this node that were rejected."),
   RESEND_REQUESTS(COUNTER, NONE, "Requests that this node sent for lost Accept messages."),
   ACCEPTS_RESENT(COUNTER, NONE, "Accept messages that this node retransmitted."),
+  TAIL_LOSS_PROBES(
+      COUNTER, NONE, "Heartbeats that this node sent early because acknowledgements were overdue."),
   CATCH_UP_REQUESTS(COUNTER, NONE, "Requests that this node sent for chosen values."),
   CATCH_UP_VALUES(COUNTER, NONE, "Chosen values that this node fetched from other nodes."),
   STALE_MESSAGES(

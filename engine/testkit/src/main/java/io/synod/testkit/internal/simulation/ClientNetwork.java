@@ -330,7 +330,8 @@ final class ClientNetwork {
       dueNs = Math.max(dueNs, stream.lastDueNs);
       stream.lastDueNs = dueNs;
     }
-    scheduler.schedule(dueNs - nowNs, () -> arrive(parcel));
+    scheduler.schedule(
+        dueNs - nowNs, () -> cluster.datagramLoss().onArrival(stream, () -> arrive(parcel)));
   }
 
   private void arrive(final Parcel parcel) {

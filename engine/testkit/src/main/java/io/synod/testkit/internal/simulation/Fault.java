@@ -65,7 +65,8 @@ public enum Fault {
   DOUBLE_RESTART,
   /**
    * An operator changes the members, the quorums, the addresses and the agreed settings. This fault
-   * and the following ones occur only in a plan from {@link SimulationPlan#withReconfiguration}.
+   * and the following ones, before {@link #TAIL_LOSS}, occur only in a plan from {@link
+   * SimulationPlan#withReconfiguration}.
    */
   RECONFIGURATION,
   /** Some clients cannot reach the leader for a long time, and have a follower relay them. */
@@ -85,5 +86,10 @@ public enum Fault {
   /** New nodes join and take the place of some or all of the old ones. */
   MIGRATION,
   /** The coordinator is asked for changes that it must reject. */
-  RISKY_REQUEST
+  RISKY_REQUEST,
+  /**
+   * Datagrams are lost and retransmitted as in Aeron, and leaders and clients send tail-loss
+   * probes. No seed draws this fault or the following ones; see {@link SimulationPlan#withFault}.
+   */
+  TAIL_LOSS
 }

@@ -273,7 +273,8 @@ final class SimulatedClient {
             token,
             isReplay ? session.firstUnanswered() : 0,
             false,
-            plan.has(Fault.UNREACHABLE_LEADER));
+            plan.has(Fault.UNREACHABLE_LEADER),
+            plan.has(Fault.TAIL_LOSS));
     process = new SessionProcess(environment, number, session, isReplay);
     process.start(config, process, process, hints, clockOffsetNs);
   }

@@ -42,6 +42,7 @@ public final class SimulatedCluster {
   private final SimulatedNetwork network;
   private final Map<Integer, SimulatedNode> nodes = new LinkedHashMap<>();
   private final ConfigurationHistory history;
+  private final DatagramLoss datagramLoss = new DatagramLoss();
   private final SimulatedDisk.Factory disks;
 
   /** The nodes in the order of their creation, including those whose disks were replaced. */
@@ -180,6 +181,10 @@ public final class SimulatedCluster {
 
   public SimulatedNetwork network() {
     return network;
+  }
+
+  DatagramLoss datagramLoss() {
+    return datagramLoss;
   }
 
   public SimulatedNode node(final int id) {
@@ -342,7 +347,7 @@ public final class SimulatedCluster {
       restart();
     } else if (arrivalNs <= nextTickNs && arrivalNs <= clientsDueNs) {
       nowNs = Math.max(nowNs, arrivalNs);
-      deliver(network.take());
+      receive(network.take());
     } else if (clientsDueNs <= nextTickNs) {
       nowNs = Math.max(nowNs, clientsDueNs);
       events++;
@@ -441,8 +446,14 @@ public final class SimulatedCluster {
     mix(node);
   }
 
-  private void deliver(final SimulatedNetwork.Envelope envelope) {
+  private void receive(final SimulatedNetwork.Envelope envelope) {
     final SimulatedNode receiver = nodes.get(envelope.to());
+    datagramLoss.onArrival(
+        new DatagramLoss.PeerLink(envelope.from(), envelope.to(), envelope.stream()),
+        () -> deliver(receiver, envelope));
+  }
+
+  private void deliver(final SimulatedNode receiver, final SimulatedNetwork.Envelope envelope) {
     events++;
     if (receiver.runs()) {
       if (envelope.message() instanceof Message.FetchSnapshot) {

@@ -190,7 +190,8 @@ public final class SimulatedNode {
         other.heartbeatIntervalNs(),
         other.electionTimeoutNs(),
         other.retryIntervalNs(),
-        other.applyLimit());
+        other.applyLimit(),
+        other.probesTailLoss());
   }
 
   /** Returns the replica of the current incarnation. */

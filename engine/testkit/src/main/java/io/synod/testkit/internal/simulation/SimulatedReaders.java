@@ -163,7 +163,8 @@ final class SimulatedReaders {
               null,
               0,
               true,
-              false);
+              false,
+              plan.has(Fault.TAIL_LOSS));
       final ReplyListener noReplies =
           (sequence, instance, buffer, offset, length) -> {
             throw failure("a read-only client gets a reply:");

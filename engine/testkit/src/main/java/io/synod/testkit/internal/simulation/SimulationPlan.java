@@ -170,8 +170,8 @@ public record SimulationPlan(
   }
 
   /**
-   * Returns a copy in which the configuration changes during the run. Each of the faults that
-   * follow {@link Fault#RECONFIGURATION} is added in half of the runs.
+   * Returns a copy in which the configuration changes during the run. Each of the faults between
+   * {@link Fault#RECONFIGURATION} and {@link Fault#TAIL_LOSS} is added in half of the runs.
    */
   public SimulationPlan withReconfiguration() {
     final Set<Fault> more = EnumSet.of(Fault.RECONFIGURATION);
@@ -179,6 +179,7 @@ public record SimulationPlan(
     for (final Fault fault : Fault.values()) {
       // The name selects the runs, so that a new fault does not change the selection of another.
       if (fault.compareTo(Fault.RECONFIGURATION) > 0
+          && fault.compareTo(Fault.TAIL_LOSS) < 0
           && (SeededRandom.mix(seed * 109 + fault.name().hashCode()) & 1) == 0) {
         more.add(fault);
       }
@@ -186,10 +187,26 @@ public record SimulationPlan(
     return withFaults(more);
   }
 
+  /** Returns a copy with one more fault. */
+  public SimulationPlan withFault(final Fault fault) {
+    final Set<Fault> more = EnumSet.of(fault);
+    more.addAll(faults);
+    return withFaults(more);
+  }
+
   /** Returns the settings of a node's replica. */
   public ReplicaSettings replica(final int id) {
     return new ReplicaSettings(
-        id, origin(), window, windowBytes, heartbeatNs, electionNs, retryNs, APPLY_LIMIT);
+        id,
+        configuration.member(id).isLearner(),
+        origin(),
+        window,
+        windowBytes,
+        heartbeatNs,
+        electionNs,
+        retryNs,
+        APPLY_LIMIT,
+        has(Fault.TAIL_LOSS));
   }
 
   /** Returns the first configuration with its addresses and terms. */

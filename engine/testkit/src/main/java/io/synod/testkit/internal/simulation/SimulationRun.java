@@ -314,6 +314,9 @@ public final class SimulationRun {
     for (int round = 0; round < plan.rounds(); round++) {
       faults.change();
       unreachableLeader.change();
+      if (plan.has(Fault.TAIL_LOSS)) {
+        cluster.datagramLoss().loseAtRandom(random, clients::schedule);
+      }
       final int parts = 1 + random.nextInt(4);
       for (int i = 0; i < parts; i++) {
         faults.disturb();
@@ -328,6 +331,7 @@ public final class SimulationRun {
    */
   private void heal() {
     unreachableLeader.stop();
+    cluster.datagramLoss().stop();
     final Set<Integer> away = faults.finish();
     dead.addAll(away.isEmpty() ? drawDead() : away);
     faults.stop(dead);
