@@ -13,6 +13,7 @@ import io.synod.bench.scenario.CommitScenario;
 import io.synod.bench.scenario.FailoverScenario;
 import io.synod.bench.scenario.FollowerScenario;
 import io.synod.bench.scenario.FootprintScenario;
+import io.synod.bench.scenario.LossScenario;
 import io.synod.bench.scenario.MembershipScenario;
 import io.synod.bench.scenario.ObserveScenario;
 import io.synod.bench.scenario.OwnCoreScenario;
@@ -175,6 +176,10 @@ public final class BenchCommand implements Callable<Integer> {
             "failover",
             "Client wait after the leader is killed, is stopped or transfers leadership",
             new FailoverScenario(port, quick ? 3 : 20)),
+        new NamedScenario(
+            "loss",
+            "Commit latency while 0.1% of the datagrams are lost, against Aeron Cluster",
+            new LossScenario(port, quick)),
         new NamedScenario(
             "follower",
             "Commit latency while one follower is slow or paused",

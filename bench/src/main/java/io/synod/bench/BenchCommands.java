@@ -5,6 +5,7 @@ import io.synod.bench.compare.ReferenceNodeCommand;
 import io.synod.bench.compare.TrialCommand;
 import io.synod.bench.demo.DemoCommand;
 import io.synod.bench.run.LoadCommand;
+import io.synod.bench.scenario.LossTrialCommand;
 import io.synod.cli.internal.CommandProvider;
 import java.util.List;
 
@@ -18,6 +19,7 @@ public final class BenchCommands implements CommandProvider {
         BookCommand.class,
         BenchCommand.class,
         ReferenceNodeCommand.class,
+        LossTrialCommand.class,
         TrialCommand.class);
   }
 }

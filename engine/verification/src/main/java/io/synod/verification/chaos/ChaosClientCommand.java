@@ -65,6 +65,7 @@ public final class ChaosClientCommand implements Callable<Integer> {
   private long lastCommand;
   private long lastOffered;
   private long lastQuery;
+  private long probes;
 
   @Override
   public Integer call() throws IOException {
@@ -83,6 +84,9 @@ public final class ChaosClientCommand implements Callable<Integer> {
         offerCommands(client);
         if (client.poll() == 0) {
           LockSupport.parkNanos(IDLE_NS);
+        }
+        while (probes < client.tailLossProbes()) {
+          record(Kind.PROBE, ++probes, 0, "-");
         }
       }
     }
@@ -184,7 +188,7 @@ public final class ChaosClientCommand implements Callable<Integer> {
       }
       case REPLY -> unacknowledged.remove(event.number());
       case QUERY -> lastQuery = event.number();
-      case ANSWER -> {}
+      case ANSWER, PROBE -> {}
     }
   }
 }

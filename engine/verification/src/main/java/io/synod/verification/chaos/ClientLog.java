@@ -22,7 +22,9 @@ final class ClientLog {
     COMMAND,
     REPLY,
     QUERY,
-    ANSWER
+    ANSWER,
+    /** The client has sent a tail-loss probe. */
+    PROBE
   }
 
   /**
@@ -86,6 +88,11 @@ final class ClientLog {
     return events.stream().filter(e -> e.kind == Kind.REPLY).mapToLong(Event::timeNs).toArray();
   }
 
+  /** The number of tail-loss probes that all clients have sent. */
+  long probes() {
+    return events.stream().filter(e -> e.kind == Kind.PROBE).count();
+  }
+
   List<Event> events() {
     return events;
   }
@@ -103,7 +110,7 @@ final class ClientLog {
             operations.put(call, history.invoke(e.client, e.client, e.number, e.timeNs, text));
         case QUERY -> operations.put(call, history.query(e.client, e.timeNs, true, text));
         case REPLY, ANSWER -> history.complete(operations.get(call), e.timeNs, e.instance, text);
-        case SESSION -> {}
+        case SESSION, PROBE -> {}
       }
     }
     return history;

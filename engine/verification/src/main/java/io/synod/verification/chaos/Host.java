@@ -1,6 +1,7 @@
 package io.synod.verification.chaos;
 
 import io.synod.bench.cluster.ChildProcess;
+import io.synod.bench.cluster.Shell;
 import io.synod.cli.internal.UserException;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
 package io.synod.verification.chaos;
 
+import io.synod.bench.cluster.Shell;
 import io.synod.verification.chaos.Disruption.Link;
 import java.io.IOException;
 import java.util.HashSet;

@@ -127,6 +127,19 @@ final class Monitor {
     }
   }
 
+  /** The tail-loss probes that have been sent so far. */
+  record Probes(long ofClients, long ofNodes) {}
+
+  /** Counts the probes. All nodes must be running. */
+  Probes probes() throws IOException, InterruptedException {
+    clients.poll();
+    long ofNodes = 0;
+    for (final int id : testbed.nodes()) {
+      ofNodes += status(id).metric(Metric.TAIL_LOSS_PROBES);
+    }
+    return new Probes(clients.probes(), ofNodes);
+  }
+
   /** Whether a node has stopped voting because its disk is full. */
   boolean isOutOfSpace(final int node) throws InterruptedException {
     return status(node).metric(Metric.JOURNAL_HAS_CAPACITY) == 0;

@@ -179,7 +179,11 @@ public final class RoundCommand implements Callable<Integer> {
     if (phase.fault() == Fault.FULL_DISK) {
       awaitOutOfSpace(phase);
     }
-    monitor.sleep(phase.duration());
+    if (phase.fault() == Fault.PACKET_LOSS) {
+      holdUntilProbed(phase.duration());
+    } else {
+      monitor.sleep(phase.duration());
+    }
     if (phase.fault() == Fault.UNREACHABLE_LEADER) {
       // The other writer's commits would hide that no follower relays for this one.
       monitor.awaitService(Schedule.FIRST_WRITER, System.nanoTime());
@@ -187,6 +191,23 @@ public final class RoundCommand implements Callable<Integer> {
     if (phase.leavesQuorum(plan.topology())) {
       monitor.awaitCommit(Duration.ofMillis(plan.maxGapMs()));
     }
+  }
+
+  /**
+   * Clients must react to the loss with probes. A leader needs one only if so many followers lose a
+   * datagram at once that no quorum is left, which may never happen, so its probes are only shown.
+   */
+  private void holdUntilProbed(final Duration duration) throws IOException, InterruptedException {
+    final Monitor.Probes before = monitor.probes();
+    monitor.sleep(duration);
+    monitor.require(
+        () -> clients.probes() > before.ofClients() ? "" : "no client has sent a tail-loss probe");
+    final Monitor.Probes after = monitor.probes();
+    print(
+        "note: during the packet loss, clients sent "
+            + (after.ofClients() - before.ofClients())
+            + " tail-loss probes and leaders "
+            + (after.ofNodes() - before.ofNodes()));
   }
 
   /** A node preallocates its journal, so a full disk takes a while to affect it. */

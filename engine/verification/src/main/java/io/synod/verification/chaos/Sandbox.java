@@ -1,5 +1,6 @@
 package io.synod.verification.chaos;
 
+import io.synod.bench.cluster.Shell;
 import io.synod.cli.internal.UserException;
 import java.util.ArrayList;
 import java.util.EnumMap;

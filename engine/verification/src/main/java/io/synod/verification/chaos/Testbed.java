@@ -1,5 +1,6 @@
 package io.synod.verification.chaos;
 
+import io.synod.bench.cluster.Shell;
 import io.synod.cli.internal.Choice;
 import io.synod.client.internal.protocol.Endpoint;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.synod.verification.chaos;
+package io.synod.bench.cluster;
 
 import io.synod.cli.internal.UserException;
 import java.io.IOException;
@@ -8,21 +8,24 @@ import java.util.Arrays;
 import java.util.List;
 
 /** Runs system tools such as {@code ip}, {@code nft} and {@code mount}. */
-final class Shell {
+public final class Shell {
   private Shell() {}
 
   /**
    * Runs a script, which stops at the first command that fails.
    *
    * @param arguments the script's {@code $1}, {@code $2} and so on, which need no quoting.
+   * @return the script's output.
    * @throws UserException with the script's output if it fails.
    */
-  static void run(final String script, final Object... arguments) throws InterruptedException {
-    run(List.of(), script, arguments);
+  public static String run(final String script, final Object... arguments)
+      throws InterruptedException {
+    return run(List.of(), script, arguments);
   }
 
   /** Runs a script through a launcher such as {@code nsenter}. */
-  static void run(final List<String> launcher, final String script, final Object... arguments)
+  public static String run(
+      final List<String> launcher, final String script, final Object... arguments)
       throws InterruptedException {
     final List<String> command = new ArrayList<>(launcher);
     command.addAll(List.of("sh", "-ec", "PATH=$PATH:/usr/sbin:/sbin; " + script, "sh"));
@@ -35,6 +38,7 @@ final class Shell {
         throw new UserException(
             output.isBlank() ? "'" + script + "' failed" : output.strip().replace("\n", "; "));
       }
+      return output;
     } catch (final IOException e) {
       throw new UserException(e.getMessage(), e);
     }
