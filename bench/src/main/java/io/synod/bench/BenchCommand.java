@@ -1,5 +1,6 @@
 package io.synod.bench;
 
+import io.synod.bench.compare.AgentCommand;
 import io.synod.bench.compare.CompareCommand;
 import io.synod.bench.jmh.DiffCommand;
 import io.synod.bench.jmh.JmhCommand;
@@ -46,7 +47,13 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "bench",
-    subcommands = {CompareCommand.class, ScalingCommand.class, JmhCommand.class, DiffCommand.class},
+    subcommands = {
+      CompareCommand.class,
+      AgentCommand.class,
+      ScalingCommand.class,
+      JmhCommand.class,
+      DiffCommand.class
+    },
     description = "Lists the benchmarks, or runs the named ones.")
 public final class BenchCommand implements Callable<Integer> {
   private static final String ALL = "all";
@@ -124,6 +131,11 @@ public final class BenchCommand implements Callable<Integer> {
             .filter(each -> processes || !each.name().equals(COMMIT))
             .toList();
     scenarios.forEach(each -> names.removeIf(each.name()::equals));
+    if (!names.isEmpty() && !JmhCommand.isAvailable()) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "'" + names.get(0) + "' is not a scenario, and " + JmhCommand.MISSING);
+    }
     final List<JmhSuite> suites =
         names.contains(ALL) ? List.of(JmhSuite.values()) : names.stream().map(this::suite).toList();
     if (json != null) {
@@ -217,9 +229,11 @@ public final class BenchCommand implements Callable<Integer> {
   private void list() {
     final PrintWriter out = spec.commandLine().getOut();
     final String line = "  %-14s %s%n";
-    out.println("JMH suites:");
-    for (final JmhSuite suite : JmhSuite.values()) {
-      out.printf(line, Choice.word(suite), suite.description());
+    if (JmhCommand.isAvailable()) {
+      out.println("JMH suites:");
+      for (final JmhSuite suite : JmhSuite.values()) {
+        out.printf(line, Choice.word(suite), suite.description());
+      }
     }
     out.println("Scenarios:");
     scenarios().forEach(each -> out.printf(line, each.name(), each.title()));

@@ -31,8 +31,6 @@ public final class AeronClusterNode implements AutoCloseable {
   /** The largest IPC MTU that fits the short terms of the archive's control channel. */
   private static final int MAX_IPC_MTU = 16 * 1024;
 
-  private static final String ANY_PORT = "aeron:udp?endpoint=localhost:0";
-
   private final AeronClusterSettings settings;
   private final int id;
   private final Path directory;
@@ -162,7 +160,7 @@ public final class AeronClusterNode implements AutoCloseable {
                 : ArchiveThreadingMode.SHARED)
         .idleStrategySupplier(settings.transport().idle()::strategy)
         .controlChannel(settings.archiveChannel(id))
-        .replicationChannel(ANY_PORT)
+        .replicationChannel(settings.replicationChannel(id))
         .recordingEventsEnabled(false)
         .fileSyncLevel(settings.fileSyncLevel())
         .catalogFileSyncLevel(settings.fileSyncLevel())
@@ -173,11 +171,12 @@ public final class AeronClusterNode implements AutoCloseable {
     return new ConsensusModule.Context()
         .aeronDirectoryName(buffers.path().toString())
         .clusterMemberId(id)
+        .appointedLeaderId(settings.appointedLeaderId())
         .clusterMembers(settings.members())
         .clusterDir(directory.resolve("cluster").toFile())
         .ingressChannel("aeron:udp")
         .logChannel("aeron:udp?term-length=" + BaselineSettings.LOG_TERM_LENGTH)
-        .replicationChannel(ANY_PORT)
+        .replicationChannel(settings.replicationChannel(id))
         .idleStrategySupplier(settings.transport().idle()::strategy)
         .fileSyncLevel(settings.fileSyncLevel())
         .errorHandler(errorHandler);

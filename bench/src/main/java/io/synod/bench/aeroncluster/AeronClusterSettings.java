@@ -1,5 +1,6 @@
 package io.synod.bench.aeroncluster;
 
+import io.aeron.Aeron;
 import io.synod.bench.baseline.BaselineSettings;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -8,8 +9,8 @@ import java.util.stream.IntStream;
 /**
  * The settings that all members of Aeron Cluster and its client share.
  *
- * @param transport the first port, buffer sizes and idle strategy, which match those of the
- *     baseline and Synod.
+ * @param transport the hosts, the first port, buffer sizes and idle strategy, which match those of
+ *     the baseline and Synod.
  * @param threads the threading mode of a member.
  * @param fileSyncLevel the sync level of the archive, its catalog and the cluster's files: 0 leaves
  *     write-back to the operating system, and 1 syncs data before it is acknowledged.
@@ -30,7 +31,6 @@ public record AeronClusterSettings(BaselineSettings transport, Threads threads, 
 
   private static final int PORTS_PER_MEMBER = 5;
   public static final int PORT_COUNT = MEMBERS * PORTS_PER_MEMBER + 1;
-  private static final String HOST = "localhost";
 
   /**
    * The threading mode of the media driver and the archive. The consensus module and the service
@@ -73,7 +73,17 @@ public record AeronClusterSettings(BaselineSettings transport, Threads threads, 
     return "aeron:udp?endpoint=" + endpoint(id, PORTS_PER_MEMBER - 1);
   }
 
+  String replicationChannel(final int id) {
+    return "aeron:udp?endpoint=" + transport.hosts().node(id) + ":0";
+  }
+
+  /** On several hosts, every system has its leader on the first one. On loopback it is elected. */
+  int appointedLeaderId() {
+    return transport.hosts().isLoopback() ? Aeron.NULL_VALUE : 0;
+  }
+
   private String endpoint(final int id, final int index) {
-    return HOST + ":" + (transport.basePort() + id * PORTS_PER_MEMBER + index);
+    final String host = id == MEMBERS ? transport.hosts().client() : transport.hosts().node(id);
+    return host + ":" + (transport.basePort() + id * PORTS_PER_MEMBER + index);
   }
 }

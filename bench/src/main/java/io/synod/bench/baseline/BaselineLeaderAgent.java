@@ -50,10 +50,7 @@ final class BaselineLeaderAgent implements Agent {
     slotLength = BitUtil.align(length, Long.BYTES);
     window = new UnsafeBuffer(new byte[WINDOW * slotLength]);
     ingress = aeron.addSubscription(settings.ingress(), BaselineSettings.STREAM_ID);
-    followers =
-        aeron.addExclusivePublication(
-            "aeron:udp?control-mode=manual|fc=max|term-length=" + BaselineSettings.LOG_TERM_LENGTH,
-            BaselineSettings.STREAM_ID);
+    followers = aeron.addExclusivePublication(settings.log(), BaselineSettings.STREAM_ID);
     for (int i = 0; i < BaselineSettings.FOLLOWERS; i++) {
       followers.addDestination(settings.follower(i));
       acknowledgements[i] =

@@ -1,8 +1,14 @@
 package io.synod.bench.baseline;
 
+import io.aeron.Aeron;
 import java.nio.file.Path;
+import java.util.function.BiFunction;
+import org.agrona.concurrent.Agent;
 
-/** The leader or a follower of the baseline, running on its own thread. */
+/**
+ * The leader or a follower of the baseline, or the peer of a bare round trip, running on its own
+ * thread.
+ */
 public final class BaselineNode implements AutoCloseable {
   /** The ways in which a node stores a message before it acknowledges it. */
   public enum Storage {
@@ -25,10 +31,33 @@ public final class BaselineNode implements AutoCloseable {
    */
   public BaselineNode(
       final BaselineSettings settings, final int index, final Storage storage, final Path path) {
+    this(
+        settings,
+        index,
+        storage,
+        path,
+        (aeron, log) ->
+            index == 0
+                ? new BaselineLeaderAgent(settings, aeron, log)
+                : new BaselineFollowerAgent(settings, aeron, index - 1, log));
+  }
+
+  private BaselineNode(
+      final BaselineSettings settings,
+      final int index,
+      final Storage storage,
+      final Path path,
+      final BiFunction<Aeron, BaselineLog, Agent> role) {
     this.settings = settings;
     this.storage = storage;
-    thread = new Thread(() -> run(index, path), "baseline-" + index);
+    thread = new Thread(() -> run(index, path, role), "baseline-" + index);
     thread.start();
+  }
+
+  /** Starts a node that takes the leader's place, has no followers, and replies at once. */
+  public static BaselineNode echo(final BaselineSettings settings) {
+    return new BaselineNode(
+        settings, 0, Storage.NONE, null, (aeron, log) -> new BaselineEchoAgent(settings, aeron));
   }
 
   boolean isRunning() {
@@ -56,7 +85,8 @@ public final class BaselineNode implements AutoCloseable {
         + storage;
   }
 
-  private void run(final int index, final Path path) {
+  private void run(
+      final int index, final Path path, final BiFunction<Aeron, BaselineLog, Agent> role) {
     try (BaselineLog log =
             switch (storage) {
               case NONE -> null;
@@ -64,10 +94,7 @@ public final class BaselineNode implements AutoCloseable {
               case SYNCED -> new BaselineSyncer(path, settings.messageLength());
             };
         BaselineTransport transport = new BaselineTransport(settings)) {
-      transport.run(
-          index == 0
-              ? new BaselineLeaderAgent(settings, transport.aeron(), log)
-              : new BaselineFollowerAgent(settings, transport.aeron(), index - 1, log));
+      transport.run(role.apply(transport.aeron(), log));
     } catch (final Exception e) {
       throw new IllegalStateException("baseline node " + index + " has failed", e);
     }

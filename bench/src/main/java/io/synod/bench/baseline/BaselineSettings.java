@@ -1,17 +1,23 @@
 package io.synod.bench.baseline;
 
+import io.synod.bench.cluster.Hosts;
 import io.synod.bench.load.Idle;
 
 /**
  * The settings that all processes of the baseline share. Buffer sizes match Synod's defaults.
  *
- * @param basePort the first of {@link #PORT_COUNT} UDP ports on loopback.
+ * @param basePort the first of {@link #PORT_COUNT} UDP ports.
  * @param messageLength the length of a command in bytes, at least 8.
  * @param hasSynodDriverLoop true to run the media driver as Synod does, false for Aeron's standard
  *     duty cycle.
  */
 public record BaselineSettings(
-    int basePort, int messageLength, int mtuLength, Idle idle, boolean hasSynodDriverLoop) {
+    Hosts hosts,
+    int basePort,
+    int messageLength,
+    int mtuLength,
+    Idle idle,
+    boolean hasSynodDriverLoop) {
   /** The term length of the stream from the leader to its followers. */
   public static final int LOG_TERM_LENGTH = 16 * 1024 * 1024;
 
@@ -30,28 +36,37 @@ public record BaselineSettings(
 
   public static final int PORT_COUNT = 2 + 2 * FOLLOWERS;
 
-  /** Returns settings for 64-byte messages and an MTU of 8 KiB. */
+  /** Returns settings for loopback, 64-byte messages and an MTU of 8 KiB. */
   public static BaselineSettings of(final int basePort, final Idle idle) {
-    return new BaselineSettings(basePort, 64, 8 * 1024, idle, false);
+    return new BaselineSettings(Hosts.LOOPBACK, basePort, 64, 8 * 1024, idle, false);
   }
 
   String ingress() {
-    return channel(basePort);
+    return channel(hosts.node(0), basePort);
   }
 
   String egress() {
-    return channel(basePort + 1);
+    return channel(hosts.client(), basePort + 1);
+  }
+
+  /** The control address makes the socket of this channel use the IP version of the hosts. */
+  String log() {
+    return "aeron:udp?control-mode=manual|fc=max|term-length="
+        + LOG_TERM_LENGTH
+        + "|control="
+        + hosts.node(0)
+        + ":0";
   }
 
   String follower(final int index) {
-    return channel(basePort + 2 + index);
+    return channel(hosts.node(1 + index), basePort + 2 + index);
   }
 
   String acknowledgements(final int index) {
-    return channel(basePort + 2 + FOLLOWERS + index);
+    return channel(hosts.node(0), basePort + 2 + FOLLOWERS + index);
   }
 
-  private static String channel(final int port) {
-    return "aeron:udp?endpoint=localhost:" + port;
+  private static String channel(final String host, final int port) {
+    return "aeron:udp?endpoint=" + host + ":" + port;
   }
 }

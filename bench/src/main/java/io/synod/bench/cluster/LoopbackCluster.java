@@ -25,7 +25,8 @@ import org.agrona.CloseHelper;
 
 /**
  * Launches a Synod cluster on loopback, either as child processes or embedded in this JVM. Every
- * benchmark and the demo start their nodes here.
+ * benchmark and the demo start their nodes here. An agent of a comparison on several hosts starts
+ * only its own server.
  *
  * <p>Node ids start at 1. Each node keeps its data, its settings file and its log in one shared
  * directory. A node bootstraps if it has no data, and recovers otherwise. Not thread-safe.
@@ -44,11 +45,11 @@ public final class LoopbackCluster implements AutoCloseable {
   public static final List<String> JVM_FLAGS =
       List.of("-Xms256m", "-Xmx512m", "-XX:+UseParallelGC", "-XX:MetaspaceSize=64m");
 
-  private static final String HOST = "127.0.0.1";
   private static final long LEADER_TIMEOUT_S = 120;
   private static final long DISK_BYTES_PER_NODE = 1L << 30;
   private static final long SHARED_MEMORY_BYTES_PER_NODE = 400L << 20;
 
+  private final Hosts hosts;
   private final Path directory;
   private final int basePort;
   private final int servers;
@@ -62,11 +63,13 @@ public final class LoopbackCluster implements AutoCloseable {
   private Signals signals;
 
   private LoopbackCluster(
+      final Hosts hosts,
       final Path directory,
       final int basePort,
       final int servers,
       final int observers,
       final Map<String, String> settings) {
+    this.hosts = hosts;
     this.directory = directory;
     this.basePort = basePort;
     this.servers = servers;
@@ -96,10 +99,24 @@ public final class LoopbackCluster implements AutoCloseable {
       final Map<String, String> settings,
       final List<String> options,
       final List<String> jvmFlags) {
+    return someProcesses(
+        Hosts.LOOPBACK, ids(NODES), directory, basePort, settings, options, jvmFlags);
+  }
+
+  /** Starts those of the {@link #NODES} servers that belong on this host, as child processes. */
+  public static LoopbackCluster someProcesses(
+      final Hosts hosts,
+      final List<Integer> ids,
+      final Path directory,
+      final int basePort,
+      final Map<String, String> settings,
+      final List<String> options,
+      final List<String> jvmFlags) {
     Preflight.checkSpace(
-        directory, NODES * DISK_BYTES_PER_NODE, NODES * SHARED_MEMORY_BYTES_PER_NODE);
-    final LoopbackCluster cluster = new LoopbackCluster(directory, basePort, NODES, 0, settings);
-    return cluster.startServers(id -> cluster.startProcess(id, options, jvmFlags));
+        directory, ids.size() * DISK_BYTES_PER_NODE, ids.size() * SHARED_MEMORY_BYTES_PER_NODE);
+    final LoopbackCluster cluster =
+        new LoopbackCluster(hosts, directory, basePort, NODES, 0, settings);
+    return cluster.startServers(ids, id -> cluster.startProcess(id, options, jvmFlags));
   }
 
   /**
@@ -118,8 +135,9 @@ public final class LoopbackCluster implements AutoCloseable {
       final Map<String, String> settings,
       final Function<NodeContext, SynodNode> factory) {
     final LoopbackCluster cluster =
-        new LoopbackCluster(directory, basePort, servers, observers, settings);
+        new LoopbackCluster(Hosts.LOOPBACK, directory, basePort, servers, observers, settings);
     return cluster.startServers(
+        ids(servers + observers),
         id ->
             cluster.embeddedNodes.put(
                 id, factory.apply(NodeContext.load(cluster.writeSettings(id)))));
@@ -204,7 +222,11 @@ public final class LoopbackCluster implements AutoCloseable {
   }
 
   public Endpoint endpoint(final int id) {
-    return new Endpoint(HOST, port(id));
+    return endpoint(hosts, basePort, id);
+  }
+
+  private static Endpoint endpoint(final Hosts hosts, final int basePort, final int id) {
+    return new Endpoint(hosts.node(id - 1), basePort + (id - 1) * PORT_STRIDE);
   }
 
   /** Returns the endpoints of the servers in the order of their ids. */
@@ -214,10 +236,20 @@ public final class LoopbackCluster implements AutoCloseable {
 
   /** Returns a new client context that points at this cluster. */
   public ClientContext client() {
+    return client(
+        endpoints(), Integer.parseInt(settings.getOrDefault("mtu", Integer.toString(MTU))));
+  }
+
+  /** Returns a new client context for servers that {@link #someProcesses} starts on other hosts. */
+  public static ClientContext client(final Hosts hosts, final int basePort, final int mtu) {
+    return client(ids(NODES).stream().map(id -> endpoint(hosts, basePort, id)).toList(), mtu);
+  }
+
+  private static ClientContext client(final List<Endpoint> endpoints, final int mtu) {
     return new ClientContext()
         .clusterId(CLUSTER_ID)
-        .ingressEndpoints(endpoints().stream().map(Endpoint::toString).toArray(String[]::new))
-        .mtuLength(Integer.parseInt(settings.getOrDefault("mtu", Integer.toString(MTU))));
+        .ingressEndpoints(endpoints.stream().map(Endpoint::toString).toArray(String[]::new))
+        .mtuLength(mtu);
   }
 
   @Override
@@ -231,14 +263,15 @@ public final class LoopbackCluster implements AutoCloseable {
     CloseHelper.closeAll(resources);
   }
 
-  private LoopbackCluster startServers(final IntConsumer nodeStarter) {
+  private LoopbackCluster startServers(
+      final List<Integer> localIds, final IntConsumer nodeStarter) {
     starter = nodeStarter;
     try {
-      for (int id = 1; id <= members; id++) {
-        Preflight.checkPorts(port(id), members + 2);
+      for (final int id : localIds) {
+        Preflight.checkPorts(endpoint(id).host(), endpoint(id).port(), members + 2);
       }
       isRestarted = hasData();
-      IntStream.rangeClosed(1, servers).forEach(starter);
+      localIds.stream().filter(id -> id <= servers).forEach(starter::accept);
       return this;
     } catch (final RuntimeException e) {
       CloseHelper.quietClose(this);
@@ -287,8 +320,8 @@ public final class LoopbackCluster implements AutoCloseable {
     }
   }
 
-  private int port(final int id) {
-    return basePort + (id - 1) * PORT_STRIDE;
+  private static List<Integer> ids(final int count) {
+    return IntStream.rangeClosed(1, count).boxed().toList();
   }
 
   /** Refuses partial data: a server that bootstraps again would forget its promises. */

@@ -3,7 +3,6 @@ package io.synod.bench.cluster;
 import io.synod.cli.internal.UserException;
 import java.io.IOException;
 import java.net.DatagramSocket;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.FileStore;
@@ -18,14 +17,14 @@ public final class Preflight {
   private Preflight() {}
 
   /**
-   * Checks that a range of loopback ports is free for both UDP and TCP.
+   * Checks that a range of ports of a local address is free for both UDP and TCP.
    *
    * @throws UserException if a port is in use.
    */
-  public static void checkPorts(final int first, final int count) {
+  @SuppressWarnings("AddressSelection") // The host is a numeric address.
+  public static void checkPorts(final String host, final int first, final int count) {
     for (int port = first; port < first + count; port++) {
-      final InetSocketAddress address =
-          new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+      final InetSocketAddress address = new InetSocketAddress(host, port);
       try (DatagramSocket udp = new DatagramSocket(null);
           ServerSocket tcp = new ServerSocket()) {
         udp.setReuseAddress(false);

@@ -13,7 +13,6 @@ import io.synod.cli.internal.Arguments;
 import io.synod.cli.internal.Choice;
 import io.synod.cli.internal.DurationConverter;
 import io.synod.cli.internal.JvmFlags;
-import io.synod.server.common.IdleStrategyType;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,14 +36,11 @@ import picocli.CommandLine.TypeConversionException;
     name = "compare",
     description = {
       "Compares Synod, Aeron Cluster and plain Aeron.",
-      "The systems run interleaved, each in new JVMs on loopback. Writes a page with tables, plots"
+      "The systems run interleaved, each in new JVMs, on loopback or on --hosts. Writes a page with tables, plots"
           + " and all settings. Separate multiple values of an option with commas. --quick"
           + " defaults to one short round of 64-byte commands in four JVMs at REPLICATED."
     })
 public final class CompareCommand implements Callable<Integer>, Scenario {
-  private static final int MIN_PAYLOAD = 8;
-  private static final int MAX_PAYLOAD = 2048;
-
   /** The headers of Aeron and Aeron Cluster that precede each command. */
   private static final int HEADER_LENGTH = 64;
 
@@ -52,14 +48,30 @@ public final class CompareCommand implements Callable<Integer>, Scenario {
   @Mixin private ScenarioOptions options;
 
   @Option(
+      names = "--hosts",
+      paramLabel = "HOST[:PORT]",
+      split = ",",
+      description =
+          "Three hosts that run synod bench agent. The leader runs on the first, and the"
+              + " client on this host (default: everything runs on loopback).")
+  private List<String> hosts;
+
+  @Option(
+      names = "--token",
+      paramLabel = "FILE",
+      description = "With --hosts: file with the secret that all four hosts share.")
+  private Path tokenFile;
+
+  @Option(
       names = "--systems",
       paramLabel = "NAME",
       split = ",",
-      defaultValue = "aeron-cluster,synod,baseline,transport,journal,order-book",
+      defaultValue = "aeron-cluster,synod,baseline,transport,journal,order-book,round-trip",
       description =
           "Systems under test (default: ${DEFAULT-VALUE}). baseline is plain Aeron. transport adds"
               + " Synod's media driver loop, and runs in the setups that have a target. journal also"
-              + " adds Synod's journal. journal and order-book run in the first setup only.")
+              + " adds Synod's journal. journal and order-book run in the first setup only."
+              + " round-trip is one echo over plain Aeron; latencies are also given in multiples of it.")
   private List<SystemUnderTest> systems;
 
   @Option(
@@ -73,7 +85,8 @@ public final class CompareCommand implements Callable<Integer>, Scenario {
       names = "--jvms",
       paramLabel = "4|1",
       split = ",",
-      description = "One JVM for each node and the client, or one for all (default: 4,1).")
+      description =
+          "One JVM for each node and the client, or one for all (default: 4,1; with --hosts: 4).")
   private List<Integer> jvms;
 
   @Option(
@@ -125,7 +138,8 @@ public final class CompareCommand implements Callable<Integer>, Scenario {
       paramLabel = "busy-spin|yield|yield-only|back-off",
       description =
           "Aeron Cluster's idle strategy; yield also sleeps occasionally (default: try each and use"
-              + " the best, which takes two minutes for each value of --jvms; with --quick: yield).")
+              + " the best, which takes two minutes for each value of --jvms; with --quick: yield,"
+              + " or auto with --hosts).")
   private Idle idle;
 
   @Option(
@@ -138,25 +152,28 @@ public final class CompareCommand implements Callable<Integer>, Scenario {
 
   @Option(
       names = "--idle-strategy",
-      paramLabel = "busy-spin|yield|back-off",
-      defaultValue = "yield",
+      paramLabel = "auto|busy-spin|yield|back-off",
       description =
-          "Idle strategy of Synod, the baseline and the clients (default: ${DEFAULT-VALUE}). busy-spin"
-              + " needs a core for each thread.")
-  private IdleStrategyType idleStrategy;
+          "Idle strategy of Synod, the baseline and the clients (default: yield; with --hosts:"
+              + " auto). busy-spin needs a core for each thread.")
+  private Idle idleStrategy;
 
   @Option(
       names = "--mtu",
       paramLabel = "BYTES",
-      description = "MTU of every system, a multiple of 32 from 1408 to 65504 (default: 8192).")
-  private int mtu = LoopbackCluster.MTU;
+      description =
+          "MTU of every system, a multiple of 32 from 1408 to 65504 (default: 8192; with --hosts: 1408).")
+  private Integer mtu;
 
   @Option(
       names = "--data",
       paramLabel = "DIR",
-      description = "Directory on the disk to measure (default: the temporary directory).")
+      description =
+          "Directory on the disk to measure (default: the temporary directory). With --hosts, give"
+              + " it to the agents instead.")
   private Path data = Path.of(System.getProperty("java.io.tmpdir"));
 
+  private Agents agents = Agents.NONE;
   private Comparison.Plan plan;
 
   private enum Level {
@@ -186,25 +203,55 @@ public final class CompareCommand implements Callable<Integer>, Scenario {
         "--loads=open needs a --rate, or a closed loop before it to derive the rate from");
     Arguments.checkRange(spec, "--rounds", orDefault(rounds, 1, 3), 1, 1000);
     Arguments.checkRange(spec, "--rate", rate == null ? 1 : rate, 1, Pacing.MAX_RATE);
-    Arguments.checkRange(spec, "--mtu", mtu, 1408, 65504);
+    applyHostDefaults();
+    Arguments.checkRange(spec, "--mtu", mtu, Deployment.MIN_MTU, Deployment.MAX_MTU);
     Arguments.check(spec, mtu % 32 == 0, "--mtu=" + mtu + " is not a multiple of 32");
-    final Idle clusterIdle = idle == null ? Idle.YIELD : idle;
+    final Idle clusterIdle = idle == null ? defaultIdle() : idle;
     final Tuning tuning =
-        new Tuning(
-            clusterIdle, clusterIdle, clusterIdle, threads, Idle.valueOf(idleStrategy.name()), mtu);
+        new Tuning(clusterIdle, clusterIdle, clusterIdle, threads, idleStrategy, mtu);
     plan = plan(tuning, tuning);
     Arguments.createDirectory("--data", data);
     options.run("comparison", "Synod, Aeron Cluster and plain Aeron", this);
     return 0;
   }
 
+  private void applyHostDefaults() {
+    Arguments.check(
+        spec, (hosts == null) == (tokenFile == null), "--hosts and --token must be given together");
+    if (hosts != null) {
+      Arguments.check(
+          spec,
+          hosts.size() == LoopbackCluster.NODES,
+          "--hosts needs three hosts, separated by commas");
+      Arguments.check(
+          spec, jvms == null || !jvms.contains(1), "--jvms=1 cannot run on several --hosts");
+      jvms = jvms == null ? List.of(4) : jvms;
+    }
+    if (mtu == null) {
+      mtu = hosts == null ? LoopbackCluster.MTU : Deployment.MIN_MTU;
+    }
+    if (idleStrategy == null) {
+      idleStrategy = defaultIdle();
+    }
+  }
+
+  private Idle defaultIdle() {
+    return hosts == null ? Idle.YIELD : Idle.AUTO;
+  }
+
   @Override
   public void run(final Report report) throws IOException, InterruptedException {
-    if (HostInfo.isMemory(data)) {
-      report.progress(data + " is in memory, where fsync does nothing; choose a disk with --data");
+    if (hosts != null) {
+      agents = Agents.contact(hosts, tokenFile, report);
+      plan = plan(plan.tuning(), plan.oneJvmTuning());
+    } else {
+      report.condition("disk", HostInfo.disk(data));
+      if (HostInfo.isMemory(HostInfo.disk(data))) {
+        report.progress(
+            data + " is in memory, where fsync does nothing; choose a disk with --data");
+      }
     }
     report.condition("Aeron", Aeron.class.getPackage().getImplementationVersion());
-    report.condition("disk", HostInfo.disk(data));
     report.condition("rounds", plan.rounds());
     report.condition("maximum warm-up of each trial", plan.warmUpMs() / 1e3 + " s");
     report.condition("duration of each load", plan.measuredMs() / 1e3 + " s");
@@ -242,13 +289,15 @@ public final class CompareCommand implements Callable<Integer>, Scenario {
         options.port(),
         tuning,
         oneJvmTuning,
-        data);
+        data,
+        agents);
   }
 
   private List<Setup> setups() {
     final List<Integer> lengths = orDefault(payloads, List.of(64), List.of(64, 288, 1344));
     for (final int length : lengths) {
-      Arguments.checkRange(spec, "--payloads", length, MIN_PAYLOAD, MAX_PAYLOAD);
+      Arguments.checkRange(
+          spec, "--payloads", length, Deployment.MIN_PAYLOAD, Deployment.MAX_PAYLOAD);
       // The clients of Aeron Cluster and of the baseline do not fragment commands.
       Arguments.check(
           spec,

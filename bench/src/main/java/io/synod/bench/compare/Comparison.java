@@ -45,7 +45,8 @@ final class Comparison implements Scenario {
       int port,
       Tuning tuning,
       Tuning oneJvmTuning,
-      Path data) {
+      Path data,
+      Agents agents) {
     Tuning tuning(final Setup setup) {
       return setup.isOneJvm() ? oneJvmTuning : tuning;
     }
@@ -69,6 +70,9 @@ final class Comparison implements Scenario {
 
     /** Groups the loads into trials. Aeron Cluster restarts if it needs another idle strategy. */
     List<List<Integer>> runs(final SystemUnderTest system, final Setup setup) {
+      if (system == SystemUnderTest.ROUND_TRIP) {
+        return List.of(List.of(1));
+      }
       final List<List<Integer>> runs = new ArrayList<>();
       int first = 0;
       for (int i = 1; i < loads.size() && system == SystemUnderTest.AERON_CLUSTER; i++) {
@@ -125,15 +129,23 @@ final class Comparison implements Scenario {
               progress.to(++done);
             }
           }
-        }
-        if (results.all().isEmpty()) {
-          throw new UserException("no trial succeeded; the first: " + results.failures().get(0));
+          checkAnySuccess();
         }
         new ComparisonPage(results, report).write();
         if (round < plan.rounds()) {
           report.save();
         }
       }
+    }
+    final List<RoundTrips.Multiple> multiples = RoundTrips.of(results);
+    if (!multiples.isEmpty()) {
+      report.progress(System.lineSeparator() + RoundTrips.table(multiples));
+    }
+  }
+
+  private void checkAnySuccess() {
+    if (results.all().isEmpty() && !results.failures().isEmpty()) {
+      throw new UserException("no trial succeeded; the first: " + results.failures().get(0));
     }
   }
 
@@ -152,7 +164,8 @@ final class Comparison implements Scenario {
         plan.warmUpMs(),
         plan.measuredMs(),
         plan.port(),
-        tuning.withIdle(tuning.idleFor(loads.get(0))));
+        tuning.withIdle(tuning.idleFor(loads.get(0))),
+        plan.agents());
   }
 
   /** Returns false if the trial failed. */
@@ -164,6 +177,10 @@ final class Comparison implements Scenario {
     } catch (final UserException e) {
       results.fail(trial, e.getMessage());
       report.progress("  " + trial.system() + " failed: " + e.getMessage());
+      if (!plan.agents().isEmpty() && results.all().isEmpty()) {
+        report.progress(
+            "  check that all UDP ports are open between the four hosts, and that the network carries --mtu");
+      }
       return false;
     }
     results.add(trial, outcome);
@@ -173,14 +190,15 @@ final class Comparison implements Scenario {
         rates.put(result.setup(), result.ratePerSecond());
       }
       report.progress(
-          "  %-22s%-16s%,10.0f/s   p50 %9s   p99 %9s   CPU %5.1f µs"
+          "  %-22s%-16s%,10.0f/s   p50 %9s   p99 %9s   CPU %5.1f µs   pauses: %s"
               .formatted(
                   result.system(),
                   Trial.describeLoad(result.load()),
                   result.perSecond(),
                   Durations.format(result.percentileUs(50)),
                   Durations.format(result.percentileUs(99)),
-                  result.cpuUs()));
+                  result.cpuUs(),
+                  result.pauses()));
     }
     return true;
   }

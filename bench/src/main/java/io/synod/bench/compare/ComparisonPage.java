@@ -1,5 +1,7 @@
 package io.synod.bench.compare;
 
+import io.synod.bench.report.PauseMeter;
+import io.synod.bench.report.PauseMeter.Pauses;
 import io.synod.bench.report.PercentilePlot;
 import io.synod.bench.report.Report;
 import io.synod.bench.report.Spread;
@@ -23,8 +25,10 @@ final class ComparisonPage {
       """
       All values are medians, with the minimum and maximum of the rounds in brackets. A ratio \
       divides two medians; its brackets give the range of the ratios within single rounds. *Steal* \
-      is the share of each round in which the hypervisor ran other guests. Above about 1%, it \
-      determines the p99 of an open loop.""";
+      is the share of each round in which the hypervisor ran other guests. Above about 1%%, it \
+      determines the p99 of an open loop. *Pauses* counts, over all rounds and hosts, how often a \
+      sleeping thread woke at least %d ms late. A pause of the client's JVM counts too."""
+          .formatted(PauseMeter.THRESHOLD_MS);
 
   private static final String TARGETS =
       """
@@ -78,6 +82,7 @@ final class ComparisonPage {
     report.markdown(INTRODUCTION);
     writeLosses();
     writeTargets();
+    writeRoundTrips();
     report.markdown("## Results");
     for (final Setup setup : results.setups()) {
       report.markdown("### " + setup);
@@ -183,6 +188,15 @@ final class ComparisonPage {
     report.markdown("## Targets\n\n" + TARGETS + "\n\n" + table.toMarkdown());
   }
 
+  private void writeRoundTrips() {
+    final List<RoundTrips.Multiple> multiples = RoundTrips.of(results);
+    report.result("roundTrips", multiples);
+    if (!multiples.isEmpty()) {
+      report.markdown("## Latency in round trips\n\n" + RoundTrips.EXPLANATION);
+      report.markdown(RoundTrips.table(multiples).toMarkdown());
+    }
+  }
+
   private String partRatio(final PerformanceTarget target, final SystemUnderTest part) {
     return target.system() == SystemUnderTest.SYNOD
         ? target.ratio(part, results).map(ComparisonPage::format).orElse("")
@@ -194,7 +208,7 @@ final class ComparisonPage {
     final List<SystemUnderTest> systems = results.systems(setup, load);
     final List<String> header = new ArrayList<>(List.of(""));
     statistics.forEach(statistic -> header.add(statistic.toString()));
-    header.add("steal");
+    header.addAll(List.of("steal", "pauses"));
     final Table table = new Table(header);
     for (final SystemUnderTest system : systems) {
       final List<String> row = new ArrayList<>(List.of(system.toString()));
@@ -204,6 +218,11 @@ final class ComparisonPage {
           results.of(system, setup, load).stream()
               .map(each -> each.stealShare() < 0 ? "?" : "%.1f".formatted(100 * each.stealShare()))
               .collect(Collectors.joining(", ", "", "%")));
+      row.add(
+          results.of(system, setup, load).stream()
+              .map(LoadResult::pauses)
+              .reduce(Pauses.NONE, Pauses::plus)
+              .toString());
       table.row(row);
     }
     for (final SystemUnderTest reference :

@@ -4,34 +4,84 @@ import io.synod.bench.aeroncluster.AeronClusterNode;
 import io.synod.bench.aeroncluster.AeronClusterSettings;
 import io.synod.bench.baseline.BaselineNode;
 import io.synod.bench.baseline.BaselineSettings;
+import io.synod.bench.cluster.Hosts;
+import io.synod.bench.run.ScenarioOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * Everything that the nodes and the client of a system under test must agree on.
  *
- * @param port the first port on loopback.
+ * @param port the first port.
  */
-public record Deployment(SystemUnderTest system, Setup setup, Tuning tuning, int port) {
+public record Deployment(
+    SystemUnderTest system, Setup setup, Tuning tuning, int port, Hosts hosts) {
+  static final int MIN_PAYLOAD = 8;
+  static final int MAX_PAYLOAD = 2048;
+  static final int MIN_MTU = 1408;
+  static final int MAX_MTU = 65504;
+
   /** The file in which node 0 of Aeron Cluster or of the baseline describes its settings. */
   static final String SETTINGS_FILE = "settings.txt";
 
+  /** Creates a deployment on loopback. */
+  public Deployment(
+      final SystemUnderTest system, final Setup setup, final Tuning tuning, final int port) {
+    this(system, setup, tuning, port, Hosts.LOOPBACK);
+  }
+
+  List<Integer> nodeIds() {
+    return system == SystemUnderTest.ROUND_TRIP ? List.of(1) : List.of(1, 2, 3);
+  }
+
+  /** Checks a deployment that came from the network, and throws if an agent cannot run the node. */
+  void checkRemoteNode(final int id) {
+    if (Stream.of(system, hosts, tuning.idle(), tuning.otherIdle(), tuning.threads())
+        .anyMatch(Objects::isNull)) {
+      throw new IllegalArgumentException("a value is missing or unknown");
+    }
+    if (setup.isOneJvm()) {
+      throw new IllegalArgumentException("a node cannot run in the agent's JVM");
+    }
+    checkRange("id", id, 1, nodeIds().size());
+    checkRange("length", setup.length(), MIN_PAYLOAD, MAX_PAYLOAD);
+    checkRange("mtu", tuning.mtu(), MIN_MTU, MAX_MTU);
+    checkRange("port", port, ScenarioOptions.MIN_PORT, ScenarioOptions.MAX_PORT);
+  }
+
+  private static void checkRange(final String name, final int value, final int min, final int max) {
+    if (value < min || value > max) {
+      throw new IllegalArgumentException(
+          name + "=" + value + " must be from " + min + " to " + max);
+    }
+  }
+
   AeronClusterSettings aeronClusterSettings() {
     return new AeronClusterSettings(
-        new BaselineSettings(port, setup.length(), tuning.mtu(), tuning.idle(), false),
+        new BaselineSettings(hosts, port, setup.length(), tuning.mtu(), tuning.idle(), false),
         tuning.threads(),
         setup.isDurable() ? 1 : 0);
   }
 
   BaselineSettings baselineSettings() {
     return new BaselineSettings(
-        port, setup.length(), tuning.mtu(), tuning.otherIdle(), system != SystemUnderTest.BASELINE);
+        hosts,
+        port,
+        setup.length(),
+        tuning.mtu(),
+        tuning.otherIdle(),
+        system == SystemUnderTest.TRANSPORT || system == SystemUnderTest.JOURNAL);
   }
 
   Map<String, String> synodSettings() {
     return Map.of(
+        "preferred.leaders",
+        hosts.isLoopback() ? "" : "1",
         "durability",
         setup.isDurable() ? "durable" : "replicated",
         "mtu",
@@ -51,6 +101,8 @@ public record Deployment(SystemUnderTest system, Setup setup, Tuning tuning, int
     final AutoCloseable node;
     if (system == SystemUnderTest.AERON_CLUSTER) {
       node = new AeronClusterNode(aeronClusterSettings(), index, data);
+    } else if (system == SystemUnderTest.ROUND_TRIP) {
+      node = BaselineNode.echo(baselineSettings());
     } else {
       final BaselineNode.Storage replicated =
           system == SystemUnderTest.JOURNAL

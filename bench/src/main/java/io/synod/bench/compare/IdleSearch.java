@@ -1,5 +1,6 @@
 package io.synod.bench.compare;
 
+import io.synod.bench.cluster.LoopbackCluster;
 import io.synod.bench.load.Idle;
 import io.synod.bench.report.Report;
 import io.synod.cli.internal.Choice;
@@ -17,8 +18,7 @@ final class IdleSearch {
   private static final int WINDOW = 256;
   private static final int LENGTH = 64;
 
-  /** Spinning needs a core for each polling thread of the three nodes and the client. */
-  private static final int THREADS = 13;
+  private static final int THREADS_PER_NODE = 4;
 
   /** The p50 with one command in flight, the peak throughput, and the p99 of an open loop. */
   private record Candidate(Idle idle, double p50Us, double perSecond, double openP99Us) {
@@ -41,7 +41,7 @@ final class IdleSearch {
     report.progress("choosing " + title);
     long rate = plan.ratePerSecond();
     for (final Idle idle : EnumSet.complementOf(EnumSet.of(Idle.AUTO))) {
-      if (idle == Idle.BUSY_SPIN && Runtime.getRuntime().availableProcessors() < THREADS) {
+      if (idle == Idle.BUSY_SPIN && !canSpin(plan.agents())) {
         continue;
       }
       final Trial trial =
@@ -54,7 +54,8 @@ final class IdleSearch {
               plan.warmUpMs(),
               plan.measuredMs(),
               plan.port(),
-              plan.tuning(setup).withIdle(idle));
+              plan.tuning(setup).withIdle(idle),
+              plan.agents());
       try {
         final List<LoadResult> loads = TrialCommand.fork(trial, plan.data()).loads();
         final Candidate candidate =
@@ -85,6 +86,13 @@ final class IdleSearch {
                 Choice.word(best.openLoopIdle()),
                 candidates));
     return best;
+  }
+
+  /** Spinning needs a core for each polling thread. On loopback, the client is one more. */
+  private static boolean canSpin(final Agents agents) {
+    return agents.isEmpty()
+        ? Runtime.getRuntime().availableProcessors() > LoopbackCluster.NODES * THREADS_PER_NODE
+        : agents.minCores() >= THREADS_PER_NODE;
   }
 
   private static Idle best(

@@ -1,5 +1,6 @@
 package io.synod.bench.compare;
 
+import io.synod.bench.report.PauseMeter.Pauses;
 import io.synod.server.internal.latency.LatencyStats;
 import java.util.List;
 import org.HdrHistogram.Histogram;
@@ -13,7 +14,8 @@ import org.HdrHistogram.Histogram;
  * @param perSecond the replies per second.
  * @param cpuUs the CPU time of all processes per reply, in microseconds.
  * @param stealShare the share of the time, from 0 to 1, in which the hypervisor ran other guests,
- *     or -1 if that is unknown.
+ *     or -1 if that is unknown. With several hosts, it is the highest share.
+ * @param pauses the pauses of all hosts during the measurement.
  * @param latencies the latencies in nanoseconds, as a compressed HdrHistogram in Base64.
  */
 record LoadResult(
@@ -25,6 +27,7 @@ record LoadResult(
     double perSecond,
     double cpuUs,
     double stealShare,
+    Pauses pauses,
     String latencies) {
 
   /** The output of a trial: the result of each load, and all settings of the system. */

@@ -9,7 +9,7 @@ import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Runs one node of Aeron Cluster or of the baseline. {@link RunningSystem} starts it. */
+/** Runs one node of Aeron Cluster or of the baseline. {@link LocalNodes} starts it. */
 @Command(
     name = "bench-node",
     hidden = true,

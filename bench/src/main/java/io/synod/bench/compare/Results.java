@@ -88,10 +88,19 @@ final class Results {
       final SystemUnderTest reference,
       final Setup setup,
       final int load) {
+    return ratio(statistic, of(system, setup, load), statistic, of(reference, setup, load));
+  }
+
+  /** Returns the same kind of ratio for any two statistics of any two series of rounds. */
+  static Optional<Spread> ratio(
+      final Statistic statistic,
+      final List<LoadResult> measured,
+      final Statistic referenceStatistic,
+      final List<LoadResult> reference) {
     final Map<Integer, Double> references = new HashMap<>();
-    of(reference, setup, load).forEach(each -> references.put(each.round(), statistic.of(each)));
+    reference.forEach(each -> references.put(each.round(), referenceStatistic.of(each)));
     final DoubleSummaryStatistics ratios =
-        of(system, setup, load).stream()
+        measured.stream()
             .filter(each -> references.containsKey(each.round()))
             .mapToDouble(each -> statistic.of(each) / references.get(each.round()))
             .summaryStatistics();
@@ -99,8 +108,8 @@ final class Results {
       return Optional.empty();
     }
     final double ofMedians =
-        spread(statistic, system, setup, load).median()
-            / spread(statistic, reference, setup, load).median();
+        Spread.of(measured.stream().mapToDouble(statistic::of)).median()
+            / Spread.median(references.values());
     return Optional.of(new Spread(ratios.getMin(), ofMedians, ratios.getMax()));
   }
 }

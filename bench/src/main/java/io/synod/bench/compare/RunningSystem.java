@@ -1,52 +1,29 @@
 package io.synod.bench.compare;
 
-import io.synod.api.Application;
 import io.synod.bench.aeroncluster.AeronClusterConnection;
-import io.synod.bench.aeroncluster.AeronClusterNode;
-import io.synod.bench.aeroncluster.AeronClusterSettings;
 import io.synod.bench.baseline.BaselineConnection;
-import io.synod.bench.baseline.BaselineSettings;
-import io.synod.bench.cluster.ChildProcess;
+import io.synod.bench.cluster.Await;
 import io.synod.bench.cluster.LoopbackCluster;
-import io.synod.bench.cluster.Preflight;
 import io.synod.bench.load.Connection;
 import io.synod.bench.load.SynodConnection;
-import io.synod.cli.internal.Json;
 import io.synod.client.ClientContext;
-import io.synod.examples.echo.EchoApplication;
-import io.synod.examples.orderbook.OrderBookApplication;
-import io.synod.server.SynodNode;
-import io.synod.server.internal.config.NodeConfig;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
 
 /** The running nodes of a system under test, and a client for it in this JVM. */
 public final class RunningSystem implements AutoCloseable {
+  private static final long LEADER_TIMEOUT_S = 60;
+
   private final Deployment deployment;
-  private final Path directory;
-  private final Map<String, String> overrides;
-
-  /** In reverse order of creation, which is the order of closing. */
-  private final Deque<AutoCloseable> resources = new ArrayDeque<>();
-
-  private final List<ChildProcess> referenceNodes = new ArrayList<>();
+  private final Nodes nodes;
   private final Connection connection;
-  private LoopbackCluster cluster;
 
   /**
-   * Starts the system.
+   * Starts the system on loopback.
    *
    * @param directory an existing directory for data and logs.
    * @param window the maximum number of commands that the client will have in flight.
@@ -57,7 +34,7 @@ public final class RunningSystem implements AutoCloseable {
   }
 
   /**
-   * Starts the system with further settings.
+   * Starts the system on loopback with further settings.
    *
    * @param overrides node settings for Synod, or system properties of the node processes for the
    *     other systems.
@@ -68,27 +45,25 @@ public final class RunningSystem implements AutoCloseable {
       final int window,
       final Map<String, String> overrides)
       throws IOException {
+    this(
+        deployment,
+        new LocalNodes(
+            deployment, deployment.nodeIds(), directory, overrides, LoopbackCluster.JVM_FLAGS),
+        window);
+  }
+
+  /** Connects to nodes that have been started, and takes ownership of them. */
+  RunningSystem(final Deployment deployment, final Nodes nodes, final int window) {
     this.deployment = deployment;
-    this.overrides = overrides;
-    this.directory = directory;
+    this.nodes = nodes;
     try {
-      connection =
-          switch (deployment.system()) {
-            case SYNOD -> startSynod(new EchoApplication(), window);
-            case ORDER_BOOK -> startSynod(new OrderBookApplication(), window);
-            case AERON_CLUSTER -> {
-              startReferenceNodes(AeronClusterSettings.PORT_COUNT);
-              yield new AeronClusterConnection(deployment.aeronClusterSettings());
-            }
-            case BASELINE, TRANSPORT, JOURNAL -> {
-              startReferenceNodes(BaselineSettings.PORT_COUNT);
-              yield new BaselineConnection(deployment.baselineSettings());
-            }
-          };
-      resources.push(connection);
-    } catch (final IOException | RuntimeException e) {
-      close();
-      throw e;
+      connection = connect(window);
+    } catch (final RuntimeException e) {
+      try (nodes) {
+        // A node that has exited explains more than the client's timeout does.
+        nodes.checkAlive();
+        throw e;
+      }
     }
   }
 
@@ -96,9 +71,9 @@ public final class RunningSystem implements AutoCloseable {
     return connection;
   }
 
-  /** Returns Synod's nodes, or null if another system is running. */
+  /** Returns Synod's nodes on loopback, or null if another system is running. */
   public LoopbackCluster cluster() {
-    return cluster;
+    return local().cluster();
   }
 
   /**
@@ -107,52 +82,40 @@ public final class RunningSystem implements AutoCloseable {
    * @param id the node's id, from 1, such as {@link Connection#leaderId()}.
    */
   public void kill(final int id) {
-    if (cluster != null) {
-      cluster.kill(id);
-    } else {
-      referenceNodes.get(id - 1).kill();
-    }
+    local().kill(id);
   }
 
   /** Starts a killed node process again, with its data. It does not wait for the node. */
   public void restart(final int id) throws IOException {
-    if (cluster != null) {
-      cluster.start(id);
-    } else {
-      AeronClusterNode.deleteMarkFiles(directory.resolve("node-" + (id - 1)));
-      referenceNodes.set(id - 1, startReferenceProcess(id - 1));
+    local().restart(id);
+  }
+
+  /** Waits until Synod has moved its leader to the first host, where the other systems start it. */
+  void awaitLeaderOnFirstHost() throws InterruptedException {
+    if (connection instanceof SynodConnection && !deployment.hosts().isLoopback()) {
+      Await.until(
+          "a leader on the first host",
+          LEADER_TIMEOUT_S,
+          () -> {
+            connection.poll((sequence, buffer, offset, length) -> {});
+            return connection.leaderId() == 1;
+          });
     }
   }
 
-  /** Returns the CPU time of this process and of the node processes that it started. */
-  long cpuNs() {
-    final List<Long> pids = new ArrayList<>(List.of(ProcessHandle.current().pid()));
-    referenceNodes.forEach(node -> pids.add(node.pid()));
-    if (cluster != null && !deployment.setup().isOneJvm()) {
-      IntStream.rangeClosed(1, LoopbackCluster.NODES).forEach(id -> pids.add(cluster.pid(id)));
-    }
-    return pids.stream()
-        .flatMap(
-            pid -> ProcessHandle.of(pid).flatMap(each -> each.info().totalCpuDuration()).stream())
-        .mapToLong(Duration::toNanos)
-        .sum();
+  Nodes nodes() {
+    return nodes;
+  }
+
+  /** Reads the usage of this process and of the node processes. */
+  Usage usage() {
+    return Usage.of(List.of(ProcessHandle.current().pid())).plus(nodes.usage());
   }
 
   /** Returns all settings of the first node, including the defaults, and those of the client. */
   String settings() throws IOException {
-    final String node =
-        cluster == null
-            ? Files.readString(directory.resolve(Deployment.SETTINGS_FILE))
-            : NodeConfig.builder()
-                .load(cluster.settingsFile(1))
-                .build()
-                .asText()
-                .entrySet()
-                .stream()
-                .map(Object::toString)
-                .collect(Collectors.joining("\n"));
     return "# Node\n"
-        + node
+        + nodes.settings()
         + "\n\n# Client\n"
         + connection.settings()
         + "\nidle="
@@ -161,64 +124,30 @@ public final class RunningSystem implements AutoCloseable {
 
   @Override
   public void close() {
-    referenceNodes.forEach(ChildProcess::terminate);
-    CloseHelper.quietCloseAll(resources);
+    CloseHelper.quietCloseAll(connection, nodes);
   }
 
-  private Connection startSynod(final Application application, final int window) {
-    final Map<String, String> settings = new HashMap<>(deployment.synodSettings());
-    settings.putAll(overrides);
-    cluster =
-        deployment.setup().isOneJvm()
-            ? LoopbackCluster.embedded(
-                directory,
-                deployment.port(),
-                LoopbackCluster.NODES,
-                0,
-                settings,
-                context ->
-                    SynodNode.launch(
-                        context.applicationName(application.name()),
-                        application.createStateMachine()))
-            : LoopbackCluster.processes(
-                directory,
-                deployment.port(),
-                settings,
-                List.of("--application=" + application.name()));
-    resources.push(cluster);
-    final ClientContext client = cluster.client();
-    return new SynodConnection(
-        client.maxInFlightCommands(
-            Math.max(client.maxInFlightCommands(), BitUtil.findNextPositivePowerOfTwo(window))));
-  }
-
-  private void startReferenceNodes(final int portCount) throws IOException {
-    Preflight.checkPorts(deployment.port(), portCount);
-    Json.write(deploymentFile(), deployment);
-    for (int index = 0; index < LoopbackCluster.NODES; index++) {
-      if (deployment.setup().isOneJvm()) {
-        resources.push(deployment.startNode(index, directory));
-      } else {
-        referenceNodes.add(startReferenceProcess(index));
+  private Connection connect(final int window) {
+    return switch (deployment.system()) {
+      case SYNOD, ORDER_BOOK -> {
+        final ClientContext client =
+            nodes instanceof LocalNodes local
+                ? local.cluster().client()
+                : LoopbackCluster.client(
+                    deployment.hosts(), deployment.port(), deployment.tuning().mtu());
+        yield new SynodConnection(
+            client.maxInFlightCommands(
+                Math.max(
+                    client.maxInFlightCommands(), BitUtil.findNextPositivePowerOfTwo(window))));
       }
-    }
+      case AERON_CLUSTER -> new AeronClusterConnection(deployment.aeronClusterSettings());
+      case BASELINE, TRANSPORT, JOURNAL, ROUND_TRIP ->
+          new BaselineConnection(deployment.baselineSettings());
+    };
   }
 
-  private ChildProcess startReferenceProcess(final int index) {
-    final List<String> flags = new ArrayList<>(LoopbackCluster.JVM_FLAGS);
-    overrides.forEach((name, value) -> flags.add("-D" + name + "=" + value));
-    final ChildProcess node =
-        ChildProcess.start(
-            "node " + index,
-            directory.resolve("node-" + index + ".log"),
-            flags,
-            List.of("bench-node", deploymentFile().toString(), Integer.toString(index)));
-    // The client must close before the nodes, also before a restarted one.
-    resources.addLast(node);
-    return node;
-  }
-
-  private Path deploymentFile() {
-    return directory.resolve("deployment.json").toAbsolutePath();
+  /** The public constructors start only local nodes. */
+  private LocalNodes local() {
+    return (LocalNodes) nodes;
   }
 }

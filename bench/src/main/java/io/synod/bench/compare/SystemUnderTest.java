@@ -28,7 +28,9 @@ public enum SystemUnderTest {
    */
   JOURNAL("transport and journal"),
   /** Synod with the order book, driven by an exchange-like order flow. */
-  ORDER_BOOK("Synod, order book");
+  ORDER_BOOK("Synod, order book"),
+  /** One node that echoes over plain Aeron. It is measured only with one message in flight. */
+  ROUND_TRIP("bare round trip");
 
   private static final int SYMBOLS = 8;
   private static final int ORDERS_PER_SYMBOL = 512;

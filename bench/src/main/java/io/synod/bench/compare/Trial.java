@@ -12,7 +12,7 @@ import java.util.List;
  *     load.
  * @param warmUpMs the maximum warm-up before the first load.
  * @param measuredMs how long each load is measured.
- * @param port the first port on loopback.
+ * @param port the first port.
  */
 record Trial(
     int round,
@@ -23,9 +23,14 @@ record Trial(
     long warmUpMs,
     long measuredMs,
     int port,
-    Tuning tuning) {
+    Tuning tuning,
+    Agents agents) {
   /** The value in {@link #loads} that stands for an open loop. */
   static final int OPEN = 0;
+
+  Deployment deployment() {
+    return new Deployment(system, setup, tuning, port, agents.hosts());
+  }
 
   static String describeLoad(final int load) {
     return load == OPEN ? "open loop" : load + " in flight";

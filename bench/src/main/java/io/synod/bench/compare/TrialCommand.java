@@ -86,33 +86,47 @@ public final class TrialCommand implements Callable<Integer> {
 
   private static LoadResult.Outcome run(final Trial trial, final Path directory)
       throws IOException, InterruptedException {
-    final List<LoadResult> results = new ArrayList<>();
+    final Deployment deployment = trial.deployment();
+    final int window = Collections.max(trial.loads());
     try (RunningSystem system =
-        new RunningSystem(
-            new Deployment(trial.system(), trial.setup(), trial.tuning(), trial.port()),
-            directory,
-            Collections.max(trial.loads()))) {
-      final CommandSource source = trial.system().source(trial.setup().length());
-      new Measurement(trial.tuning().otherIdle(), trial.warmUpMs(), 1)
-          .run("warm-up", system.connection(), source, Pacing.closed(WARM_UP_WINDOW), () -> 0);
-      double lastPerSecond = 0;
-      for (final int load : trial.loads()) {
-        final long rate =
-            trial.ratePerSecond() > 0
-                ? trial.ratePerSecond()
-                : Math.max(1, Math.round(lastPerSecond / 2));
-        final LoadResult result =
-            measure(
-                trial,
-                system,
-                source,
-                load,
-                load == Trial.OPEN ? Pacing.open(rate) : Pacing.closed(load));
-        results.add(result);
-        lastPerSecond = result.perSecond();
+        trial.agents().isEmpty()
+            ? new RunningSystem(deployment, directory, window)
+            : new RunningSystem(
+                deployment, new RemoteNodes(deployment, trial.agents().clients()), window)) {
+      try {
+        return new LoadResult.Outcome(measureLoads(trial, system), system.settings());
+      } finally {
+        // A node that has exited invalidates the results, and explains more than a timeout does.
+        system.nodes().checkAlive();
       }
-      return new LoadResult.Outcome(results, system.settings());
     }
+  }
+
+  private static List<LoadResult> measureLoads(final Trial trial, final RunningSystem system)
+      throws InterruptedException {
+    final List<LoadResult> results = new ArrayList<>();
+    system.awaitLeaderOnFirstHost();
+    final CommandSource source = trial.system().source(trial.setup().length());
+    new Measurement(
+            trial.tuning().otherIdle(), trial.warmUpMs(), 1, system.nodes()::remoteCompilingNs)
+        .run("warm-up", system.connection(), source, Pacing.closed(WARM_UP_WINDOW), () -> 0);
+    double lastPerSecond = 0;
+    for (final int load : trial.loads()) {
+      final long rate =
+          trial.ratePerSecond() > 0
+              ? trial.ratePerSecond()
+              : Math.max(1, Math.round(lastPerSecond / 2));
+      final LoadResult result =
+          measure(
+              trial,
+              system,
+              source,
+              load,
+              load == Trial.OPEN ? Pacing.open(rate) : Pacing.closed(load));
+      results.add(result);
+      lastPerSecond = result.perSecond();
+    }
+    return results;
   }
 
   private static LoadResult measure(
@@ -124,9 +138,13 @@ public final class TrialCommand implements Callable<Integer> {
       throws InterruptedException {
     final long settleMs =
         Math.min(pacing.isOpen() ? OPEN_LOOP_SETTLE_MS : SETTLE_MS, trial.warmUpMs());
-    final Measurement.Result<Long> result =
-        new Measurement(trial.tuning().otherIdle(), settleMs, trial.measuredMs())
-            .run(Trial.describeLoad(load), system.connection(), source, pacing, system::cpuNs);
+    final Measurement.Result<Usage> result =
+        new Measurement(
+                trial.tuning().otherIdle(),
+                settleMs,
+                trial.measuredMs(),
+                system.nodes()::remoteCompilingNs)
+            .run(Trial.describeLoad(load), system.connection(), source, pacing, system::usage);
     final LatencyReport report = result.report();
     final double commands = Math.max(1, report.perSecond() * report.seconds());
     return new LoadResult(
@@ -136,8 +154,9 @@ public final class TrialCommand implements Callable<Integer> {
         load,
         pacing.ratePerSecond(),
         report.perSecond(),
-        (result.after() - result.before()) / 1e3 / commands,
-        result.stealShare(),
+        (result.after().cpuNs() - result.before().cpuNs()) / 1e3 / commands,
+        Math.max(result.stealShare(), result.after().stealShare()),
+        result.pauses().plus(result.after().pauses()),
         LatencyStats.encode(report.latencies()));
   }
 }

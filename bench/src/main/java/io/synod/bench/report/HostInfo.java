@@ -52,10 +52,14 @@ public final class HostInfo {
     }
   }
 
-  /** Returns true if an existing directory is on tmpfs or ramfs, on which fsync does nothing. */
-  public static boolean isMemory(final Path directory) {
-    final String disk = disk(directory);
+  /** Returns true if a {@link #disk} is tmpfs or ramfs, on which fsync does nothing. */
+  public static boolean isMemory(final String disk) {
     return disk.endsWith(", tmpfs") || disk.endsWith(", ramfs");
+  }
+
+  /** Returns the lower of the kernel's limits on socket buffers in bytes, or 0 if it is unknown. */
+  public static long socketBufferLimit() {
+    return Math.min(procValue("sys/net/core/rmem_max", ""), procValue("sys/net/core/wmem_max", ""));
   }
 
   /** Reads the number after a key in a file below {@code /proc}; 0 if there is no such line. */

@@ -1,5 +1,6 @@
 package io.synod.bench.report;
 
+import io.synod.cli.internal.UserException;
 import io.synod.cli.internal.latency.Plotter;
 import java.awt.Color;
 import java.io.IOException;
@@ -21,6 +22,7 @@ public final class LatencyPlotter implements Plotter {
   @Override
   public void percentiles(final Path file, final String title, final Map<String, Histogram> curves)
       throws IOException {
+    checkFonts();
     PercentilePlot.write(file, title, "one sample per log instance", curves);
   }
 
@@ -31,6 +33,7 @@ public final class LatencyPlotter implements Plotter {
       final Map<String, List<Point>> lines,
       final Map<String, List<Point>> dots)
       throws IOException {
+    checkFonts();
     final XYChart chart = PlotStyle.chart(title, "seconds", "latency and event duration");
     int color = 0;
     for (final Map.Entry<String, List<Point>> line : lines.entrySet()) {
@@ -52,6 +55,12 @@ public final class LatencyPlotter implements Plotter {
     chart.getStyler().setYAxisMin(Math.pow(10, Math.floor(Math.log10(us.getMin()))));
     chart.getStyler().setYAxisMax(Math.pow(10, Math.ceil(Math.log10(us.getMax() * 1.01))));
     PlotStyle.save(chart, file);
+  }
+
+  private static void checkFonts() {
+    if (!Fonts.ARE_AVAILABLE) {
+      throw new UserException(Fonts.MISSING);
+    }
   }
 
   private static XYSeries addSeries(

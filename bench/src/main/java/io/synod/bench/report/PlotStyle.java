@@ -89,34 +89,40 @@ final class PlotStyle {
   }
 
   /**
-   * Writes a chart to a file.
+   * Writes a chart to a file, unless the JRE has no {@link Fonts}.
    *
    * @throws IllegalArgumentException if the file name does not end in .png or .svg.
    */
   static void save(final XYChart chart, final Path file) throws IOException {
+    if (!Fonts.ARE_AVAILABLE) {
+      return;
+    }
     if (file.toString().endsWith(PNG)) {
       BitmapEncoder.saveBitmapWithDPI(chart, file.toString(), BitmapEncoder.BitmapFormat.PNG, DPI);
     } else if (file.toString().endsWith(SVG)) {
-      saveSvg(chart, file);
+      Svg.save(chart, file);
     } else {
       throw new IllegalArgumentException(
           "a plot's file name must end in .png or .svg: file=" + file);
     }
   }
 
-  private static void saveSvg(final XYChart chart, final Path file) throws IOException {
-    try (Writer writer = Files.newBufferedWriter(file)) {
-      final SVGGraphics2D graphics =
-          new SVGGraphics2D(
-              DocumentBuilderFactory.newInstance()
-                  .newDocumentBuilder()
-                  .getDOMImplementation()
-                  .createDocument(SVG_NAMESPACE, "svg", null));
-      graphics.setSVGCanvasSize(new Dimension(WIDTH, HEIGHT));
-      chart.paint(graphics, WIDTH, HEIGHT);
-      graphics.stream(writer, true);
-    } catch (final ParserConfigurationException e) {
-      throw new IllegalStateException(e);
+  /** A class of its own, so that a PNG needs no Batik, which the release archive lacks. */
+  private static final class Svg {
+    static void save(final XYChart chart, final Path file) throws IOException {
+      try (Writer writer = Files.newBufferedWriter(file)) {
+        final SVGGraphics2D graphics =
+            new SVGGraphics2D(
+                DocumentBuilderFactory.newInstance()
+                    .newDocumentBuilder()
+                    .getDOMImplementation()
+                    .createDocument(SVG_NAMESPACE, "svg", null));
+        graphics.setSVGCanvasSize(new Dimension(WIDTH, HEIGHT));
+        chart.paint(graphics, WIDTH, HEIGHT);
+        graphics.stream(writer, true);
+      } catch (final ParserConfigurationException e) {
+        throw new IllegalStateException(e);
+      }
     }
   }
 

@@ -82,9 +82,16 @@ public final class Report {
     body.append(block).append("\n\n");
   }
 
-  /** Adds an image to the page, and returns the file to which the caller must write it. */
+  /**
+   * Adds an image to the page, and returns the file to which the caller must write it. If the JRE
+   * has no fonts, the page gets a note instead, and writing a plot does nothing.
+   */
   public Path plot(final String fileName, final String description) {
-    markdown("![" + description + "](" + fileName + ")");
+    if (Fonts.ARE_AVAILABLE) {
+      markdown("![" + description + "](" + fileName + ")");
+    } else if (conditions.put("warning", Fonts.MISSING) == null) {
+      progress(Fonts.MISSING);
+    }
     return directory.resolve(fileName);
   }
 

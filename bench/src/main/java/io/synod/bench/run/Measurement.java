@@ -9,6 +9,7 @@ import io.synod.bench.report.LatencyReport;
 import io.synod.bench.report.PauseMeter;
 import io.synod.bench.report.StealTime;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -16,8 +17,14 @@ import java.util.function.Supplier;
  *
  * @param idle the idle strategy of the client thread.
  * @param warmUpMs the maximum warm-up; it ends earlier if the JIT compilers are idle.
+ * @param remoteCompilingNs supplies the total time of the JIT compilers on other hosts.
  */
-public record Measurement(Idle idle, long warmUpMs, long measuredMs) {
+public record Measurement(
+    Idle idle, long warmUpMs, long measuredMs, LongSupplier remoteCompilingNs) {
+  /** Creates a measurement of a system that runs only on this host. */
+  public Measurement(final Idle idle, final long warmUpMs, final long measuredMs) {
+    this(idle, warmUpMs, measuredMs, () -> 0);
+  }
 
   /**
    * The latencies, with the readings of the meter before and after them.
@@ -47,7 +54,7 @@ public record Measurement(Idle idle, long warmUpMs, long measuredMs) {
     try (LoadRun run = LoadRun.start(connection, source, pacing, idle);
         PauseMeter pauseMeter = PauseMeter.start()) {
       run.awaitFirstReply();
-      WarmUp.ofOwnProcesses().await(warmUpMs);
+      WarmUp.ofOwnProcesses().plus(remoteCompilingNs).await(warmUpMs);
       final StealTime steal = StealTime.now();
       run.restartMeasurement();
       pauseMeter.take();

@@ -13,8 +13,10 @@ import picocli.CommandLine.Spec;
 
 /** The options that all scenarios share, and the code that runs a scenario with them. */
 public final class ScenarioOptions {
+  public static final int MIN_PORT = 1024;
+
   /** Leaves space for the seven nodes of the largest cluster. */
-  private static final int MAX_PORT = 0xFFFF - 7 * LoopbackCluster.PORT_STRIDE;
+  public static final int MAX_PORT = 0xFFFF - 7 * LoopbackCluster.PORT_STRIDE;
 
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
@@ -42,7 +44,7 @@ public final class ScenarioOptions {
   }
 
   public int port() {
-    Arguments.checkRange(spec, "--port", port, 1024, MAX_PORT);
+    Arguments.checkRange(spec, "--port", port, MIN_PORT, MAX_PORT);
     return port;
   }
 

@@ -41,6 +41,11 @@ final class WarmUp {
         () -> all.stream().mapToLong(each -> CompilerThreads.busyNs(each.pid())).sum());
   }
 
+  /** Starts watching the same compilers together with others. */
+  WarmUp plus(final LongSupplier otherNs) {
+    return new WarmUp(() -> compilingNs.getAsLong() + otherNs.getAsLong());
+  }
+
   /**
    * Returns true if the compilers were idle for the last fifteenth of the elapsed time. Call it
    * frequently.

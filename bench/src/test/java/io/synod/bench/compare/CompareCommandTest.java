@@ -5,14 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.synod.bench.cluster.Hosts;
 import io.synod.cli.internal.CommandRun;
 import io.synod.cli.internal.Json;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.agrona.CloseHelper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -56,6 +61,38 @@ class CompareCommandTest {
     final String page = Files.readString(directory.resolve("comparison.md"));
     assertTrue(page.contains("catalogFileSyncLevel=1"), page);
     assertTrue(page.contains("\n    fileSyncLevel=1"), page);
+  }
+
+  @Test
+  void shouldRunTheNodesThroughAgentsAndGiveLatencyInRoundTrips() throws IOException {
+    final String token = "0123456789abcdef";
+    final Path tokenFile = Files.writeString(directory.resolve("token"), token);
+    Files.setPosixFilePermissions(tokenFile, PosixFilePermissions.fromString("rw-------"));
+    final List<AgentServer> agents = new ArrayList<>();
+    final List<String> hosts = new ArrayList<>();
+    try {
+      for (byte id = 1; id <= 3; id++) {
+        final InetAddress address = InetAddress.getByAddress(new byte[] {127, 0, 1, id});
+        agents.add(
+            new AgentServer(new InetSocketAddress(address, 0), token, directory, line -> {}));
+        hosts.add(Hosts.format(address) + ":" + agents.get(id - 1).port());
+      }
+      assertEquals(
+          List.of("SYNOD", "ROUND_TRIP"),
+          compare(
+              "--hosts=" + String.join(",", hosts),
+              "--token=" + tokenFile,
+              "--loads=1",
+              "--systems=synod,round-trip"));
+    } finally {
+      CloseHelper.closeAll(agents);
+    }
+    final String page = Files.readString(directory.resolve("comparison.md"));
+    for (final String part :
+        List.of(
+            "## Latency in round trips", "- host 3: 127.0.1.3, ", "\nmtu=1408\n", "2=127.0.1.2:")) {
+      assertTrue(page.contains(part), part);
+    }
   }
 
   /** Runs a comparison, and returns the system of each measured load. */

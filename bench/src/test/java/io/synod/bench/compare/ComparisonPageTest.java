@@ -3,6 +3,7 @@ package io.synod.bench.compare;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.bench.report.PauseMeter.Pauses;
 import io.synod.bench.report.Report;
 import io.synod.server.internal.latency.LatencyStats;
 import java.io.IOException;
@@ -58,6 +59,22 @@ class ComparisonPageTest {
   }
 
   @Test
+  void shouldDivideLatenciesByTheMedianRoundTripAndShowThePausesOfAllRounds() throws IOException {
+    measured(1, SystemUnderTest.ROUND_TRIP, 1, 1, 10_000, 50_000);
+    measured(1, SystemUnderTest.SYNOD, 1, 1, 30_000, 90_000);
+    measured(2, SystemUnderTest.ROUND_TRIP, 1, 1, 20_000, 50_000);
+    measured(2, SystemUnderTest.SYNOD, 1, 1, 48_000, 90_000);
+    measured(2, SystemUnderTest.SYNOD, Trial.OPEN, 1, 60_000, 120_000);
+    measured(2, SystemUnderTest.SYNOD, 256, 1, 1, 1);
+
+    final String page = page();
+    assertTrue(page.contains("| 2.6 (2.4–3.0) | 6.0 (4.5–9.0) |"), page);
+    assertTrue(page.contains("| Synod | open loop | four JVMs"), page);
+    assertFalse(page.contains("| Synod | 256 in flight |"), page);
+    assertTrue(page.contains("| 1.2, 1.2% | 2, up to 92 ms |"), page);
+  }
+
+  @Test
   void shouldNameTrialsThatFailed() throws IOException {
     measured(1, SystemUnderTest.SYNOD, 500, 100_000);
     results.fail(trial(1, SystemUnderTest.AERON_CLUSTER), "no reply");
@@ -78,8 +95,19 @@ class ComparisonPageTest {
   /** Adds a result whose CPU time per command is the inverse of its throughput. */
   private void measured(
       final int round, final SystemUnderTest system, final double perSecond, final long latencyNs) {
+    measured(round, system, 256, perSecond, latencyNs, latencyNs);
+  }
+
+  private void measured(
+      final int round,
+      final SystemUnderTest system,
+      final int load,
+      final double perSecond,
+      final long p50Ns,
+      final long p99Ns) {
     final Histogram latencies = new Histogram(3);
-    latencies.recordValue(latencyNs);
+    latencies.recordValueWithCount(p50Ns, 90);
+    latencies.recordValueWithCount(p99Ns, 10);
     results.add(
         trial(round, system),
         new LoadResult.Outcome(
@@ -88,16 +116,18 @@ class ComparisonPageTest {
                     round,
                     system,
                     SETUP,
-                    256,
+                    load,
                     0,
                     perSecond,
                     1e6 / perSecond,
                     0.012,
+                    new Pauses(1, 90 + round),
                     LatencyStats.encode(latencies))),
             "idle=YIELD"));
   }
 
   private static Trial trial(final int round, final SystemUnderTest system) {
-    return new Trial(round, system, SETUP, List.of(256), 0, 1, 1, 9000, Tuning.DEFAULT);
+    return new Trial(
+        round, system, SETUP, List.of(256), 0, 1, 1, 9000, Tuning.DEFAULT, Agents.NONE);
   }
 }

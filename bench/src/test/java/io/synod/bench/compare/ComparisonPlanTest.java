@@ -51,11 +51,19 @@ class ComparisonPlanTest {
             9000,
             Tuning.DEFAULT,
             Tuning.DEFAULT,
-            Path.of("."));
+            Path.of("."),
+            Agents.NONE);
 
     assertEquals(
         List.of(all, all.subList(0, 2), all.subList(0, 1)),
         setups.stream().map(setup -> plan.systems(setup)).toList());
+  }
+
+  @Test
+  void shouldMeasureTheRoundTripWithOneMessageInFlightWhateverTheLoadsAre() {
+    assertEquals(
+        List.of(List.of(1)),
+        plan(Idle.YIELD, Idle.YIELD, 256, Trial.OPEN).runs(SystemUnderTest.ROUND_TRIP, SETUP));
   }
 
   private static Comparison.Plan plan(final Idle lone, final Idle open, final Integer... loads) {
@@ -71,6 +79,7 @@ class ComparisonPlanTest {
         9000,
         tuning,
         tuning,
-        Path.of("."));
+        Path.of("."),
+        Agents.NONE);
   }
 }

@@ -27,7 +27,8 @@ class ArchiveTest {
   @Test
   void shouldHaveALicenceForExactlyTheLibrariesThatItShips() throws IOException {
     final Set<String> shipped;
-    try (Stream<Path> files = Files.list(HOME.resolve("lib"))) {
+    try (Stream<Path> files =
+        Stream.concat(Files.list(HOME.resolve("lib")), Files.list(HOME.resolve("bench")))) {
       shipped =
           files
               .map(file -> file.getFileName().toString())
@@ -37,7 +38,7 @@ class ArchiveTest {
     }
     final String index = Files.readString(HOME.resolve("licenses/README.md"));
     final Set<String> expected = matches("`([\\w-]+)`", index.substring(index.indexOf("| jars")));
-    Stream.of("admin", "api", "cli", "client", "codec", "console", "paxos", "server")
+    Stream.of("admin", "api", "bench", "cli", "client", "codec", "console", "paxos", "server")
         .forEach(module -> expected.add("synod-" + module));
 
     assertEquals(expected, shipped, "update ops/dist/src/licenses");
@@ -59,6 +60,17 @@ class ArchiveTest {
       assertTrue(listing.contains(root + path + "\n"), path);
     }
     assertTrue(listing.contains(root + "doc/operations/alerts.md\n"), "the alerts' runbooks");
+  }
+
+  @Test
+  void shouldKeepTheBenchmarksOutOfLibAndRunThemWithoutJmh() throws Exception {
+    final Shell shell = new Shell(directory);
+    shell.export("SYNOD_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+    final String synod = "'" + HOME + "/bin/synod' ";
+
+    assertFalse(shell.run("ls '" + HOME + "/lib'").matches("(?s).*(bench|xchart|commonmark).*"));
+    assertTrue(shell.run(synod + "bench").contains("  agent "));
+    assertTrue(shell.run(2, synod + "bench codec").contains("in a source checkout"));
   }
 
   @Test
@@ -85,6 +97,8 @@ class ArchiveTest {
         "17 | SYNOD_PROFILE=small synod node | -Xmx | InitialRAM",
         "17 | SYNOD_PROFILE=default synod node small | SerialGC | -Xmx",
         "17 | SYNOD_PROFILE=default synod node --set profile=small | -Xmx | InitialRAM",
+        "17 | synod bench agent | /bench/*: | -Xmx",
+        "17 | synod node bench | /lib/*> | /bench/",
         "17 | synod status small | ParallelGC | -Xmx"
       })
   void shouldPassTheRightArgumentsToJava(

@@ -35,6 +35,11 @@ public final class Json {
 
   /** Reads a record that {@link #write} has written. */
   public static <T> T read(final Path file, final Class<T> type) throws IOException {
-    return GSON.fromJson(Files.readString(file), type);
+    return parse(Files.readString(file), type);
+  }
+
+  /** Parses a value that {@link #text} has formatted. */
+  public static <T> T parse(final String text, final Class<T> type) {
+    return GSON.fromJson(text, type);
   }
 }

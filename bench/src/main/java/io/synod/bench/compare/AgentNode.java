@@ -1,0 +1,64 @@
+package io.synod.bench.compare;
+
+import io.synod.bench.cluster.LoopbackCluster;
+import io.synod.bench.cluster.SystemTool;
+import io.synod.bench.cluster.WorkDirectory;
+import io.synod.bench.report.PauseMeter;
+import io.synod.bench.report.StealTime;
+import io.synod.cli.internal.CompilerThreads;
+import io.synod.cli.internal.JvmFlags;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.agrona.CloseHelper;
+
+/** The node that an agent runs for one trial, with its data and the meters of its host. */
+final class AgentNode implements AutoCloseable {
+  private final WorkDirectory directory;
+  private final LocalNodes node;
+  private final PauseMeter pauseMeter;
+  private StealTime steal = StealTime.now();
+
+  /** Starts a node in a temporary directory below {@code data}. */
+  AgentNode(final AgentApi.Start start, final Path data) throws IOException, InterruptedException {
+    // The disk may still be busy with the gigabytes that the previous trial deleted.
+    SystemTool.run("sync", "-f", data.toString());
+    final List<String> flags = new ArrayList<>(LoopbackCluster.JVM_FLAGS);
+    flags.add(JvmFlags.UNCHECKED);
+    directory = new WorkDirectory(data, "bench");
+    try {
+      node =
+          new LocalNodes(
+              start.deployment(), List.of(start.id()), directory.path(), Map.of(), flags);
+    } catch (final IOException | RuntimeException e) {
+      directory.close();
+      throw e;
+    }
+    pauseMeter = PauseMeter.start();
+  }
+
+  void checkAlive() {
+    node.checkAlive();
+  }
+
+  long compilingNs() {
+    return node.pids().stream().mapToLong(CompilerThreads::busyNs).sum();
+  }
+
+  Usage usage() {
+    final StealTime before = steal;
+    steal = StealTime.now();
+    return new Usage(node.usage().cpuNs(), steal.shareSince(before), pauseMeter.take());
+  }
+
+  String settings() throws IOException {
+    return node.settings();
+  }
+
+  @Override
+  public void close() {
+    CloseHelper.quietCloseAll(pauseMeter, node, directory);
+  }
+}

@@ -1,0 +1,23 @@
+package io.synod.bench.compare;
+
+import java.io.IOException;
+
+/** The running nodes of a system under test, on this host or on other hosts. */
+interface Nodes extends AutoCloseable {
+  /** Reads the usage of the node processes. Nodes in this JVM are not included. */
+  Usage usage();
+
+  /** Returns the time that JIT compilers on other hosts have spent on these nodes. */
+  default long remoteCompilingNs() {
+    return 0;
+  }
+
+  /** Returns all settings of the first node, including the defaults. */
+  String settings() throws IOException;
+
+  /** Throws an exception with the end of the log if a node process has exited. */
+  void checkAlive();
+
+  @Override
+  void close();
+}

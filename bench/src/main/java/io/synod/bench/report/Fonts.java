@@ -1,0 +1,24 @@
+package io.synod.bench.report;
+
+import java.awt.Font;
+import java.awt.font.FontRenderContext;
+
+/** Checks whether this JRE can draw text. A server often has neither fontconfig nor a font. */
+final class Fonts {
+  static final String MISSING =
+      "plots cannot be drawn, because the JRE cannot load a font: install fontconfig and a font";
+
+  static final boolean ARE_AVAILABLE = canMeasureText();
+
+  private Fonts() {}
+
+  private static boolean canMeasureText() {
+    System.setProperty("java.awt.headless", "true");
+    try {
+      final Font font = new Font(Font.SANS_SERIF, Font.PLAIN, 12);
+      return font.getStringBounds("0", new FontRenderContext(null, false, false)).getWidth() > 0;
+    } catch (final RuntimeException | LinkageError | InternalError e) {
+      return false;
+    }
+  }
+}
