@@ -10,6 +10,7 @@ import io.synod.bench.run.Scenario;
 import io.synod.bench.run.ScenarioOptions;
 import io.synod.bench.scaling.ScalingCommand;
 import io.synod.bench.scenario.CatchUpScenario;
+import io.synod.bench.scenario.ColdStartCommand;
 import io.synod.bench.scenario.CommitScenario;
 import io.synod.bench.scenario.FailoverScenario;
 import io.synod.bench.scenario.FollowerScenario;
@@ -51,6 +52,7 @@ import picocli.CommandLine.Spec;
       CompareCommand.class,
       AgentCommand.class,
       ScalingCommand.class,
+      ColdStartCommand.class,
       JmhCommand.class,
       DiffCommand.class
     },

@@ -5,6 +5,7 @@ import io.synod.bench.compare.ReferenceNodeCommand;
 import io.synod.bench.compare.TrialCommand;
 import io.synod.bench.demo.DemoCommand;
 import io.synod.bench.run.LoadCommand;
+import io.synod.bench.scenario.ColdStartTrial;
 import io.synod.bench.scenario.LossTrialCommand;
 import io.synod.cli.internal.CommandProvider;
 import java.util.List;
@@ -20,6 +21,7 @@ public final class BenchCommands implements CommandProvider {
         BenchCommand.class,
         ReferenceNodeCommand.class,
         LossTrialCommand.class,
+        ColdStartTrial.class,
         TrialCommand.class);
   }
 }

@@ -310,6 +310,8 @@ public final class LoopbackCluster implements AutoCloseable {
     all.put("data.dir", dataDirectory(id).toString());
     all.put("mtu", Integer.toString(MTU));
     all.put("aeron.dir", aeronDirectory(id).toString());
+    // A benchmark warms its nodes up with its own load.
+    all.put("warm.up", "off");
     all.putAll(settings);
     try {
       return Files.write(

@@ -5,8 +5,8 @@ import io.synod.bench.cluster.SystemTool;
 import io.synod.bench.cluster.WorkDirectory;
 import io.synod.bench.report.PauseMeter;
 import io.synod.bench.report.StealTime;
-import io.synod.cli.internal.CompilerThreads;
 import io.synod.cli.internal.JvmFlags;
+import io.synod.server.internal.host.CompilerActivity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ final class AgentNode implements AutoCloseable {
   }
 
   long compilingNs() {
-    return node.pids().stream().mapToLong(CompilerThreads::busyNs).sum();
+    return node.pids().stream().mapToLong(CompilerActivity::busyNs).sum();
   }
 
   Usage usage() {

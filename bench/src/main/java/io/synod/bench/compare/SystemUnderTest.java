@@ -50,7 +50,7 @@ public enum SystemUnderTest {
   }
 
   /** Returns a new source of commands for this system. */
-  CommandSource source(final int length) {
+  public CommandSource source(final int length) {
     return this == ORDER_BOOK
         ? new GeneratedFlow(FlowProfile.ITCH, SYMBOLS, ORDERS_PER_SYMBOL, 1, 1)
         : CommandSource.echo(length);

@@ -1,6 +1,6 @@
 package io.synod.bench.run;
 
-import io.synod.cli.internal.CompilerThreads;
+import io.synod.server.internal.host.CompilerActivity;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * system: a small program needs five seconds, while three nodes on two cores need thirty, during
  * which their compilers use a third of the machine.
  */
-final class WarmUp {
+public final class WarmUp {
   private static final long MIN_IDLE_MS = 500;
   private static final long POLL_MS = 100;
 
@@ -34,11 +34,11 @@ final class WarmUp {
   }
 
   /** Watches this JVM and all of its current descendants. */
-  static WarmUp ofOwnProcesses() {
+  public static WarmUp ofOwnProcesses() {
     final ProcessHandle own = ProcessHandle.current();
     final List<ProcessHandle> all = Stream.concat(Stream.of(own), own.descendants()).toList();
     return new WarmUp(
-        () -> all.stream().mapToLong(each -> CompilerThreads.busyNs(each.pid())).sum());
+        () -> all.stream().mapToLong(each -> CompilerActivity.busyNs(each.pid())).sum());
   }
 
   /** Starts watching the same compilers together with others. */
@@ -74,7 +74,7 @@ final class WarmUp {
   }
 
   /** Blocks until the compilers are idle, but for at most {@code maxMs} milliseconds. */
-  void await(final long maxMs) throws InterruptedException {
+  public void await(final long maxMs) throws InterruptedException {
     final long startNs = System.nanoTime();
     long elapsedMs = 0;
     while (elapsedMs < maxMs && !isOver(elapsedMs)) {

@@ -3,7 +3,7 @@ package io.synod.bench.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.cli.internal.CompilerThreads;
+import io.synod.server.internal.host.CompilerActivity;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -48,8 +48,8 @@ class WarmUpTest {
   void shouldSeeTheCompilersOfThisJvm() {
     assertEquals(
         Files.exists(Path.of("/proc/self/schedstat")),
-        CompilerThreads.busyNs(ProcessHandle.current().pid()) > 0);
-    assertEquals(0, CompilerThreads.busyNs(Long.MAX_VALUE));
+        CompilerActivity.busyNs(ProcessHandle.current().pid()) > 0);
+    assertEquals(0, CompilerActivity.busyNs(Long.MAX_VALUE));
   }
 
   private long end(final LongUnaryOperator compilingMs) {

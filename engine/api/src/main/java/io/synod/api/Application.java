@@ -1,5 +1,7 @@
 package io.synod.api;
 
+import java.util.Optional;
+
 /**
  * Makes a state machine available to the {@code synod} command, which runs nodes with it, replays
  * journals through it, and prints its commands and events.
@@ -24,5 +26,13 @@ public interface Application {
   /** Returns a formatter for one thread. The default recognises nothing, so tools print hex. */
   default ApplicationFormatter formatter() {
     return new ApplicationFormatter() {};
+  }
+
+  /**
+   * Returns the workload with which a node warms up this application's code before it starts. By
+   * default there is none, and a node warms up only the engine.
+   */
+  default Optional<WarmUpWorkload> warmUpWorkload() {
+    return Optional.empty();
   }
 }

@@ -3,13 +3,16 @@ package io.synod.server;
 import io.synod.api.Authenticator;
 import io.synod.api.Authoriser;
 import io.synod.api.Durability;
+import io.synod.api.WarmUpWorkload;
 import io.synod.server.common.DriverMode;
 import io.synod.server.common.IdleStrategyType;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
+import io.synod.server.internal.host.EchoWorkload;
 import io.synod.server.internal.journal.JvmFlags;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import org.agrona.concurrent.EpochNanoClock;
 
 /**
@@ -249,6 +252,21 @@ public final class NodeContext {
   /** Sets {@code idle.strategy}, which determines how the node's thread waits for work. */
   public NodeContext idleStrategy(final IdleStrategyType value) {
     builder().set(NodeSettings.IDLE_STRATEGY, value);
+    return this;
+  }
+
+  /**
+   * Makes the node warm up the engine before it starts, as {@code synod node} does. The launch then
+   * takes up to {@code warm.up.timeout.ms} longer, and calls {@link System#gc()} once. The setting
+   * {@code warm.up} says when the warm-up is skipped.
+   */
+  public NodeContext warmUp() {
+    return warmUp(new EchoWorkload());
+  }
+
+  /** Like {@link #warmUp()}, but also warms up the state machine that the workload creates. */
+  public NodeContext warmUp(final WarmUpWorkload workload) {
+    builder().warmUpWorkload(Objects.requireNonNull(workload, "workload"));
     return this;
   }
 

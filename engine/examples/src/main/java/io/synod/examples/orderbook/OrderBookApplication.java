@@ -3,6 +3,8 @@ package io.synod.examples.orderbook;
 import io.synod.api.Application;
 import io.synod.api.ApplicationFormatter;
 import io.synod.api.StateMachine;
+import io.synod.api.WarmUpWorkload;
+import java.util.Optional;
 
 /** Provides an order book with the default limits to the {@code synod} command. */
 public final class OrderBookApplication implements Application {
@@ -19,5 +21,10 @@ public final class OrderBookApplication implements Application {
   @Override
   public ApplicationFormatter formatter() {
     return new OrderBookFormatter();
+  }
+
+  @Override
+  public Optional<WarmUpWorkload> warmUpWorkload() {
+    return Optional.of(new OrderBookWarmUp());
   }
 }

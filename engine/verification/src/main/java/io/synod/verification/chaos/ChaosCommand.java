@@ -129,6 +129,11 @@ public final class ChaosCommand implements Callable<Integer> {
               + " temporary directory).")
   private Path output;
 
+  @Option(
+      names = "--warm-up",
+      description = "Start the nodes with warm.up=auto and a timeout of 5 seconds.")
+  private boolean warmsUp;
+
   @Option(names = "--keep", description = "Also keep the logs and histories of rounds that pass.")
   private boolean keepsLogs;
 
@@ -175,7 +180,8 @@ public final class ChaosCommand implements Callable<Integer> {
               rate,
               maxGap.toMillis(),
               leftMs,
-              hasLoopDevices));
+              hasLoopDevices,
+              warmsUp));
     }
     return campaign.finish(isMembership ? List.of(MembershipScenario.Step.values()) : faults)
         ? 0

@@ -12,6 +12,7 @@ import java.util.List;
  * @param maxGapMs the longest acceptable gap in commits while a quorum is connected.
  * @param maxMs the time limit; a fault that would last beyond it is skipped.
  * @param hasLoopDevices whether disks can be ext4 on loop devices.
+ * @param warmsUp whether the nodes run a short warm-up at each start.
  */
 record RoundPlan(
     Topology topology,
@@ -21,6 +22,7 @@ record RoundPlan(
     int rate,
     long maxGapMs,
     long maxMs,
-    boolean hasLoopDevices) {
+    boolean hasLoopDevices,
+    boolean warmsUp) {
   static final String FILE = "plan.json";
 }

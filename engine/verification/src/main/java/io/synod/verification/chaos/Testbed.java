@@ -53,6 +53,7 @@ final class Testbed {
   private static final String SETTINGS =
       """
       idle.strategy=back-off
+      warm.up.timeout.ms=5s
       election.timeout.ms=500
       heartbeat.interval.ms=50
       window.instances=128
@@ -224,6 +225,7 @@ final class Testbed {
             + (plan.isMembership() ? MEMBERSHIP_SESSION_TIMEOUT_MS : SESSION_TIMEOUT_MS),
         "durability=" + Choice.word(topology.durability),
         "key.file=" + (topology.isSigned ? keyFile() : ""),
+        "warm.up=" + (plan.warmsUp() ? "auto" : "off"),
         "admin.token.file=" + adminTokenFile(),
         SETTINGS);
   }

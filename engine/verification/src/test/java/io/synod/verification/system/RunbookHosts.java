@@ -50,6 +50,7 @@ final class RunbookHosts implements AutoCloseable {
       """
       data.dir=/var/lib/synod
       idle.strategy=back-off
+      warm.up=off
       election.timeout.ms=500
       session.timeout.ms=60000
       segment.length=8388608

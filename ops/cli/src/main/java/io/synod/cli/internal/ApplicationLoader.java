@@ -3,6 +3,7 @@ package io.synod.cli.internal;
 import io.synod.api.Application;
 import io.synod.api.ApplicationFormatter;
 import io.synod.api.StateMachine;
+import io.synod.api.WarmUpWorkload;
 import io.synod.server.internal.config.NodeConfig;
 import java.io.File;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import java.util.TreeSet;
@@ -34,7 +36,10 @@ public final class ApplicationLoader implements AutoCloseable {
   private final String selector;
 
   private record Loaded(
-      String name, Supplier<StateMachine> machines, ApplicationFormatter formatter)
+      String name,
+      Supplier<StateMachine> machines,
+      ApplicationFormatter formatter,
+      Optional<WarmUpWorkload> warmUpWorkload)
       implements Application {
     @Override
     public StateMachine createStateMachine() {
@@ -166,7 +171,11 @@ public final class ApplicationLoader implements AutoCloseable {
       final Application application = (Application) instantiate(type);
       return name.isEmpty()
           ? application
-          : new Loaded(name, application::createStateMachine, application.formatter());
+          : new Loaded(
+              name,
+              application::createStateMachine,
+              application.formatter(),
+              application.warmUpWorkload());
     }
     if (!StateMachine.class.isAssignableFrom(type)) {
       throw new UserException(
@@ -175,7 +184,8 @@ public final class ApplicationLoader implements AutoCloseable {
     return new Loaded(
         name.isEmpty() ? NodeConfig.applicationNameOf(type) : name,
         () -> (StateMachine) instantiate(type),
-        NO_FORMATTER);
+        NO_FORMATTER,
+        Optional.empty());
   }
 
   private Application provider(final String name) {

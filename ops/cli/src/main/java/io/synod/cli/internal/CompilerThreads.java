@@ -1,12 +1,9 @@
 package io.synod.cli.internal;
 
+import io.synod.server.internal.host.CompilerActivity;
 import io.synod.server.internal.journal.NativeLibraries;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import jnr.ffi.LibraryLoader;
 
 /**
@@ -23,14 +20,11 @@ public final class CompilerThreads {
 
   private static final int PRIO_PROCESS = 0;
 
-  /** Linux truncates thread names such as "C1 CompilerThread0" to 15 characters. */
-  private static final String NAME = "CompilerThre";
-
   private CompilerThreads() {}
 
   /** Lowers their priority for the rest of the process. Has an effect only on Linux. */
   public static void lowerPriority() {
-    final List<Path> threads = of(ProcessHandle.current().pid());
+    final List<Path> threads = CompilerActivity.threads(ProcessHandle.current().pid());
     if (threads.isEmpty()) {
       return;
     }
@@ -43,39 +37,6 @@ public final class CompilerThreads {
       }
     } catch (final IllegalStateException | UnsatisfiedLinkError ignored) {
       // This is only an optimisation. Without it, latency is less steady.
-    }
-  }
-
-  /**
-   * Returns the nanoseconds for which the live compiler threads of a JVM have run or waited for a
-   * core, or 0 if the operating system does not report them.
-   */
-  public static long busyNs(final long pid) {
-    long sum = 0;
-    for (final Path thread : of(pid)) {
-      try {
-        final String[] times = Files.readString(thread.resolve("schedstat")).split(" ", -1);
-        sum += Long.parseLong(times[0]) + Long.parseLong(times[1]);
-      } catch (final IOException ignored) {
-        // The thread has ended since it was listed.
-      }
-    }
-    return sum;
-  }
-
-  private static List<Path> of(final long pid) {
-    try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {
-      return threads.filter(CompilerThreads::isCompiler).toList();
-    } catch (final IOException | UncheckedIOException unknown) {
-      return List.of();
-    }
-  }
-
-  private static boolean isCompiler(final Path thread) {
-    try {
-      return Files.readString(thread.resolve("comm")).contains(NAME);
-    } catch (final IOException ended) {
-      return false;
     }
   }
 

@@ -4,6 +4,7 @@ import io.aeron.protocol.DataHeaderFlyweight;
 import io.synod.api.Authenticator;
 import io.synod.api.Authoriser;
 import io.synod.api.Durability;
+import io.synod.api.WarmUpWorkload;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.codec.internal.frame.MessageKeys;
 import io.synod.codec.internal.frame.MessageSigner;
@@ -63,6 +64,7 @@ public final class NodeConfig {
   private final Authenticator authenticator;
   private final Authoriser authoriser;
   private final EpochNanoClock wallClock;
+  private final WarmUpWorkload warmUpWorkload;
 
   /** Resolved on first use, because tools and the simulator must not look up host names. */
   private BindAddress bind;
@@ -75,6 +77,7 @@ public final class NodeConfig {
     private Authoriser authoriser;
     private MessageKeys keys;
     private EpochNanoClock wallClock;
+    private WarmUpWorkload warmUpWorkload;
     private int highestFormatVersion = ClusterTerms.HIGHEST_FORMAT_VERSION;
 
     /**
@@ -171,6 +174,11 @@ public final class NodeConfig {
       return this;
     }
 
+    public Builder warmUpWorkload(final WarmUpWorkload value) {
+      warmUpWorkload = value;
+      return this;
+    }
+
     public Builder wallClock(final EpochNanoClock value) {
       wallClock = value;
       return this;
@@ -206,6 +214,7 @@ public final class NodeConfig {
     authenticator = chooseAuthenticator(builder.authenticator, problems);
     authoriser = builder.authoriser;
     wallClock = builder.wallClock;
+    warmUpWorkload = builder.warmUpWorkload;
     final List<String> firstStartProblems = new ArrayList<>();
     new ConfigChecks(this, firstStartProblems).checkFirstStart();
     if (!firstStartProblems.isEmpty() && (bootstrap() || !hasData())) {
@@ -252,6 +261,7 @@ public final class NodeConfig {
     authenticator = other.authenticator;
     authoriser = other.authoriser;
     wallClock = other.wallClock;
+    warmUpWorkload = other.warmUpWorkload;
   }
 
   private Authenticator chooseAuthenticator(
@@ -712,6 +722,19 @@ public final class NodeConfig {
 
   public int cpu() {
     return getInt(NodeSettings.CPU);
+  }
+
+  public WarmUpMode warmUp() {
+    return get(NodeSettings.WARM_UP);
+  }
+
+  public long warmUpTimeoutMs() {
+    return get(NodeSettings.WARM_UP_TIMEOUT_MS);
+  }
+
+  /** The workload of the warm-up, or null if the program that runs the node has given none. */
+  public WarmUpWorkload warmUpWorkload() {
+    return warmUpWorkload;
   }
 
   public DriverMode driverMode() {

@@ -371,6 +371,26 @@ public final class NodeSettings {
               4095,
               "The core to which the node's thread is pinned, or -1 for none."));
 
+  public static final Setting<WarmUpMode> WARM_UP =
+      add(
+          choice(
+              "warm.up",
+              WarmUpMode.AUTO,
+              "Whether the node runs a temporary cluster before it starts, so that the JIT compiler"
+                  + " has compiled the code of a commit. With auto, synod node warms up, and so does"
+                  + " an embedded node after NodeContext.warmUp(), unless a restarting node finds"
+                  + " that its cluster has no quorum without it. With always, every start warms up."));
+
+  public static final Setting<Long> WARM_UP_TIMEOUT_MS =
+      add(
+          number(
+              "warm.up.timeout.ms",
+              "milliseconds",
+              60_000L,
+              1,
+              HOUR_MS / 2,
+              "The maximum duration of the warm-up. It ends earlier if the JIT compiler is idle."));
+
   public static final Setting<DriverMode> DRIVER_MODE =
       add(
           choice(

@@ -67,6 +67,7 @@ public final class NodeAgent implements Agent {
   private final StateMachine stateMachine;
   private final BiFunction<JournalSettings, RecoveryProgress, Journal> journals;
   private final NodeLogger log;
+  private final Runnable warmUp;
   private final SafetyStop safetyStop;
   private final NodeLatency latency;
   private final ApplicationMetrics applicationMetrics;
@@ -100,12 +101,16 @@ public final class NodeAgent implements Agent {
    * Creates an agent that opens nothing before {@link #onStart}.
    *
    * @param journals opens the journal.
+   * @param warmUp runs after the data directory has been locked and accepted, so that a start that
+   *     must fail does so at once.
    */
   public NodeAgent(
       final NodeConfig config,
       final StateMachine stateMachine,
       final BiFunction<JournalSettings, RecoveryProgress, Journal> journals,
-      final NodeLogger log) {
+      final NodeLogger log,
+      final Runnable warmUp) {
+    this.warmUp = warmUp;
     this.config = config;
     this.journals = journals;
     this.stateMachine = stateMachine;
@@ -131,7 +136,8 @@ public final class NodeAgent implements Agent {
       safetyStop.reserve();
       countersFile = CountersFile.create(config.dataDirectory().resolve(COUNTERS_FILE_NAME));
       metrics = new Metrics(countersFile);
-      // These two steps may read for a long time. Aeron must be served once it is launched.
+      // These three steps may take a long time. Aeron must be served once it is launched.
+      warmUp.run();
       feed = new NodeFeed(config, () -> group != null && group.health().role().isLeader(), log);
       final SnapshotDirectory snapshots = openSnapshots();
       final TransportSettings transport = TransportSettings.of(config, journal.incarnation());

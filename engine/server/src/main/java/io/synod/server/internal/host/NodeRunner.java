@@ -61,6 +61,8 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   private static final String PROMOTED =
       "was promoted by synod unsafe-promote and ends: its next start is in the new cluster";
 
+  private static final String RECOVERING = "is recovering its journal";
+
   /** A node that has stalled for this long is not ready, whatever it has last published. */
   private static final long MAX_READY_STALL_NS = TimeUnit.SECONDS.toNanos(5);
 
@@ -110,10 +112,11 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
                   ? new DeterminismChecker(stateMachine, config.determinismCheckInterval())
                   : stateMachine,
               journals,
-              log);
+              log,
+              this::warmUp);
       // The ports are checked before anything is written, so a failed start can be repeated.
       EndpointCheck.check(config, log);
-      listen(config, "is recovering its journal");
+      listen(config, RECOVERING);
       logStart();
       startupWarnings(config).forEach(log::onWarning);
       membershipWarnings = new MembershipWarnings(config, log::onWarning);
@@ -169,6 +172,14 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       adminServer = AdminProvider.find().orElseThrow().start(settings, log);
     }
     adminServer.notReady(notReadyReason);
+  }
+
+  private void warmUp() {
+    if (WarmUp.isEnabled(config)) {
+      listen(config, "is warming up");
+      WarmUp.run(config, log, () -> !isRunning);
+      listen(config, RECOVERING);
+    }
   }
 
   private void logStart() {

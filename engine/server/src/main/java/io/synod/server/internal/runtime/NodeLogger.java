@@ -8,6 +8,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
+import org.slf4j.helpers.NOPLogger;
 
 /**
  * A node's log. Any thread may report an event, which only adds it to an {@link EventRing}. A
@@ -41,6 +42,11 @@ public final class NodeLogger implements ErrorLog, AutoCloseable {
   /** Starts the writing thread, which inherits the caller's CPU affinity. */
   public NodeLogger() {
     this(LoggerFactory.getLogger("io.synod.server.SynodNode"), FLUSH_TIMEOUT_NS);
+  }
+
+  /** Returns a log that writes nothing. */
+  public static NodeLogger silent() {
+    return new NodeLogger(NOPLogger.NOP_LOGGER, FLUSH_TIMEOUT_NS);
   }
 
   NodeLogger(final Logger logger, final long flushTimeoutNs) {

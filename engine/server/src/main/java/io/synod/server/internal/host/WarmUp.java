@@ -1,0 +1,201 @@
+package io.synod.server.internal.host;
+
+import io.synod.api.WarmUpWorkload;
+import io.synod.client.internal.protocol.Endpoint;
+import io.synod.paxos.internal.Member;
+import io.synod.server.internal.config.ClusterMember;
+import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.config.NodeSettings;
+import io.synod.server.internal.config.WarmUpMode;
+import io.synod.server.internal.runtime.NodeEvent.Kind;
+import io.synod.server.internal.runtime.NodeLogger;
+import io.synod.server.internal.runtime.ThreadWorker;
+import java.io.IOException;
+import java.lang.management.CompilationMXBean;
+import java.lang.management.ManagementFactory;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Runs a temporary cluster until the JIT compiler has compiled the code of a leader, a follower and
+ * a client. The cluster has a thread of its own, because an interrupt would close its files. The
+ * calling thread decides whether the warm-up must end early. A failure only causes a warning.
+ */
+public final class WarmUp {
+  private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final long QUORUM_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /**
+   * The compilers count as idle if they are busy for less than this share of a round. Below it they
+   * compile background work, which continues for a long time and does not affect a commit.
+   */
+  private static final double IDLE_SHARE = 0.25;
+
+  private static final String NO_QUORUM = "the cluster has no quorum without this node";
+
+  private final NodeConfig config;
+  private final WarmUpWorkload workload;
+  private final NodeLogger log;
+  private final long startNs = System.nanoTime();
+  private volatile boolean mustStop;
+  private volatile long commands;
+  private volatile Throwable failure;
+
+  private WarmUp(final NodeConfig config, final NodeLogger log) {
+    this.config = config;
+    this.log = log;
+    final boolean hasOwn = config.warmUpWorkload() != null && config.self().member().isLearner();
+    workload = hasOwn ? config.warmUpWorkload() : new EchoWorkload();
+  }
+
+  /** Returns true if the settings ask for a warm-up. */
+  static boolean isEnabled(final NodeConfig config) {
+    return config.warmUp() == WarmUpMode.ALWAYS
+        || (config.warmUp() == WarmUpMode.AUTO && config.warmUpWorkload() != null);
+  }
+
+  /**
+   * Blocks until the warm-up has ended, and logs the outcome. An interrupt ends it early, and the
+   * interrupt status is preserved.
+   *
+   * @param config the settings of the real node, with its identity.
+   * @param isCancelled returns true if the node is being closed.
+   */
+  public static void run(
+      final NodeConfig config, final NodeLogger log, final BooleanSupplier isCancelled) {
+    new WarmUp(config, log).supervise(isCancelled);
+  }
+
+  private void supervise(final BooleanSupplier isCancelled) {
+    if (isNeeded()) {
+      log.onInfo(Kind.START, "skips its warm-up, because {}", NO_QUORUM);
+      return;
+    }
+    log.onInfo(
+        Kind.START,
+        "is warming up for at most {} ms; warm.up=off skips this",
+        config.warmUpTimeoutMs());
+    final ThreadWorker worker = new ThreadWorker("synod-warm-up");
+    worker.start(this::runRounds);
+    final String reason;
+    try {
+      reason = await(worker, isCancelled);
+    } finally {
+      mustStop = true;
+      worker.join();
+    }
+    // The cluster's objects have reached the old generation, and hold direct memory. Collecting
+    // them later would pause the running node.
+    System.gc();
+    if (failure != null) {
+      log.onWarning("starts without a complete warm-up, which has failed: " + failure);
+    } else {
+      log.onInfo(
+          Kind.START,
+          "ended its warm-up after {} ms and {} commands, because {}",
+          elapsedMs(),
+          commands,
+          reason);
+    }
+  }
+
+  /** Returns why the warm-up ends. */
+  private String await(final ThreadWorker worker, final BooleanSupplier isCancelled) {
+    long askedNs = System.nanoTime();
+    while (!worker.join(POLL_NS)) {
+      if (isCancelled.getAsBoolean() || Thread.currentThread().isInterrupted()) {
+        return "the node is stopping";
+      }
+      if (elapsedMs() >= config.warmUpTimeoutMs()) {
+        return "warm.up.timeout.ms has passed";
+      }
+      if (System.nanoTime() - askedNs >= QUORUM_INTERVAL_NS) {
+        if (isNeeded()) {
+          return NO_QUORUM;
+        }
+        askedNs = System.nanoTime();
+      }
+    }
+    return "the JIT compiler is idle";
+  }
+
+  /**
+   * Returns true if the cluster may be waiting for this node. A node is ready only if it knows a
+   * leader, so one ready voter proves that the others have a quorum. A new cluster has no clients
+   * yet, and without HTTP there is no way to tell.
+   */
+  private boolean isNeeded() {
+    final Member self = config.self().member();
+    if (config.warmUp() == WarmUpMode.ALWAYS
+        || config.bootstrap()
+        || config.httpPort().equals(NodeSettings.OFF)
+        || !(self.isAcceptor() || self.isProposer())) {
+      return false;
+    }
+    return config.clusterMembers().stream()
+        .filter(each -> each.member().id() != self.id() && each.member().isAcceptor())
+        .noneMatch(this::isReady);
+  }
+
+  private boolean isReady(final ClusterMember member) {
+    final Endpoint http =
+        new Endpoint(member.endpoint().host(), EndpointCheck.httpPort(config, member));
+    try {
+      return Discovery.get(http, "/ready", (body, signature) -> true);
+    } catch (final IOException | IllegalArgumentException e) {
+      return false;
+    }
+  }
+
+  private void runRounds() {
+    try (WarmUpCluster cluster = new WarmUpCluster(config, workload::createStateMachine)) {
+      cluster.start();
+      try (WarmUpLoad load =
+          new WarmUpLoad(cluster, workload, config.maxCommandLength(), () -> mustStop)) {
+        try {
+          runUntilCompiled(load);
+        } finally {
+          commands = load.replies();
+        }
+      }
+    } catch (final CancellationException e) {
+      // The supervising thread knows the reason.
+    } catch (final IOException | RuntimeException | Error e) {
+      failure = e;
+    }
+  }
+
+  /** The second pass finds the code that was compiled in the first without the rare branches. */
+  private static void runUntilCompiled(final WarmUpLoad load) {
+    load.runFaultRound();
+    for (int pass = 0; pass < 2; pass++) {
+      load.runFaultRound();
+      boolean isIdle = false;
+      while (!isIdle) {
+        final long beforeNs = compilingNs();
+        final long roundStartNs = System.nanoTime();
+        load.runSteadyRound();
+        // This is negative if a compiler thread has exited, because its time is no longer counted.
+        final long busyNs = compilingNs() - beforeNs;
+        isIdle = busyNs >= 0 && busyNs < IDLE_SHARE * (System.nanoTime() - roundStartNs);
+      }
+    }
+  }
+
+  /** The JVM's own total is the second choice, because it omits a compilation until that ends. */
+  private static long compilingNs() {
+    final long busyNs = CompilerActivity.busyNs(ProcessHandle.current().pid());
+    if (busyNs > 0) {
+      return busyNs;
+    }
+    final CompilationMXBean compiler = ManagementFactory.getCompilationMXBean();
+    return compiler == null || !compiler.isCompilationTimeMonitoringSupported()
+        ? 0
+        : TimeUnit.MILLISECONDS.toNanos(compiler.getTotalCompilationTime());
+  }
+
+  private long elapsedMs() {
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
+  }
+}

@@ -1,0 +1,140 @@
+package io.synod.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.synod.api.Durability;
+import io.synod.api.StateMachine;
+import io.synod.api.WarmUpWorkload;
+import io.synod.client.internal.driver.OwnedDirectory;
+import io.synod.server.common.StateHash;
+import io.synod.server.internal.host.EchoWorkload;
+import io.synod.server.internal.metrics.Metric;
+import io.synod.server.internal.runtime.NodeEvent;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.agrona.MutableDirectBuffer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(180)
+class NodeWarmUpTest {
+  /** Beyond the failover and the restart of the first round. */
+  private static final long LATE_COMMAND = 60_000;
+
+  private final EchoWorkload echo = new EchoWorkload();
+  private final List<StateMachine> machines = new ArrayList<>();
+
+  @TempDir private Path directory;
+
+  @Test
+  @Tag("slow")
+  void shouldLeaveNoTraceAndStartAlthoughTheWorkloadFails() throws Exception {
+    final Path keys = Files.writeString(directory.resolve("keys"), "a".repeat(64));
+    Files.setPosixFilePermissions(keys, PosixFilePermissions.fromString("rw-------"));
+    final Set<Path> before = temporaryDirectories();
+    final NodeContext context =
+        context(
+            sequence -> {
+              if (sequence == LATE_COMMAND) {
+                throw new IllegalStateException("no more commands");
+              }
+            });
+    context.keyFile(keys).durability(Durability.DURABLE).bootstrap(true);
+
+    try (SynodNode node = SynodNode.launch(context, echo.createStateMachine())) {
+      final long initialHash = echo.createStateMachine().stateHash();
+      assertTrue(log(node).contains("has failed: java.lang.IllegalStateException: no more"));
+      assertFalse(log(node).contains("follower"), log(node));
+      assertEquals(4, machines.size(), "three nodes and one restart");
+      assertTrue(machines.stream().anyMatch(machine -> machine.stateHash() != initialHash));
+      assertEquals(0, node.metric(Metric.SESSIONS.key(), -1));
+      assertTrue(before.containsAll(temporaryDirectories()));
+      final StateHash hash = node.stateHash().get();
+      assertTrue(hash.appliedThrough() <= 1, hash::toString);
+    }
+  }
+
+  @Test
+  void shouldStopDuringTheWarmUpAndRestart() throws IOException {
+    final Set<Path> before = temporaryDirectories();
+    final Thread launcher = Thread.currentThread();
+    final NodeContext context =
+        context(
+            sequence -> {
+              if (sequence == 10) {
+                launcher.interrupt();
+              }
+            });
+
+    assertThrows(
+        IllegalStateException.class,
+        () -> SynodNode.launch(context.bootstrap(true), echo.createStateMachine()));
+    assertTrue(Thread.interrupted());
+    assertTrue(before.containsAll(temporaryDirectories()));
+
+    final NodeContext again = context(sequence -> {}).set("warm.up.timeout.ms", 1);
+    try (SynodNode node = SynodNode.launch(again, echo.createStateMachine())) {
+      assertTrue(log(node).contains("warm.up.timeout.ms has passed"), log(node));
+    }
+  }
+
+  @Test
+  void shouldNotWarmUpIfItIsOffOrTheStartMustFail() {
+    assertThrows(
+        RuntimeException.class,
+        () -> SynodNode.launch(context(sequence -> {}), echo.createStateMachine()));
+    final NodeContext off = context(sequence -> {}).set("warm.up", "off").bootstrap(true);
+    SynodNode.launch(off, echo.createStateMachine()).close();
+
+    assertEquals(List.of(), machines);
+  }
+
+  private NodeContext context(final LongConsumer onCommand) {
+    return new NodeContext()
+        .clusterId(1)
+        .nodeId(1)
+        .members("1=127.0.0.1:27680")
+        .dataDirectory(directory.resolve("data"))
+        .set("profile", "small")
+        .set("http.port", "off")
+        .set("warm.up", "auto")
+        .set("warm.up.timeout.ms", "10m")
+        .warmUp(
+            new WarmUpWorkload() {
+              @Override
+              public StateMachine createStateMachine() {
+                machines.add(echo.createStateMachine());
+                return machines.get(machines.size() - 1);
+              }
+
+              @Override
+              public int encodeCommand(final long sequence, final MutableDirectBuffer buffer) {
+                onCommand.accept(sequence);
+                return echo.encodeCommand(sequence, buffer);
+              }
+            });
+  }
+
+  private static String log(final SynodNode node) {
+    return node.runner.events(0).stream().map(NodeEvent::message).collect(Collectors.joining("\n"));
+  }
+
+  private static Set<Path> temporaryDirectories() throws IOException {
+    try (Stream<Path> files = Files.list(OwnedDirectory.memory())) {
+      return files.filter(file -> file.toString().contains("warm-up")).collect(Collectors.toSet());
+    }
+  }
+}
