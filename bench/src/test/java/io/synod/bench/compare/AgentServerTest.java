@@ -17,6 +17,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -113,6 +114,31 @@ class AgentServerTest {
             return true;
           }
         });
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "127.0.0.1:PORT,127.0.0.2 | needs three hosts",
+        "127.0.0.1:PORT,127.0.0.1,127.0.0.3 | three different addresses",
+        "127.0.0.1:PORT,fd00::2,127.0.0.3 | in brackets",
+        "127.0.0.1:PORT,127.0.0.2:PORT,127.0.0.3 | no agent answers at 127.0.0.2"
+      })
+  void shouldExplainHostsThatAComparisonCannotUse(final String hosts, final String error)
+      throws IOException {
+    final Path token = Files.writeString(data.resolve("token"), TOKEN);
+    Files.setPosixFilePermissions(token, PosixFilePermissions.fromString("rw-------"));
+
+    final CommandRun run =
+        CommandRun.of(
+            "bench",
+            "compare",
+            "--hosts=" + hosts.replace("PORT", Integer.toString(server.port())),
+            "--token=" + token,
+            "--out=" + data);
+
+    assertTrue(run.exitCode() != 0 && run.err().contains(error), run::err);
   }
 
   private AgentClient client(final String token) {

@@ -98,7 +98,8 @@ class CliReferenceTest {
     for (final CommandSpec command : children(root)) {
       final String summary = text(command.usageMessage().description()[0]).split("(?<=\\.) ", 2)[0];
       page.append("| [`" + command.name() + "`](#synod-" + command.name() + ") | " + summary);
-      page.append(isProduction(command) ? "" : " *Checkout only.*").append(" |\n");
+      final boolean isInArchive = isProduction(command) || command.name().equals("bench");
+      page.append(isInArchive ? "" : " *Checkout only.*").append(" |\n");
     }
     children(root).forEach(command -> appendSection(command, "##", page));
     return page.toString();

@@ -159,6 +159,19 @@ class ArchitectureTest {
   }
 
   @Test
+  void shouldKeepScenariosFreeOfLibrariesThatTheReleaseArchiveLacks() {
+    noClasses()
+        .that()
+        .resideInAPackage("io.synod.bench..")
+        .and()
+        .resideOutsideOfPackage("io.synod.bench.jmh..")
+        .should()
+        .dependOnClassesThat(
+            resideInAnyPackage("org.openjdk.jmh..", "io.synod.testkit..", "org.apache.commons.."))
+        .check(CLASSES);
+  }
+
+  @Test
   void shouldLeaveTheGlobalStateOfTheJvmToTheApplication() {
     noClasses()
         .that()
