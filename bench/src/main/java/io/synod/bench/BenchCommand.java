@@ -188,8 +188,8 @@ public final class BenchCommand implements Callable<Integer> {
             new ReadScenario(port, quick ? 1 : 5)),
         new NamedScenario(
             "failover",
-            "Client wait after the leader is killed, is stopped or transfers leadership",
-            new FailoverScenario(port, quick ? 3 : 20)),
+            "Client wait after the leader is killed, freezes, is stopped or transfers leadership",
+            new FailoverScenario(port, quick ? 3 : 15, quick ? 2 : 5)),
         new NamedScenario(
             "loss",
             "Commit latency while 0.1% of the datagrams are lost, against Aeron Cluster",

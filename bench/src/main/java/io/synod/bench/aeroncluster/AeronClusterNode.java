@@ -1,8 +1,14 @@
 package io.synod.bench.aeroncluster;
 
+import io.aeron.AeronCounters;
+import io.aeron.CncFileDescriptor;
 import io.aeron.archive.Archive;
 import io.aeron.archive.ArchiveThreadingMode;
+import io.aeron.cluster.ClusterControl;
 import io.aeron.cluster.ConsensusModule;
+import io.aeron.cluster.ElectionState;
+import io.aeron.cluster.service.ClusterCounters;
+import io.aeron.cluster.service.ClusterMarkFile;
 import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
@@ -10,6 +16,7 @@ import io.synod.bench.aeroncluster.AeronClusterSettings.Threads;
 import io.synod.bench.baseline.BaselineSettings;
 import io.synod.client.internal.driver.OwnedDirectory;
 import io.synod.client.internal.tuning.DriverTuning;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -19,9 +26,12 @@ import java.util.Deque;
 import java.util.List;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
+import org.agrona.IoUtil;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.AgentRunner;
+import org.agrona.concurrent.SystemEpochClock;
+import org.agrona.concurrent.status.CountersReader;
 
 /**
  * One member of the Aeron Cluster that Synod is compared with. It consists of a media driver, an
@@ -30,6 +40,8 @@ import org.agrona.concurrent.AgentRunner;
 public final class AeronClusterNode implements AutoCloseable {
   /** The largest IPC MTU that fits the short terms of the archive's control channel. */
   private static final int MAX_IPC_MTU = 16 * 1024;
+
+  private static final long MARK_FILE_TIMEOUT_MS = 10_000;
 
   private final AeronClusterSettings settings;
   private final int id;
@@ -81,6 +93,34 @@ public final class AeronClusterNode implements AutoCloseable {
           Files.delete(file);
         }
       }
+    }
+  }
+
+  /** Returns true if the member that runs in another process has completed its election. */
+  public static boolean hasJoined(final Path directory) {
+    final File clusterDirectory = directory.resolve("cluster").toFile();
+    // The service starts last, so the consensus module's files are complete if its file exists.
+    if (!new File(clusterDirectory, ClusterMarkFile.markFilenameForService(0)).exists()) {
+      return false;
+    }
+    try (ClusterMarkFile mark =
+        new ClusterMarkFile(
+            clusterDirectory,
+            ClusterMarkFile.FILENAME,
+            SystemEpochClock.INSTANCE,
+            MARK_FILE_TIMEOUT_MS,
+            text -> {})) {
+      final CountersReader counters =
+          ClusterControl.mapCounters(
+              new File(
+                  mark.loadControlProperties().aeronDirectoryName, CncFileDescriptor.CNC_FILE));
+      final int id =
+          ClusterCounters.find(
+              counters, AeronCounters.CLUSTER_ELECTION_STATE_TYPE_ID, mark.clusterId());
+      final boolean isClosed =
+          id >= 0 && counters.getCounterValue(id) == ElectionState.CLOSED.code();
+      IoUtil.unmap(counters.valuesBuffer().byteBuffer());
+      return isClosed;
     }
   }
 

@@ -87,9 +87,14 @@ final class LocalNodes implements Nodes {
     if (cluster != null) {
       cluster.start(id);
     } else {
-      AeronClusterNode.deleteMarkFiles(directory.resolve("node-" + (id - 1)));
+      AeronClusterNode.deleteMarkFiles(referenceDirectory(id));
       startReferenceProcess(id);
     }
+  }
+
+  /** Returns the data directory of a node of Aeron Cluster or of the baseline. Ids start at 1. */
+  Path referenceDirectory(final int id) {
+    return directory.resolve("node-" + (id - 1));
   }
 
   /** Returns the ids of the node processes, in the order of the nodes. */

@@ -1,6 +1,7 @@
 package io.synod.bench.compare;
 
 import io.synod.bench.aeroncluster.AeronClusterConnection;
+import io.synod.bench.aeroncluster.AeronClusterNode;
 import io.synod.bench.baseline.BaselineConnection;
 import io.synod.bench.cluster.Await;
 import io.synod.bench.cluster.LoopbackCluster;
@@ -88,6 +89,11 @@ public final class RunningSystem implements AutoCloseable {
   /** Starts a killed node process again, with its data. It does not wait for the node. */
   public void restart(final int id) throws IOException {
     local().restart(id);
+  }
+
+  /** Returns true if a node of Aeron Cluster has caught up and takes part in no election. */
+  public boolean hasJoinedAeronCluster(final int id) {
+    return AeronClusterNode.hasJoined(local().referenceDirectory(id));
   }
 
   /** Waits until Synod has moved its leader to the first host, where the other systems start it. */

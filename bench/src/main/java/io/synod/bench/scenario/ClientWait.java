@@ -1,8 +1,9 @@
 package io.synod.bench.scenario;
 
 import io.synod.bench.cluster.LoopbackCluster;
+import io.synod.bench.compare.RunningSystem;
+import io.synod.bench.load.Connection;
 import io.synod.bench.load.LoadRun;
-import io.synod.bench.load.SynodConnection;
 import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.UserException;
 import io.synod.cli.internal.status.NodeStatus;
@@ -11,6 +12,7 @@ import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 
 /**
  * Measures how long an event in a cluster of processes makes a client wait. The client keeps one
@@ -28,15 +30,25 @@ final class ClientWait {
   private static final long CAUGHT_UP_LAG = 4096;
 
   private final LoopbackCluster cluster;
-  private final SynodConnection connection;
+  private final Connection connection;
   private final LoadRun load;
   private final int nodes;
   private final Random random = new Random(1);
+  private IntPredicate hasJoined = this::isCaughtUp;
+  private long beganNs;
+
+  /** Creates a meter for Synod or Aeron Cluster. Only Synod can {@link #transfer}. */
+  ClientWait(final RunningSystem system, final Connection connection, final LoadRun load) {
+    this(system.cluster(), connection, load, LoopbackCluster.NODES);
+    if (cluster == null) {
+      hasJoined = system::hasJoinedAeronCluster;
+    }
+  }
 
   /** Creates a meter for the nodes 1 to {@code nodes}. */
   ClientWait(
       final LoopbackCluster cluster,
-      final SynodConnection connection,
+      final Connection connection,
       final LoadRun load,
       final int nodes) {
     this.cluster = cluster;
@@ -46,11 +58,11 @@ final class ClientWait {
   }
 
   /** Waits until the client is connected to a leader, and returns the leader's id. */
-  static int awaitLeader(final SynodConnection connection, final LoadRun load)
+  static int awaitLeader(final Connection connection, final LoadRun load)
       throws InterruptedException {
     int leader = connection.leaderId();
-    while (leader == SynodConnection.NO_LEADER) {
-      load.await("a leader", TIMEOUT_S, () -> connection.leaderId() != SynodConnection.NO_LEADER);
+    while (leader == Connection.NO_LEADER) {
+      load.await("a leader", TIMEOUT_S, () -> connection.leaderId() != Connection.NO_LEADER);
       leader = connection.leaderId();
     }
     return leader;
@@ -60,7 +72,7 @@ final class ClientWait {
   void settle() throws InterruptedException {
     for (int id = 1; id <= nodes; id++) {
       final int node = id;
-      load.await("node " + id + " to catch up", TIMEOUT_S, () -> isCaughtUp(node));
+      load.await("node " + id + " to catch up", TIMEOUT_S, () -> hasJoined.test(node));
     }
     TimeUnit.MILLISECONDS.sleep(MIN_PAUSE_MS + random.nextInt(MIN_PAUSE_MS));
   }
@@ -70,7 +82,13 @@ final class ClientWait {
     final int leader = awaitLeader(connection, load);
     load.generator().resetLongestGap();
     TimeUnit.MILLISECONDS.sleep(GAP_RESET_MS);
+    beganNs = System.nanoTime();
     return leader;
+  }
+
+  /** Returns the time at which the last measurement began. */
+  long beganNs() {
+    return beganNs;
   }
 
   /** Waits for replies from another leader, and returns the client's wait in nanoseconds. */
@@ -80,7 +98,7 @@ final class ClientWait {
         TIMEOUT_S,
         () -> {
           final int current = connection.leaderId();
-          return current != leader && current != SynodConnection.NO_LEADER;
+          return current != leader && current != Connection.NO_LEADER;
         });
     return awaitReplies();
   }
@@ -113,7 +131,7 @@ final class ClientWait {
 
   private boolean isCaughtUp(final int id) {
     final int leader = connection.leaderId();
-    if (leader == SynodConnection.NO_LEADER) {
+    if (leader == Connection.NO_LEADER) {
       return false;
     }
     try {

@@ -1,44 +1,54 @@
 package io.synod.bench.scenario;
 
+import io.synod.bench.aeroncluster.AeronClusterSettings;
 import io.synod.bench.cluster.LoopbackCluster;
 import io.synod.bench.cluster.WorkDirectory;
+import io.synod.bench.compare.Deployment;
+import io.synod.bench.compare.RunningSystem;
+import io.synod.bench.compare.Setup;
+import io.synod.bench.compare.SystemUnderTest;
+import io.synod.bench.compare.Tuning;
 import io.synod.bench.load.CommandSource;
+import io.synod.bench.load.Connection;
 import io.synod.bench.load.Idle;
 import io.synod.bench.load.LoadRun;
 import io.synod.bench.load.Pacing;
 import io.synod.bench.load.SynodConnection;
+import io.synod.bench.report.LinePlot;
+import io.synod.bench.report.PauseMeter;
+import io.synod.bench.report.PauseMeter.Pauses;
 import io.synod.bench.report.Report;
+import io.synod.bench.report.Spread;
 import io.synod.bench.report.Table;
 import io.synod.bench.run.Scenario;
 import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.Durations;
 import io.synod.cli.internal.Progress;
 import io.synod.cli.internal.status.NodeStatus;
-import io.synod.server.internal.latency.HiccupMeter;
-import io.synod.server.internal.latency.LatencyEvent;
-import io.synod.server.internal.latency.LatencyEventLog;
-import io.synod.server.internal.latency.StageHistograms;
+import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Measures how long a client waits after the leader is killed, transfers its leadership or is
- * stopped with SIGTERM. The wait after a kill is broken down into the phases of the election.
+ * Measures how long a client waits after the leader is killed, freezes, transfers its leadership or
+ * is stopped with SIGTERM. The wait after a kill is broken down into the phases of the election,
+ * and compared with that of Aeron Cluster.
  */
 public final class FailoverScenario implements Scenario {
   private static final int LENGTH = 64;
-  private static final long SETTLE_S = 10;
 
+  private static final String TRANSFERRED = "leadership transferred";
+  private static final String FROZEN = "leader frozen (no crash hint)";
   private static final String KILLED = "leader killed";
   private static final String REDIRECT = "- redirect";
-  private static final String TRANSFERRED = "leadership transferred";
   private static final String STOPPED = "leader stopped";
+  private static final String SHARED = "leader killed, shared driver";
+  private static final String AERON_CLUSTER = "Aeron Cluster, leader killed";
 
   /** A phase of an election, and the metric of the new leader that records when it ended. */
   private record Phase(String name, Metric end) {}
@@ -50,136 +60,198 @@ public final class FailoverScenario implements Scenario {
           new Phase("- phase 1", Metric.LAST_REPROPOSAL_NANOSECONDS),
           new Phase("- re-proposal", Metric.LEADER_SINCE_NANOSECONDS));
 
+  /** Causes an event, and returns the client's wait in nanoseconds. */
+  private interface Event {
+    long cause() throws IOException, InterruptedException;
+  }
+
   private final int port;
   private final int rounds;
+  private final int fewRounds;
+  private final long warmUpS;
   private final Map<String, List<Double>> waitsMs = new LinkedHashMap<>();
-  private final LatencyEventLog hiccups = new LatencyEventLog(0);
-  private long lastHiccup;
-  private long worstTransferNs;
-  private long worstTransferHiccupUs;
-  private LoopbackCluster cluster;
-  private SynodConnection connection;
+  private final Map<String, Pauses> pauses = new LinkedHashMap<>();
+  private PauseMeter pauseMeter;
+  private Progress progress;
+  private int events;
+  private RunningSystem system;
   private ClientWait wait;
 
-  public FailoverScenario(final int port, final int rounds) {
+  /**
+   * Creates the scenario.
+   *
+   * @param rounds the number of kills and of transfers. Other events occur a third as often.
+   * @param warmUpS how long a new cluster runs before the first event.
+   */
+  public FailoverScenario(final int port, final int rounds, final long warmUpS) {
     this.port = port;
     this.rounds = rounds;
+    this.warmUpS = warmUpS;
+    fewRounds = Math.max(1, rounds / 3);
   }
 
   @Override
-  @SuppressWarnings("try") // The hiccup meter runs while it is open.
   public void run(final Report report) throws IOException, InterruptedException {
-    report.text("One 64-byte command in flight, three node processes, default timeouts.");
-    try (WorkDirectory directory = new WorkDirectory();
-        LoopbackCluster nodes =
-            LoopbackCluster.processes(
-                directory.path(), port, Map.of(), List.of("--application=echo"));
-        SynodConnection client = new SynodConnection(nodes.client());
-        LoadRun load =
-            LoadRun.start(client, CommandSource.echo(LENGTH), Pacing.closed(1), Idle.YIELD);
-        HiccupMeter ignored =
-            new HiccupMeter(0, HiccupMeter.SLEEP_NS, new StageHistograms(), hiccups);
-        Progress progress = Progress.ofSteps("failovers", 3L * rounds)) {
-      cluster = nodes;
-      connection = client;
-      wait = new ClientWait(cluster, connection, load, LoopbackCluster.NODES);
-      load.awaitFirstReply();
-      // A JVM that has just started keeps the host busy. Wait for the first three, and measure
-      // transfers before any node is restarted.
-      TimeUnit.SECONDS.sleep(SETTLE_S);
-      for (int i = 1; i <= rounds; i++) {
-        settle();
-        recordTransfer(TRANSFERRED, wait.transfer());
-        progress.to(i);
-      }
-      for (int i = 1; i <= rounds; i++) {
-        settle();
-        kill();
-        settle();
-        stop();
-        progress.to(rounds + 2L * i);
-      }
-      load.finish("failover");
+    report.text(
+        "One 64-byte command in flight, three node processes. Both systems have Synod's default"
+            + " heartbeat interval and election timeout.");
+    try (PauseMeter meter = PauseMeter.start();
+        Progress steps = Progress.ofSteps("failovers", 2L * rounds + 4L * fewRounds)) {
+      pauseMeter = meter;
+      progress = steps;
+      measureSynod();
+      measureAeronCluster();
     }
     summarize(report);
   }
 
-  private void kill() throws InterruptedException {
-    final int leader = wait.begin();
-    final long killedNs = System.nanoTime();
-    cluster.kill(leader);
-    final long gapNs = wait.awaitNewLeader(leader);
-    record(KILLED, gapNs);
+  private void measureSynod() throws IOException, InterruptedException {
+    try (WorkDirectory directory = new WorkDirectory();
+        RunningSystem running = start(SystemUnderTest.SYNOD, directory, Map.of())) {
+      try (LoadRun load = startLoad(running.connection())) {
+        TimeUnit.SECONDS.sleep(warmUpS);
+        // A JVM that has just started keeps the host busy, so the events without a restart go
+        // first.
+        repeat(TRANSFERRED, rounds, wait::transfer);
+        repeat(FROZEN, fewRounds, this::freeze);
+        repeat(KILLED, rounds, this::killAndRecordPhases);
+        repeat(STOPPED, fewRounds, this::stop);
+        load.finish(KILLED);
+      }
+      measureSharedDriver();
+    }
+  }
 
+  /** The first client to connect is the scout, and the measured one follows it. */
+  private void measureSharedDriver() throws IOException, InterruptedException {
+    try (Connection scout = new SynodConnection(system.cluster().client().sharedDriver(true));
+        LoadRun scoutLoad =
+            LoadRun.start(
+                scout, CommandSource.echo(LENGTH).first(1), Pacing.closed(1), Idle.BACK_OFF)) {
+      scoutLoad.awaitFirstReply();
+      try (Connection other = new SynodConnection(system.cluster().client().sharedDriver(true));
+          LoadRun load = startLoad(other)) {
+        repeat(SHARED, fewRounds, this::kill);
+        load.finish(SHARED);
+      }
+    }
+  }
+
+  private void measureAeronCluster() throws IOException, InterruptedException {
+    try (WorkDirectory directory = new WorkDirectory();
+        RunningSystem running =
+            start(SystemUnderTest.AERON_CLUSTER, directory, AeronClusterSettings.SYNOD_TIMEOUTS);
+        LoadRun load = startLoad(running.connection())) {
+      TimeUnit.SECONDS.sleep(warmUpS);
+      repeat(AERON_CLUSTER, fewRounds, this::kill);
+      load.finish(AERON_CLUSTER);
+    }
+  }
+
+  private RunningSystem start(
+      final SystemUnderTest kind, final WorkDirectory directory, final Map<String, String> settings)
+      throws IOException {
+    final Deployment deployment =
+        new Deployment(kind, new Setup(false, false, LENGTH), Tuning.DEFAULT, port);
+    system = new RunningSystem(deployment, directory.path(), 1, settings);
+    return system;
+  }
+
+  private LoadRun startLoad(final Connection connection) {
+    final LoadRun load =
+        LoadRun.start(connection, CommandSource.echo(LENGTH), Pacing.closed(1), Idle.YIELD);
+    wait = new ClientWait(system, connection, load);
+    return load;
+  }
+
+  private void repeat(final String name, final int count, final Event event)
+      throws IOException, InterruptedException {
+    waitsMs.put(name, new ArrayList<>());
+    for (int i = 0; i < count; i++) {
+      wait.settle();
+      pauseMeter.take();
+      record(name, event.cause());
+      pauses.merge(name, pauseMeter.take(), Pauses::plus);
+      progress.to(++events);
+    }
+  }
+
+  private long kill() throws IOException, InterruptedException {
+    final int leader = wait.begin();
+    system.kill(leader);
+    final long waitNs = wait.awaitNewLeader(leader);
+    system.restart(leader);
+    return waitNs;
+  }
+
+  private long killAndRecordPhases() throws IOException, InterruptedException {
+    final long waitNs = kill();
     final NodeStatus newLeader =
-        NodeStatus.of(AdminClient.PLAIN, cluster.endpoint(connection.leaderId()));
-    long startNs = killedNs;
+        NodeStatus.of(AdminClient.PLAIN, system.cluster().endpoint(system.connection().leaderId()));
+    long startNs = wait.beganNs();
     for (final Phase phase : PHASES) {
       final long endNs = Math.max(startNs, newLeader.metric(phase.end()));
       record(phase.name(), endNs - startNs);
       startNs = endNs;
     }
-    record(REDIRECT, Math.max(0, killedNs + gapNs - startNs));
-    cluster.start(leader);
+    record(REDIRECT, Math.max(0, wait.beganNs() + waitNs - startNs));
+    return waitNs;
   }
 
-  private void stop() throws InterruptedException {
+  /** To its peers, a frozen leader looks like one whose host has failed. */
+  private long freeze() throws IOException, InterruptedException {
+    final int leader = wait.begin();
+    system.cluster().suspendAsync(leader);
+    try {
+      return wait.awaitNewLeader(leader);
+    } finally {
+      system.cluster().resume(leader);
+    }
+  }
+
+  private long stop() throws InterruptedException {
+    final LoopbackCluster cluster = system.cluster();
     final int leader = wait.begin();
     cluster.stop(leader);
-    recordTransfer(STOPPED, wait.awaitNewLeader(leader));
+    final long waitNs = wait.awaitNewLeader(leader);
     cluster.start(leader);
+    return waitNs;
   }
 
   private void record(final String event, final long waitNs) {
     waitsMs.computeIfAbsent(event, key -> new ArrayList<>()).add(waitNs / 1e6);
   }
 
-  /** For the slowest transfer, also records the longest pause of the host in the same period. */
-  private void recordTransfer(final String event, final long gapNs) {
-    record(event, gapNs);
-    if (gapNs > worstTransferNs) {
-      worstTransferNs = gapNs;
-      worstTransferHiccupUs =
-          hiccups.after(lastHiccup).stream()
-              .filter(hiccup -> hiccup.kind() == LatencyEvent.Kind.PAUSE)
-              .mapToLong(LatencyEvent::durationUs)
-              .max()
-              .orElse(0);
-    }
-  }
-
-  /** Prepares the next event, and discards the host's earlier pauses. */
-  private void settle() throws InterruptedException {
-    wait.settle();
-    for (final LatencyEvent hiccup : hiccups.after(lastHiccup)) {
-      lastHiccup = hiccup.number();
-    }
-  }
-
-  private void summarize(final Report report) {
-    final Table table = new Table("client wait", "min", "p50", "p90", "max");
+  private void summarize(final Report report) throws IOException {
+    final Table table = new Table("client wait", "events", "min", "median", "max", "host pauses");
+    final LinePlot plot =
+        LinePlot.ofTimes("Client wait for a new leader", "percentile of the events", "wait");
     waitsMs.forEach(
         (event, waits) -> {
-          Collections.sort(waits);
+          final double[] sorted = waits.stream().mapToDouble(ms -> 1e3 * ms).sorted().toArray();
           table.row(
               event,
-              percentile(waits, 0),
-              percentile(waits, 50),
-              percentile(waits, 90),
-              percentile(waits, 100));
+              Integer.toString(sorted.length),
+              Durations.format(sorted[0]),
+              Durations.format(1e3 * Spread.median(waits)),
+              Durations.format(sorted[sorted.length - 1]),
+              pauses.containsKey(event) ? pauses.get(event).toString() : "");
+          for (int i = 0; i < sorted.length && pauses.containsKey(event); i++) {
+            plot.add(event, 100.0 * i / Math.max(1, sorted.length - 1), sorted[i]);
+          }
         });
     report.table(table);
-    report.text(
-        "Targets: after a kill, p50 at most 300 ms and max at most 600 ms; after a transfer or a stop, max at most 50 ms.");
-    report.text(
-        "During the slowest transfer or stop, the host itself paused for up to "
-            + Durations.format((double) worstTransferHiccupUs)
-            + ".");
+    final double killedMs = Spread.median(waitsMs.get(KILLED));
+    report.ratio(
+        "electionTimeoutRatio",
+        "Median after a kill / election timeout (target: at most 0.2)",
+        killedMs / NodeSettings.ELECTION_TIMEOUT_MS.defaultValue());
+    report.ratio(
+        "aeronClusterRatio",
+        "Median after a kill, Synod / Aeron Cluster",
+        killedMs / Spread.median(waitsMs.get(AERON_CLUSTER)));
     report.result("waitsMs", waitsMs);
-  }
-
-  private static String percentile(final List<Double> sortedMs, final int percent) {
-    final int rank = (int) Math.ceil(sortedMs.size() * percent / 100.0);
-    return Durations.format(1e3 * sortedMs.get(Math.max(0, rank - 1)));
+    report.result("pauses", pauses);
+    plot.write(report.plot("failover.png", "Client wait for a new leader"));
   }
 }

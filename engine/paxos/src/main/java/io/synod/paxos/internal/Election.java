@@ -18,6 +18,15 @@ final class Election {
    */
   private static final int PREFERENCE_TIMEOUTS = 3;
 
+  /**
+   * After the leader has crashed, the proposers start their pre-votes in the order of their ids,
+   * this fraction of the election timeout apart. Otherwise they would all campaign at once.
+   */
+  private static final int STAGGER_DIVISOR = 10;
+
+  /** The first proposer waits for this fraction, so that the others also notice the crash. */
+  private static final int FIRST_DELAY_DIVISOR = 100;
+
   private final ReplicaSettings settings;
   private final Log log;
   private final PeerSender peers;
@@ -32,6 +41,7 @@ final class Election {
 
   private long heardNs;
   private boolean heard;
+  private boolean hasLeaderCrashed;
   private long timeoutNs;
   private long deadlineNs;
   private boolean isPreVoting;
@@ -96,6 +106,7 @@ final class Election {
   }
 
   void onLeaderHeard(final long nowNs) {
+    hasLeaderCrashed = false;
     heard = true;
     heardNs = nowNs;
     times.hear(nowNs);
@@ -131,12 +142,25 @@ final class Election {
     heard = false;
   }
 
+  /** See {@link Replica#onLeaderCrashed}. */
+  void onLeaderCrashed(final int leaderId, final long nowNs) {
+    hasLeaderCrashed = true;
+    long delayNs = settings.electionTimeoutNs() / FIRST_DELAY_DIVISOR;
+    final var members = settings.configuration().members();
+    for (int i = 0; i < ownIndex; i++) {
+      if (members.get(i).isProposer() && members.get(i).id() != leaderId) {
+        delayNs += settings.electionTimeoutNs() / STAGGER_DIVISOR;
+      }
+    }
+    deadlineNs = nowNs + Math.min(delayNs, deadlineNs - nowNs);
+  }
+
   long silenceNs(final long nowNs) {
     return Math.max(0, nowNs - heardNs);
   }
 
   boolean hearsLeader(final long nowNs) {
-    return heard && nowNs - heardNs < settings.electionTimeoutNs();
+    return !hasLeaderCrashed && heard && nowNs - heardNs < settings.electionTimeoutNs();
   }
 
   void onPreVote(

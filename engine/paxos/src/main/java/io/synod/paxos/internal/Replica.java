@@ -603,6 +603,17 @@ public final class Replica implements PeerHandler {
     learner.reachesQuorum(reachesQuorum);
   }
 
+  /**
+   * Ends the election timeout early, because the leader that this node follows seems to have
+   * crashed. The leader's next message reverses this. A wrong call can cause a needless election,
+   * but it affects neither safety nor a lease.
+   */
+  public void onLeaderCrashed() {
+    if (!isLeader() && leaderId() != NO_LEADER) {
+      election.onLeaderCrashed(leaderId(), nowNs);
+    }
+  }
+
   /** Gives up this node's leadership or campaign, and postpones its next election. */
   public void stepDown() {
     transitions.abandonLeadership(TransitionCause.SNAPSHOT, nowNs);

@@ -5,7 +5,7 @@ package io.synod.paxos.internal;
  * is only reported to the {@link ReplicaListener}, and has no effect on the protocol.
  */
 public enum TransitionCause {
-  /** The node heard no leader for an election timeout, and won the pre-vote. */
+  /** The node heard no leader for an election timeout or found it crashed, and won the pre-vote. */
   TIMEOUT,
   /** The leader has resigned in favour of a successor. */
   TRANSFER,

@@ -42,9 +42,11 @@ record Disruption(
         .count();
   }
 
-  /** The cluster must tolerate wrong wall clocks, so a node with one counts as working. */
+  /** A node with a wrong wall clock, or one that is falsely reported dead, counts as working. */
   private boolean works(final int node) {
-    return fault.action == Fault.Action.STEP_CLOCK || !hosts.contains(node);
+    return fault.action == Fault.Action.STEP_CLOCK
+        || fault.action == Fault.Action.FORGE_CRASH
+        || !hosts.contains(node);
   }
 
   /** The cluster must tolerate random packet loss, so a lossy link counts as working. */

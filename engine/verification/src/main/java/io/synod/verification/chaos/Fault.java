@@ -28,7 +28,8 @@ enum Fault {
   FULL_DISK(Action.FILL_DISK),
   KILL_CLIENT(Action.KILL),
   UNREACHABLE_LEADER(Action.DROP),
-  REPLACE_DISK(Action.WIPE_DISK);
+  REPLACE_DISK(Action.WIPE_DISK),
+  FALSE_HINTS(Action.FORGE_CRASH);
 
   /** What is done to the targets. */
   enum Action {
@@ -42,7 +43,8 @@ enum Fault {
     DROP,
     DROP_SOME,
     DROP_LONG,
-    FAIL_SENDS
+    FAIL_SENDS,
+    FORGE_CRASH
   }
 
   final Action action;

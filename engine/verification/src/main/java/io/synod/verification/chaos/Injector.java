@@ -17,6 +17,17 @@ final class Injector {
           + " add chain ip chaos in { type filter hook prerouting priority -450; };"
           + " add rule ip chaos in ip saddr { %s } %s drop";
 
+  /**
+   * Makes a host treat its crash hint port as a dead node's. If the kernel cannot destroy sockets,
+   * the next keep-alive of each connection is reset instead.
+   */
+  static final String FORGE_CRASH =
+      """
+      nft "add table ip hints; add chain ip hints in { type filter hook input priority 0; };
+        add rule ip hints in tcp dport $1 reject with tcp reset"
+      ss -K -t state established sport = ":$1" || true
+      """;
+
   private final Testbed testbed;
   private final Operator operator;
   private final Set<Integer> filteringHosts = new HashSet<>();
@@ -45,6 +56,8 @@ final class Injector {
       case DROP_SOME -> filter(links, "numgen random mod 100 < " + disruption.amount());
       case DROP_LONG -> filter(links, "ip length > " + disruption.amount());
       case FAIL_SENDS -> route("add", links);
+      case FORGE_CRASH ->
+          forEach(ids, id -> testbed.host(id).run(FORGE_CRASH, Testbed.endpoint(id).port() + 1));
     }
   }
 
@@ -59,6 +72,7 @@ final class Injector {
       case STEP_CLOCK -> forEach(ids, id -> testbed.host(id).clock().setOffset(0));
       case DROP, DROP_SOME, DROP_LONG -> filter(List.of(), "");
       case FAIL_SENDS -> route("del", disruption.links());
+      case FORGE_CRASH -> forEach(ids, id -> testbed.host(id).run("nft delete table ip hints"));
     }
   }
 

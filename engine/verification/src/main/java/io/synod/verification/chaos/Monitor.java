@@ -140,6 +140,15 @@ final class Monitor {
     return new Probes(clients.probes(), ofNodes);
   }
 
+  /** Returns the sum of a metric over all nodes. */
+  long sum(final Metric metric) throws InterruptedException {
+    long sum = 0;
+    for (final int id : testbed.nodes()) {
+      sum += status(id).metric(metric);
+    }
+    return sum;
+  }
+
   /** Whether a node has stopped voting because its disk is full. */
   boolean isOutOfSpace(final int node) throws InterruptedException {
     return status(node).metric(Metric.JOURNAL_HAS_CAPACITY) == 0;

@@ -4,6 +4,7 @@ import io.synod.cli.internal.Json;
 import io.synod.cli.internal.UserException;
 import io.synod.server.common.Membership;
 import io.synod.server.common.Membership.Role;
+import io.synod.server.internal.metrics.Metric;
 import io.synod.testkit.internal.history.Operation;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -175,6 +176,10 @@ public final class RoundCommand implements Callable<Integer> {
    * again. Healing it on time would hide a cluster that is stuck for as long as the fault lasts.
    */
   private void hold(final Disruption phase) throws IOException, InterruptedException {
+    if (phase.fault() == Fault.FALSE_HINTS) {
+      holdFalseHints(phase);
+      return;
+    }
     injector.inject(phase);
     if (phase.fault() == Fault.FULL_DISK) {
       awaitOutOfSpace(phase);
@@ -208,6 +213,24 @@ public final class RoundCommand implements Callable<Integer> {
             + (after.ofClients() - before.ofClients())
             + " tail-loss probes and leaders "
             + (after.ofNodes() - before.ofNodes()));
+  }
+
+  /** Every other node must get the hint and refute it, and no node may start an election. */
+  private void holdFalseHints(final Disruption phase) throws IOException, InterruptedException {
+    final long elections = monitor.sum(Metric.ELECTIONS);
+    final long refuted =
+        monitor.sum(Metric.CRASH_HINTS_REFUTED) + plan.topology().nodes().size() - 1;
+    injector.inject(phase);
+    monitor.require(
+        () ->
+            monitor.sum(Metric.CRASH_HINTS_REFUTED) >= refuted
+                    || monitor.sum(Metric.ELECTIONS) > elections
+                ? ""
+                : "a node has not refuted the false crash hint");
+    monitor.sleep(phase.duration());
+    if (monitor.sum(Metric.ELECTIONS) > elections) {
+      fail(activity + ": a false crash hint caused an election");
+    }
   }
 
   /** A node preallocates its journal, so a full disk takes a while to affect it. */

@@ -50,6 +50,13 @@ record Sandbox(List<String> launcher, Map<Fault.Action, String> unavailable) {
           Fault.Action.CUT_POWER,
           "it needs root, loop devices and mkfs.ext4 (" + e.getMessage() + ")");
     }
+    try {
+      Shell.run(launcher, Injector.FORGE_CRASH, 1);
+    } catch (final UserException e) {
+      unavailable.put(
+          Fault.Action.FORGE_CRASH,
+          "it needs the reject statement of nftables (" + e.getMessage() + ")");
+    }
     if (WallClock.library().isEmpty()) {
       unavailable.put(
           Fault.Action.STEP_CLOCK, "it needs libfaketime (apt-get install libfaketime)");

@@ -105,6 +105,7 @@ final class Schedule {
         case KILL_ALL, PAUSE_ALL, STOP_ALL, POWER_LOSS_ALL -> onHosts(nodes);
         case LONG_PAUSE, FULL_DISK, REPLACE_DISK -> onHosts(anyNode());
         case KILL_CLIENT -> onHosts(List.of(FIRST_WRITER));
+        case FALSE_HINTS -> onHosts(List.of(leader));
         case PARTITION -> partition();
         case ONE_WAY_PARTITION -> oneWayPartition();
         case PARTIAL_PARTITION -> partialPartition();

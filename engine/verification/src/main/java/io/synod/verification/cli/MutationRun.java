@@ -17,7 +17,11 @@ final class MutationRun {
   private static final String PROJECT = "synod.project";
   private static final List<String> TABLES =
       List.of(
-          "mutants.txt", "journal-mutants.txt", "reconfiguration-mutants.txt", "relay-mutants.txt");
+          "mutants.txt",
+          "journal-mutants.txt",
+          "reconfiguration-mutants.txt",
+          "relay-mutants.txt",
+          "crash-hint-mutants.txt");
   private static final List<String> COMMAND =
       List.of(
           "mvn",
@@ -28,7 +32,7 @@ final class MutationRun {
           "-am",
           "test",
           "-Dspotless.check.skip=true",
-          "-Dtest=MutantsTest,JournalMutantsTest,ReconfigurationMutantsTest,RelayMutantsTest",
+          "-Dtest=MutantsTest,JournalMutantsTest,ReconfigurationMutantsTest,RelayMutantsTest,CrashHintMutantsTest",
           "-Dsurefire.failIfNoSpecifiedTests=false");
 
   /** Selects the lines of Maven's output to show, omitting its generic advice. */

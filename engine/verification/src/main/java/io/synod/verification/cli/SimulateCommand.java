@@ -97,6 +97,11 @@ public final class SimulateCommand implements Callable<Integer> {
   private boolean tailLoss;
 
   @Option(
+      names = "--crash-hints",
+      description = "Also give the nodes true and false hints that their leader has crashed.")
+  private boolean crashHints;
+
+  @Option(
       names = "--shrink",
       arity = "0..1",
       fallbackValue = "1m",
@@ -183,6 +188,8 @@ public final class SimulateCommand implements Callable<Integer> {
         spec, !reconfigure || hasSeeds, "--reconfigure is for --seed, --seeds and --duration");
     Arguments.check(
         spec, !tailLoss || hasSeeds, "--tail-loss is for --seed, --seeds and --duration");
+    Arguments.check(
+        spec, !crashHints || hasSeeds, "--crash-hints is for --seed, --seeds and --duration");
     Arguments.checkRange(spec, "--threads", threads == null ? 1 : threads, 1, MAX_THREADS);
     Arguments.checkPositive(spec, "--seeds", extent.seeds);
     Arguments.check(
@@ -255,7 +262,8 @@ public final class SimulateCommand implements Callable<Integer> {
   private SimulationPlan plan(final long seed) {
     final SimulationPlan drawn =
         hasJournals(seed) ? JournalRun.draw(seed) : StandardWorkload.plan(seed);
-    final SimulationPlan plan = tailLoss ? drawn.withFault(Fault.TAIL_LOSS) : drawn;
+    final SimulationPlan lossy = tailLoss ? drawn.withFault(Fault.TAIL_LOSS) : drawn;
+    final SimulationPlan plan = crashHints ? lossy.withFault(Fault.CRASH_HINTS) : lossy;
     return reconfigures(seed) ? plan.withReconfiguration() : plan;
   }
 
@@ -342,6 +350,7 @@ public final class SimulateCommand implements Callable<Integer> {
         + (hasJournals(seed) ? " --journal" : "")
         + (reconfigures(seed) ? " --reconfigure" : "")
         + (tailLoss ? " --tail-loss" : "")
+        + (crashHints ? " --crash-hints" : "")
         + (changes.isEmpty() ? "" : " --with " + changes);
   }
 

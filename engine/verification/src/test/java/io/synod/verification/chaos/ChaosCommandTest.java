@@ -54,7 +54,7 @@ class ChaosCommandTest {
     assertTrue(Files.readString(log).contains("cannot run here: it needs Linux"));
   }
 
-  /** The gap limit is a fifth of the election timeout, so every election exceeds it. */
+  /** The gap limit is a fifth of the election timeout, so a frozen leader exceeds it. */
   @Test
   @Tag("slow")
   void shouldFailOnAGapAndKeepTheEvidence() {
@@ -62,7 +62,7 @@ class ChaosCommandTest {
         CommandRun.of(
             "chaos",
             "--topology=three",
-            "--fault=kill-leader",
+            "--fault=pause-leader",
             "--max-gap=100ms",
             "--out=" + directory);
     assumeFalse(run.exitCode() == UNAVAILABLE, run.err());

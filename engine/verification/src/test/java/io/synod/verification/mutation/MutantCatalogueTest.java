@@ -23,6 +23,7 @@ class MutantCatalogueTest {
             ReconfigurationMutants.WITH_JOURNALS,
             CatchUpMutantsTest.ALL,
             RelayMutantsTest.ALL,
+            CrashHintMutantsTest.ALL,
             DirectedMutantsTest.TAIL_LOSS.stream().map(Map.Entry::getKey).toList(),
             List.of(
                 DirectedMutantsTest.REJECTS_IGNORED,

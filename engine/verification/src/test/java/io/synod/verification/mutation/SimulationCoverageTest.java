@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import io.synod.verification.MainCode;
+import io.synod.verification.workload.CrashHintRun;
 import io.synod.verification.workload.ReconfigurationRun;
 import io.synod.verification.workload.TailLossRun;
 import java.io.IOException;
@@ -39,6 +40,7 @@ class SimulationCoverageTest {
   private static final int SEEDS = Integer.getInteger("synod.test.coverageSeeds", 120);
   private static final int RECONFIGURATION_SEEDS = 40;
   private static final int TAIL_LOSS_SEEDS = 10;
+  private static final int CRASH_HINT_SEEDS = 10;
   private static final int JOURNAL_SEEDS = 10;
   private static final double MIN_COVERAGE = 0.9;
 
@@ -78,6 +80,7 @@ class SimulationCoverageTest {
       run(new SeedRunner(SeedRunner.IN_MEMORY, loader), SEEDS);
       run(new SeedRunner(ReconfigurationRun.class.getName(), loader), RECONFIGURATION_SEEDS);
       run(new SeedRunner(TailLossRun.class.getName(), loader), TAIL_LOSS_SEEDS);
+      run(new SeedRunner(CrashHintRun.class.getName(), loader), CRASH_HINT_SEEDS);
       run(new SeedRunner(SeedRunner.WITH_JOURNALS, loader), JOURNAL_SEEDS);
       final ExecutionDataStore executions = new ExecutionDataStore();
       data.collect(executions, new SessionInfoStore(), false);

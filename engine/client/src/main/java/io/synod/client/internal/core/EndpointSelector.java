@@ -11,11 +11,17 @@ import java.util.stream.Stream;
  * members of the latest configuration that a node has announced.
  */
 final class EndpointSelector {
+  /** A scout that has not heard its leader for this many lifetimes of a hint is replaced. */
+  private static final int SCOUT_TIMEOUT_MULTIPLIER = 4;
+
   private final List<String> seeds;
   private final List<NodeLink> links;
   private final LeaderHintCache hints;
   private final long hintTtlNs;
   private final Set<String> excluded = new HashSet<>();
+  private final int client;
+  private boolean isScout;
+  private long ballot;
   private int index;
   private int configuration = 1;
 
@@ -51,7 +57,8 @@ final class EndpointSelector {
     this.links = links;
     this.hints = hints;
     this.hintTtlNs = hintTtlNs;
-    index = hints == null ? -1 : Math.floorMod(hints.join(), endpoints.size()) - 1;
+    client = hints == null ? 0 : hints.join();
+    index = Math.floorMod(client, endpoints.size()) - 1;
   }
 
   /** Returns the endpoint to open a link to now, or null. */
@@ -59,7 +66,8 @@ final class EndpointSelector {
     if (unreachableLeader != null && !isSearching && !isLinked(unreachableLeader)) {
       return unreachableLeader;
     }
-    final String leader = hints == null ? null : hints.leaderSince(nowNs - hintTtlNs);
+    final String leader =
+        hints == null || (isScout && !isSearching) ? null : hints.leaderSince(nowNs - hintTtlNs);
     if (leader != null) {
       return isLinked(leader) ? null : leader;
     }
@@ -138,7 +146,26 @@ final class EndpointSelector {
   void onLeaderHeard(final String endpoint, final long nowNs) {
     if (hints != null && unreachableLeader == null) {
       hints.onLeader(endpoint, nowNs);
+      isScout = hints.tryScout(client, nowNs, SCOUT_TIMEOUT_MULTIPLIER * hintTtlNs);
     }
+  }
+
+  void onAdmitted(final String endpoint, final long leaderBallot, final long nowNs) {
+    ballot = leaderBallot;
+    onLeaderHeard(endpoint, nowNs);
+    if (hints != null && unreachableLeader == null) {
+      hints.onAdmitted(leaderBallot);
+    }
+  }
+
+  /** Returns true if a newer leader than this client's has admitted a co-located client. */
+  boolean isLeaderSuperseded() {
+    return hints != null && hints.isSuperseded(ballot);
+  }
+
+  /** Returns true if this client keeps standby links on behalf of its co-located clients. */
+  boolean isScout() {
+    return isScout;
   }
 
   /** Skips a node for as long as the current leader responds. */

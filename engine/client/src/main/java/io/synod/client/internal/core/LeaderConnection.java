@@ -228,7 +228,8 @@ final class LeaderConnection {
     if (isSearching()) {
       return work + search();
     }
-    return work + (keepsStandbyLinks || isRelayed() ? maintainStandbyLinks() : closeOtherLinks());
+    final boolean needsOtherLinks = keepsStandbyLinks || selector.isScout() || isRelayed();
+    return work + (needsOtherLinks ? maintainStandbyLinks() : closeOtherLinks());
   }
 
   void onConnected(final ConnectResponse response, final int streamId) {
@@ -238,7 +239,7 @@ final class LeaderConnection {
         listener.onSessionEnded(TAKEN_OVER);
         return;
       }
-      adoptLeader(link, streamId, response.leaderId());
+      adoptLeader(link, streamId, response);
       listener.onAdmitted(response);
     } else if (link == null && leader != null && response.epoch() > leader.epoch()) {
       // A closed link was admitted, perhaps to the same node under another name. Its epoch fences
@@ -397,7 +398,9 @@ final class LeaderConnection {
   }
 
   private boolean isSearching() {
-    return leader == null || nowNs - leader.heardNs() > suspicionNs;
+    return leader == null
+        || nowNs - leader.heardNs() > suspicionNs
+        || selector.isLeaderSuperseded();
   }
 
   /** Asks a node to relay if the leader that it names has had enough time to admit the client. */
@@ -420,16 +423,17 @@ final class LeaderConnection {
         : -1;
   }
 
-  private void adoptLeader(final NodeLink link, final int streamId, final int nodeId) {
+  private void adoptLeader(
+      final NodeLink link, final int streamId, final ConnectResponse response) {
     leader = link;
     leaderStreamId = streamId;
     hasLeaderStreamEnded = false;
     link.route().prefer();
     link.onHeard(nowNs);
-    link.nodeId(nodeId);
+    link.nodeId(response.leaderId());
     relayDelayNs = leaderTimeoutNs;
     selector.unreachableLeader(link.isRelay() ? relayTarget : null);
-    selector.onLeaderHeard(link.endpoint(), nowNs);
+    selector.onAdmitted(link.endpoint(), response.ballot(), nowNs);
     keepAliveSentNs = nowNs;
     takenBytes = link.channel().takenBytes();
     connectTimeoutNs = CONNECT_TIMEOUT_MULTIPLIER * leaderTimeoutNs;

@@ -16,7 +16,7 @@ class EndpointSelectorTest {
   private static final int CLIENTS = 1000;
   private static final long SUSPICION_NS = 150;
 
-  private final LeaderHintCache search = new LeaderHintCache();
+  private final LeaderHintCache search = new LeaderHintCache(true);
   private final List<EndpointSelector> clients =
       Stream.generate(
               () -> new EndpointSelector(List.of("a", "b", "c"), List.of(), search, SUSPICION_NS))
@@ -36,6 +36,34 @@ class EndpointSelectorTest {
 
     assertEquals(Collections.nCopies(CLIENTS, "c"), asked(SUSPICION_NS));
     assertEquals(LeaderHintCache.MAX_ROUTES, asked(SUSPICION_NS + 1).size());
+  }
+
+  @Test
+  void shouldLetOneClientKeepStandbyLinksUntilItFallsSilent() {
+    clients.forEach(each -> each.onAdmitted("c", 1, 0));
+
+    assertEquals(
+        clients.subList(0, 1), clients.stream().filter(EndpointSelector::isScout).toList());
+    assertEquals("a", clients.get(0).next(false, 0));
+
+    clients.get(1).onLeaderHeard("c", 10 * SUSPICION_NS);
+    clients.forEach(each -> each.onLeaderHeard("c", 10 * SUSPICION_NS));
+    assertEquals(
+        clients.subList(1, 2), clients.stream().filter(EndpointSelector::isScout).toList());
+  }
+
+  @Test
+  void shouldFollowTheFirstClientThatANewerLeaderAdmits() {
+    clients.forEach(each -> each.onAdmitted("c", 1, 0));
+    assertFalse(clients.get(1).isLeaderSuperseded());
+
+    clients.get(0).onAdmitted("a", 2, 1);
+    assertFalse(clients.get(0).isLeaderSuperseded());
+    assertTrue(clients.get(1).isLeaderSuperseded());
+    assertEquals("a", clients.get(1).next(true, 1));
+
+    clients.get(1).onAdmitted("a", 2, 2);
+    assertFalse(clients.get(1).isLeaderSuperseded());
   }
 
   @Test

@@ -741,6 +741,10 @@ public final class NodeConfig {
     return get(NodeSettings.DRIVER_MODE);
   }
 
+  public boolean crashHints() {
+    return get(NodeSettings.CRASH_HINTS);
+  }
+
   public boolean driverTuning() {
     return get(NodeSettings.DRIVER_TUNING);
   }

@@ -113,7 +113,7 @@ public final class NodeSettings {
                   + " (has a state machine but neither votes nor leads) or proposer (has a state"
                   + " machine and may lead, but does not vote). Each member needs consecutive ports:"
                   + " port for clients (UDP) and the admin API (TCP), port + 1 for replies to clients"
-                  + " (UDP), and port + 2 + k to receive from the member in slot k (UDP). The n"
+                  + " (UDP) and crash hints (TCP), and port + 2 + k to receive from the member in slot k (UDP). The n"
                   + " members of a new cluster have the slots 0 to n - 1, and an added member takes"
                   + " the lowest free one. The port of the node's own slot carries the event feed."));
 
@@ -301,6 +301,15 @@ public final class NodeSettings {
               HOUR_MS,
               "The minimum time without a message from the leader before a node starts an"
                   + " election. It must be at least twice heartbeat.interval.ms."));
+
+  public static final Setting<Boolean> CRASH_HINTS =
+      add(
+          flag(
+              "crash.hints",
+              true,
+              "Keeps idle TCP connections between the nodes, on the first port + 1. If the leader's"
+                  + " process dies, its kernel resets them, and the followers do not wait for"
+                  + " election.timeout.ms. It is off if http.port names that port."));
 
   public static final Setting<String> PREFERRED_LEADERS =
       add(

@@ -83,6 +83,7 @@ public final class ReplicaGroup implements AutoCloseable {
   private final ChangeCoordinator changes;
   private final NodeHealth health;
   private final RoleLog roles;
+  private final CrashDetector crashes;
   private final PeerEncoder encoder;
   private final PeerDecoder decoder;
   private final PeerSelection peerSelection;
@@ -141,6 +142,8 @@ public final class ReplicaGroup implements AutoCloseable {
             group.replica(), config.preferredLeaders(), replica, peers::isConnected, log);
     health = new NodeHealth(group.replica(), replica, store, snapshots::isLoading, log);
     roles = new RoleLog(replica, group.replica().electionTimeoutNs(), log);
+    crashes =
+        new CrashDetector(replica, peers, peerClocks, group.replica().electionTimeoutNs(), log);
     decoder =
         new PeerDecoder(
             group.wire(),
@@ -223,6 +226,7 @@ public final class ReplicaGroup implements AutoCloseable {
     clusterClock.doWork();
     checkCaughtUp();
     replica.reachesQuorum(peerClocks.reachesQuorum());
+    crashes.doSlowWork(nowNs);
     roles.update();
     health.update(nowNs);
     if (!snapshots.isSnapshotInProgress()) {
@@ -362,7 +366,9 @@ public final class ReplicaGroup implements AutoCloseable {
       final int from, final boolean isReply, final long originNs, final long wallNs) {
     membership.onHeard(from);
     health.contact().onClockProbe(from, isReply);
-
+    if (isReply) {
+      crashes.onReply(from, originNs);
+    }
     peerClocks.onClockProbe(from, isReply, originNs, wallNs);
   }
 
@@ -492,6 +498,7 @@ public final class ReplicaGroup implements AutoCloseable {
   private void registerMetrics() {
     frontend.counts().registerMetrics(metrics);
     snapshots.registerMetrics(metrics);
+    crashes.registerMetrics(metrics);
     metrics.register(Metric.CLIENT_CONNECTIONS, frontend::admittedCount);
     metrics.register(Metric.BATCHES_PROPOSED, proposer::batches);
     metrics.register(Metric.BATCHES_DELAYED, proposer::windowFull);

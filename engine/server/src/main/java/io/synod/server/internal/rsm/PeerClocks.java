@@ -123,6 +123,17 @@ public final class PeerClocks implements ClockHandler {
     }
   }
 
+  /** Probes a node now, whether or not it is an acceptor. */
+  public void ping(final int id) {
+    peers.clockProbe(id, false, monotonicClock.nanoTime(), wallNs());
+  }
+
+  /** Returns the round-trip time of the last probe that a node has answered, or 0 if unknown. */
+  public long roundTripNs(final int id) {
+    final int index = Configuration.indexOf(nodes, id);
+    return index >= 0 && isSampled[index] ? maxOffsetsNs[index] - minOffsetsNs[index] : 0;
+  }
+
   /** Returns the monotonic time since this object was created. */
   long uptimeNs() {
     return monotonicClock.nanoTime() - startNs;

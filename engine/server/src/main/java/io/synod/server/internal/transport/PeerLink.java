@@ -1,5 +1,6 @@
 package io.synod.server.internal.transport;
 
+import io.synod.client.internal.protocol.Endpoint;
 import io.synod.paxos.internal.Member;
 import io.synod.server.internal.runtime.ErrorLog;
 import io.synod.server.internal.transport.PeerMonitor.Activity;
@@ -30,6 +31,7 @@ final class PeerLink implements AutoCloseable {
   private final PeerPublication[] publications;
   private final Activity activity = new Activity();
   private final PeerMonitor monitor;
+  private final SentinelWatcher watcher;
 
   private Route route;
   private long naks;
@@ -61,8 +63,16 @@ final class PeerLink implements AutoCloseable {
     bulk = new PeerPublication(runtime, PeerStream.BULK.id(), retryNs, counts, listener);
     publications = new PeerPublication[] {broadcast, control, bulk};
     monitor = new PeerMonitor(settings, channels, peer, activity, listener);
+    watcher =
+        new SentinelWatcher(
+            monitor::address,
+            SentinelSocket.portOf(Endpoint.parse(peer.address())),
+            "synod-watch-" + settings.nodeId() + "-" + peer.id());
     // A thread that the node's thread started would inherit its CPU affinity.
     runtime.worker().execute(monitor::start);
+    if (settings.crashHints()) {
+      runtime.worker().execute(watcher::start);
+    }
   }
 
   /** Whether this link leads to a member at its current address. */
@@ -88,6 +98,11 @@ final class PeerLink implements AutoCloseable {
 
   boolean isConnected() {
     return broadcast.isConnected() && control.isConnected() && bulk.isConnected();
+  }
+
+  /** Returns true once after the peer's process seems to have died. */
+  boolean takeCrashHint() {
+    return watcher.takeHint();
   }
 
   /** Whether Accepts and heartbeats would reach the peer now, as far as this node can tell. */
@@ -148,6 +163,7 @@ final class PeerLink implements AutoCloseable {
    */
   boolean retire(final long nowNs) {
     monitor.close();
+    watcher.close();
     boolean isDone = true;
     for (final PeerPublication publication : publications) {
       publication.revoke();
@@ -159,7 +175,7 @@ final class PeerLink implements AutoCloseable {
 
   @Override
   public void close() {
-    CloseHelper.quietCloseAll(monitor, broadcast, control, bulk);
+    CloseHelper.quietCloseAll(monitor, watcher, broadcast, control, bulk);
   }
 
   private void watchBroadcast(final long nowNs) {

@@ -99,6 +99,12 @@ final class PeerMonitor implements AutoCloseable {
     return route;
   }
 
+  /** The peer's last known address, or null if there has been none. */
+  InetAddress address() {
+    final Route known = route;
+    return known == null ? null : known.remote().getAddress();
+  }
+
   /** The current fault with its remedy, or an empty string. */
   String problem() {
     return problem;

@@ -11,6 +11,7 @@ import io.synod.server.internal.wire.PeerDecoder;
 import io.synod.server.internal.wire.PeerNetwork;
 import io.synod.server.internal.wire.PeerOutput;
 import io.synod.server.internal.wire.PeerStream;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -55,6 +56,10 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
   private final List<PeerLink> retiring = new ArrayList<>();
   private final PeerAdapter adapter;
   private final ArrivalCounter arrivals;
+
+  /** Null if crash hints are off or the port is in use. */
+  private final SentinelSocket sentinel;
+
   private PeerLink[] links = {};
   private Broadcast broadcast = new Broadcast(List.of(), new PeerPublication[0], counts);
 
@@ -83,6 +88,7 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
     channels = new PeerChannels(settings, runtime.socketBufferBytes());
     arrivals = new ArrivalCounter(settings, counts, listener);
     adapter = new PeerAdapter(runtime, channels, counts, listener);
+    sentinel = settings.crashHints() ? openSentinel() : null;
   }
 
   /**
@@ -275,6 +281,16 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
     return link != null && link.isConnected();
   }
 
+  @Override
+  public int takeCrashHint() {
+    for (final PeerLink link : links) {
+      if (link.takeCrashHint()) {
+        return link.peerId();
+      }
+    }
+    return NO_HINT;
+  }
+
   /** Returns the transport's counters, which the node's thread updates. */
   public TransportCounts counts() {
     return counts;
@@ -284,7 +300,23 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
   public void close() {
     CloseHelper.quietCloseAll(links);
     CloseHelper.quietCloseAll(retiring);
+    CloseHelper.quietClose(sentinel);
     adapter.close();
+  }
+
+  private SentinelSocket openSentinel() {
+    try {
+      return new SentinelSocket(settings.bindAddress(), "synod-sentinel-" + settings.nodeId());
+    } catch (final IOException e) {
+      listener.onWarning(
+          "cannot listen on TCP port "
+              + SentinelSocket.portOf(settings.bindAddress())
+              + " ("
+              + e.getMessage()
+              + "), so its peers notice a crash only after election.timeout.ms: free the port and"
+              + " restart the node, or set crash.hints=false");
+      return null;
+    }
   }
 
   private boolean offerGathered(final DirectBuffer value, final int offset, final int length) {

@@ -27,6 +27,7 @@ import java.util.List;
  * @param driverIdle the idle strategy of the media driver's own threads.
  * @param termBytes the term length of the streams that carry values.
  * @param maxSenders the maximum number of senders on one stream, authenticated or not.
+ * @param crashHints whether the node has a {@link SentinelSocket} and watches those of its peers.
  */
 public record TransportSettings(
     long clusterId,
@@ -46,6 +47,7 @@ public record TransportSettings(
     int termBytes,
     int maxValueBytes,
     int maxSenders,
+    boolean crashHints,
     Limits limits) {
 
   /**
@@ -89,6 +91,7 @@ public record TransportSettings(
   public static TransportSettings of(final NodeConfig config, final long incarnation) {
     // The stream of a client that has left lingers beside the stream of its successor.
     final int maxSenders = 2 * ConnectionLimits.maxConnections(config.sessionLimit());
+    final Endpoint bindAddress = config.bindAddress();
     return new TransportSettings(
         config.clusterId(),
         config.nodeId(),
@@ -97,7 +100,7 @@ public record TransportSettings(
         config.fingerprint(),
         Durability.valueOf(config.durability().name()),
         config.keys(),
-        config.bindAddress(),
+        bindAddress,
         HostNames.SYSTEM,
         config.driverMode(),
         config.driverTuning(),
@@ -107,6 +110,8 @@ public record TransportSettings(
         config.termLength(),
         config.maxValueLength(),
         maxSenders,
+        config.crashHints()
+            && !config.httpPort().equals(Integer.toString(SentinelSocket.portOf(bindAddress))),
         config.profile() == Profile.SMALL ? Limits.SMALL : Limits.DEFAULT);
   }
 

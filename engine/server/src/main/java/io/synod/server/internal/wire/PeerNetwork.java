@@ -5,6 +5,9 @@ import java.util.List;
 
 /** A node's connection to its peers. Messages may be lost, duplicated, reordered or corrupted. */
 public interface PeerNetwork extends PeerOutput {
+  /** The result of {@link #takeCrashHint} if there is no hint. */
+  int NO_HINT = -1;
+
   /**
    * Passes a bounded number of received messages to the decoder.
    *
@@ -32,4 +35,10 @@ public interface PeerNetwork extends PeerOutput {
 
   /** Whether a peer is connected. A failure of the peer may take seconds to show here. */
   boolean isConnected(int nodeId);
+
+  /**
+   * Returns the id of a peer whose process seems to have died, or {@link #NO_HINT}. Each hint is
+   * returned once. A hint may be false, forged, late or missing.
+   */
+  int takeCrashHint();
 }

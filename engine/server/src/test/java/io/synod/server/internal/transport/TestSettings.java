@@ -137,6 +137,7 @@ final class TestSettings {
         termBytes,
         maxValueBytes,
         MAX_SENDERS,
+        true,
         new Limits(
             CONTROL_TERM_BYTES,
             socketBufferBytes,

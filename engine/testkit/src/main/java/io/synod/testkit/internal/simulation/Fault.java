@@ -91,5 +91,10 @@ public enum Fault {
    * Datagrams are lost and retransmitted as in Aeron, and leaders and clients send tail-loss
    * probes. No seed draws this fault or the following ones; see {@link SimulationPlan#withFault}.
    */
-  TAIL_LOSS
+  TAIL_LOSS,
+  /**
+   * Nodes get true and false hints that their leader has crashed, and clients that share a media
+   * driver have a scout.
+   */
+  CRASH_HINTS
 }

@@ -75,6 +75,7 @@ final class PeerEndpoint extends MessageOutput
   private boolean hasUnflushed;
   private boolean isPolling;
   private List<Member> connected;
+  private int crashHint = NO_HINT;
 
   /**
    * Creates an endpoint.
@@ -239,6 +240,18 @@ final class PeerEndpoint extends MessageOutput
   @Override
   public boolean isConnected(final int nodeId) {
     return Configuration.indexOf(connected, nodeId) >= 0 && network.isUp(nodeId);
+  }
+
+  /** Tells the node that a peer's process has died, whether or not it has. */
+  void hintCrashOf(final int nodeId) {
+    crashHint = nodeId == nodeId() ? NO_HINT : nodeId;
+  }
+
+  @Override
+  public int takeCrashHint() {
+    final int hint = crashHint;
+    crashHint = NO_HINT;
+    return hint;
   }
 
   @Override

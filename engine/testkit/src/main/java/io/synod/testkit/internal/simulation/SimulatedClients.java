@@ -60,7 +60,8 @@ final class SimulatedClients implements SimulatedCluster.EventSource {
             recorder,
             features,
             random);
-    final LeaderHintCache hints = plan.hasSharedClientDriver() ? new LeaderHintCache() : null;
+    final LeaderHintCache hints =
+        plan.hasSharedClientDriver() ? new LeaderHintCache(plan.has(Fault.CRASH_HINTS)) : null;
     for (int i = 0; i < plan.clients(); i++) {
       final SimulatedClient client = new SimulatedClient(environment, i, hints);
       clients.add(client);

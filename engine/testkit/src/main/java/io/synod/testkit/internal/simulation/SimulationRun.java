@@ -56,6 +56,7 @@ public final class SimulationRun {
   private final SafetyChecker checker;
   private final FaultInjector faults;
   private final UnreachableLeader unreachableLeader;
+  private final CrashHints crashHints;
   private final LogOrderCheck logOrder;
   private final Principals principals;
   private final LinearizabilitySearch<?> search;
@@ -164,6 +165,7 @@ public final class SimulationRun {
         clients);
     faults = new FaultInjector(plan, cluster, clients, checker, random.split());
     unreachableLeader = new UnreachableLeader(plan, cluster, clients, faults);
+    crashHints = new CrashHints(plan, cluster, faults);
     logOrder = new LogOrderCheck(machines, principals::name);
   }
 
@@ -319,6 +321,7 @@ public final class SimulationRun {
       }
       final int parts = 1 + random.nextInt(4);
       for (int i = 0; i < parts; i++) {
+        crashHints.disturb();
         faults.disturb();
         cluster.runFor(1 + random.nextLong(plan.roundNs() / parts));
       }
@@ -352,6 +355,7 @@ public final class SimulationRun {
     unreachableLeader.attempt(dead, this::commit);
     stableLeader.isolate(random);
     awaitTimers();
+    crashHints.check(dead, this::commit);
     new PartialPartition(plan, cluster, faults, dead, this::commit).attempt();
     await(this::isCaughtUp, "the partial partition ended");
     new WrongClock(plan, cluster, checker.executions(), dead, this::commit).attempt();
