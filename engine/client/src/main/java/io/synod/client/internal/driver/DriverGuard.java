@@ -47,6 +47,7 @@ public final class DriverGuard {
   private ReservingLogFactory logs;
   private boolean hasReportedTermLength;
   private volatile boolean isIsolated;
+  private volatile StreamActivity activity = StreamActivity.NONE;
 
   /**
    * Creates the guard of a driver that has not been launched.
@@ -149,6 +150,16 @@ public final class DriverGuard {
   /** Returns the number of new streams that were rejected for lack of resources. */
   public long rejectedStreams() {
     return rejected.get();
+  }
+
+  /** Sets the listener that the driver's sockets and publishers tell about active streams. */
+  public void activity(final StreamActivity listener) {
+    activity = listener;
+  }
+
+  /** Returns the listener that a publisher must tell about its offers. */
+  public StreamActivity activity() {
+    return activity;
   }
 
   /** Installs the log factory. {@link GuardedSockets} installs the sockets. */

@@ -79,6 +79,9 @@ class GuardedSendEndpoint extends SendChannelEndpoint {
     conductorProxy = proxy;
     final OutboundStream stream = stream(status.sessionId(), status.streamId());
     final boolean asksForSetup = (status.flags() & StatusMessageFlyweight.SEND_SETUP_FLAG) != 0;
+    if (asksForSetup) {
+      guard.activity().onRequest(status.sessionId(), status.streamId());
+    }
     if (asksForSetup && udpChannel.isDynamicControlMode()) {
       sendSetupFrames(source);
     } else if (stream == null) {
@@ -101,6 +104,7 @@ class GuardedSendEndpoint extends SendChannelEndpoint {
       final int length,
       final InetSocketAddress source) {
     final OutboundStream stream = stream(nak.sessionId(), nak.streamId());
+    guard.activity().onRequest(nak.sessionId(), nak.streamId());
     if (stream == null || !stream.hasReceiverAt(source)) {
       guard.onDropped(DatagramDrop.UNKNOWN_SOURCE);
     } else if (!stream.mayRetransmit(clock.nanoTime())) {

@@ -107,6 +107,7 @@ public class ReceiveEndpoint extends ReceiveChannelEndpoint {
     if (reason != null) {
       return drop(reason);
     }
+    guard.activity().onData(image, header);
     final int taken =
         super.onDataPacket(header, buffer, stream.acceptedLength(), source, transportIndex);
     if (taken > 0) {

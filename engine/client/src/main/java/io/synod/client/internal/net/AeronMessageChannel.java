@@ -2,6 +2,7 @@ package io.synod.client.internal.net;
 
 import io.aeron.ExclusivePublication;
 import io.aeron.logbuffer.BufferClaim;
+import io.synod.client.internal.driver.StreamActivity;
 import io.synod.client.internal.protocol.ClientStreams;
 import io.synod.client.internal.protocol.MessageChannel;
 import io.synod.client.internal.protocol.SigningChannel;
@@ -13,18 +14,25 @@ import org.agrona.MutableDirectBuffer;
 public final class AeronMessageChannel implements MessageChannel {
   private final ExclusivePublication publication;
   private final Runnable onClose;
+  private final StreamActivity activity;
   private final BufferClaim claim = new BufferClaim();
 
-  /** Wraps a publication, which is closed with this channel. */
+  /** Wraps a publication that its driver visits in every cycle. It is closed with this channel. */
   public AeronMessageChannel(final ExclusivePublication publication) {
-    this(publication, publication::close);
+    this(publication, publication::close, StreamActivity.NONE);
   }
 
   /**
-   * Wraps a publication that has another owner. Closing the channel runs {@code onClose} instead of
-   * closing the publication.
+   * Wraps a UDP publication.
+   *
+   * @param onClose runs when the channel is closed, instead of closing the publication.
+   * @param activity tells the driver that the publication has something to send.
    */
-  public AeronMessageChannel(final ExclusivePublication publication, final Runnable onClose) {
+  public AeronMessageChannel(
+      final ExclusivePublication publication,
+      final Runnable onClose,
+      final StreamActivity activity) {
+    this.activity = activity;
     this.publication = publication;
     this.onClose = onClose;
   }
@@ -50,7 +58,8 @@ public final class AeronMessageChannel implements MessageChannel {
 
   @Override
   public long tryClaim(final int length) {
-    return publication.tryClaim(length, claim);
+    final long position = publication.tryClaim(length, claim);
+    return position > 0 ? position : offered(position);
   }
 
   @Override
@@ -66,11 +75,12 @@ public final class AeronMessageChannel implements MessageChannel {
   @Override
   public void commit() {
     claim.commit();
+    activity.onOffer(publication);
   }
 
   @Override
   public long offer(final DirectBuffer buffer, final int offset, final int length) {
-    return publication.offer(buffer, offset, length);
+    return offered(publication.offer(buffer, offset, length));
   }
 
   @Override
@@ -80,7 +90,7 @@ public final class AeronMessageChannel implements MessageChannel {
       final DirectBuffer body,
       final int offset,
       final int length) {
-    return publication.offer(head, 0, headLength, body, offset, length, null);
+    return offered(publication.offer(head, 0, headLength, body, offset, length, null));
   }
 
   @Override
@@ -96,5 +106,11 @@ public final class AeronMessageChannel implements MessageChannel {
   @Override
   public void close() {
     onClose.run();
+  }
+
+  /** A failed attempt counts too, because the driver must send padding or raise the limit. */
+  private long offered(final long position) {
+    activity.onOffer(publication);
+    return position;
   }
 }

@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentInvoker;
+import org.agrona.concurrent.AgentRunner;
 
 /**
  * A media driver that runs in a client's process. It either belongs to one client, which invokes
@@ -52,6 +53,10 @@ final class EmbeddedDriver implements AutoCloseable {
   private final EmbeddedDriverClock clock = new EmbeddedDriverClock();
   private final OwnedDirectory directory;
   private final MediaDriver driver;
+
+  /** The thread of a tuned, shared driver; otherwise null. */
+  private final AgentRunner runner;
+
   private int users;
 
   private EmbeddedDriver(final ThreadingMode mode, final boolean isTuned) {
@@ -63,6 +68,7 @@ final class EmbeddedDriver implements AutoCloseable {
     try {
       driver = DriverGuard.launch(context.aeronDirectoryName(directory.path().toString()));
       directory.restrict();
+      runner = mode == ThreadingMode.SHARED ? tuning.startShared(driver) : null;
     } catch (final RuntimeException e) {
       directory.close();
       throw e;
@@ -89,7 +95,7 @@ final class EmbeddedDriver implements AutoCloseable {
 
   /** Returns the invoker that runs the driver, or null if the driver has its own thread. */
   AgentInvoker invoker() {
-    return driver.sharedAgentInvoker();
+    return runner == null ? driver.sharedAgentInvoker() : null;
   }
 
   DriverTuning tuning() {
@@ -128,7 +134,7 @@ final class EmbeddedDriver implements AutoCloseable {
       }
       SHARED.values().remove(this);
     }
-    CloseHelper.quietCloseAll(driver, directory);
+    CloseHelper.quietCloseAll(runner, driver, directory);
   }
 
   private MediaDriver.Context context(final ThreadingMode mode) {

@@ -84,7 +84,9 @@ final class UdpRoute implements Route {
     } catch (final AeronException e) {
       throw new RouteException(e.getMessage(), e);
     }
-    return publication == null ? null : new AeronMessageChannel(publication);
+    return publication == null
+        ? null
+        : new AeronMessageChannel(publication, publication::close, driver.guard().activity());
   }
 
   @Override

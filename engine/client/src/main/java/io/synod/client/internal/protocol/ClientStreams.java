@@ -22,6 +22,11 @@ public final class ClientStreams {
 
   private ClientStreams() {}
 
+  /** Returns true if each connection of a client has its own stream with this id. */
+  public static boolean isSession(final int streamId) {
+    return streamId == INGRESS || streamId == EGRESS;
+  }
+
   /**
    * Returns the endpoint from which a node sends replies: the same host, and the port after its
    * base port.

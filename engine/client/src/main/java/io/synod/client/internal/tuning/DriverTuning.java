@@ -7,6 +7,7 @@ import io.synod.client.internal.driver.DriverGuard;
 import io.synod.client.internal.driver.StockDutyCycle;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.AgentInvoker;
+import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 
@@ -83,9 +84,29 @@ public final class DriverTuning {
   /** Tunes a driver that many clients share. Call this after {@link DriverGuard#configure}. */
   public MediaDriver.Context configureShared(final MediaDriver.Context context) {
     if (sockets != null) {
-      context.sharedIdleStrategy(new SharedCoreIdleStrategy());
+      context.threadingMode(ThreadingMode.INVOKER);
     }
     return context;
+  }
+
+  /**
+   * Starts the thread of a shared driver. The caller must close it before the driver.
+   *
+   * @param driver a driver that was launched from the context of {@link #configureShared}.
+   * @return null if the tuning is off, because the driver then has its own thread.
+   */
+  public AgentRunner startShared(final MediaDriver driver) {
+    if (sockets == null) {
+      return null;
+    }
+    final AgentRunner runner =
+        new AgentRunner(
+            new SharedCoreIdleStrategy(),
+            driver.context().countedErrorHandler(),
+            null,
+            new SelectiveDriver(driver, sockets.guard()));
+    AgentRunner.startOnThread(runner);
+    return runner;
   }
 
   /**

@@ -1,12 +1,12 @@
 package io.synod.client.internal.tuning;
 
+import io.aeron.Subscription;
 import io.aeron.driver.MediaDriver;
+import io.aeron.logbuffer.ControlledFragmentHandler;
 import io.synod.client.internal.driver.DriverDutyCycle;
 import io.synod.client.internal.driver.StockDutyCycle;
 import java.util.concurrent.TimeUnit;
 import org.agrona.ErrorHandler;
-import org.agrona.concurrent.Agent;
-import org.agrona.concurrent.AgentInvoker;
 
 /**
  * Runs a media driver in invoker mode with less work per cycle than its stock duty cycle.
@@ -48,9 +48,8 @@ final class TunedDutyCycle implements DriverDutyCycle {
   private static final long MAX_FULL_CYCLES_NS = TimeUnit.MICROSECONDS.toNanos(50);
 
   private final TunedSockets sockets;
-  private final AgentInvoker driver;
+  private final SelectiveDriver driver;
   private final StockDutyCycle conductor;
-  private final Agent sender;
   private final ErrorHandler errors;
   private boolean hasMoreWork;
   private int cycles = MAX_CYCLES;
@@ -63,11 +62,10 @@ final class TunedDutyCycle implements DriverDutyCycle {
 
   TunedDutyCycle(
       final MediaDriver driver, final TunedSockets sockets, final StockDutyCycle conductor) {
-    this.driver = driver.sharedAgentInvoker();
+    this.driver = new SelectiveDriver(driver, sockets.guard());
     this.sockets = sockets;
     this.conductor = conductor;
-    sender = DriverAccess.senderOf(this.driver.agent());
-    DriverAccess.reuseIterators(this.driver.agent());
+    DriverAccess.reuseIterators(driver.sharedAgentInvoker().agent());
     errors = driver.context().countedErrorHandler();
   }
 
@@ -98,7 +96,7 @@ final class TunedDutyCycle implements DriverDutyCycle {
     try {
       final long startNs = System.nanoTime();
       do {
-        final int sent = sender.doWork();
+        final int sent = driver.send();
         bytes += sent;
         hasMoreWork = sent > 0;
       } while (hasMoreWork && System.nanoTime() - startNs < MAX_SEND_NS);
@@ -107,6 +105,12 @@ final class TunedDutyCycle implements DriverDutyCycle {
     } finally {
       sockets.pollStatusMessages(true);
     }
+  }
+
+  @Override
+  public int poll(
+      final Subscription subscription, final ControlledFragmentHandler handler, final int limit) {
+    return driver.poll(subscription, handler, limit);
   }
 
   @Override
@@ -126,7 +130,7 @@ final class TunedDutyCycle implements DriverDutyCycle {
     fullCycleNs = nowNs;
     int work = 0;
     do {
-      hasMoreWork = driver.invoke() > 0;
+      hasMoreWork = driver.doWork() > 0;
       work += hasMoreWork ? 1 : 0;
     } while (hasMoreWork && System.nanoTime() - startNs < MAX_FULL_CYCLES_NS);
     final int responses = conductor.doWork(nowNs, false);

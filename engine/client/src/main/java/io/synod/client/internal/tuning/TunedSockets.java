@@ -45,6 +45,10 @@ final class TunedSockets {
     this.guard = guard;
   }
 
+  DriverGuard guard() {
+    return guard;
+  }
+
   SendEndpoint newSendEndpoint(
       final UdpChannel channel, final AtomicCounter status, final MediaDriver.Context context) {
     return new SendEndpoint(channel, status, context, guard, () -> pollsStatusMessages);

@@ -152,7 +152,7 @@ public final class AeronClientTransport implements ClientTransport {
   public int poll(final long nowNs) {
     isBackPressured = false;
     frontend.beginPoll();
-    int work = subscription.controlledPoll(assembler, FRAGMENT_LIMIT);
+    int work = runtime.poll(subscription, assembler, FRAGMENT_LIMIT);
     isPollingLocal = true;
     // Local clients get their own budget, so that remote clients cannot starve them.
     frontend.beginPoll();
@@ -216,7 +216,9 @@ public final class AeronClientTransport implements ClientTransport {
   public MessageChannel find(final long registrationId) {
     final ResponseRoute route = routeByRegistration.remove(registrationId);
     if (route != null) {
-      return signed(new AeronMessageChannel(route.publication, () -> route.connections--));
+      return signed(
+          new AeronMessageChannel(
+              route.publication, () -> route.connections--, runtime.guard().activity()));
     }
     try {
       final ExclusivePublication publication = aeron.getExclusivePublication(registrationId);

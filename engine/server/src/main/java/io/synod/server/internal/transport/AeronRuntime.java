@@ -1,10 +1,12 @@
 package io.synod.server.internal.transport;
 
 import io.aeron.Aeron;
+import io.aeron.Subscription;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.exceptions.AeronException;
 import io.aeron.exceptions.DriverTimeoutException;
+import io.aeron.logbuffer.ControlledFragmentHandler;
 import io.synod.client.internal.driver.DatagramDrop;
 import io.synod.client.internal.driver.DriverDutyCycle;
 import io.synod.client.internal.driver.DriverGuard;
@@ -162,6 +164,12 @@ public final class AeronRuntime implements AutoCloseable {
   /** See {@link DriverDutyCycle#isQuiet}. */
   public boolean isQuiet() {
     return dutyCycle.isQuiet();
+  }
+
+  /** See {@link DriverDutyCycle#poll}. */
+  public int poll(
+      final Subscription subscription, final ControlledFragmentHandler handler, final int limit) {
+    return dutyCycle.poll(subscription, handler, limit);
   }
 
   /** See {@link DriverDutyCycle#send}. */
