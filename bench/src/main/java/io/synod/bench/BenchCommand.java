@@ -16,6 +16,7 @@ import io.synod.bench.scenario.FailoverScenario;
 import io.synod.bench.scenario.FollowerScenario;
 import io.synod.bench.scenario.FootprintScenario;
 import io.synod.bench.scenario.LossScenario;
+import io.synod.bench.scenario.ManyClientsScenario;
 import io.synod.bench.scenario.MembershipScenario;
 import io.synod.bench.scenario.ObserveScenario;
 import io.synod.bench.scenario.OwnCoreScenario;
@@ -169,6 +170,7 @@ public final class BenchCommand implements Callable<Integer> {
   private List<NamedScenario> scenarios() {
     final int port = options.port();
     final boolean quick = options.isQuick();
+    final ManyClientsScenario manyClients = new ManyClientsScenario(port, quick);
     return List.of(
         new NamedScenario(
             COMMIT,
@@ -194,6 +196,14 @@ public final class BenchCommand implements Callable<Integer> {
             "loss",
             "Commit latency while 0.1% of the datagrams are lost, against Aeron Cluster",
             new LossScenario(port, quick)),
+        new NamedScenario(
+            "many-clients",
+            "Throughput and the leader's CPU time with many idle or active sessions",
+            manyClients),
+        new NamedScenario(
+            "reconnect",
+            "How long many sessions take to connect at once, and to follow a failover",
+            manyClients::runReconnect),
         new NamedScenario(
             "follower",
             "Commit latency while one follower is slow or paused",

@@ -61,7 +61,7 @@ public record Deployment(
     }
   }
 
-  AeronClusterSettings aeronClusterSettings() {
+  public AeronClusterSettings aeronClusterSettings() {
     return new AeronClusterSettings(
         new BaselineSettings(hosts, port, setup.length(), tuning.mtu(), tuning.idle(), false),
         tuning.threads(),

@@ -91,6 +91,11 @@ public final class RunningSystem implements AutoCloseable {
     local().restart(id);
   }
 
+  /** Returns the CPU time of the node process with an id, from 1. */
+  public long cpuNs(final int id) {
+    return Usage.of(List.of(local().pids().get(id - 1))).cpuNs();
+  }
+
   /** Returns true if a node of Aeron Cluster has caught up and takes part in no election. */
   public boolean hasJoinedAeronCluster(final int id) {
     return AeronClusterNode.hasJoined(local().referenceDirectory(id));

@@ -1,5 +1,6 @@
 package io.synod.bench.load;
 
+import java.util.Arrays;
 import java.util.List;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
@@ -9,10 +10,17 @@ import org.agrona.DirectBuffer;
  * across all sessions. Replies are ordered only within each session.
  */
 public final class RoundRobinConnection implements Connection {
+  /**
+   * One poll serves at most this many sessions. The load generator sends as many commands between
+   * two polls, so the client's time for each command does not grow with the sessions.
+   */
+  public static final int MAX_POLLED = 64;
+
   private final Session[] sessions;
   private ReplyHandler handler;
   private long last;
   private int next;
+  private int nextToPoll;
 
   /**
    * Combines the connections, and takes ownership of them.
@@ -45,10 +53,21 @@ public final class RoundRobinConnection implements Connection {
   public int poll(final ReplyHandler replies) {
     handler = replies;
     int work = 0;
-    for (final Session session : sessions) {
+    for (int i = Math.min(sessions.length, MAX_POLLED); i > 0; i--) {
+      final Session session = sessions[nextToPoll];
+      nextToPoll = nextToPoll + 1 == sessions.length ? 0 : nextToPoll + 1;
       work += session.connection.poll(session);
     }
     return work;
+  }
+
+  /** Returns a leader only if all sessions are connected to it. */
+  @Override
+  public int leaderId() {
+    final int leaderId = sessions[0].connection.leaderId();
+    return Arrays.stream(sessions).allMatch(each -> each.connection.leaderId() == leaderId)
+        ? leaderId
+        : NO_LEADER;
   }
 
   @Override

@@ -21,7 +21,8 @@ public final class GrowthPlot {
    *
    * @param unit the label of the x-axis.
    * @param values the values of the parameter, positive and ascending.
-   * @param times for each named line, one positive time in microseconds per value.
+   * @param times for each named line, one positive time in microseconds per value. A line may end
+   *     early.
    */
   public static void write(
       final Path file,
@@ -37,7 +38,9 @@ public final class GrowthPlot {
     chart.getStyler().setXAxisDecimalPattern("#,###");
     int index = 0;
     for (final Map.Entry<String, List<Double>> line : times.entrySet()) {
-      final var series = chart.addSeries(line.getKey(), values, line.getValue());
+      final var series =
+          chart.addSeries(
+              line.getKey(), values.subList(0, line.getValue().size()), line.getValue());
       PlotStyle.line(series, PlotStyle.color(index));
       series.setMarker(SeriesMarkers.CIRCLE);
       series.setMarkerColor(PlotStyle.color(index++));

@@ -7,6 +7,7 @@ import io.synod.bench.load.SynodConnection;
 import io.synod.client.ClientContext;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.agrona.BitUtil;
 
@@ -28,6 +29,15 @@ public final class SessionPool implements AutoCloseable {
    * @param clients supplies a new context, with endpoints and credentials, for each session.
    */
   public SessionPool(final int count, final int window, final Supplier<ClientContext> clients) {
+    this(count, window, clients, UnaryOperator.identity());
+  }
+
+  /** Opens sessions with settings that override those that the pool has chosen. */
+  public SessionPool(
+      final int count,
+      final int window,
+      final Supplier<ClientContext> clients,
+      final UnaryOperator<ClientContext> overrides) {
     final int capacity = BitUtil.findNextPositivePowerOfTwo(window);
     final int share =
         count == 1
@@ -38,14 +48,15 @@ public final class SessionPool implements AutoCloseable {
             .mapToObj(
                 index ->
                     new SynodConnection(
-                        withScaledTimeouts(clients.get(), count)
-                            .sharedDriver(count > 1)
-                            .maxCommandLength(CommandSource.MAX_LENGTH)
-                            .maxInFlightCommands(share)
-                            .maxInFlightBytes(
-                                Math.max(
-                                    MIN_RESEND_BYTES,
-                                    Integer.highestOneBit(RESEND_BYTES / count)))))
+                        overrides.apply(
+                            withScaledTimeouts(clients.get(), count)
+                                .sharedDriver(count > 1)
+                                .maxCommandLength(CommandSource.MAX_LENGTH)
+                                .maxInFlightCommands(share)
+                                .maxInFlightBytes(
+                                    Math.max(
+                                        MIN_RESEND_BYTES,
+                                        Integer.highestOneBit(RESEND_BYTES / count))))))
             .toList();
     combined = count == 1 ? connections.get(0) : new RoundRobinConnection(connections, share);
   }
@@ -53,6 +64,11 @@ public final class SessionPool implements AutoCloseable {
   /** Returns the individual sessions, which only the polling thread may use. */
   public List<SynodConnection> connections() {
     return connections;
+  }
+
+  /** Returns the number of sessions that are connected. Only the polling thread may call this. */
+  public int connectedCount() {
+    return (int) connections.stream().filter(each -> each.client().isConnected()).count();
   }
 
   /**

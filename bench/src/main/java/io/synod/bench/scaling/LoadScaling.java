@@ -95,7 +95,7 @@ final class LoadScaling {
         CONNECT_TIMEOUT_S,
         () -> {
           pool.combined().poll((sequence, buffer, offset, length) -> {});
-          return pool.connections().stream().allMatch(each -> each.client().isConnected());
+          return pool.connectedCount() == pool.connections().size();
         });
   }
 

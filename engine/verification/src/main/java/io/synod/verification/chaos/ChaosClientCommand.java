@@ -54,6 +54,9 @@ public final class ChaosClientCommand implements Callable<Integer> {
   @Option(names = "--read-only")
   private boolean isReadOnly;
 
+  @Option(names = "--idle-clients")
+  private int idleClients;
+
   @Parameters(arity = "1..*")
   private String[] endpoints;
 
@@ -75,13 +78,15 @@ public final class ChaosClientCommand implements Callable<Integer> {
     final SplittableRandom random = new SplittableRandom(31 * (31 * seed + id) + lastCommand);
     final long intervalNs = TimeUnit.SECONDS.toNanos(1) / rate;
     long dueNs = System.nanoTime();
-    try (SynodClient client = SynodClient.connect(context())) {
+    try (IdleClients idle = new IdleClients(idleClients, this::baseContext);
+        SynodClient client = SynodClient.connect(context())) {
       while (!Thread.currentThread().isInterrupted()) {
         if (client.isConnected() && System.nanoTime() - dueNs >= 0) {
           dueNs = Math.max(dueNs, System.nanoTime() - MAX_IN_FLIGHT * intervalNs) + intervalNs;
           generate(client, random);
         }
         offerCommands(client);
+        idle.poll();
         if (client.poll() == 0) {
           LockSupport.parkNanos(IDLE_NS);
         }
@@ -93,12 +98,16 @@ public final class ChaosClientCommand implements Callable<Integer> {
     return 0;
   }
 
+  private ClientContext baseContext() {
+    return new ClientContext()
+        .clusterId(Testbed.CLUSTER_ID)
+        .ingressEndpoints(endpoints)
+        .keyFile(keyFile);
+  }
+
   private ClientContext context() {
     final ClientContext context =
-        new ClientContext()
-            .clusterId(Testbed.CLUSTER_ID)
-            .ingressEndpoints(endpoints)
-            .keyFile(keyFile)
+        baseContext()
             .readOnly(isReadOnly)
             .maxInFlightCommands(MAX_IN_FLIGHT)
             .replyListener(this::onReply)

@@ -30,6 +30,9 @@ final class Testbed {
   private static final int PORT = 9000;
   private static final int BRIDGE_ID = 254;
 
+  /** With the two writers, each server then has more than 16 client streams. */
+  private static final int IDLE_CLIENTS = 7;
+
   /** The session of a killed client must outlive any restart. */
   private static final int SESSION_TIMEOUT_MS = 300_000;
 
@@ -243,6 +246,9 @@ final class Testbed {
       seeds.removeIf(node -> !topology.isLearner(node));
       Collections.reverse(seeds);
       arguments.add("--read-only");
+      if (plan.seed() % 2 != 0 && !plan.isMembership()) {
+        arguments.add("--idle-clients=" + IDLE_CLIENTS);
+      }
     }
     seeds.forEach(node -> arguments.add(endpoint(node).toString()));
     addHost(id, "client", arguments);

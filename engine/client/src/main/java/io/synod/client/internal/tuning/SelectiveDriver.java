@@ -17,6 +17,7 @@ import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
+import org.agrona.concurrent.NanoClock;
 
 /**
  * Runs a media driver so that a cycle costs time only for the active streams.
@@ -39,6 +40,7 @@ final class SelectiveDriver implements Agent, StreamActivity {
   private final AgentInvoker stock;
   private final Agent stockSender;
   private final ErrorHandler errors;
+  private final NanoClock clock;
 
   /** Null if this version of Aeron lacks a member. All cycles are then stock cycles. */
   private final DriverParts parts;
@@ -50,7 +52,7 @@ final class SelectiveDriver implements Agent, StreamActivity {
   private volatile boolean hasDroppedOffers;
   private volatile boolean isSelective;
   private long nowNs;
-  private long conductorNs = System.nanoTime();
+  private long conductorNs;
   private int pollIndex;
 
   /** Takes over a driver in invoker mode, whose sockets report to the guard. */
@@ -58,6 +60,8 @@ final class SelectiveDriver implements Agent, StreamActivity {
     stock = driver.sharedAgentInvoker();
     stockSender = DriverAccess.senderOf(stock.agent());
     errors = driver.context().countedErrorHandler();
+    clock = driver.context().nanoClock();
+    conductorNs = clock.nanoTime();
     parts = partsOf(driver);
     publications = new ActiveStreams<>(ScheduledPublication::new);
     images = new ActiveStreams<>(image -> new ScheduledImage(image, parts::removeImage));
@@ -160,7 +164,7 @@ final class SelectiveDriver implements Agent, StreamActivity {
     int work = parts.poll(nowNs);
     if (parts.hasCommands() || nowNs - conductorNs > CONDUCTOR_INTERVAL_NS) {
       work += parts.runConductor();
-      conductorNs = System.nanoTime();
+      conductorNs = clock.nanoTime();
       update();
       holdEndedPublications();
     } else {
@@ -181,7 +185,7 @@ final class SelectiveDriver implements Agent, StreamActivity {
     if (parts == null) {
       return false;
     }
-    nowNs = System.nanoTime();
+    nowNs = clock.nanoTime();
     publications.update(parts.publications(), nowNs);
     images.update(parts.images(), nowNs);
     final boolean hasMany =

@@ -1,0 +1,155 @@
+package io.synod.bench.aeroncluster;
+
+import io.aeron.cluster.client.AeronCluster;
+import io.aeron.logbuffer.BufferClaim;
+import io.aeron.logbuffer.Header;
+import io.synod.bench.load.Connection;
+import io.synod.bench.load.RoundRobinConnection;
+import io.synod.client.internal.net.ClientDriver;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+
+/**
+ * Many sessions of Aeron Cluster, which are used round-robin. As in Synod, each has its own ingress
+ * and egress stream. They run on the media driver that Synod's clients share, so that a comparison
+ * shows the difference between the clusters and not between the clients' drivers.
+ */
+public final class AeronClusterSessions implements Connection {
+  private static final String SHORT_TERMS = "term-length=64k";
+  private static final long KEEP_ALIVE_NS = TimeUnit.SECONDS.toNanos(1);
+  private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(10);
+
+  /** A leader that reads one datagram per duty cycle would lose the requests of more sessions. */
+  private static final int MAX_CONNECTING = 32;
+
+  private final ClientDriver driver = new ClientDriver(null, true, true);
+  private final List<AeronCluster.AsyncConnect> connecting = new ArrayList<>();
+  private final List<Session> sessions = new ArrayList<>();
+  private final BufferClaim claim = new BufferClaim();
+  private final String leader;
+  private final int count;
+  private int nextEgressId = ThreadLocalRandom.current().nextInt();
+  private ReplyHandler replies;
+  private long sequence;
+  private int nextToOffer;
+  private int nextToPoll;
+
+  /**
+   * Creates sessions that connect while they are polled.
+   *
+   * @param leaderId the leader's id, from 1. The sessions do not contact the other members.
+   */
+  public AeronClusterSessions(
+      final AeronClusterSettings settings, final int leaderId, final int count) {
+    leader = settings.ingressEndpoints().split(",", -1)[leaderId - 1];
+    this.count = count;
+  }
+
+  /** Returns the number of sessions that are open. */
+  public int connectedCount() {
+    return sessions.size();
+  }
+
+  @Override
+  public long offer(final DirectBuffer buffer, final int offset, final int length) {
+    nextToOffer = nextToOffer + 1 < sessions.size() ? nextToOffer + 1 : 0;
+    final Session session = sessions.get(nextToOffer);
+    final boolean isClaimed = session.cluster.tryClaim(length, claim) > 0;
+    if (isClaimed) {
+      final int start = claim.offset() + AeronCluster.SESSION_HEADER_LENGTH;
+      claim.buffer().putBytes(start, buffer, offset, length);
+      claim.buffer().putLong(start, ++sequence, ByteOrder.LITTLE_ENDIAN);
+      claim.commit();
+    }
+    session.wakeDriver();
+    return isClaimed ? sequence : 0;
+  }
+
+  @Override
+  public int poll(final ReplyHandler handler) {
+    replies = handler;
+    int work = driver.invoke() + connect();
+    final long nowNs = System.nanoTime();
+    for (int i = Math.min(sessions.size(), RoundRobinConnection.MAX_POLLED); i > 0; i--) {
+      nextToPoll = nextToPoll + 1 < sessions.size() ? nextToPoll + 1 : 0;
+      work += sessions.get(nextToPoll).poll(nowNs);
+    }
+    return work;
+  }
+
+  @Override
+  public void close() {
+    CloseHelper.quietCloseAll(connecting);
+    for (final Session session : sessions) {
+      CloseHelper.quietClose(session.cluster);
+    }
+    driver.close();
+  }
+
+  private int connect() {
+    if (sessions.size() + connecting.size() < count && connecting.size() < MAX_CONNECTING) {
+      connecting.add(
+          AeronCluster.asyncConnect(
+              new AeronCluster.Context()
+                  .aeron(driver.aeron())
+                  .ownsAeronClient(false)
+                  .messageTimeoutNs(TIMEOUT_NS)
+                  .ingressChannel("aeron:udp?" + SHORT_TERMS)
+                  .ingressEndpoints(leader)
+                  .egressChannel(
+                      "aeron:udp?endpoint=127.0.0.1:0|"
+                          + SHORT_TERMS
+                          + "|session-id="
+                          + nextEgressId++)
+                  .egressListener(this::onMessage)));
+    }
+    int work = 0;
+    for (int i = connecting.size() - 1; i >= 0; i--) {
+      final AeronCluster cluster = connecting.get(i).poll();
+      if (cluster != null) {
+        connecting.remove(i);
+        cluster.egressSubscription().forEachImage(driver.guard()::trust);
+        sessions.add(new Session(cluster));
+        work++;
+      }
+    }
+    return work;
+  }
+
+  private void onMessage(
+      final long clusterSessionId,
+      final long timestamp,
+      final DirectBuffer buffer,
+      final int offset,
+      final int length,
+      final Header header) {
+    replies.onReply(buffer.getLong(offset, ByteOrder.LITTLE_ENDIAN), buffer, offset, length);
+  }
+
+  private final class Session {
+    private final AeronCluster cluster;
+    private long keptAliveNs = System.nanoTime();
+
+    Session(final AeronCluster cluster) {
+      this.cluster = cluster;
+    }
+
+    int poll(final long nowNs) {
+      if (nowNs - keptAliveNs > KEEP_ALIVE_NS) {
+        keptAliveNs = nowNs;
+        cluster.sendKeepAlive();
+        wakeDriver();
+      }
+      return cluster.pollEgress();
+    }
+
+    void wakeDriver() {
+      driver.guard().activity().onOffer(cluster.ingressPublication());
+    }
+  }
+}
