@@ -64,7 +64,7 @@ public final class ColdStartCommand implements Callable<Integer>, Scenario {
 
   @Override
   public void run(final Report report) throws IOException, InterruptedException {
-    final int seconds = options.isQuick() ? 2 : 10;
+    final int seconds = options.isQuick() ? 2 : 8;
     final int limitS = options.isQuick() ? 1 : 60;
     report.condition("load", Pacing.open(rate) + ", " + ColdStartTrial.LENGTH + " bytes");
     final Map<Variant, Outcome> outcomes = new LinkedHashMap<>();
@@ -72,6 +72,7 @@ public final class ColdStartCommand implements Callable<Integer>, Scenario {
       report.progress("measuring " + variant.title + ", which takes up to a few minutes");
       outcomes.put(variant, fork(new Plan(variant, options.port(), rate, seconds, limitS)));
       report.result(Choice.word(variant), outcomes.get(variant));
+      report.save();
     }
     final Table starts =
         new Table("system", "start s", "elections", "steady p50 µs", "host pauses");

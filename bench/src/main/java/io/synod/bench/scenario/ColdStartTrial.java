@@ -70,7 +70,7 @@ public final class ColdStartTrial implements Callable<Integer> {
    * The input of a trial.
    *
    * @param seconds how long the latency is recorded after each event.
-   * @param limitS the limit of each warm-up, and of the wait for the steady state.
+   * @param limitS the limit of each warm-up. The wait for the steady state gets half as long.
    */
   record Plan(Variant variant, int port, int rate, int seconds, int limitS) {}
 
@@ -151,7 +151,7 @@ public final class ColdStartTrial implements Callable<Integer> {
                 Pacing.open(plan.rate()),
                 Tuning.DEFAULT.otherIdle())) {
       final Period started = record(load, pauses, plan.seconds());
-      WarmUp.ofOwnProcesses().await(TimeUnit.SECONDS.toMillis(plan.limitS()));
+      WarmUp.ofOwnProcesses().await(TimeUnit.SECONDS.toMillis(plan.limitS()) / 2);
       final Period steady = record(load, pauses, plan.seconds() / 2);
       final Long elections = cluster == null ? null : electionsWon(cluster);
 
