@@ -16,6 +16,7 @@ import io.synod.bench.scenario.ColdStartTrial.Variant;
 import io.synod.cli.internal.Arguments;
 import io.synod.cli.internal.Choice;
 import io.synod.cli.internal.Json;
+import io.synod.cli.internal.UserException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,12 +69,23 @@ public final class ColdStartCommand implements Callable<Integer>, Scenario {
     final int limitS = options.isQuick() ? 1 : 60;
     report.condition("load", Pacing.open(rate) + ", " + ColdStartTrial.LENGTH + " bytes");
     final Map<Variant, Outcome> outcomes = new LinkedHashMap<>();
-    for (final Variant variant : variants) {
-      report.progress("measuring " + variant.title + ", which takes up to a few minutes");
-      outcomes.put(variant, fork(new Plan(variant, options.port(), rate, seconds, limitS)));
-      report.result(Choice.word(variant), outcomes.get(variant));
+    try {
+      for (final Variant variant : variants) {
+        report.progress("measuring " + variant.title + ", which takes up to a few minutes");
+        outcomes.put(variant, fork(new Plan(variant, options.port(), rate, seconds, limitS)));
+        report.result(Choice.word(variant), outcomes.get(variant));
+      }
+    } catch (final UserException e) {
+      // Keep the results of the earlier variants, which took minutes.
+      summarize(report, outcomes);
       report.save();
+      throw e;
     }
+    summarize(report, outcomes);
+  }
+
+  private static void summarize(final Report report, final Map<Variant, Outcome> outcomes)
+      throws IOException {
     final Table starts =
         new Table("system", "start s", "elections", "steady p50 µs", "host pauses");
     outcomes.forEach(
