@@ -105,10 +105,11 @@ final class ManyClientsRun {
         RunningSystem started = start(port, directory)) {
       warmUp(started.connection(), plan.warmUpMs());
       if (system == SystemUnderTest.SYNOD) {
-        try (Sessions many = connect(plan.many(), DEFAULT_KEEP_ALIVE_MS)) {
-          measureIdle(Load.IDLE_BY_DEFAULT, many, plan.warmUpMs());
-        }
         measureLoads();
+        // This comes last, because cold JVMs are very slow to connect with these short timeouts.
+        try (Sessions many = connect(plan.many(), DEFAULT_KEEP_ALIVE_MS)) {
+          measureIdle(Load.IDLE_BY_DEFAULT, many, plan.measuredMs());
+        }
       } else {
         try {
           measureLoads();

@@ -26,7 +26,7 @@ public final class ManyClientsScenario implements Scenario {
    * @param warmUpMs the limit of the first warm-up of each system.
    */
   record Plan(int few, int many, int rounds, long warmUpMs, long measuredMs) {
-    static final Plan FULL = new Plan(100, 1000, 3, 7_000, 1_500);
+    static final Plan FULL = new Plan(100, 1000, 3, 10_000, 1_000);
     static final Plan QUICK = new Plan(10, 100, 1, 1_000, 500);
   }
 
