@@ -191,7 +191,7 @@ public final class BenchCommand implements Callable<Integer> {
         new NamedScenario(
             "failover",
             "Client wait after the leader is killed, freezes, is stopped or transfers leadership",
-            new FailoverScenario(port, quick ? 3 : 15, quick ? 2 : 5)),
+            new FailoverScenario(port, quick ? 2 : 7, quick ? 2 : 5)),
         new NamedScenario(
             "loss",
             "Commit latency while 0.1% of the datagrams are lost, against Aeron Cluster",

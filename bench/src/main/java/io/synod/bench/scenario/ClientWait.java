@@ -113,10 +113,15 @@ final class ClientWait {
 
   /** Transfers the leadership, and returns the client's wait in nanoseconds. */
   long transfer() throws InterruptedException {
+    return transferTo(AdminSource.ANY);
+  }
+
+  /** Like {@link #transfer}, but to a given follower. */
+  long transferTo(final int successor) throws InterruptedException {
     for (int attempt = 1; ; attempt++) {
       final int leader = begin();
       try {
-        AdminClient.PLAIN.transferLeadership(cluster.endpoint(leader), AdminSource.ANY);
+        AdminClient.PLAIN.transferLeadership(cluster.endpoint(leader), successor);
         return awaitNewLeader(leader);
       } catch (final IOException e) {
         if (attempt == MAX_TRANSFER_ATTEMPTS) {

@@ -1,7 +1,6 @@
 package io.synod.bench.scenario;
 
 import io.synod.bench.aeroncluster.AeronClusterSettings;
-import io.synod.bench.cluster.LoopbackCluster;
 import io.synod.bench.cluster.WorkDirectory;
 import io.synod.bench.compare.Deployment;
 import io.synod.bench.compare.RunningSystem;
@@ -76,6 +75,12 @@ public final class FailoverScenario implements Scenario {
   private int events;
   private RunningSystem system;
   private ClientWait wait;
+
+  /**
+   * Synod's last restarted node, which leads again before the next event. The nodes skip their
+   * warm-up to save time, so this keeps a JVM that has only just started out of the election.
+   */
+  private int restarted = Connection.NO_LEADER;
 
   /**
    * Creates the scenario.
@@ -153,6 +158,7 @@ public final class FailoverScenario implements Scenario {
       throws IOException {
     final Deployment deployment =
         new Deployment(kind, new Setup(false, false, LENGTH), Tuning.DEFAULT, port);
+    restarted = Connection.NO_LEADER;
     system = new RunningSystem(deployment, directory.path(), 1, settings);
     return system;
   }
@@ -169,6 +175,10 @@ public final class FailoverScenario implements Scenario {
     waitsMs.put(name, new ArrayList<>());
     for (int i = 0; i < count; i++) {
       wait.settle();
+      if (restarted != Connection.NO_LEADER && restarted != system.connection().leaderId()) {
+        wait.transferTo(restarted);
+        wait.settle();
+      }
       pauseMeter.take();
       record(name, event.cause());
       pauses.merge(name, pauseMeter.take(), Pauses::plus);
@@ -180,7 +190,7 @@ public final class FailoverScenario implements Scenario {
     final int leader = wait.begin();
     system.kill(leader);
     final long waitNs = wait.awaitNewLeader(leader);
-    system.restart(leader);
+    restart(leader);
     return waitNs;
   }
 
@@ -209,13 +219,17 @@ public final class FailoverScenario implements Scenario {
     }
   }
 
-  private long stop() throws InterruptedException {
-    final LoopbackCluster cluster = system.cluster();
+  private long stop() throws IOException, InterruptedException {
     final int leader = wait.begin();
-    cluster.stop(leader);
+    system.cluster().stop(leader);
     final long waitNs = wait.awaitNewLeader(leader);
-    cluster.start(leader);
+    restart(leader);
     return waitNs;
+  }
+
+  private void restart(final int id) throws IOException {
+    system.restart(id);
+    restarted = system.cluster() == null ? Connection.NO_LEADER : id;
   }
 
   private void record(final String event, final long waitNs) {

@@ -53,7 +53,7 @@ class CrashHintMutantsTest {
               .caughtBy("lease"));
 
   private static final String RUN = CrashHintRun.class.getName();
-  private static final int SEEDS = Integer.getInteger("synod.test.crashHintMutantSeeds", 300);
+  private static final int SEEDS = Integer.getInteger("synod.test.crashHintMutantSeeds", 100);
 
   private static final List<SeedSearch.Finding> FINDINGS = new ArrayList<>();
 

@@ -89,7 +89,8 @@ final class CrashDetector {
         // The replica would wait for the lease anyway, and then all candidates would start at once.
         || replica.isLeaseGranted()) {
       pings++;
-      nextPingNs = nowNs + intervalNs;
+      // Small delays of the duty cycle must not add up.
+      nextPingNs = nowNs + Math.max(intervalNs / 2, intervalNs - (nowNs - nextPingNs));
       clocks.ping(suspect);
     } else {
       replica.onLeaderCrashed();

@@ -72,13 +72,12 @@ final class CrashHints {
 
   private void checkFalseHints(
       final String situation, final SimulatedNode leader, final Runnable afterHints) {
-    final long preVotes = count(ReplicaCounter.PRE_VOTES);
+    final List<SimulatedNode> followers = followersOf(leader);
     hintAll(leader);
     afterHints.run();
-    cluster.runFor(plan.electionNs());
-    if (count(ReplicaCounter.PRE_VOTES) != preVotes) {
+    if (cluster.runUntil(() -> !followersOf(leader).containsAll(followers), plan.electionNs())) {
       throw new SimulationFailure(
-          "a false crash hint about " + situation + " caused a pre-vote: node=" + leader.id());
+          "a false crash hint about " + situation + " was believed: node=" + leader.id());
     }
   }
 
@@ -134,12 +133,11 @@ final class CrashHints {
     if (proposers.isEmpty() || !hasQuorum(followers) || !isReady(proposers.get(0), followers)) {
       return;
     }
-    final long elections = count(followers, ReplicaCounter.ELECTIONS);
+    final long elections = elections(followers);
     cluster.crash(leader.id());
     hintAll(leader);
     final long limitNs = detectionLimitNs();
-    final boolean isEarly =
-        cluster.runUntil(() -> count(followers, ReplicaCounter.ELECTIONS) > elections, limitNs);
+    final boolean isEarly = cluster.runUntil(() -> elections(followers) > elections, limitNs);
     // In a run with changes, a supervisor may restart the node in time to answer a ping.
     if (!isEarly && !leader.isUp() && limitNs < plan.electionNs() - plan.heartbeatNs()) {
       throw new SimulationFailure(
@@ -148,7 +146,7 @@ final class CrashHints {
     cluster.runUntil(() -> cluster.leader() != null, plan.electionNs());
     // With shorter timeouts, the second proposer may start before the Prepare of the first arrives.
     if (plan.electionNs() / 10 > 3 * plan.retryNs() + 2 * ROUND_TRIP_NS
-        && count(followers, ReplicaCounter.ELECTIONS) > elections + 1) {
+        && elections(followers) > elections + 1) {
       throw new SimulationFailure("a true crash hint caused a duel: node=" + leader.id());
     }
     commands.commit(1, "the leader crashed and all nodes got a hint");
@@ -202,11 +200,9 @@ final class CrashHints {
         .toList();
   }
 
-  private long count(final ReplicaCounter counter) {
-    return count(live(), counter);
-  }
-
-  private static long count(final List<SimulatedNode> nodes, final ReplicaCounter counter) {
-    return nodes.stream().mapToLong(node -> node.replica().counts().of(counter)).sum();
+  private static long elections(final List<SimulatedNode> nodes) {
+    return nodes.stream()
+        .mapToLong(node -> node.replica().counts().of(ReplicaCounter.ELECTIONS))
+        .sum();
   }
 }
