@@ -206,7 +206,7 @@ final class Learner {
    * Returns true if this node lacks any value that a snapshot through the given instance covers.
    */
   boolean isMissing(final long through) {
-    final long first = firstMissing();
+    final long first = firstCorrupt();
     return through > log.chosenThrough() || (first > 0 && first <= through);
   }
 

@@ -89,6 +89,22 @@ class CompactedLogTest {
     assertFalse(fixture.replica.lacks(16));
   }
 
+  /** Otherwise the node stores a fetched snapshot without installing it, and refuses it again. */
+  @Test
+  void shouldNeedASnapshotThatCoversACorruptRecordWhileItAlsoLags() {
+    final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
+    fixture.accept(BALLOT, 1, 1, 0, "v1");
+    fixture.accept(BALLOT, 1, 2, 0, "v2");
+    fixture.accept(BALLOT, 1, 3, 0, "v3");
+    fixture.store.corrupt(2);
+    fixture.heartbeat(BALLOT, 1, 20, 20);
+    fixture.run();
+
+    assertEquals(3, fixture.replica.chosenThrough());
+    assertTrue(fixture.replica.lacks(2));
+    assertFalse(fixture.replica.lacks(1));
+  }
+
   @Test
   void shouldFetchWhatItLacksWhenTheSnapshotThatWasInstalledIsLost() {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
