@@ -43,7 +43,7 @@ public final class Readiness {
     JOINING("is joining: it is fetching the log up to the change that added it"),
     RECOVERING_VOTES("is recovering its votes from the leader"),
     LEADER_UNREACHABLE("hears the leader, but the leader does not answer its messages"),
-    RESUMING("was paused, and does not know yet how far behind it is"),
+    RESUMING("was out of contact, and does not know yet how far behind it is"),
     BEHIND("is catching up"),
     READY("");
 
@@ -105,6 +105,9 @@ public final class Readiness {
   private boolean hadLeader;
   private long leaderlessNs;
 
+  /** True if this node has a log, and has restarted or lost its quorum since it knew a leader. */
+  private boolean isReturning;
+
   /** For how long a leader is known. One that has just returned has yet to answer a probe. */
   private long leaderNs;
 
@@ -112,7 +115,7 @@ public final class Readiness {
   private long target = -1;
   private long targetAgeNs;
 
-  /** For how much longer the node may be reading messages that were queued during a pause. */
+  /** For how much longer the node may be reading messages that were queued during its absence. */
   private long resumingNs;
 
   Readiness(
@@ -166,10 +169,15 @@ public final class Readiness {
    */
   void onGap(final long gapNs) {
     if (gapNs >= MAX_LAG_NS) {
-      resumingNs = CAUGHT_UP_NS;
-      isBehind = true;
-      target = -1;
+      resume();
     }
+  }
+
+  /** The first messages were queued long ago, so they announce an old chosen instance. */
+  private void resume() {
+    resumingNs = CAUGHT_UP_NS;
+    isBehind = true;
+    target = -1;
   }
 
   /**
@@ -228,7 +236,12 @@ public final class Readiness {
         isQuorumLost = true;
         log.onEvent(hadLeader ? Level.WARN : Level.INFO, Kind.QUORUM, "{}", quorumLoss());
       }
+      isReturning = (!hadLeader || isQuorumLost) && node.position() > 0;
       return;
+    }
+    if (isReturning) {
+      isReturning = false;
+      resume();
     }
     if (isQuorumLost) {
       isQuorumLost = false;

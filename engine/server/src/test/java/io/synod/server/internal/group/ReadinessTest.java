@@ -116,6 +116,20 @@ class ReadinessTest implements Readiness.Probe {
   }
 
   @Test
+  void shouldNotTrustTheFirstMessagesAfterARestartOrALossOfTheQuorum() {
+    chosen = applied = 100;
+    for (final int leaderlessMs : List.of(100, 3_000)) {
+      leaderId = Replica.NO_LEADER;
+      run(leaderlessMs, 0, 0);
+      leaderId = 2;
+      assertEquals(State.RESUMING.text, run(100, 1, 1), "the queued messages are old");
+      chosen += 1_000;
+      assertEquals("is catching up: it is 1000 instances behind", run(1_000, 0, 0));
+      assertEquals("", run(2_000, 0, 100));
+    }
+  }
+
+  @Test
   void shouldNotBeReadyIfTheLeaderDoesNotHearThisNode() {
     leaderId = 2;
     answering = Set.of(2);
