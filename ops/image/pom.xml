@@ -91,7 +91,7 @@
               <SYNOD_DATA_DIR>/var/lib/synod/data</SYNOD_DATA_DIR>
             </environment>
             <ports>
-              <port>9000/tcp</port>
+              <port>9000-9001/tcp</port>
               <port>9000-9033/udp</port>
             </ports>
           </container>

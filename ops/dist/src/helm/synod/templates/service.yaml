@@ -1,4 +1,5 @@
 # Gives each pod a stable name. Peers and clients send UDP directly to the pods, on ports 9000-9033.
+# Peers also connect to TCP port 9001 for crash hints.
 apiVersion: v1
 kind: Service
 metadata:

@@ -92,6 +92,33 @@ class NodeWarmUpTest {
   }
 
   @Test
+  @Tag("slow")
+  void shouldUseNoCrashHintsIfTheyAreOff() {
+    final Set<Thread> before = Thread.getAllStackTraces().keySet();
+    final List<String> started = new ArrayList<>();
+    final Thread launcher = Thread.currentThread();
+    final NodeContext context =
+        context(
+            sequence -> {
+              if (sequence == 10) {
+                Thread.getAllStackTraces().keySet().stream()
+                    .filter(thread -> !before.contains(thread))
+                    .forEach(thread -> started.add(thread.getName()));
+                launcher.interrupt();
+              }
+            });
+    context.set("crash.hints", "false").bootstrap(true);
+
+    assertThrows(
+        IllegalStateException.class, () -> SynodNode.launch(context, echo.createStateMachine()));
+    assertTrue(Thread.interrupted());
+    assertTrue(started.contains("synod-warm-up"), started::toString);
+    assertFalse(
+        started.stream().anyMatch(name -> name.matches("synod-(sentinel|watch)-.*")),
+        started::toString);
+  }
+
+  @Test
   void shouldNotWarmUpIfItIsOffOrTheStartMustFail() {
     assertThrows(
         RuntimeException.class,

@@ -52,7 +52,7 @@ final class WarmUpCluster implements AutoCloseable {
   /** Short, because every round waits for an election. */
   private static final long ELECTION_TIMEOUT_MS = 100;
 
-  /** The settings that select the code of a commit. */
+  /** The settings that select the code of a commit or a failover. */
   private static final List<Setting<?>> INHERITED =
       List.of(
           NodeSettings.MTU,
@@ -60,6 +60,7 @@ final class WarmUpCluster implements AutoCloseable {
           NodeSettings.WINDOW_BYTES,
           NodeSettings.MAX_COMMAND_LENGTH,
           NodeSettings.DRIVER_TUNING,
+          NodeSettings.CRASH_HINTS,
           NodeSettings.LATENCY_TRACING);
 
   private final NodeConfig model;

@@ -80,6 +80,8 @@ public enum Metric {
       "Monotonic time at which this node last began to accept commands as leader."),
   CRASH_HINTS(COUNTER, NONE, "Hints that the process of this node's leader has died."),
   CRASH_HINTS_REFUTED(COUNTER, NONE, "Crash hints that were false, because the leader answered."),
+  CRASH_HINT_CONNECTIONS(
+      GAUGE, NONE, "Other nodes to which this node has a TCP connection for crash hints."),
   PRE_VOTES(COUNTER, NONE, "Pre-votes that this node has started."),
   ELECTIONS(COUNTER, NONE, "Times that this node began phase 1."),
   ELECTIONS_WON(COUNTER, NONE, "Times that this node became the leader."),

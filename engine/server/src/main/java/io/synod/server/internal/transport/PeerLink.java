@@ -100,6 +100,11 @@ final class PeerLink implements AutoCloseable {
     return broadcast.isConnected() && control.isConnected() && bulk.isConnected();
   }
 
+  /** Whether the death of the peer's process would raise a hint. */
+  boolean hasCrashHintConnection() {
+    return watcher.isConnected();
+  }
+
   /** Returns true once after the peer's process seems to have died. */
   boolean takeCrashHint() {
     return watcher.takeHint();

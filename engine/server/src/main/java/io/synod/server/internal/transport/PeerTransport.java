@@ -254,9 +254,12 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
     }
     if (nowNs - watchedNs >= WATCH_INTERVAL_NS) {
       watchedNs = nowNs;
+      int connections = 0;
       for (int i = 0; i < links.length; i++) {
         links[i].watch(nowNs, adapter.receiver(i).isConnected());
+        connections += links[i].hasCrashHintConnection() ? 1 : 0;
       }
+      counts.crashHintConnections(connections);
     }
     return workCount;
   }

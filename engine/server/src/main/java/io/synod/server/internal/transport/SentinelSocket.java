@@ -3,7 +3,9 @@ package io.synod.server.internal.transport;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.server.internal.runtime.ThreadWorker;
 import java.io.IOException;
+import java.net.Inet4Address;
 import java.net.InetSocketAddress;
+import java.net.StandardProtocolFamily;
 import java.net.StandardSocketOptions;
 import java.nio.channels.ServerSocketChannel;
 import java.util.concurrent.TimeUnit;
@@ -41,7 +43,7 @@ final class SentinelSocket implements AutoCloseable {
     long syscall(long number, long first, long last, long flags);
   }
 
-  private final ServerSocketChannel channel = ServerSocketChannel.open();
+  private final ServerSocketChannel channel;
   private final ThreadWorker owner;
   private Libc libc;
   private int descriptor;
@@ -57,9 +59,15 @@ final class SentinelSocket implements AutoCloseable {
    */
   SentinelSocket(final Endpoint base, final String threadName) throws IOException {
     owner = new ThreadWorker(threadName);
+    final InetSocketAddress address = new InetSocketAddress(base.host(), portOf(base));
+    // By default, a socket that is bound to 0.0.0.0 would listen on IPv6 too.
+    channel =
+        address.getAddress() instanceof Inet4Address
+            ? ServerSocketChannel.open(StandardProtocolFamily.INET)
+            : ServerSocketChannel.open();
     try {
       channel.setOption(StandardSocketOptions.SO_RCVBUF, RECEIVE_BUFFER_BYTES);
-      channel.bind(new InetSocketAddress(base.host(), portOf(base)), BACKLOG);
+      channel.bind(address, BACKLOG);
       if (loadSystemCall()) {
         moveToOwnTable();
       }

@@ -37,6 +37,7 @@ final class SentinelWatcher implements AutoCloseable {
   private final ThreadWorker worker;
   private final ByteBuffer ignored = ByteBuffer.allocate(1);
   private final AtomicBoolean hasHint = new AtomicBoolean();
+  private volatile boolean isConnected;
   private volatile boolean isClosed;
 
   /**
@@ -52,6 +53,10 @@ final class SentinelWatcher implements AutoCloseable {
 
   void start() {
     worker.start(this::run);
+  }
+
+  boolean isConnected() {
+    return isConnected;
   }
 
   /** Returns true once for each hint. */
@@ -91,7 +96,9 @@ final class SentinelWatcher implements AutoCloseable {
       enableKeepAlives(channel);
       channel.socket().connect(new InetSocketAddress(host, port), CONNECT_TIMEOUT_MS);
       final long connectedNs = System.nanoTime();
+      isConnected = true;
       awaitEnd(channel);
+      isConnected = false;
       return System.nanoTime() - connectedNs >= MIN_LIFETIME_NS;
     } catch (final IOException e) {
       return false;

@@ -20,6 +20,7 @@ public final class TransportCounts {
   private long bytesReceived;
   private long reopened;
   private long rejoined;
+  private int crashHintConnections;
 
   TransportCounts() {}
 
@@ -66,10 +67,15 @@ public final class TransportCounts {
     return rejoined;
   }
 
+  void crashHintConnections(final int count) {
+    crashHintConnections = count;
+  }
+
   /** Registers these counts as metrics. */
   public void registerMetrics(final Metrics metrics) {
     metrics.register(Metric.PEER_SENT_BYTES, this::bytesSent);
     metrics.register(Metric.PEER_RECEIVED_BYTES, this::bytesReceived);
+    metrics.register(Metric.CRASH_HINT_CONNECTIONS, () -> crashHintConnections);
     metrics.register(Metric.PEER_STREAMS_REOPENED, this::reopened);
     metrics.register(Metric.PEER_STREAMS_REJOINED, this::rejoined);
     for (final DropReason reason : DropReason.values()) {

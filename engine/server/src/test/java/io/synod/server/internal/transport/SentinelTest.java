@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.synod.client.internal.protocol.Endpoint;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.channels.FileChannel;
@@ -54,10 +56,14 @@ class SentinelTest {
     try (SentinelSocket socket = new SentinelSocket(base, THREAD)) {
       watcher.start();
       attempts.acquire();
+      while (!watcher.isConnected()) {
+        Thread.sleep(1);
+      }
       Thread.sleep(2 * HOLD_MS);
       assertFalse(watcher.takeHint());
     }
     attempts.acquire(2);
+    assertFalse(watcher.isConnected());
     assertTrue(watcher.takeHint());
     attempts.acquire();
     assertFalse(watcher.takeHint());
@@ -113,6 +119,21 @@ class SentinelTest {
       try (SentinelSocket socket = new SentinelSocket(base, "restarted")) {
         assertThrows(IOException.class, () -> new SentinelSocket(base, "second"));
       }
+    }
+  }
+
+  @Test
+  void shouldNotListenOnIpv6ForTheIpv4Wildcard() throws Exception {
+    final InetAddress ipv6 = InetAddress.getAllByName("::1")[0];
+    assumeTrue(NetworkInterface.getByInetAddress(ipv6) != null, "IPv6 is not available");
+
+    try (SentinelSocket socket = new SentinelSocket(new Endpoint("0.0.0.0", base.port()), "v4")) {
+      new Socket(HOST, port).close();
+      assertThrows(ConnectException.class, () -> new Socket(ipv6, port).close());
+    }
+    try (SentinelSocket socket = new SentinelSocket(Endpoint.parse("[::]:" + base.port()), "v6")) {
+      new Socket(HOST, port).close();
+      new Socket(ipv6, port).close();
     }
   }
 
