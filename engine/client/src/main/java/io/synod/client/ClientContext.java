@@ -51,6 +51,7 @@ public final class ClientContext {
   private int maxInFlightCommands = 1024;
   private int maxInFlightBytes = 4 << 20;
   private long keepAliveIntervalMs = 100;
+  private long idleKeepAliveIntervalMs = 1000;
   private long leaderTimeoutMs = 400;
   private Credentials credentials = Credentials.NONE;
   private Path keyFile;
@@ -207,6 +208,22 @@ public final class ClientContext {
   }
 
   /**
+   * Sets the interval in milliseconds between the keep-alives of a client with a {@link
+   * #sharedDriver} while no response is overdue. One client of the driver watches the leader for
+   * the others, and always uses {@link #keepAliveIntervalMs(long)}. The default is 1000. It must be
+   * less than half of the cluster's {@code session.timeout.ms}, and 0 disables the longer interval.
+   */
+  public ClientContext idleKeepAliveIntervalMs(final long milliseconds) {
+    idleKeepAliveIntervalMs = milliseconds;
+    return this;
+  }
+
+  /** Returns the interval between the keep-alives of an idle client, in milliseconds. */
+  public long idleKeepAliveIntervalMs() {
+    return idleKeepAliveIntervalMs;
+  }
+
+  /**
    * Sets how many milliseconds the leader may be silent before the client reports a disconnection
    * and reconnects. It must be at least twice {@link #keepAliveIntervalMs(long)}. The default is
    * 400.
@@ -351,6 +368,8 @@ public final class ClientContext {
         + maxInFlightBytes
         + " keepAliveIntervalMs="
         + keepAliveIntervalMs
+        + " idleKeepAliveIntervalMs="
+        + idleKeepAliveIntervalMs
         + " leaderTimeoutMs="
         + leaderTimeoutMs;
   }
@@ -378,6 +397,7 @@ public final class ClientContext {
         maxInFlightCommands,
         maxInFlightBytes,
         TimeUnit.MILLISECONDS.toNanos(keepAliveIntervalMs),
+        TimeUnit.MILLISECONDS.toNanos(idleKeepAliveIntervalMs),
         TimeUnit.MILLISECONDS.toNanos(leaderTimeoutMs),
         credentials,
         keys,
@@ -441,6 +461,9 @@ public final class ClientContext {
     }
     if (keepAliveIntervalMs < 1) {
       problems.add("keepAliveIntervalMs=" + keepAliveIntervalMs + " must be at least 1");
+    }
+    if (idleKeepAliveIntervalMs < 0) {
+      problems.add("idleKeepAliveIntervalMs=" + idleKeepAliveIntervalMs + " must be at least 0");
     }
     if (leaderTimeoutMs < 2 * keepAliveIntervalMs) {
       problems.add(

@@ -20,6 +20,7 @@ public record ClientConfig(
     int maxInFlightCommands,
     int maxInFlightBytes,
     long keepAliveIntervalNs,
+    long idleKeepAliveIntervalNs,
     long leaderTimeoutNs,
     Credentials credentials,
     MessageKeys keys,

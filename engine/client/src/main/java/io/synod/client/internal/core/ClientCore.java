@@ -268,7 +268,8 @@ public final class ClientCore {
     }
     session.checkNotEnded();
     final long nowNs = clock.nanoTime();
-    hasSentControlMessage = connection.doWork(nowNs) + probe(nowNs) > 0;
+    final boolean isIdle = commands.isIdle() && queries.isIdle();
+    hasSentControlMessage = connection.doWork(nowNs, isIdle) + probe(nowNs) > 0;
     work += hasSentControlMessage ? 1 : 0;
     notifyBackPressure();
     return work;

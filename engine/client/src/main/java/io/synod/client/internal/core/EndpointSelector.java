@@ -168,6 +168,11 @@ final class EndpointSelector {
     return isScout;
   }
 
+  /** Returns true if a co-located client watches the leader on behalf of this one. */
+  boolean reliesOnScout() {
+    return hints != null && !isScout && unreachableLeader == null;
+  }
+
   /** Skips a node for as long as the current leader responds. */
   void exclude(final String endpoint) {
     excluded.add(endpoint);

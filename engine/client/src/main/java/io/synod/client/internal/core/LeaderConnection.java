@@ -89,6 +89,7 @@ final class LeaderConnection {
   private final MessageSigner signer;
   private final Listener listener;
   private final long keepAliveIntervalNs;
+  private final long idleKeepAliveIntervalNs;
   private final long leaderTimeoutNs;
 
   /** The search for a new leader starts after the current one has been silent for this long. */
@@ -115,6 +116,7 @@ final class LeaderConnection {
   private long nowNs;
   private long nextStepNs;
   private long keepAliveSentNs;
+  private boolean awaitsKeepAliveAck;
   private long rejectedNs;
   private long connectTimeoutNs;
   private long leaderLostNs;
@@ -147,6 +149,7 @@ final class LeaderConnection {
     this.signer = signer;
     this.listener = listener;
     keepAliveIntervalNs = config.keepAliveIntervalNs();
+    idleKeepAliveIntervalNs = config.idleKeepAliveIntervalNs();
     leaderTimeoutNs = config.leaderTimeoutNs();
     connectTimeoutNs = CONNECT_TIMEOUT_MULTIPLIER * leaderTimeoutNs;
     // Any node admits a read-only client, which prefers the nodes in the configured order.
@@ -209,7 +212,8 @@ final class LeaderConnection {
     return leader.channel();
   }
 
-  int doWork(final long timeNs) {
+  /** Runs one duty cycle. The client is idle if no command or query is in flight. */
+  int doWork(final long timeNs, final boolean isIdle) {
     if (isClosed) {
       return 0;
     }
@@ -224,7 +228,7 @@ final class LeaderConnection {
         links.get(i).onStall(stallNs);
       }
     }
-    final int work = leader == null ? 0 : checkLeader();
+    final int work = leader == null ? 0 : checkLeader(isIdle);
     if (isSearching()) {
       return work + search();
     }
@@ -362,6 +366,7 @@ final class LeaderConnection {
       return false;
     }
     leader.onHeard(nowNs);
+    awaitsKeepAliveAck = false;
     selector.onLeaderHeard(leader.endpoint(), nowNs);
     return true;
   }
@@ -435,6 +440,7 @@ final class LeaderConnection {
     selector.unreachableLeader(link.isRelay() ? relayTarget : null);
     selector.onAdmitted(link.endpoint(), response.ballot(), nowNs);
     keepAliveSentNs = nowNs;
+    awaitsKeepAliveAck = false;
     takenBytes = link.channel().takenBytes();
     connectTimeoutNs = CONNECT_TIMEOUT_MULTIPLIER * leaderTimeoutNs;
     connectionCount++;
@@ -455,12 +461,20 @@ final class LeaderConnection {
   }
 
   /** Sends keep-alives, and disconnects from the leader if it is silent or a stream has ended. */
-  private int checkLeader() {
+  private int checkLeader(final boolean isIdle) {
     final String endpoint = leader.endpoint();
     final long taken = leader.channel().takenBytes();
     if (taken - takenBytes >= PROGRESS_BYTES) {
       // Long commands keep the leader busy. Resending them would make it slower still.
       takenBytes = taken;
+      leader.onHeard(nowNs);
+    }
+    final boolean mayDefer =
+        selector.reliesOnScout()
+            && !awaitsKeepAliveAck
+            && idleKeepAliveIntervalNs > keepAliveIntervalNs;
+    if (mayDefer && isIdle) {
+      // The leader owes this client no response, so its silence means nothing.
       leader.onHeard(nowNs);
     }
     if (nowNs - leader.heardNs() > leaderTimeoutNs) {
@@ -485,9 +499,11 @@ final class LeaderConnection {
       onChannelLost();
       return 1;
     }
-    if (nowNs - keepAliveSentNs >= keepAliveIntervalNs
+    final boolean isDeferred = mayDefer && nowNs - leader.heardNs() < keepAliveIntervalNs;
+    if (nowNs - keepAliveSentNs >= (isDeferred ? idleKeepAliveIntervalNs : keepAliveIntervalNs)
         && publisher.keepAlive(leader.channel()) > 0) {
       keepAliveSentNs = nowNs;
+      awaitsKeepAliveAck = true;
       return 1;
     }
     return 0;

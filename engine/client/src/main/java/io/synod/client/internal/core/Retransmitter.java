@@ -51,6 +51,11 @@ abstract class Retransmitter {
     return hasUnsent;
   }
 
+  /** Returns true if no entry awaits a response. */
+  final boolean isIdle() {
+    return entries == null || entries.first() == entries.next();
+  }
+
   /** Sends entries that the current connection has not carried, and returns the message count. */
   final int send() {
     int work = 0;

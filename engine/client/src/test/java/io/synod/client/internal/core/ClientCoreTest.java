@@ -60,7 +60,7 @@ class ClientCoreTest {
     connection.onEndpoints(new Endpoints(0, 2, "b:1", List.of("b:1"), 1));
     while (opened.size() < 2) {
       nowNs += MILLISECOND;
-      connection.doWork(nowNs);
+      connection.doWork(nowNs, true);
     }
 
     connection.onRejected(0, 1 + opened.indexOf("a:1"), RejectCode.OTHER_CLUSTER, "");
@@ -84,6 +84,7 @@ class ClientCoreTest {
         8,
         1024,
         100 * MILLISECOND,
+        0,
         400 * MILLISECOND,
         credentials,
         null,

@@ -267,6 +267,7 @@ final class SimulatedClient {
             BitUtil.findNextPositivePowerOfTwo(plan.clientWindow()) << random.nextInt(2),
             minBufferLength << random.nextInt(3),
             timeoutNs / 4,
+            0,
             timeoutNs,
             environment.principals().credentials(number),
             environment.network().keys(),

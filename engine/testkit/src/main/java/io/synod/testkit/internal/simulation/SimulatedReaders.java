@@ -157,6 +157,7 @@ final class SimulatedReaders {
               8,
               4 * CommandEntry.lengthOf(SimulationPlan.MAX_QUERY_LENGTH),
               Math.min(plan.sessionTimeoutNs() / 4, NODE_TIMEOUT_NS / 2),
+              0,
               NODE_TIMEOUT_NS,
               environment.principals().credentials(client),
               environment.network().keys(),
