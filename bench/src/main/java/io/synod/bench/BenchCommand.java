@@ -170,7 +170,6 @@ public final class BenchCommand implements Callable<Integer> {
   private List<NamedScenario> scenarios() {
     final int port = options.port();
     final boolean quick = options.isQuick();
-    final ManyClientsScenario manyClients = new ManyClientsScenario(port, quick);
     return List.of(
         new NamedScenario(
             COMMIT,
@@ -199,11 +198,7 @@ public final class BenchCommand implements Callable<Integer> {
         new NamedScenario(
             "many-clients",
             "Throughput and the leader's CPU time with many idle or active sessions",
-            manyClients),
-        new NamedScenario(
-            "reconnect",
-            "How long many sessions take to connect at once, and to follow a failover",
-            manyClients::runReconnect),
+            new ManyClientsScenario(port, quick)),
         new NamedScenario(
             "follower",
             "Commit latency while one follower is slow or paused",

@@ -21,7 +21,10 @@ import org.agrona.DirectBuffer;
  */
 public final class AeronClusterSessions implements Connection {
   private static final String SHORT_TERMS = "term-length=64k";
-  private static final long KEEP_ALIVE_NS = TimeUnit.SECONDS.toNanos(1);
+
+  /** Keep-alives are rare, because the leader reads only one datagram in each duty cycle. */
+  private static final long KEEP_ALIVE_NS = TimeUnit.SECONDS.toNanos(30);
+
   private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(10);
 
   /** A leader that reads one datagram per duty cycle would lose the requests of more sessions. */

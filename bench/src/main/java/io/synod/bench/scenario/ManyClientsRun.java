@@ -1,5 +1,6 @@
 package io.synod.bench.scenario;
 
+import io.aeron.exceptions.AeronException;
 import io.synod.bench.aeroncluster.AeronClusterSessions;
 import io.synod.bench.cluster.WorkDirectory;
 import io.synod.bench.compare.Deployment;
@@ -32,18 +33,17 @@ import org.agrona.concurrent.IdleStrategy;
 final class ManyClientsRun {
   enum Load {
     BUSY,
-    /** The idle sessions send one keep-alive per second, as the guide recommends. */
     IDLE,
-    /** The idle sessions have the timeouts of a new {@link ClientContext}. Only for Synod. */
-    IDLE_BY_DEFAULT,
+    /** The sessions share the window of the busy client, so their commands share datagrams. */
+    FEW_PIPELINED,
     FEW,
     MANY;
 
     String describe(final Plan plan) {
       return switch (this) {
         case BUSY -> "1 busy";
-        case IDLE -> "1 busy + %,d idle, 1 keep-alive/s".formatted(plan.many());
-        case IDLE_BY_DEFAULT -> "1 busy + %,d idle, 10 keep-alives/s".formatted(plan.many());
+        case IDLE -> "1 busy + %,d idle".formatted(plan.many());
+        case FEW_PIPELINED -> "%,d active, %d in flight in total".formatted(plan.few(), WINDOW);
         case FEW -> "%,d active".formatted(plan.few());
         case MANY -> "%,d active".formatted(plan.many());
       };
@@ -53,8 +53,11 @@ final class ManyClientsRun {
   /** The leader's time is that of its whole process, including the time in which it polls idly. */
   record Sample(double perSecond, double leaderUs, double p99Us, Pauses pauses) {}
 
+  /** The time until all sessions were connected, from their first poll. */
+  record Wait(double seconds, Pauses pauses) {}
+
   /** Sessions that one thread polls as one connection. */
-  private record Sessions(Connection all, int count, IntSupplier connected, long keepAliveMs)
+  private record Sessions(Connection all, int count, IntSupplier connected)
       implements AutoCloseable {
     @Override
     public void close() {
@@ -64,10 +67,7 @@ final class ManyClientsRun {
 
   private static final int LENGTH = 64;
   private static final int WINDOW = 256;
-  private static final long SLOW_KEEP_ALIVE_MS = 1_000;
-  private static final long DEFAULT_KEEP_ALIVE_MS = new ClientContext().keepAliveIntervalMs();
-  private static final int KEEP_ALIVES_PER_TIMEOUT = 4;
-  private static final int POLLS_PER_KEEP_ALIVE = 5;
+  private static final long IDLE_POLL_MS = 100;
   private static final long CONNECT_TIMEOUT_S = 60;
   private static final long SETTLE_MS = 100;
   private static final String SESSION_TIMEOUT = "120s";
@@ -80,6 +80,9 @@ final class ManyClientsRun {
   private final Report report;
   private final Map<Load, List<Sample>> samples = new EnumMap<>(Load.class);
   private String failure;
+  private Wait connectWait;
+  private Wait failoverWait;
+  private int killedId = Connection.NO_LEADER;
   private Deployment deployment;
   private RunningSystem running;
 
@@ -94,60 +97,35 @@ final class ManyClientsRun {
     return samples.getOrDefault(load, List.of());
   }
 
-  /** Returns why Aeron Cluster did not complete the loads, or null. */
+  /** Returns why the system did not complete the loads, or null. */
   String failure() {
     return failure;
   }
 
-  /** Measures all loads that apply to the system. */
+  /** Returns how long the larger number of sessions took to connect at once, or null. */
+  Wait connectWait() {
+    return connectWait;
+  }
+
+  /**
+   * Returns how long they took to reach the next leader, or null. Only Synod's leader is killed.
+   */
+  Wait failoverWait() {
+    return failoverWait;
+  }
+
+  /** Measures the loads until one fails. */
   void run(final int port) throws IOException, InterruptedException {
     try (WorkDirectory directory = new WorkDirectory();
         RunningSystem started = start(port, directory)) {
-      warmUp(started.connection(), plan.warmUpMs());
-      if (system == SystemUnderTest.SYNOD) {
+      new Measurement(Idle.YIELD, plan.warmUpMs(), 1)
+          .run("warm-up", started.connection(), LENGTH, WINDOW);
+      try {
         measureLoads();
-        // This comes last, because cold JVMs are very slow to connect with these short timeouts.
-        try (Sessions many = connect(plan.many(), DEFAULT_KEEP_ALIVE_MS)) {
-          measureIdle(Load.IDLE_BY_DEFAULT, many, plan.measuredMs());
-        }
-      } else {
-        try {
-          measureLoads();
-        } catch (final UserException | IllegalStateException e) {
-          failure = e.getMessage();
-        }
+      } catch (final UserException | IllegalStateException | AeronException e) {
+        failure = e.getMessage();
       }
     }
-  }
-
-  /** Reports how long the sessions take to connect, and to move to the next leader. */
-  void runReconnect(final int port) throws IOException, InterruptedException {
-    try (WorkDirectory directory = new WorkDirectory();
-        RunningSystem started = start(port, directory);
-        PauseMeter pauses = PauseMeter.start()) {
-      warmUp(started.connection(), plan.measuredMs());
-      final long startNs = System.nanoTime();
-      try (Sessions sessions = connect(plan.many(), SLOW_KEEP_ALIVE_MS)) {
-        reportTime("connectSeconds", "All sessions were open", startNs, pauses);
-        final int leader = started.connection().leaderId();
-        final long killedNs = System.nanoTime();
-        started.kill(leader);
-        await(sessions, () -> hasOtherLeader(sessions, leader) ? sessions.count() : 0);
-        reportTime("reconnectSeconds", "All were connected to the next leader", killedNs, pauses);
-      }
-    }
-  }
-
-  private static boolean hasOtherLeader(final Sessions sessions, final int previous) {
-    final int leader = sessions.all().leaderId();
-    return leader != previous && leader != Connection.NO_LEADER;
-  }
-
-  private void reportTime(
-      final String key, final String event, final long startNs, final PauseMeter pauses) {
-    final double seconds = (System.nanoTime() - startNs) / 1e9;
-    report.text("%s after %.1f s (host pauses: %s).".formatted(event, seconds, pauses.take()));
-    report.result(key, seconds);
   }
 
   private RunningSystem start(final int port, final WorkDirectory directory) throws IOException {
@@ -168,47 +146,37 @@ final class ManyClientsRun {
     return running;
   }
 
-  /** Connecting takes long, so the loads are not interleaved. The busy one is measured twice. */
+  /** Connecting takes long, so the loads are not interleaved. */
   private void measureLoads() throws InterruptedException {
     measure(Load.BUSY, running.connection(), WINDOW, plan.measuredMs());
-    try (Sessions few = connect(plan.few(), SLOW_KEEP_ALIVE_MS)) {
-      measureActive(Load.FEW, few, plan.warmUpMs() / 2);
+    try (Sessions few = open(plan.few())) {
+      await("connected", few);
+      measureActive(Load.FEW_PIPELINED, few, WINDOW, plan.warmUpMs() / 2);
+      measureActive(Load.FEW, few, few.count(), plan.measuredMs());
     }
-    try (Sessions many = connect(plan.many(), SLOW_KEEP_ALIVE_MS)) {
-      measureIdle(Load.IDLE, many, plan.measuredMs());
-      measureActive(Load.MANY, many, plan.measuredMs());
-    }
-    if (system == SystemUnderTest.SYNOD) {
-      measure(Load.BUSY, running.connection(), WINDOW, plan.measuredMs());
+    try (Sessions many = open(plan.many())) {
+      connectWait = await("connected", many);
+      try (IdlePoller poller = new IdlePoller(many.all(), many.count(), IDLE_POLL_MS)) {
+        measure(Load.IDLE, running.connection(), WINDOW, plan.warmUpMs() / 2);
+        poller.checkFailure();
+      }
+      measureActive(Load.MANY, many, many.count(), plan.warmUpMs() / 4);
+      if (system == SystemUnderTest.SYNOD) {
+        killedId = running.connection().leaderId();
+        running.kill(killedId);
+        failoverWait = await("reached the next leader", many);
+      }
     }
   }
 
-  private static void warmUp(final Connection connection, final long maxMs)
-      throws InterruptedException {
-    new Measurement(Idle.YIELD, maxMs, 1).run("warm-up", connection, LENGTH, WINDOW);
-  }
-
-  private Sessions connect(final int count, final long keepAliveMs) {
-    final long startNs = System.nanoTime();
-    final Sessions sessions = open(count, keepAliveMs);
-    try {
-      await(sessions, sessions.connected());
-    } catch (final RuntimeException e) {
-      sessions.close();
-      throw e;
-    }
-    final double seconds = (System.nanoTime() - startNs) / 1e9;
-    report.progress("%s: %,d sessions connected in %.1f s".formatted(system, count, seconds));
-    return sessions;
-  }
-
-  private Sessions open(final int count, final long keepAliveMs) {
+  private Sessions open(final int count) {
     if (system != SystemUnderTest.SYNOD) {
       final AeronClusterSessions sessions =
           new AeronClusterSessions(
               deployment.aeronClusterSettings(), running.connection().leaderId(), count);
-      return new Sessions(sessions, count, sessions::connectedCount, keepAliveMs);
+      return new Sessions(sessions, count, sessions::connectedCount);
     }
+    final ClientContext defaults = new ClientContext();
     final SessionPool pool =
         new SessionPool(
             count,
@@ -218,40 +186,47 @@ final class ManyClientsRun {
                 context
                     .maxCommandLength(LENGTH)
                     .maxInFlightBytes(WINDOW * LENGTH)
-                    .keepAliveIntervalMs(keepAliveMs)
-                    .leaderTimeoutMs(KEEP_ALIVES_PER_TIMEOUT * keepAliveMs));
-    return new Sessions(pool.combined(), count, pool::connectedCount, keepAliveMs);
+                    .keepAliveIntervalMs(defaults.keepAliveIntervalMs())
+                    .leaderTimeoutMs(defaults.leaderTimeoutMs()));
+    return new Sessions(pool.combined(), count, () -> countConnected(pool));
   }
 
-  private void await(final Sessions sessions, final IntSupplier connected) {
-    final long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(CONNECT_TIMEOUT_S);
+  private int countConnected(final SessionPool pool) {
+    return (int)
+        pool.connections().stream()
+            .filter(each -> each.client().isConnected() && each.leaderId() != killedId)
+            .count();
+  }
+
+  /** Polls the sessions until all are connected. */
+  private Wait await(final String event, final Sessions sessions) {
+    final long startNs = System.nanoTime();
+    final long deadlineNs = startNs + TimeUnit.SECONDS.toNanos(CONNECT_TIMEOUT_S);
     final IdleStrategy idle = Idle.YIELD.strategy();
-    while (connected.getAsInt() < sessions.count()) {
-      if (System.nanoTime() - deadlineNs > 0) {
-        throw new UserException(
-            "only %,d of %,d sessions connected within %d s"
-                .formatted(connected.getAsInt(), sessions.count(), CONNECT_TIMEOUT_S));
+    try (PauseMeter pauses = PauseMeter.start()) {
+      while (sessions.connected().getAsInt() < sessions.count()) {
+        if (System.nanoTime() - deadlineNs > 0) {
+          throw new UserException(
+              "only %,d of %,d sessions %s within %d s"
+                  .formatted(
+                      sessions.connected().getAsInt(), sessions.count(), event, CONNECT_TIMEOUT_S));
+        }
+        idle.idle(
+            IdlePoller.pollAll(sessions.all(), sessions.count())
+                + IdlePoller.pollAll(running.connection(), 1));
       }
-      idle.idle(
-          IdlePoller.pollAll(sessions.all(), sessions.count())
-              + IdlePoller.pollAll(running.connection(), 1));
+      final double seconds = (System.nanoTime() - startNs) / 1e9;
+      report.progress(
+          "%s: %,d sessions %s in %.1f s".formatted(system, sessions.count(), event, seconds));
+      return new Wait(seconds, pauses.take());
     }
   }
 
-  private void measureIdle(final Load load, final Sessions idle, final long warmUpMs)
+  private void measureActive(
+      final Load load, final Sessions active, final int window, final long warmUpMs)
       throws InterruptedException {
-    try (IdlePoller poller =
-        new IdlePoller(idle.all(), idle.count(), idle.keepAliveMs() / POLLS_PER_KEEP_ALIVE)) {
-      measure(load, running.connection(), WINDOW, warmUpMs);
-      poller.checkFailure();
-    }
-  }
-
-  private void measureActive(final Load load, final Sessions active, final long warmUpMs)
-      throws InterruptedException {
-    try (IdlePoller poller =
-        new IdlePoller(running.connection(), 1, DEFAULT_KEEP_ALIVE_MS / POLLS_PER_KEEP_ALIVE)) {
-      measure(load, active.all(), Math.max(WINDOW, active.count()), warmUpMs);
+    try (IdlePoller poller = new IdlePoller(running.connection(), 1, IDLE_POLL_MS)) {
+      measure(load, active.all(), window, warmUpMs);
       poller.checkFailure();
     }
   }

@@ -9,6 +9,7 @@ import io.synod.bench.report.Table;
 import io.synod.bench.run.Scenario;
 import io.synod.bench.scenario.ManyClientsRun.Load;
 import io.synod.bench.scenario.ManyClientsRun.Sample;
+import io.synod.bench.scenario.ManyClientsRun.Wait;
 import io.synod.cli.internal.Durations;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -16,7 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
-/** Measures how idle and active sessions affect the throughput and the cost of the leader. */
+/**
+ * Measures how idle and active sessions affect the throughput and the cost of the leader, and how
+ * long many sessions take to connect and to follow a failover.
+ */
 public final class ManyClientsScenario implements Scenario {
   /**
    * The size of a run.
@@ -46,7 +50,8 @@ public final class ManyClientsScenario implements Scenario {
   public void run(final Report report) throws IOException, InterruptedException {
     report.text(
         "64-byte echo commands and three node processes. Every session has its own two streams."
-            + " The busy client has its own media driver, and all other sessions share one.");
+            + " The busy client has its own media driver, and all other sessions share one."
+            + " An active session has one command in flight, unless its row says otherwise.");
     final ManyClientsRun synod = new ManyClientsRun(SystemUnderTest.SYNOD, plan, report);
     final ManyClientsRun aeron = new ManyClientsRun(SystemUnderTest.AERON_CLUSTER, plan, report);
     synod.run(port);
@@ -57,33 +62,30 @@ public final class ManyClientsScenario implements Scenario {
     runs.forEach((name, run) -> summarize(report, name, run));
 
     report.heading("Ratios");
-    for (final Load idle : List.of(Load.IDLE, Load.IDLE_BY_DEFAULT)) {
-      report.ratio(
-          idle == Load.IDLE ? "idleRatio" : "defaultIdleRatio",
-          "Synod's throughput, " + idle.describe(plan) + " / 1 busy",
-          ratio(synod.samples(idle), synod.samples(Load.BUSY), Sample::perSecond));
-    }
-    report.ratio(
+    ratio(
+        report,
+        "idleRatio",
+        "Synod's throughput, " + Load.IDLE.describe(plan) + " / 1 busy",
+        synod.samples(Load.IDLE),
+        synod.samples(Load.BUSY),
+        Sample::perSecond);
+    ratio(
+        report,
         "leaderCpuRatio",
         "Synod's leader CPU/command, %,d / %,d active".formatted(plan.many(), plan.few()),
-        ratio(synod.samples(Load.MANY), synod.samples(Load.FEW), Sample::leaderUs));
+        synod.samples(Load.MANY),
+        synod.samples(Load.FEW),
+        Sample::leaderUs);
     for (final Load load : List.of(Load.FEW, Load.MANY)) {
-      if (!aeron.samples(load).isEmpty()) {
-        report.ratio(
-            load == Load.FEW ? "fewRatio" : "manyRatio",
-            "Throughput with " + load.describe(plan) + ", Synod / Aeron Cluster",
-            ratio(synod.samples(load), aeron.samples(load), Sample::perSecond));
-      }
+      ratio(
+          report,
+          load == Load.FEW ? "fewRatio" : "manyRatio",
+          "Throughput with " + load.describe(plan) + ", Synod / Aeron Cluster",
+          synod.samples(load),
+          aeron.samples(load),
+          Sample::perSecond);
     }
     plot(report, runs);
-  }
-
-  /** Measures how long Synod's sessions take to connect at once, and to follow a failover. */
-  public void runReconnect(final Report report) throws IOException, InterruptedException {
-    report.text(
-        "%,d sessions share one media driver and connect at once. Then the leader is killed."
-            .formatted(plan.many()));
-    new ManyClientsRun(SystemUnderTest.SYNOD, plan, report).runReconnect(port);
   }
 
   private void summarize(final Report report, final String name, final ManyClientsRun run) {
@@ -103,8 +105,20 @@ public final class ManyClientsScenario implements Scenario {
       }
     }
     report.table(table);
+    summarize(report, name + ", connect", "connected", run.connectWait());
+    summarize(report, name + ", failover", "reached the next leader", run.failoverWait());
     if (run.failure() != null) {
       report.text("The remaining loads failed: " + run.failure());
+    }
+  }
+
+  private void summarize(
+      final Report report, final String key, final String event, final Wait wait) {
+    if (wait != null) {
+      report.text(
+          "%,d sessions %s in %.1f s (host pauses: %s)."
+              .formatted(plan.many(), event, wait.seconds(), wait.pauses()));
+      report.result(key, wait);
     }
   }
 
@@ -129,9 +143,17 @@ public final class ManyClientsScenario implements Scenario {
         lines);
   }
 
-  private static double ratio(
-      final List<Sample> above, final List<Sample> below, final ToDoubleFunction<Sample> value) {
-    return spread(above, value).median() / spread(below, value).median();
+  /** Reports the ratio of the medians, unless a load has failed. */
+  private static void ratio(
+      final Report report,
+      final String key,
+      final String text,
+      final List<Sample> above,
+      final List<Sample> below,
+      final ToDoubleFunction<Sample> value) {
+    if (!above.isEmpty() && !below.isEmpty()) {
+      report.ratio(key, text, spread(above, value).median() / spread(below, value).median());
+    }
   }
 
   private static Spread spread(final List<Sample> samples, final ToDoubleFunction<Sample> value) {

@@ -31,15 +31,7 @@ class ManyClientsScenarioTest {
     for (final String ratio : List.of("idleRatio", "leaderCpuRatio", "fewRatio", "manyRatio")) {
       assertTrue(report.results().get(ratio) instanceof Double value && value > 0, text::toString);
     }
+    assertTrue(report.results().containsKey("Synod, failover"), text::toString);
     assertTrue(Files.size(directory.resolve("many-clients.png")) > 0);
-  }
-
-  @Test
-  void shouldReconnectAllSessionsAfterAFailover(@TempDir final Path directory) throws Exception {
-    final Report report = new Report("reconnect", "", directory, new PrintWriter(text, true));
-
-    new ManyClientsScenario(CommandRun.freePort(), PLAN).runReconnect(report);
-
-    assertTrue((Double) report.results().get("reconnectSeconds") > 0, text::toString);
   }
 }
