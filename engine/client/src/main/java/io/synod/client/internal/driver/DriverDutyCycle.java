@@ -18,8 +18,8 @@ public interface DriverDutyCycle {
   default void send() {}
 
   /**
-   * Polls a UDP subscription of client streams, and returns the number of fragments. A stream id
-   * must have only one such subscription.
+   * Polls a UDP subscription of client streams, and returns the number of fragments. A driver must
+   * have only one such subscription.
    */
   default int poll(
       final Subscription subscription, final ControlledFragmentHandler handler, final int limit) {

@@ -11,6 +11,7 @@ import io.aeron.protocol.DataHeaderFlyweight;
 import io.synod.client.internal.driver.DriverGuard;
 import io.synod.client.internal.driver.StreamActivity;
 import java.lang.invoke.MethodHandles;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.ErrorHandler;
@@ -34,8 +35,9 @@ final class SelectiveDriver implements Agent, StreamActivity {
   /** Up to this many client streams, visiting all of them is as cheap as tracking them. */
   static final int MAX_STOCK_STREAMS = 16;
 
+  static final int MAX_QUEUED_OFFERS = 4096;
+
   private static final long CONDUCTOR_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
-  private static final int MAX_QUEUED_OFFERS = 4096;
 
   private final AgentInvoker stock;
   private final Agent stockSender;
@@ -49,10 +51,15 @@ final class SelectiveDriver implements Agent, StreamActivity {
   private final ActiveStreams<PublicationImage, ScheduledImage> images;
   private final ManyToOneConcurrentArrayQueue<Publication> offers =
       new ManyToOneConcurrentArrayQueue<>(MAX_QUEUED_OFFERS);
+
+  /** The images that the receiver has released, and that the polled subscription still has. */
+  private final List<Image> released = new ArrayList<>();
+
   private volatile boolean hasDroppedOffers;
   private volatile boolean isSelective;
   private long nowNs;
   private long conductorNs;
+  private long releasedNs;
   private int pollIndex;
 
   /** Takes over a driver in invoker mode, whose sockets report to the guard. */
@@ -62,6 +69,7 @@ final class SelectiveDriver implements Agent, StreamActivity {
     errors = driver.context().countedErrorHandler();
     clock = driver.context().nanoClock();
     conductorNs = clock.nanoTime();
+    releasedNs = conductorNs;
     parts = partsOf(driver);
     publications = new ActiveStreams<>(ScheduledPublication::new);
     images = new ActiveStreams<>(image -> new ScheduledImage(image, parts::removeImage));
@@ -108,7 +116,7 @@ final class SelectiveDriver implements Agent, StreamActivity {
       return subscription.controlledPoll(handler, limit);
     }
     final List<ScheduledImage> active = images.active();
-    int fragments = 0;
+    int fragments = pollReleased(subscription, handler, limit);
     int left = active.size();
     for (; left > 0 && fragments < limit; left--) {
       pollIndex = pollIndex + 1 < active.size() ? pollIndex + 1 : 0;
@@ -158,6 +166,29 @@ final class SelectiveDriver implements Agent, StreamActivity {
     if (isSelective && !offers.offer(publication)) {
       hasDroppedOffers = true;
     }
+  }
+
+  /**
+   * The receiver releases a silent image even if it has unread data, but the conductor frees the
+   * image only after that data has been read.
+   */
+  private int pollReleased(
+      final Subscription subscription, final ControlledFragmentHandler handler, final int limit) {
+    if (nowNs - releasedNs > CONDUCTOR_INTERVAL_NS) {
+      releasedNs = nowNs;
+      released.clear();
+      for (int i = 0; i < subscription.imageCount(); i++) {
+        final Image image = subscription.imageAtIndex(i);
+        if (images.find(image.correlationId()) == null) {
+          released.add(image);
+        }
+      }
+    }
+    int fragments = 0;
+    for (int i = 0; i < released.size() && fragments < limit; i++) {
+      fragments += released.get(i).controlledPoll(handler, limit - fragments);
+    }
+    return fragments;
   }
 
   private int selectiveCycle() {

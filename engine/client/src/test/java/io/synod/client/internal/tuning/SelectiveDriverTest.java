@@ -116,6 +116,17 @@ class SelectiveDriverTest {
   }
 
   @Test
+  void shouldSendAnOfferThatOverflowsTheQueueOfWakeUps() {
+    for (int i = 0; i < SelectiveDriver.MAX_QUEUED_OFFERS; i++) {
+      selective.onOffer(publications.get(0));
+    }
+
+    assertTrue(channels.get(1).offer(message, 0, LENGTH) > 0);
+
+    await(() -> received == 1);
+  }
+
+  @Test
   void shouldKeepIdleStreamsOpenWithFewerHeartbeats() {
     final long before = counter(SystemCounterDescriptor.HEARTBEATS_SENT);
     final int seconds = 12;
@@ -193,6 +204,23 @@ class SelectiveDriverTest {
     advance(2 * LIVENESS_MS);
 
     assertEquals(STREAMS, subscription.imageCount());
+  }
+
+  @Test
+  void shouldReadAndFreeAnImageWhoseSenderDiedDuringBackPressure() {
+    // This stream keeps the cycles selective after all images have gone.
+    aeron.addExclusivePublication(CHANNEL, ClientStreams.EGRESS);
+    action = Action.ABORT;
+    assertTrue(channels.get(0).offer(message, 0, LENGTH) > 0);
+    await(() -> !firstPolled.isEmpty());
+    guard.isolate(true);
+    advance(2 * LIVENESS_MS);
+
+    action = Action.CONTINUE;
+    advance(300);
+
+    assertEquals(1, received);
+    assertEquals(0, subscription.imageCount());
   }
 
   @Test

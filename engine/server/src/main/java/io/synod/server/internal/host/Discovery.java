@@ -24,8 +24,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
@@ -37,6 +39,7 @@ import java.util.stream.Stream;
  * not delay the others. The caller can be interrupted. One thread at a time may use this class.
  */
 final class Discovery {
+  private static final String THREAD_NAME = "synod-discovery-request";
   private static final int MAX_PAGE_LENGTH = 64 * 1024;
   private static final int NONCE_LENGTH = 16;
   private static final int SOCKET_TIMEOUT_MS = 2_000;
@@ -91,6 +94,28 @@ final class Discovery {
     return answers;
   }
 
+  /** Asks nodes in parallel, and returns true as soon as one reports that it is ready. */
+  static boolean isAnyReady(final List<Endpoint> nodes, final long timeoutMs)
+      throws InterruptedException {
+    final long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+    final BlockingQueue<Boolean> answers = new LinkedBlockingQueue<>();
+    nodes.forEach(node -> new ThreadWorker(THREAD_NAME).start(() -> answers.add(isReady(node))));
+    for (int i = 0; i < nodes.size(); i++) {
+      if (Boolean.TRUE.equals(answers.poll(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean isReady(final Endpoint node) {
+    try {
+      return get(node, "/ready", (body, signature) -> true);
+    } catch (final IOException | IllegalArgumentException e) {
+      return false;
+    }
+  }
+
   /** Returns the page with the highest configuration number, preferably a settled one. */
   static Optional<ConfigurationPage> newest(final Stream<ConfigurationPage> pages) {
     return pages.max(
@@ -107,7 +132,7 @@ final class Discovery {
     random.nextBytes(nonce);
     return CompletableFuture.supplyAsync(
         () -> fetch(node, "nonce=" + HexFormat.of().formatHex(nonce)),
-        task -> new ThreadWorker("synod-discovery-request").start(task));
+        task -> new ThreadWorker(THREAD_NAME).start(task));
   }
 
   private Answer fetch(final Endpoint node, final String query) {

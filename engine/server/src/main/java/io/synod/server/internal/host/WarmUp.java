@@ -3,7 +3,6 @@ package io.synod.server.internal.host;
 import io.synod.api.WarmUpWorkload;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.paxos.internal.Member;
-import io.synod.server.internal.config.ClusterMember;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.config.WarmUpMode;
@@ -13,6 +12,7 @@ import io.synod.server.internal.runtime.ThreadWorker;
 import java.io.IOException;
 import java.lang.management.CompilationMXBean;
 import java.lang.management.ManagementFactory;
+import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -25,6 +25,9 @@ import java.util.function.BooleanSupplier;
 public final class WarmUp {
   private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(50);
   private static final long QUORUM_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /** The longest time by which silent hosts can delay a node that its cluster needs. */
+  private static final long QUORUM_TIMEOUT_MS = 1_000;
 
   /**
    * The compilers count as idle if they are busy for less than this share of a round. Below it they
@@ -133,17 +136,15 @@ public final class WarmUp {
         || !(self.isAcceptor() || self.isProposer())) {
       return false;
     }
-    return config.clusterMembers().stream()
-        .filter(each -> each.member().id() != self.id() && each.member().isAcceptor())
-        .noneMatch(this::isReady);
-  }
-
-  private boolean isReady(final ClusterMember member) {
-    final Endpoint http =
-        new Endpoint(member.endpoint().host(), EndpointCheck.httpPort(config, member));
+    final List<Endpoint> voters =
+        config.clusterMembers().stream()
+            .filter(each -> each.member().id() != self.id() && each.member().isAcceptor())
+            .map(each -> new Endpoint(each.endpoint().host(), EndpointCheck.httpPort(config, each)))
+            .toList();
     try {
-      return Discovery.get(http, "/ready", (body, signature) -> true);
-    } catch (final IOException | IllegalArgumentException e) {
+      return !Discovery.isAnyReady(voters, QUORUM_TIMEOUT_MS);
+    } catch (final InterruptedException e) {
+      Thread.currentThread().interrupt();
       return false;
     }
   }

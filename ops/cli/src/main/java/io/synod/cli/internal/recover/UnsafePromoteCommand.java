@@ -61,7 +61,7 @@ public final class UnsafePromoteCommand implements Callable<Integer> {
   @Option(
       names = "--timeout",
       paramLabel = "DURATION",
-      defaultValue = "60s",
+      defaultValue = "3m",
       converter = DurationConverter.class,
       description = "How long to wait for the new cluster's leader (default: ${DEFAULT-VALUE}).")
   private Duration timeout;
