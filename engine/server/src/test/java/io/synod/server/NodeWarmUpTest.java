@@ -119,6 +119,28 @@ class NodeWarmUpTest {
   }
 
   @Test
+  void shouldStartNoDriverThreadsForTheTemporaryNodes() {
+    final Thread launcher = Thread.currentThread();
+    final List<String> threads = new ArrayList<>();
+    final NodeContext context =
+        context(
+            sequence -> {
+              if (sequence == 1) {
+                Thread.getAllStackTraces().keySet().forEach(each -> threads.add(each.getName()));
+                launcher.interrupt();
+              }
+            });
+    context.set("driver.mode", "shared").bootstrap(true);
+
+    assertThrows(
+        IllegalStateException.class, () -> SynodNode.launch(context, echo.createStateMachine()));
+
+    assertTrue(Thread.interrupted());
+    // Aeron names the thread of a driver after the driver's directory.
+    assertFalse(threads.stream().anyMatch(name -> name.contains("-warm-up-")), threads::toString);
+  }
+
+  @Test
   void shouldNotWarmUpIfItIsOffOrTheStartMustFail() {
     assertThrows(
         RuntimeException.class,

@@ -211,9 +211,8 @@ final class WarmUpCluster implements AutoCloseable {
         .set(
             NodeSettings.DURABILITY,
             model.durability() == Durability.DURABLE ? Durability.DURABLE : Durability.REPLICATED)
-        .set(
-            NodeSettings.DRIVER_MODE,
-            model.driverMode() == DriverMode.INVOKER ? DriverMode.INVOKER : DriverMode.SHARED)
+        // With driver threads, every message would wait for one of them to wake up.
+        .set(NodeSettings.DRIVER_MODE, DriverMode.INVOKER)
         .set(NodeSettings.IDLE_STRATEGY.name(), "back-off")
         .set(NodeSettings.ELECTION_TIMEOUT_MS, ELECTION_TIMEOUT_MS)
         .set(NodeSettings.HEARTBEAT_INTERVAL_MS, ELECTION_TIMEOUT_MS / 5)
