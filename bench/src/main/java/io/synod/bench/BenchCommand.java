@@ -32,6 +32,7 @@ import io.synod.cli.internal.Termination;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +71,8 @@ public final class BenchCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "NAME",
       arity = "0..*",
-      description = "Names from the list; all runs every JMH suite.")
+      description =
+          "Names from the list, which synod bench prints with a description of each; all runs every JMH suite. A scenario takes a few minutes.")
   private List<String> names = new ArrayList<>();
 
   @Option(
@@ -125,6 +127,9 @@ public final class BenchCommand implements Callable<Integer> {
         !processes || names.contains(COMMIT),
         "--processes applies only to the commit benchmark");
     Arguments.check(spec, !durable || processes, "--durable needs commit --processes");
+    checkApplies("--rate", "snapshot", "catch-up", "follower");
+    checkApplies("--mib", "catch-up", "membership");
+    checkApplies("--orders", "snapshot");
     Arguments.checkRange(spec, "--rate", rate, 1, Pacing.MAX_RATE);
     Arguments.checkRange(spec, "--mib", mibOr(32), 32, 1 << 20);
     // Without --processes, "commit" names the JMH suite.
@@ -137,7 +142,10 @@ public final class BenchCommand implements Callable<Integer> {
     if (!names.isEmpty() && !JmhCommand.isAvailable()) {
       throw new ParameterException(
           spec.commandLine(),
-          "'" + names.get(0) + "' is not a scenario, and " + JmhCommand.MISSING);
+          "'"
+              + names.get(0)
+              + "' is not a scenario: run synod bench to list them. As for JMH suites, "
+              + JmhCommand.MISSING);
     }
     final List<JmhSuite> suites =
         names.contains(ALL) ? List.of(JmhSuite.values()) : names.stream().map(this::suite).toList();
@@ -227,6 +235,14 @@ public final class BenchCommand implements Callable<Integer> {
             "recovery",
             "Journal recovery against reading the same files once",
             new RecoveryScenario(quick ? 1L << 26 : 1L << 30, quick ? 3 : 7)));
+  }
+
+  private void checkApplies(final String option, final String... benchmarks) {
+    Arguments.check(
+        spec,
+        !spec.commandLine().getParseResult().hasMatchedOption(option)
+            || Arrays.stream(benchmarks).anyMatch(names::contains),
+        option + " applies only to " + String.join(", ", benchmarks));
   }
 
   private int mibOr(final int fallback) {

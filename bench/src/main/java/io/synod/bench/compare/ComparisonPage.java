@@ -81,8 +81,8 @@ final class ComparisonPage {
     report.result("failures", results.failures());
     report.markdown(INTRODUCTION);
     writeLosses();
-    writeTargets();
     writeRoundTrips();
+    writeTargets();
     report.markdown("## Results");
     for (final Setup setup : results.setups()) {
       report.markdown("### " + setup);
@@ -169,8 +169,11 @@ final class ComparisonPage {
     int missed = 0;
     for (final PerformanceTarget target : PerformanceTarget.ALL) {
       final Optional<Spread> ratio = target.ratio(target.system(), results);
-      final boolean isMissed = ratio.isPresent() && !target.isMet(ratio.get());
-      measured += ratio.isPresent() ? 1 : 0;
+      if (ratio.isEmpty()) {
+        continue;
+      }
+      final boolean isMissed = !target.isMet(ratio.get());
+      measured++;
       missed += isMissed ? 1 : 0;
       table.row(
           target.statistic().toString(),
@@ -178,14 +181,17 @@ final class ComparisonPage {
           target.setup().length() + " bytes" + (target.setup().isDurable() ? ", DURABLE" : ""),
           target.system() + " / " + target.reference(),
           target.describeBound(),
-          ratio.map(ComparisonPage::format).orElse("not in this run"),
-          ratio.isEmpty() ? "" : isMissed ? "**no**" : "yes",
+          format(ratio.get()),
+          isMissed ? "**no**" : "yes",
           partRatio(target, SystemUnderTest.TRANSPORT),
           partRatio(target, SystemUnderTest.JOURNAL));
     }
-    report.markdown(
-        "Synod misses %d of the %d targets that this run measured.".formatted(missed, measured));
-    report.markdown("## Targets\n\n" + TARGETS + "\n\n" + table.toMarkdown());
+    if (measured > 0) {
+      report.markdown("## Targets for a host with two cores\n\n" + TARGETS);
+      report.markdown(
+          "Synod misses %d of the %d targets that this run measured.".formatted(missed, measured));
+      report.markdown(table.toMarkdown());
+    }
   }
 
   private void writeRoundTrips() {

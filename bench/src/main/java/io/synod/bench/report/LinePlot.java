@@ -7,9 +7,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.knowm.xchart.XYChart;
+import org.knowm.xchart.XYSeries;
+import org.knowm.xchart.style.markers.SeriesMarkers;
 
 /** Collects the points of named lines, and plots them in one chart. */
 public final class LinePlot {
+  private static final int DOT_SIZE = 12;
+
   private record Point(double x, double y) {}
 
   private final String title;
@@ -17,6 +21,7 @@ public final class LinePlot {
   private final String yAxis;
   private final boolean showsTimes;
   private final Map<String, List<Point>> lines = new LinkedHashMap<>();
+  private boolean hasDots;
 
   private LinePlot(
       final String title, final String xAxis, final String yAxis, final boolean showsTimes) {
@@ -34,6 +39,12 @@ public final class LinePlot {
   /** Creates a plot with a linear y-axis that starts at 0. */
   public static LinePlot ofCounts(final String title, final String xAxis, final String yAxis) {
     return new LinePlot(title, xAxis, yAxis, false);
+  }
+
+  /** Draws each point as a dot without lines. The x values must be whole numbers. */
+  public LinePlot withDots() {
+    hasDots = true;
+    return this;
   }
 
   /** Extends a line, or starts it. */
@@ -59,7 +70,17 @@ public final class LinePlot {
       final List<Point> points = lines.get(name);
       final double[] x = points.stream().mapToDouble(Point::x).toArray();
       final double[] y = points.stream().mapToDouble(Point::y).toArray();
-      PlotStyle.line(chart.addSeries(name, x, y), PlotStyle.color(index++));
+      final XYSeries series = chart.addSeries(name, x, y);
+      PlotStyle.line(series, PlotStyle.color(index++));
+      if (hasDots) {
+        series.setXYSeriesRenderStyle(XYSeries.XYSeriesRenderStyle.Scatter);
+        series.setMarker(SeriesMarkers.CIRCLE);
+        series.setMarkerColor(series.getLineColor());
+      }
+    }
+    if (hasDots) {
+      chart.getStyler().setMarkerSize(DOT_SIZE);
+      chart.setCustomXAxisTickLabelsFormatter(x -> x == Math.rint(x) ? "%.0f".formatted(x) : "");
     }
     PlotStyle.save(chart, file);
   }

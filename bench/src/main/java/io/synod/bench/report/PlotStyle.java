@@ -37,9 +37,9 @@ final class PlotStyle {
     new Color(0x448361),
     new Color(0x9065B0),
     new Color(0xC14C8A),
-    new Color(0xCB912F),
+    new Color(0x27323F),
     new Color(0x1FB5AD),
-    new Color(0x787774),
+    new Color(0xA3A29E),
     new Color(0xB5342F)
   };
 

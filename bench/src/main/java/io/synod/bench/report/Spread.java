@@ -24,7 +24,8 @@ public record Spread(double min, double median, double max) {
 
   /** Formats the median, followed by the range in brackets if the values differ. */
   public String format(final DoubleFunction<String> formatter) {
+    final String separator = min < 0 ? " to " : "–";
     return formatter.apply(median)
-        + (min == max ? "" : " (" + formatter.apply(min) + "–" + formatter.apply(max) + ")");
+        + (min == max ? "" : " (" + formatter.apply(min) + separator + formatter.apply(max) + ")");
   }
 }

@@ -58,6 +58,7 @@ public final class ScenarioOptions {
     report.progress(HostInfo.summary());
     if (quick) {
       report.condition("options", "--quick: the results are not reliable");
+      report.text("This is a short run (--quick), so its results are not reliable.");
     }
     return Termination.guard(
         () -> {

@@ -46,7 +46,8 @@ public final class ColdStartCommand implements Callable<Integer>, Scenario {
       paramLabel = "NAME",
       split = ",",
       defaultValue = "warm,cold,aeron-cluster",
-      description = "Any of ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
+      description =
+          "Any of warm, cold, aeron-cluster, warm-book and cold-book (default: ${DEFAULT-VALUE}).")
   private List<Variant> variants;
 
   @Option(
@@ -98,9 +99,12 @@ public final class ColdStartCommand implements Callable<Integer>, Scenario {
                 outcome.steady().pauses().toString()));
     report.table(starts);
     report.text(
-        "The tables below summarise the median latency of each second, from 1 s after the event."
-            + " Aeron Cluster has no readiness probe. Its new cluster counts as ready once the"
-            + " client has connected, and its restarted node once the process has started.");
+        "The tables below summarise the median latency of each second, from 1 s after the event.");
+    if (outcomes.containsKey(Variant.AERON_CLUSTER)) {
+      report.text(
+          "Aeron Cluster has no readiness probe. Its new cluster counts as ready once the"
+              + " client has connected, and its restarted node once the process has started.");
+    }
     addEvent(report, outcomes, "started", "After a new cluster is ready", Outcome::started);
     addEvent(report, outcomes, "failover", "After the leader is killed", Outcome::failedOver);
     addEvent(report, outcomes, "restarting", "While that node restarts", Outcome::restarting);

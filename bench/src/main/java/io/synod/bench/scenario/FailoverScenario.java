@@ -239,7 +239,8 @@ public final class FailoverScenario implements Scenario {
   private void summarize(final Report report) throws IOException {
     final Table table = new Table("client wait", "events", "min", "median", "max", "host pauses");
     final LinePlot plot =
-        LinePlot.ofTimes("Client wait for a new leader", "percentile of the events", "wait");
+        LinePlot.ofTimes("Client wait for a new leader", "events, sorted by their wait", "wait")
+            .withDots();
     waitsMs.forEach(
         (event, waits) -> {
           final double[] sorted = waits.stream().mapToDouble(ms -> 1e3 * ms).sorted().toArray();
@@ -251,7 +252,7 @@ public final class FailoverScenario implements Scenario {
               Durations.format(sorted[sorted.length - 1]),
               pauses.containsKey(event) ? pauses.get(event).toString() : "");
           for (int i = 0; i < sorted.length && pauses.containsKey(event); i++) {
-            plot.add(event, 100.0 * i / Math.max(1, sorted.length - 1), sorted[i]);
+            plot.add(event, i + 1, sorted[i]);
           }
         });
     report.table(table);

@@ -158,6 +158,11 @@ public final class OwnCoreScenario implements Scenario {
           }
         });
     report.table(table);
+    if (samples.values().stream().flatMap(List::stream).noneMatch(Sample::wasSpinning)) {
+      report.text(
+          "The leader never spun, so these results do not show the effect of spinning. Another"
+              + " process probably used its core: repeat the run on an idle host.");
+    }
     PercentilePlot.write(
         report.plot("own-core.png", "Commit latency by percentile"),
         "A leader on its own core",

@@ -61,6 +61,7 @@ class ArgumentsTest {
         "bench compare --payloads 4|--payloads=4 must be from 8 to 2048",
         "bench compare --jvms 3|--jvms=3 is neither 4 nor 1",
         "bench compare --systems raft|'raft' is not one of aeron-cluster, synod",
+        "bench loss --rate 5|--rate applies only to snapshot",
         "bench compare --loads open|--loads=open needs a --rate",
         "bench compare --loads all|'all' is neither open nor a number",
         "demo --console --kill-leader|--kill-leader cannot be combined with --console",
