@@ -6,10 +6,12 @@ import io.aeron.logbuffer.Header;
 import io.synod.bench.load.Connection;
 import io.synod.bench.load.RoundRobinConnection;
 import io.synod.client.internal.net.ClientDriver;
+import java.io.UncheckedIOException;
+import java.net.DatagramSocket;
+import java.net.SocketException;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -25,10 +27,14 @@ public final class AeronClusterSessions implements Connection {
   /** Keep-alives are rare, because the leader reads only one datagram in each duty cycle. */
   private static final long KEEP_ALIVE_NS = TimeUnit.SECONDS.toNanos(30);
 
+  private static final int FIRST_EGRESS_ID = 1000;
   private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(10);
 
   /** A leader that reads one datagram per duty cycle would lose the requests of more sessions. */
   private static final int MAX_CONNECTING = 32;
+
+  /** All sessions share one socket, as Synod's do, so their egress streams need different ids. */
+  private final int egressPort = freePort();
 
   private final ClientDriver driver = new ClientDriver(null, true, true);
   private final List<AeronCluster.AsyncConnect> connecting = new ArrayList<>();
@@ -36,7 +42,7 @@ public final class AeronClusterSessions implements Connection {
   private final BufferClaim claim = new BufferClaim();
   private final String leader;
   private final int count;
-  private int nextEgressId = ThreadLocalRandom.current().nextInt();
+  private int nextEgressId = FIRST_EGRESS_ID;
   private ReplyHandler replies;
   private long sequence;
   private int nextToOffer;
@@ -104,11 +110,8 @@ public final class AeronClusterSessions implements Connection {
                   .messageTimeoutNs(TIMEOUT_NS)
                   .ingressChannel("aeron:udp?" + SHORT_TERMS)
                   .ingressEndpoints(leader)
-                  .egressChannel(
-                      "aeron:udp?endpoint=127.0.0.1:0|"
-                          + SHORT_TERMS
-                          + "|session-id="
-                          + nextEgressId++)
+                  .egressChannel("aeron:udp?endpoint=127.0.0.1:" + egressPort + "|" + SHORT_TERMS)
+                  .egressStreamId(nextEgressId++)
                   .egressListener(this::onMessage)));
     }
     int work = 0;
@@ -122,6 +125,14 @@ public final class AeronClusterSessions implements Connection {
       }
     }
     return work;
+  }
+
+  private static int freePort() {
+    try (DatagramSocket socket = new DatagramSocket()) {
+      return socket.getLocalPort();
+    } catch (final SocketException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private void onMessage(
