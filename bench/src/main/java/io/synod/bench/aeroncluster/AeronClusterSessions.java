@@ -18,8 +18,8 @@ import org.agrona.DirectBuffer;
 
 /**
  * Many sessions of Aeron Cluster, which are used round-robin. As in Synod, each has its own ingress
- * and egress stream. They run on the media driver that Synod's clients share, so that a comparison
- * shows the difference between the clusters and not between the clients' drivers.
+ * and egress stream. They run on the media driver that Synod's clients share. That driver skips
+ * their idle ingress streams, but visits every egress stream in every cycle, as Aeron's own does.
  */
 public final class AeronClusterSessions implements Connection {
   private static final String SHORT_TERMS = "term-length=64k";
