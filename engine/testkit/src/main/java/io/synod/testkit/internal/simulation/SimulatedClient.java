@@ -267,7 +267,8 @@ final class SimulatedClient {
             BitUtil.findNextPositivePowerOfTwo(plan.clientWindow()) << random.nextInt(2),
             minBufferLength << random.nextInt(3),
             timeoutNs / 4,
-            0,
+            // Only runs with crash hints have a scout, on which the idle clients can rely.
+            plan.has(Fault.CRASH_HINTS) ? plan.sessionTimeoutNs() / 3 : 0,
             timeoutNs,
             environment.principals().credentials(number),
             environment.network().keys(),
