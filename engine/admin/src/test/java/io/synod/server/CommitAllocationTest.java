@@ -71,6 +71,7 @@ class CommitAllocationTest {
    */
   private static final int BYTES_OF_ADDRESSES_PER_MS = 10;
 
+  private static final long TIMEOUT_MS = 240_000;
   private static final int OUTSTANDING = 16;
   private static final long BOUND_NS = 120_000_000_000L;
 
@@ -78,6 +79,7 @@ class CommitAllocationTest {
   private final UnsafeBuffer command = new UnsafeBuffer(new byte[64]);
   private final List<SynodNode> nodes = new ArrayList<>();
   private final IdleStrategy idle = new YieldingIdleStrategy();
+  private SynodClient scout;
   private SynodClient client;
   private long sent;
   private long replied;
@@ -159,7 +161,7 @@ class CommitAllocationTest {
           IN_A_ROW, without, "windows without garbage in a row; last one's bytes: " + allocated);
     } finally {
       isScraping = false;
-      CloseHelper.closeAll(client);
+      CloseHelper.closeAll(client, scout);
       CloseHelper.closeAll(nodes);
     }
   }
@@ -209,21 +211,34 @@ class CommitAllocationTest {
               .dataDirectory(directory.resolve("node-" + id))
               .bootstrap(true)
               .set("http.port", feedBytes > 0 || scraper != null ? "auto" : "off")
+              .set("session.timeout.ms", Long.toString(TIMEOUT_MS))
               .feedMaxBytes(feedBytes)
               .set("driver.mode", driverMode.name());
       nodes.add(SynodNode.launchOnCallerThread(context, new EchoMachine()));
     }
     runUntil(() -> nodes.stream().anyMatch(SynodNode::isLeader));
+    final ClientContext context = clientContext();
+    if (driverMode == DriverMode.SHARED) {
+      // A scout's standby links allocate twice a second. This one is never polled again, and the
+      // long keep-alive interval keeps the measured client from replacing it.
+      client = scout = SynodClient.connect(clientContext());
+      runUntil(scout::isConnected);
+      context.keepAliveIntervalMs(TIMEOUT_MS / 4).leaderTimeoutMs(TIMEOUT_MS);
+    }
     client =
         SynodClient.connect(
-            new ClientContext()
-                .clusterId(70)
-                .ingressEndpoints("127.0.0.1:22700", "127.0.0.1:22710", "127.0.0.1:22720")
-                .sharedDriver(driverMode == DriverMode.SHARED)
+            context
                 .pushListener((instance, buffer, offset, length) -> pushed++)
                 .queryListener((number, instance, buffer, offset, length) -> replied++)
                 .replyListener((sequence, instance, buffer, offset, length) -> replied++));
     runUntil(client::isConnected);
+  }
+
+  private ClientContext clientContext() {
+    return new ClientContext()
+        .clusterId(70)
+        .ingressEndpoints("127.0.0.1:22700", "127.0.0.1:22710", "127.0.0.1:22720")
+        .sharedDriver(driverMode == DriverMode.SHARED);
   }
 
   private void run(final LongSupplier send, final int count) {

@@ -160,7 +160,7 @@ class NodeLogTest {
       }
     }
     assertTrue(log().contains("did not run its duty cycle for"), this::log);
-    assertTrue(log().contains("is not ready: it was paused"), this::log);
+    assertTrue(log().contains("is not ready: it was out of contact"), this::log);
   }
 
   private static boolean transfers(final LocalCluster cluster) {
