@@ -100,7 +100,7 @@ public record Member(int id, Set<Role> roles, int slot, String address, long dis
 
   /** Returns true if the node has all three roles. */
   public boolean isServer() {
-    return roles.size() == Role.values().length;
+    return isProposer() && isAcceptor() && isLearner();
   }
 
   /** Returns true if the node promises and votes, as servers and witnesses do. */
