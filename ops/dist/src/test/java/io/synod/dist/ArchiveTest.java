@@ -27,10 +27,10 @@ class ArchiveTest {
   @Test
   void shouldHaveALicenceForExactlyTheLibrariesThatItShips() throws IOException {
     final Set<String> shipped;
-    try (Stream<Path> files =
-        Stream.concat(Files.list(HOME.resolve("lib")), Files.list(HOME.resolve("bench")))) {
+    try (Stream<Path> lib = Files.list(HOME.resolve("lib"));
+        Stream<Path> bench = Files.list(HOME.resolve("bench"))) {
       shipped =
-          files
+          Stream.concat(lib, bench)
               .map(file -> file.getFileName().toString())
               .filter(name -> name.endsWith(".jar"))
               .map(name -> name.replaceFirst("-\\d.*", ""))
