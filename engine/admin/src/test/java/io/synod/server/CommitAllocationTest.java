@@ -1,7 +1,6 @@
 package io.synod.server;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
@@ -22,10 +21,14 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.agrona.CloseHelper;
@@ -57,7 +60,12 @@ class CommitAllocationTest {
           "/v1/members?probe=false");
   private static final int WARM_UP = 60_000;
   private static final int WINDOW = 5_000;
-  private static final int WINDOWS = 400;
+  private static final int REPORTED_WINDOWS = 20;
+  private static final long SEARCH_NS = TimeUnit.SECONDS.toNanos(90);
+  private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
+  /** The clean windows then span the work that a node does once a second, even on a fast host. */
+  private static final long SCRAPED_WINDOW_NS = TimeUnit.MILLISECONDS.toNanos(300);
 
   /**
    * Rare allocations, such as those of a segment roll, must not hide a steady one. This many
@@ -146,19 +154,7 @@ class CommitAllocationTest {
         isScraping = true;
         new Thread(scraper, "scraper").start();
       }
-      int without = 0;
-      long allocated = 0;
-      for (int i = 0; i < WINDOWS && without < IN_A_ROW; i++) {
-        final long before = threads.getCurrentThreadAllocatedBytes();
-        final long startNs = System.nanoTime();
-        run(send, WINDOW);
-        runThroughAScrape(send);
-        allocated = threads.getCurrentThreadAllocatedBytes() - before;
-        final long tookMs = (System.nanoTime() - startNs) / 1_000_000;
-        without = allocated <= bytesOfAddresses(tookMs) ? without + 1 : 0;
-      }
-      assertEquals(
-          IN_A_ROW, without, "windows without garbage in a row; last one's bytes: " + allocated);
+      awaitCleanWindows(send);
     } finally {
       isScraping = false;
       CloseHelper.closeAll(client, scout);
@@ -166,14 +162,43 @@ class CommitAllocationTest {
     }
   }
 
-  /** The scrape in progress may have begun in the previous window, so this waits for two. */
-  private void runThroughAScrape(final LongSupplier send) {
-    final int target = scrapes.get() + 2;
-    while (scraper != null && scrapes.get() < target) {
-      if (scraper.isDone()) {
+  /** Runs windows until enough consecutive ones are clean, or until the search times out. */
+  private void awaitCleanWindows(final LongSupplier send) {
+    final Deque<String> recent = new ArrayDeque<>();
+    final long deadlineNs = System.nanoTime() + SEARCH_NS;
+    int clean = 0;
+    int scrapesBefore = scrapes.get();
+    // The scrape in progress may have begun before the clean windows, so this waits for two.
+    while (clean < IN_A_ROW || (scraper != null && scrapes.get() < scrapesBefore + 2)) {
+      if (scraper != null && scraper.isDone()) {
         assertDoesNotThrow(() -> scraper.get());
       }
+      assertTrue(
+          System.nanoTime() - deadlineNs < 0,
+          () -> "too few clean windows or scrapes (" + scrapes + "); the last windows: " + recent);
+      final long before = threads.getCurrentThreadAllocatedBytes();
+      final long startNs = System.nanoTime();
+      runWindow(send, startNs);
+      final long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+      final long tookMs = (System.nanoTime() - startNs) / 1_000_000;
+      clean++;
+      if (allocated > bytesOfAddresses(tookMs)) {
+        clean = 0;
+        scrapesBefore = scrapes.get();
+      }
+      recent.addLast(allocated + " bytes in " + tookMs + " ms");
+      if (recent.size() > REPORTED_WINDOWS) {
+        recent.removeFirst();
+      }
+    }
+  }
+
+  /** A scraped window ends at a low rate, which leaves the CPU to the scraper. */
+  private void runWindow(final LongSupplier send, final long startNs) {
+    run(send, WINDOW);
+    while (scraper != null && System.nanoTime() - startNs < SCRAPED_WINDOW_NS) {
       run(send, OUTSTANDING);
+      LockSupport.parkNanos(PAUSE_NS);
     }
   }
 

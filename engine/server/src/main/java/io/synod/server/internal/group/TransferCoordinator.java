@@ -37,7 +37,7 @@ public final class TransferCoordinator {
   private final Replica replica;
   private final IntPredicate isConnected;
   private final ErrorLog log;
-  private final List<Integer> preferred;
+  private final int[] preferred;
 
   private final long aliveNs;
   private final AtomicReference<Request> requested = new AtomicReference<>();
@@ -70,7 +70,7 @@ public final class TransferCoordinator {
     electionTimeoutNs = settings.electionTimeoutNs();
     this.replica = replica;
     this.isConnected = isConnected;
-    this.preferred = preferred;
+    this.preferred = preferred.stream().mapToInt(Integer::intValue).toArray();
     aliveNs = electionTimeoutNs / 2;
     onReconfigured();
   }
