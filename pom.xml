@@ -75,11 +75,14 @@
     <jna.version>5.5.0</jna.version>
     <jnr-ffi.version>2.2.15</jnr-ffi.version>
     <json-schema-validator.version>1.5.8</json-schema-validator.version>
+    <juncture.version>1.0.0</juncture.version>
     <junit.version>6.1.3</junit.version>
+    <nassau.version>1.0.0</nassau.version>
     <picocli.version>4.7.7</picocli.version>
     <sbe.version>1.38.1</sbe.version>
     <progressbar.version>0.10.2</progressbar.version>
     <prometheus.version>1.10.0</prometheus.version>
+    <quickfixj.version>2.3.2</quickfixj.version>
     <logback.version>1.5.32</logback.version>
     <selenium.version>4.53.0</selenium.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -242,6 +245,26 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.quickfixj</groupId>
+        <artifactId>quickfixj-core</artifactId>
+        <version>${quickfixj.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.quickfixj</groupId>
+        <artifactId>quickfixj-messages-fix44</artifactId>
+        <version>${quickfixj.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.paritytrading.nassau</groupId>
+        <artifactId>nassau-core</artifactId>
+        <version>${nassau.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.paritytrading.juncture</groupId>
+        <artifactId>juncture-nasdaq</artifactId>
+        <version>${juncture.version}</version>
       </dependency>
       <dependency>
         <groupId>org.commonmark</groupId>

@@ -29,6 +29,28 @@
       <artifactId>synod-admin</artifactId>
     </dependency>
     <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.quickfixj</groupId>
+      <artifactId>quickfixj-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.quickfixj</groupId>
+      <artifactId>quickfixj-messages-fix44</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.paritytrading.nassau</groupId>
+      <artifactId>nassau-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.paritytrading.juncture</groupId>
+      <artifactId>juncture-nasdaq</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.synod</groupId>
       <artifactId>synod-testkit</artifactId>
       <scope>test</scope>
@@ -59,6 +81,7 @@
         <configuration>
           <arguments>
             <argument>${project.basedir}/src/main/resources/sbe/orderbook.xml</argument>
+            <argument>${project.basedir}/src/main/resources/sbe/exchange.xml</argument>
           </arguments>
         </configuration>
       </plugin>

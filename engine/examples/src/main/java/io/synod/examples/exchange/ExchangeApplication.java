@@ -1,0 +1,18 @@
+package io.synod.examples.exchange;
+
+import io.synod.api.Application;
+import io.synod.api.StateMachine;
+import io.synod.examples.exchange.engine.ExchangeMachine;
+
+/** Provides the exchange to the {@code synod} command. */
+public final class ExchangeApplication implements Application {
+  @Override
+  public String name() {
+    return "exchange";
+  }
+
+  @Override
+  public StateMachine createStateMachine() {
+    return new ExchangeMachine(ExchangeMachine.DEFAULT_HEAP_BYTES);
+  }
+}

@@ -1,0 +1,218 @@
+package io.synod.examples.exchange.client;
+
+import io.synod.examples.exchange.codec.AccountQueryEncoder;
+import io.synod.examples.exchange.codec.AcknowledgeEncoder;
+import io.synod.examples.exchange.codec.CancelOrderEncoder;
+import io.synod.examples.exchange.codec.DefineAccountEncoder;
+import io.synod.examples.exchange.codec.DefineInstrumentEncoder;
+import io.synod.examples.exchange.codec.DepthQueryEncoder;
+import io.synod.examples.exchange.codec.Flag;
+import io.synod.examples.exchange.codec.InstrumentsQueryEncoder;
+import io.synod.examples.exchange.codec.MassCancelEncoder;
+import io.synod.examples.exchange.codec.MessageHeaderDecoder;
+import io.synod.examples.exchange.codec.MessageHeaderEncoder;
+import io.synod.examples.exchange.codec.NewOrderEncoder;
+import io.synod.examples.exchange.codec.OrderQueryEncoder;
+import io.synod.examples.exchange.codec.OrderType;
+import io.synod.examples.exchange.codec.ReplaceOrderEncoder;
+import io.synod.examples.exchange.codec.ReportsQueryEncoder;
+import io.synod.examples.exchange.codec.SelfTradePrevention;
+import io.synod.examples.exchange.codec.SetHaltedEncoder;
+import io.synod.examples.exchange.codec.Side;
+import io.synod.examples.exchange.codec.SubscribeEncoder;
+import io.synod.examples.exchange.codec.TimeInForce;
+import io.synod.examples.exchange.protocol.AccountLimits;
+import io.synod.examples.exchange.protocol.ClientOrderId;
+import io.synod.examples.exchange.protocol.InstrumentSpec;
+import io.synod.examples.exchange.protocol.Messages;
+import io.synod.examples.exchange.protocol.Symbols;
+import java.util.Arrays;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Encodes commands and queries into a buffer that it reuses, without allocating. Each method
+ * replaces the previous message, which is then in {@link #buffer()} from index 0 to {@link
+ * #length()}. Prices are in units of 0.0001, quantities are in shares, and symbols are results of
+ * {@link Symbols#pack}. This class is not thread-safe.
+ */
+public final class ExchangeCommands {
+  private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[Messages.MAX_REQUEST_LENGTH]);
+  private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+  private final NewOrderEncoder newOrder = new NewOrderEncoder();
+  private final CancelOrderEncoder cancel = new CancelOrderEncoder();
+  private final ReplaceOrderEncoder replace = new ReplaceOrderEncoder();
+  private final MassCancelEncoder massCancel = new MassCancelEncoder();
+  private final SubscribeEncoder subscribe = new SubscribeEncoder();
+  private final AcknowledgeEncoder acknowledge = new AcknowledgeEncoder();
+  private final DefineAccountEncoder defineAccount = new DefineAccountEncoder();
+  private final DefineInstrumentEncoder defineInstrument = new DefineInstrumentEncoder();
+  private final SetHaltedEncoder setHalted = new SetHaltedEncoder();
+  private final OrderQueryEncoder orderQuery = new OrderQueryEncoder();
+  private final ReportsQueryEncoder reportsQuery = new ReportsQueryEncoder();
+  private final AccountQueryEncoder accountQuery = new AccountQueryEncoder();
+  private final DepthQueryEncoder depthQuery = new DepthQueryEncoder();
+  private final InstrumentsQueryEncoder instrumentsQuery = new InstrumentsQueryEncoder();
+  private final MessageHeaderDecoder encoded = new MessageHeaderDecoder().wrap(buffer, 0);
+
+  /** Returns the buffer that holds the latest message. */
+  public DirectBuffer buffer() {
+    return buffer;
+  }
+
+  /** Returns the length of the latest message in bytes. */
+  public int length() {
+    return Messages.HEADER_LENGTH + encoded.blockLength();
+  }
+
+  /** Returns a copy of the latest message. */
+  public byte[] toBytes() {
+    return Arrays.copyOf(buffer.byteArray(), length());
+  }
+
+  /**
+   * Encodes a good-till-cancelled limit order without options. Use the returned encoder to change
+   * the type or the time in force, or to set an option.
+   */
+  public NewOrderEncoder newOrder(
+      final ClientOrderId id,
+      final long symbol,
+      final Side side,
+      final long price,
+      final long quantity) {
+    put(id, NewOrderEncoder.clientOrderIdEncodingOffset());
+    return newOrder
+        .wrapAndApplyHeader(buffer, 0, header)
+        .requestId(Messages.NO_REQUEST_ID)
+        .symbol(symbol)
+        .price(price)
+        .quantity(quantity)
+        .expireTimeNs(0)
+        .side(side)
+        .orderType(OrderType.LIMIT)
+        .timeInForce(TimeInForce.GTC)
+        .selfTradePrevention(SelfTradePrevention.NONE)
+        .cancelOnDisconnect(Flag.NO);
+  }
+
+  /**
+   * Encodes a cancel of the order {@code origId}, whose id becomes {@code id}. Both may be equal.
+   */
+  public CancelOrderEncoder cancel(final ClientOrderId id, final ClientOrderId origId) {
+    put(id, CancelOrderEncoder.clientOrderIdEncodingOffset());
+    put(origId, CancelOrderEncoder.origClientOrderIdEncodingOffset());
+    return cancel.wrapAndApplyHeader(buffer, 0, header).requestId(Messages.NO_REQUEST_ID);
+  }
+
+  /**
+   * Encodes a cancel/replace of the order {@code origId}, whose id becomes {@code id}. Both may be
+   * equal. The quantity includes the shares that have already been filled.
+   */
+  public ReplaceOrderEncoder replace(
+      final ClientOrderId id, final ClientOrderId origId, final long price, final long quantity) {
+    put(id, ReplaceOrderEncoder.clientOrderIdEncodingOffset());
+    put(origId, ReplaceOrderEncoder.origClientOrderIdEncodingOffset());
+    return replace
+        .wrapAndApplyHeader(buffer, 0, header)
+        .requestId(Messages.NO_REQUEST_ID)
+        .price(price)
+        .quantity(quantity);
+  }
+
+  /**
+   * Encodes a cancel of all orders. Use the returned encoder to restrict the symbol or the side.
+   */
+  public MassCancelEncoder massCancel() {
+    return massCancel
+        .wrapAndApplyHeader(buffer, 0, header)
+        .requestId(Messages.NO_REQUEST_ID)
+        .symbol(Symbols.NONE)
+        .side(Side.NULL_VAL);
+  }
+
+  /** Encodes a request to push the account's reports to the sender. */
+  public void subscribe() {
+    subscribe.wrapAndApplyHeader(buffer, 0, header);
+  }
+
+  /**
+   * Encodes an acknowledgement of reports through a sequence, or of {@link Messages#ALL_REPORTS}.
+   */
+  public void acknowledge(final long sequence) {
+    acknowledge.wrapAndApplyHeader(buffer, 0, header).sequence(sequence);
+  }
+
+  /**
+   * Encodes the definition of an account.
+   *
+   * @throws IllegalArgumentException if the name has more than 32 characters, or is not printable
+   *     ASCII.
+   */
+  public void defineAccount(final String name, final AccountLimits limits) {
+    defineAccount
+        .wrapAndApplyHeader(buffer, 0, header)
+        .name(checkName(name))
+        .maxOrderQuantity(limits.maxOrderQuantity())
+        .maxPosition(limits.maxPosition())
+        .maxNotional(limits.maxNotional())
+        .maxOpenOrders(limits.maxOpenOrders())
+        .maxReports(limits.maxReports());
+  }
+
+  /** Encodes the listing of an instrument, or a move of its price band. */
+  public void defineInstrument(final InstrumentSpec spec) {
+    defineInstrument
+        .wrapAndApplyHeader(buffer, 0, header)
+        .symbol(spec.symbol())
+        .tickSize(spec.tickSize())
+        .lotSize(spec.lotSize())
+        .lowPrice(spec.lowPrice())
+        .highPrice(spec.highPrice());
+  }
+
+  /** Encodes a halt or a resumption of an instrument. */
+  public void setHalted(final long symbol, final boolean isHalted) {
+    setHalted
+        .wrapAndApplyHeader(buffer, 0, header)
+        .symbol(symbol)
+        .halted(isHalted ? Flag.YES : Flag.NO);
+  }
+
+  /** Encodes a query for the state of an open or recently closed order. */
+  public void orderQuery(final ClientOrderId id) {
+    put(id, OrderQueryEncoder.clientOrderIdEncodingOffset());
+    orderQuery.wrapAndApplyHeader(buffer, 0, header);
+  }
+
+  /** Encodes a query for the unacknowledged reports from a sequence on. */
+  public void reportsQuery(final long fromSequence) {
+    reportsQuery.wrapAndApplyHeader(buffer, 0, header).fromSequence(fromSequence);
+  }
+
+  /** Encodes a query for the limits and positions of an account. An empty name is the sender's. */
+  public void accountQuery(final String name) {
+    accountQuery.wrapAndApplyHeader(buffer, 0, header).name(checkName(name));
+  }
+
+  /** Encodes a query for 1 to {@value Messages#MAX_DEPTH} price levels per side. */
+  public void depthQuery(final long symbol, final int levels) {
+    depthQuery.wrapAndApplyHeader(buffer, 0, header).symbol(symbol).levels(levels);
+  }
+
+  /** Encodes a query for the listed instruments. */
+  public void instrumentsQuery() {
+    instrumentsQuery.wrapAndApplyHeader(buffer, 0, header);
+  }
+
+  private void put(final ClientOrderId id, final int fieldOffset) {
+    id.write(buffer, Messages.HEADER_LENGTH + fieldOffset);
+  }
+
+  private static String checkName(final String name) {
+    if (!name.isEmpty() && !name.matches("[ -~]{1,32}")) {
+      throw new IllegalArgumentException(
+          "an account name must have at most 32 printable ASCII characters: " + name);
+    }
+    return name;
+  }
+}

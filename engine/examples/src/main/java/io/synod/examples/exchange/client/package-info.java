@@ -1,0 +1,2 @@
+/** The native client of the exchange. */
+package io.synod.examples.exchange.client;

@@ -1,0 +1,146 @@
+package io.synod.examples.exchange.engine;
+
+import io.synod.examples.exchange.codec.Reason;
+import io.synod.examples.exchange.codec.Side;
+import io.synod.examples.exchange.protocol.AccountLimits;
+import io.synod.examples.exchange.protocol.Messages;
+
+/**
+ * The limits, positions, orders and execution reports of one principal. All of its memory is
+ * reserved when the operator defines it, so no account can use up the capacity of another.
+ *
+ * <p>The report log never overflows. While the account is {@linkplain #isBacklogged backlogged}, it
+ * cannot enter or replace orders, and an order that is partially filled is cancelled. Each open
+ * order therefore adds at most two more reports, for which the log has room.
+ */
+public final class Account {
+  private static final int BASE_HEAP_BYTES = 1024 + Exchange.MAX_INSTRUMENTS * Position.HEAP_BYTES;
+
+  final int index;
+  final OrderStore orders = new OrderStore();
+  final ReportLog reports = new ReportLog();
+
+  /** The highest {@link AccountLimits#maxOpenOrders} that the account has had. */
+  int reservedOrders;
+
+  /** The highest {@link AccountLimits#maxReports} that the account has had. */
+  int reservedReports;
+
+  int openOrders;
+  long openNotional;
+  long lastRequestId;
+
+  /** The session to which reports are pushed. */
+  long subscriber = Order.NO_SESSION;
+
+  /** The cluster time before which fill-or-kill orders are rejected. */
+  long throttledUntilNs;
+
+  private final String name;
+  private final Position[] positions = new Position[Exchange.MAX_INSTRUMENTS];
+  private AccountLimits limits;
+
+  Account(final int index, final String name) {
+    this.index = index;
+    this.name = name;
+  }
+
+  /** Returns the principal that owns the account. */
+  public String name() {
+    return name;
+  }
+
+  /** Returns the current risk limits. */
+  public AccountLimits limits() {
+    return limits;
+  }
+
+  /** Returns the number of open orders. */
+  public int openOrders() {
+    return openOrders;
+  }
+
+  /** Returns the sum of price times open quantity of the open orders, in units of 0.0001. */
+  public long openNotional() {
+    return openNotional;
+  }
+
+  /** Returns the shares bought minus the shares sold. */
+  public long netQuantity(final Instrument instrument) {
+    final Position position = positions[instrument.index];
+    return position == null ? 0 : position.netQuantity;
+  }
+
+  /** Returns an upper bound of the heap of an account with these reservations, in bytes. */
+  static long heapBytes(final int orders, final int reports) {
+    return BASE_HEAP_BYTES
+        + ((long) orders + reports) * Order.HEAP_BYTES
+        + (long) logCapacity(orders, reports) * Messages.REPORT_LENGTH;
+  }
+
+  void limits(final AccountLimits newLimits) {
+    limits = newLimits;
+  }
+
+  /** Raises the reservations to at least the given numbers. */
+  void reserve(final int openOrderCount, final int reportCount) {
+    if (openOrderCount > reservedOrders || reportCount > reservedReports) {
+      reservedOrders = Math.max(reservedOrders, openOrderCount);
+      reservedReports = Math.max(reservedReports, reportCount);
+      orders.reserve(reservedOrders, reservedReports);
+      reports.reserve(logCapacity(reservedOrders, reservedReports));
+    }
+  }
+
+  Position position(final Instrument instrument) {
+    if (positions[instrument.index] == null) {
+      positions[instrument.index] = new Position(this, instrument);
+    }
+    return positions[instrument.index];
+  }
+
+  /** Returns the position in an instrument, or null if it has neither shares nor open orders. */
+  Position findPosition(final Instrument instrument) {
+    final Position position = positions[instrument.index];
+    return position == null || position.isEmpty() ? null : position;
+  }
+
+  boolean isBacklogged() {
+    return reports.size() >= limits.maxReports();
+  }
+
+  /**
+   * Checks an increase of an order's size against the limits. If the check passes, the new totals
+   * are at most their limits, so the sums that maintain them cannot overflow.
+   *
+   * @param quantity the order's total quantity.
+   * @param addedQuantity the growth of the open quantity, which may be negative.
+   * @param addedNotional the growth of the open notional, which may be negative.
+   */
+  Reason checkRisk(
+      final Instrument instrument,
+      final Side side,
+      final long quantity,
+      final long addedQuantity,
+      final long addedNotional) {
+    if (addedQuantity > 0 && quantity > limits.maxOrderQuantity()) {
+      return Reason.ORDER_QUANTITY_LIMIT;
+    }
+    if (exceeds(position(instrument).worstCase(side), addedQuantity, limits.maxPosition())) {
+      return Reason.POSITION_LIMIT;
+    }
+    return exceeds(openNotional, addedNotional, limits.maxNotional())
+        ? Reason.NOTIONAL_LIMIT
+        : Reason.NONE;
+  }
+
+  /** The limit is not negative, so the subtraction cannot overflow, unlike {@code used + added}. */
+  private static boolean exceeds(final long used, final long added, final long limit) {
+    return added > 0 && used > limit - added;
+  }
+
+  /** An order that cannot rest is open briefly, even if the account has its maximum number. */
+  private static int logCapacity(final int orders, final int reports) {
+    return reports + 2 * (orders + 1);
+  }
+}

@@ -1,0 +1,156 @@
+package io.synod.examples.exchange.engine;
+
+import io.synod.api.EventContext;
+import io.synod.examples.exchange.codec.DefineAccountDecoder;
+import io.synod.examples.exchange.codec.DefineInstrumentDecoder;
+import io.synod.examples.exchange.codec.Flag;
+import io.synod.examples.exchange.codec.Reason;
+import io.synod.examples.exchange.codec.SetHaltedDecoder;
+import io.synod.examples.exchange.codec.Side;
+import io.synod.examples.exchange.protocol.AccountLimits;
+import io.synod.examples.exchange.protocol.InstrumentSpec;
+import java.util.List;
+
+/**
+ * Applies the operator's commands, which are rare and may allocate. A definition reserves all the
+ * heap and the timers that its account or instrument can ever use, so only the operator can find
+ * that the exchange is full.
+ */
+final class Administration {
+  private final Exchange exchange;
+  private final Matcher matcher;
+  private final MarketData marketData;
+  private final long maxHeapBytes;
+
+  Administration(
+      final Exchange exchange,
+      final Matcher matcher,
+      final MarketData marketData,
+      final long maxHeapBytes) {
+    this.exchange = exchange;
+    this.matcher = matcher;
+    this.marketData = marketData;
+    this.maxHeapBytes = maxHeapBytes;
+  }
+
+  /** Returns the largest number of open orders that can be reserved within this much heap. */
+  static int maxOpenOrders(final long heapBytes) {
+    final long bytesPerOrder = Account.heapBytes(1, 0) - Account.heapBytes(0, 0);
+    return (int) Math.min(heapBytes / bytesPerOrder, EventContext.MAX_TIMERS);
+  }
+
+  Reason defineAccount(final DefineAccountDecoder command) {
+    final AccountLimits limits =
+        new AccountLimits(
+            command.maxOrderQuantity(),
+            command.maxPosition(),
+            command.maxNotional(),
+            command.maxOpenOrders(),
+            command.maxReports());
+    final String name = command.name();
+    if (!limits.isValid() || !name.matches("[ -~]*")) {
+      return Reason.INVALID_ARGUMENT;
+    }
+    final Account existing = exchange.account(name);
+    if (!hasCapacity(existing, limits)) {
+      return Reason.NO_CAPACITY;
+    }
+    final Account account = existing == null ? exchange.addAccount(name) : existing;
+    account.reserve(limits.maxOpenOrders(), limits.maxReports());
+    account.limits(limits);
+    return Reason.NONE;
+  }
+
+  /** The tick size and the lot size of a listed instrument cannot change. */
+  Reason defineInstrument(final EventContext context, final DefineInstrumentDecoder command) {
+    final InstrumentSpec spec =
+        new InstrumentSpec(
+            command.symbol(),
+            command.tickSize(),
+            command.lotSize(),
+            command.lowPrice(),
+            command.highPrice());
+    if (!spec.isValid()) {
+      return Reason.INVALID_ARGUMENT;
+    }
+    final Instrument existing = exchange.instrument(spec.symbol());
+    return existing == null ? list(context, spec) : moveBand(context, existing, spec);
+  }
+
+  Reason setHalted(final EventContext context, final SetHaltedDecoder command) {
+    if (command.haltedRaw() > Flag.YES.value()) {
+      return Reason.MALFORMED;
+    }
+    final Instrument instrument = exchange.instrument(command.symbol());
+    if (instrument == null) {
+      return Reason.UNKNOWN_SYMBOL;
+    }
+    instrument.isHalted = command.halted() == Flag.YES;
+    marketData.tradingAction(context, instrument);
+    return Reason.NONE;
+  }
+
+  private Reason list(final EventContext context, final InstrumentSpec spec) {
+    if (exchange.instruments.size() == Exchange.MAX_INSTRUMENTS
+        || Book.heapBytes(spec) > freeHeapBytes()) {
+      return Reason.NO_CAPACITY;
+    }
+    if (exchange.instruments.isEmpty()) {
+      marketData.startOfMessages(context);
+    }
+    final Instrument instrument = exchange.addInstrument(spec);
+    marketData.stockDirectory(context, instrument);
+    marketData.tradingAction(context, instrument);
+    return Reason.NONE;
+  }
+
+  private Reason moveBand(
+      final EventContext context, final Instrument instrument, final InstrumentSpec spec) {
+    final InstrumentSpec old = instrument.spec;
+    if (spec.tickSize() != old.tickSize() || spec.lotSize() != old.lotSize()) {
+      return Reason.INVALID_ARGUMENT;
+    }
+    if (spec.equals(old)) {
+      return Reason.NONE;
+    }
+    // The old and the new book exist together for a moment.
+    if (Book.heapBytes(spec) > freeHeapBytes()) {
+      return Reason.NO_CAPACITY;
+    }
+    for (final Side side : List.of(Side.BUY, Side.SELL)) {
+      for (final Order order : instrument.book.orders(side)) {
+        if (!spec.isInBand(order.price)) {
+          matcher.cancel(context, order, Reason.PRICE_BAND);
+        }
+      }
+    }
+    instrument.redefine(spec);
+    return Reason.NONE;
+  }
+
+  private boolean hasCapacity(final Account existing, final AccountLimits limits) {
+    final int oldOrders = existing == null ? 0 : existing.reservedOrders;
+    final int oldReports = existing == null ? 0 : existing.reservedReports;
+    final int orders = Math.max(oldOrders, limits.maxOpenOrders());
+    final int reports = Math.max(oldReports, limits.maxReports());
+    if (orders == oldOrders && reports == oldReports) {
+      return true;
+    }
+    // While an account grows, its old report log exists beside the new one.
+    final long reusedBytes = ((long) oldOrders + oldReports) * Order.HEAP_BYTES;
+    final long timers = exchange.accounts.stream().mapToLong(a -> a.reservedOrders).sum();
+    return Account.heapBytes(orders, reports) - reusedBytes <= freeHeapBytes()
+        && timers + orders - oldOrders <= maxOpenOrders(maxHeapBytes);
+  }
+
+  private long freeHeapBytes() {
+    long free = maxHeapBytes;
+    for (final Account account : exchange.accounts) {
+      free -= Account.heapBytes(account.reservedOrders, account.reservedReports);
+    }
+    for (final Instrument instrument : exchange.instruments) {
+      free -= Book.heapBytes(instrument.spec);
+    }
+    return free;
+  }
+}

@@ -1,0 +1,73 @@
+package io.synod.examples.exchange.engine;
+
+import io.synod.examples.exchange.protocol.InstrumentSpec;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.agrona.collections.Long2ObjectHashMap;
+
+/** The whole replicated state: the accounts, the instruments and the counters that assign ids. */
+public final class Exchange {
+  /** The largest number of instruments. The list of all instruments fits into one reply. */
+  public static final int MAX_INSTRUMENTS = 256;
+
+  final List<Account> accounts = new ArrayList<>();
+  final List<Instrument> instruments = new ArrayList<>();
+
+  /**
+   * The accounts of the sessions that have entered cancel-on-disconnect orders. This index may have
+   * entries for sessions whose orders are gone, so it is rebuilt from the orders after a snapshot.
+   */
+  final Long2ObjectHashMap<Account> accountsBySession = new Long2ObjectHashMap<>();
+
+  long lastOrderId;
+  long lastReference;
+  long lastTradeId;
+
+  // Only the operator chooses the keys of these maps, and nothing iterates over them.
+  private final Map<String, Account> accountsByName = new HashMap<>();
+  private final Long2ObjectHashMap<Instrument> instrumentsBySymbol = new Long2ObjectHashMap<>();
+
+  Exchange() {}
+
+  /** Returns the accounts in the order of their definition. */
+  public List<Account> accounts() {
+    return Collections.unmodifiableList(accounts);
+  }
+
+  /** Returns the instruments in the order of their listing. */
+  public List<Instrument> instruments() {
+    return Collections.unmodifiableList(instruments);
+  }
+
+  /** Returns the account of a principal, or null if it has none. */
+  public Account account(final String principal) {
+    return accountsByName.get(principal);
+  }
+
+  /** Returns the instrument with a packed symbol, or null if none is listed. */
+  public Instrument instrument(final long symbol) {
+    return instrumentsBySymbol.get(symbol);
+  }
+
+  /** Returns the number of trades so far, which is also the latest trade id. */
+  public long tradeCount() {
+    return lastTradeId;
+  }
+
+  Account addAccount(final String name) {
+    final Account account = new Account(accounts.size(), name);
+    accounts.add(account);
+    accountsByName.put(name, account);
+    return account;
+  }
+
+  Instrument addInstrument(final InstrumentSpec spec) {
+    final Instrument instrument = new Instrument(instruments.size(), spec);
+    instruments.add(instrument);
+    instrumentsBySymbol.put(spec.symbol(), instrument);
+    return instrument;
+  }
+}

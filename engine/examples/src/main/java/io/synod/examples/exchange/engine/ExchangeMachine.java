@@ -1,0 +1,221 @@
+package io.synod.examples.exchange.engine;
+
+import io.synod.api.CommandContext;
+import io.synod.api.EventContext;
+import io.synod.api.MetricRegistry;
+import io.synod.api.QueryContext;
+import io.synod.api.SessionCloseReason;
+import io.synod.api.SnapshotInput;
+import io.synod.api.SnapshotOutput;
+import io.synod.api.StateMachine;
+import io.synod.examples.exchange.codec.AcknowledgeDecoder;
+import io.synod.examples.exchange.codec.CancelOrderDecoder;
+import io.synod.examples.exchange.codec.DefineAccountDecoder;
+import io.synod.examples.exchange.codec.DefineInstrumentDecoder;
+import io.synod.examples.exchange.codec.MassCancelDecoder;
+import io.synod.examples.exchange.codec.MessageHeaderDecoder;
+import io.synod.examples.exchange.codec.MessageHeaderEncoder;
+import io.synod.examples.exchange.codec.NewOrderDecoder;
+import io.synod.examples.exchange.codec.Reason;
+import io.synod.examples.exchange.codec.ReplaceOrderDecoder;
+import io.synod.examples.exchange.codec.ResultEncoder;
+import io.synod.examples.exchange.codec.SetHaltedDecoder;
+import io.synod.examples.exchange.codec.SubscribeDecoder;
+import io.synod.examples.exchange.protocol.Messages;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * The exchange as a replicated state machine. It decodes the messages of {@code exchange.xml},
+ * checks who may send them, and replies to every command with a {@code Result}. Invalid input is
+ * rejected in the reply, and never throws.
+ *
+ * <p>A session trades for the account that has the name of its principal. The principal {@value
+ * #OPERATOR} defines accounts and instruments. If the cluster does not authenticate clients, every
+ * client has the empty principal, which is the operator and may have an account as well.
+ */
+public final class ExchangeMachine implements StateMachine {
+  /** The principal of the operator. */
+  public static final String OPERATOR = "operator";
+
+  /** The heap for accounts and instruments under {@code synod node}, which is 96 MiB. */
+  public static final long DEFAULT_HEAP_BYTES = 96L << 20;
+
+  private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+  private final NewOrderDecoder newOrder = new NewOrderDecoder();
+  private final CancelOrderDecoder cancel = new CancelOrderDecoder();
+  private final ReplaceOrderDecoder replace = new ReplaceOrderDecoder();
+  private final MassCancelDecoder massCancel = new MassCancelDecoder();
+  private final AcknowledgeDecoder acknowledge = new AcknowledgeDecoder();
+  private final DefineAccountDecoder defineAccount = new DefineAccountDecoder();
+  private final DefineInstrumentDecoder defineInstrument = new DefineInstrumentDecoder();
+  private final SetHaltedDecoder setHalted = new SetHaltedDecoder();
+  private final ResultEncoder result = new ResultEncoder();
+  private final ExchangeMetrics metrics = new ExchangeMetrics();
+  private final long maxHeapBytes;
+  private Exchange exchange;
+  private Matcher matcher;
+  private OrderEntry orderEntry;
+  private Administration administration;
+  private Queries queries;
+
+  /**
+   * Creates an exchange without accounts and instruments.
+   *
+   * @param maxHeapBytes the heap that the operator can reserve for accounts and instruments. It
+   *     determines which definitions are rejected, so it must be the same on every replica.
+   * @throws IllegalArgumentException if the value is not positive.
+   */
+  public ExchangeMachine(final long maxHeapBytes) {
+    if (maxHeapBytes <= 0) {
+      throw new IllegalArgumentException("maxHeapBytes must be positive: " + maxHeapBytes);
+    }
+    this.maxHeapBytes = maxHeapBytes;
+    final int resultLength = Messages.HEADER_LENGTH + ResultEncoder.BLOCK_LENGTH;
+    result.wrapAndApplyHeader(
+        new UnsafeBuffer(new byte[resultLength]), 0, new MessageHeaderEncoder());
+    reset();
+  }
+
+  /** Returns the state. Loading a snapshot replaces the object. */
+  public Exchange exchange() {
+    return exchange;
+  }
+
+  @Override
+  public void onCommand(
+      final CommandContext context, final DirectBuffer buffer, final int offset, final int length) {
+    final Account account = exchange.account(context.principal());
+    result.orderId(0).filledQuantity(0).leavesQuantity(0);
+    final Reason reason =
+        switch (Messages.templateId(header, buffer, offset, length)) {
+          case Messages.MALFORMED -> Reason.MALFORMED;
+          case DefineAccountDecoder.TEMPLATE_ID,
+              DefineInstrumentDecoder.TEMPLATE_ID,
+              SetHaltedDecoder.TEMPLATE_ID ->
+              isOperator(context.principal())
+                  ? onOperatorCommand(context, buffer, offset)
+                  : Reason.NOT_AUTHORISED;
+          default ->
+              account == null
+                  ? Reason.UNKNOWN_ACCOUNT
+                  : onAccountCommand(context, account, buffer, offset);
+        };
+    (reason == Reason.NONE ? metrics.accepted : metrics.rejected).increment();
+    result.lastSequence(account == null ? 0 : account.reports.lastSequence()).reason(reason);
+    context.reply(result.buffer(), 0, result.limit());
+  }
+
+  @Override
+  public void onTimer(final EventContext context, final long timerId) {
+    matcher.expire(context, timerId);
+  }
+
+  @Override
+  public void onSessionClosed(
+      final EventContext context, final long sessionId, final SessionCloseReason reason) {
+    orderEntry.onSessionClosed(context, sessionId);
+  }
+
+  @Override
+  public void onQuery(
+      final QueryContext context, final DirectBuffer buffer, final int offset, final int length) {
+    queries.answer(context, buffer, offset, length);
+  }
+
+  @Override
+  public void saveSnapshot(final SnapshotOutput output) {
+    new SnapshotWriter(output).write(exchange, maxHeapBytes);
+  }
+
+  @Override
+  public void loadSnapshot(final SnapshotInput input) {
+    // The old state goes first, so that the heap need not hold both. A failed load stops the node.
+    reset();
+    new SnapshotReader(input, exchange).read(maxHeapBytes);
+    metrics.setOpenOrders(exchange.accounts.stream().mapToLong(Account::openOrders).sum());
+  }
+
+  @Override
+  public long stateHash() {
+    return StateHash.of(exchange);
+  }
+
+  @Override
+  public long maxHeapBytes() {
+    return maxHeapBytes;
+  }
+
+  /** Every open order can be good-till-date, so the accounts do not compete for timers. */
+  @Override
+  public int maxTimers() {
+    return Administration.maxOpenOrders(maxHeapBytes);
+  }
+
+  @Override
+  public void registerMetrics(final MetricRegistry registry) {
+    metrics.register(registry);
+  }
+
+  static boolean isOperator(final String principal) {
+    return principal.equals(OPERATOR) || principal.isEmpty();
+  }
+
+  private Reason onAccountCommand(
+      final CommandContext context,
+      final Account account,
+      final DirectBuffer buffer,
+      final int offset) {
+    return switch (header.templateId()) {
+      case NewOrderDecoder.TEMPLATE_ID ->
+          orderEntry.newOrder(
+              context, account, newOrder.wrapAndApplyHeader(buffer, offset, header));
+      case CancelOrderDecoder.TEMPLATE_ID ->
+          orderEntry.cancel(context, account, cancel.wrapAndApplyHeader(buffer, offset, header));
+      case ReplaceOrderDecoder.TEMPLATE_ID ->
+          orderEntry.replace(context, account, replace.wrapAndApplyHeader(buffer, offset, header));
+      case MassCancelDecoder.TEMPLATE_ID ->
+          orderEntry.massCancel(
+              context, account, massCancel.wrapAndApplyHeader(buffer, offset, header));
+      case AcknowledgeDecoder.TEMPLATE_ID ->
+          acknowledge(account, acknowledge.wrapAndApplyHeader(buffer, offset, header).sequence());
+      case SubscribeDecoder.TEMPLATE_ID -> {
+        account.subscriber = context.sessionId();
+        yield Reason.NONE;
+      }
+      default -> Reason.MALFORMED;
+    };
+  }
+
+  private Reason onOperatorCommand(
+      final CommandContext context, final DirectBuffer buffer, final int offset) {
+    return switch (header.templateId()) {
+      case DefineAccountDecoder.TEMPLATE_ID ->
+          administration.defineAccount(defineAccount.wrapAndApplyHeader(buffer, offset, header));
+      case DefineInstrumentDecoder.TEMPLATE_ID ->
+          administration.defineInstrument(
+              context, defineInstrument.wrapAndApplyHeader(buffer, offset, header));
+      default ->
+          administration.setHalted(context, setHalted.wrapAndApplyHeader(buffer, offset, header));
+    };
+  }
+
+  private static Reason acknowledge(final Account account, final long sequence) {
+    final long last = account.reports.lastSequence();
+    if (sequence > last && sequence != Messages.ALL_REPORTS) {
+      return Reason.INVALID_ARGUMENT;
+    }
+    account.reports.acknowledge(Math.min(sequence, last));
+    return Reason.NONE;
+  }
+
+  private void reset() {
+    final Reporter reporter = new Reporter();
+    final MarketData marketData = new MarketData();
+    exchange = new Exchange();
+    matcher = new Matcher(exchange, reporter, marketData, metrics);
+    orderEntry = new OrderEntry(exchange, matcher, reporter, result);
+    administration = new Administration(exchange, matcher, marketData, maxHeapBytes);
+    queries = new Queries(exchange);
+  }
+}

@@ -1,0 +1,31 @@
+package io.synod.examples.exchange.engine;
+
+import io.synod.api.MetricRegistry;
+import io.synod.api.MetricRegistry.Counter;
+import io.synod.api.MetricRegistry.Gauge;
+
+/** The metrics of an exchange. They discard updates until they are registered. */
+final class ExchangeMetrics {
+  Counter accepted = Counter.NONE;
+  Counter rejected = Counter.NONE;
+  Counter trades = Counter.NONE;
+  private Gauge gauge = Gauge.NONE;
+  private long openOrders;
+
+  void register(final MetricRegistry registry) {
+    final String help = "Commands that were applied.";
+    accepted = registry.counter("exchange_commands_total", help, "outcome", "accepted");
+    rejected = registry.counter("exchange_commands_total", help, "outcome", "rejected");
+    trades = registry.counter("exchange_trades_total", "Trades in all instruments.");
+    gauge = registry.gauge("exchange_orders_open", "Open orders of all accounts.");
+  }
+
+  void setOpenOrders(final long count) {
+    openOrders = count;
+    gauge.set(count);
+  }
+
+  void addOpenOrders(final int count) {
+    setOpenOrders(openOrders + count);
+  }
+}

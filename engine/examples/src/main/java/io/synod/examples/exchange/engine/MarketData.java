@@ -1,0 +1,103 @@
+package io.synod.examples.exchange.engine;
+
+import io.synod.api.EventContext;
+import io.synod.examples.exchange.codec.Side;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Publishes each change of a book to the event feed, as one message of Nasdaq TotalView-ITCH 5.0.
+ * The event's number is therefore the message's MoldUDP64 sequence number on every node. The feed
+ * is public, so the messages name no accounts. Timestamps count from midnight UTC.
+ */
+final class MarketData {
+  private static final long DAY_NS = TimeUnit.DAYS.toNanos(1);
+
+  private final ByteBuffer message = ByteBuffer.allocate(64);
+  private final UnsafeBuffer view = new UnsafeBuffer(message.array());
+
+  /** Publishes a System Event with the code Start of Messages. */
+  void startOfMessages(final EventContext context) {
+    begin(context, 'S', 0).put((byte) 'O');
+    publish(context);
+  }
+
+  /** Publishes a Stock Directory message. Fields that only Nasdaq defines are "not available". */
+  void stockDirectory(final EventContext context, final Instrument instrument) {
+    begin(context, 'R', instrument).putLong(stock(instrument));
+    putText("  ").putInt((int) instrument.spec.lotSize());
+    // Round lots only, common stock, no sub-type, and production data.
+    putText("YCZ P    ").putInt(0).put((byte) 'N');
+    publish(context);
+  }
+
+  void tradingAction(final EventContext context, final Instrument instrument) {
+    begin(context, 'H', instrument).putLong(stock(instrument));
+    putText(instrument.isHalted ? "H     " : "T     ");
+    publish(context);
+  }
+
+  void addOrder(final EventContext context, final Order order) {
+    begin(context, 'A', order, order.reference)
+        .put((byte) (order.side == Side.BUY ? 'B' : 'S'))
+        .putInt((int) order.leavesQuantity())
+        .putLong(stock(order.position.instrument))
+        .putInt((int) order.price);
+    publish(context);
+  }
+
+  void orderExecuted(
+      final EventContext context, final Order order, final long shares, final long tradeId) {
+    begin(context, 'E', order, order.reference).putInt((int) shares).putLong(tradeId);
+    publish(context);
+  }
+
+  /** Publishes an Order Cancel message, which reduces an order by this many shares. */
+  void orderCancel(final EventContext context, final Order order, final long shares) {
+    begin(context, 'X', order, order.reference).putInt((int) shares);
+    publish(context);
+  }
+
+  void orderDelete(final EventContext context, final Order order, final long reference) {
+    begin(context, 'D', order, reference);
+    publish(context);
+  }
+
+  void orderReplace(final EventContext context, final Order order, final long oldReference) {
+    begin(context, 'U', order, oldReference)
+        .putLong(order.reference)
+        .putInt((int) order.leavesQuantity())
+        .putInt((int) order.price);
+    publish(context);
+  }
+
+  private ByteBuffer begin(
+      final EventContext context, final char type, final Order order, final long reference) {
+    return begin(context, type, order.position.instrument).putLong(reference);
+  }
+
+  private ByteBuffer begin(
+      final EventContext context, final char type, final Instrument instrument) {
+    return begin(context, type, instrument.index + 1);
+  }
+
+  /** The last eight bytes are a tracking number of zero and a timestamp of six bytes. */
+  private ByteBuffer begin(final EventContext context, final char type, final int stockLocate) {
+    final long timestamp = Math.floorMod(context.clusterTimeNs(), DAY_NS);
+    return message.clear().put((byte) type).putShort((short) stockLocate).putLong(timestamp);
+  }
+
+  private ByteBuffer putText(final String text) {
+    return message.put(text.getBytes(StandardCharsets.US_ASCII));
+  }
+
+  private void publish(final EventContext context) {
+    context.publish(view, 0, message.position());
+  }
+
+  private static long stock(final Instrument instrument) {
+    return Long.reverseBytes(instrument.spec.symbol());
+  }
+}

@@ -1,0 +1,127 @@
+package io.synod.examples.exchange.engine;
+
+import io.synod.examples.exchange.codec.OrderStatus;
+import io.synod.examples.exchange.codec.OrderType;
+import io.synod.examples.exchange.codec.SelfTradePrevention;
+import io.synod.examples.exchange.codec.Side;
+import io.synod.examples.exchange.codec.TimeInForce;
+import io.synod.examples.exchange.protocol.ClientOrderId;
+
+/** An open or recently closed order. The object is reused after its id has been forgotten. */
+public final class Order {
+  /** An upper bound of the heap that an order takes with its id and its index entries. */
+  static final int HEAP_BYTES = 256;
+
+  /** The value of {@link #sessionId} if the order outlives the session that entered it. */
+  static final long NO_SESSION = 0;
+
+  final ClientOrderId clientOrderId = new ClientOrderId();
+
+  /** The index in the account's {@link OrderStore}, which is the same on every replica. */
+  final int slot;
+
+  long orderId;
+
+  /** The id in the market data. Within a price level, a lower reference has priority. */
+  long reference;
+
+  long symbol;
+  long price;
+  long quantity;
+  long filledQuantity;
+  long filledNotional;
+  long sessionId;
+  Side side;
+  OrderType type;
+  TimeInForce timeInForce;
+  SelfTradePrevention selfTradePrevention;
+  OrderStatus status;
+
+  /** The account's position in the instrument. It is valid only while the order is open. */
+  Position position;
+
+  /** The neighbours in the circular queue of a price level, or null if the order does not rest. */
+  Order ahead;
+
+  Order behind;
+
+  /** The neighbours in an {@link OrderList}. */
+  Order previous;
+
+  Order next;
+
+  /** The next order in the same bucket of the {@link OrderStore}. */
+  Order collision;
+
+  Order(final int slot) {
+    this.slot = slot;
+    clear();
+  }
+
+  /** Returns the id that the exchange assigned. */
+  public long orderId() {
+    return orderId;
+  }
+
+  /** Returns the order's reference number in the market data. */
+  public long reference() {
+    return reference;
+  }
+
+  /** Returns the limit price in units of 0.0001. */
+  public long price() {
+    return price;
+  }
+
+  /** Returns the number of shares that can still trade. */
+  public long leavesQuantity() {
+    return isOpen() ? quantity - filledQuantity : 0;
+  }
+
+  /** Returns the owner of an open order. */
+  public Account account() {
+    return position.account;
+  }
+
+  boolean isOpen() {
+    return status == OrderStatus.NEW || status == OrderStatus.PARTIALLY_FILLED;
+  }
+
+  boolean isResting() {
+    return ahead != null;
+  }
+
+  /** Returns true if the quantity that does not trade on entry stays in the book. */
+  boolean canRest() {
+    return type != OrderType.MARKET
+        && (timeInForce == TimeInForce.GTC || timeInForce == TimeInForce.GTD);
+  }
+
+  /** Returns true if the order has an expiry timer while it is open. */
+  boolean expires() {
+    return timeInForce == TimeInForce.GTD && canRest();
+  }
+
+  /** Resets everything except the client order id, so that the object stands for no order. */
+  void clear() {
+    orderId = reference = symbol = price = quantity = filledQuantity = filledNotional = 0;
+    sessionId = NO_SESSION;
+    side = Side.BUY;
+    type = OrderType.LIMIT;
+    timeInForce = TimeInForce.GTC;
+    selfTradePrevention = SelfTradePrevention.NONE;
+    status = OrderStatus.REJECTED;
+  }
+
+  /** Copies the terms that the client chose. */
+  void copyTerms(final Order request) {
+    symbol = request.symbol;
+    price = request.price;
+    quantity = request.quantity;
+    sessionId = request.sessionId;
+    side = request.side;
+    type = request.type;
+    timeInForce = request.timeInForce;
+    selfTradePrevention = request.selfTradePrevention;
+  }
+}

@@ -1,0 +1,43 @@
+package io.synod.examples.exchange.engine;
+
+/** An intrusive doubly linked list. An order is in at most one such list. */
+final class OrderList {
+  private Order first;
+  private Order last;
+  private int size;
+
+  /** Returns the oldest order, or null if the list is empty. */
+  Order first() {
+    return first;
+  }
+
+  int size() {
+    return size;
+  }
+
+  void add(final Order order) {
+    order.previous = last;
+    order.next = null;
+    if (last == null) {
+      first = order;
+    } else {
+      last.next = order;
+    }
+    last = order;
+    size++;
+  }
+
+  void remove(final Order order) {
+    if (order.previous == null) {
+      first = order.next;
+    } else {
+      order.previous.next = order.next;
+    }
+    if (order.next == null) {
+      last = order.previous;
+    } else {
+      order.next.previous = order.previous;
+    }
+    size--;
+  }
+}

@@ -1,0 +1,118 @@
+package io.synod.examples.exchange.engine;
+
+import io.synod.examples.exchange.codec.OrderStatus;
+import io.synod.examples.exchange.protocol.ClientOrderId;
+import java.util.Arrays;
+import org.agrona.BitUtil;
+
+/**
+ * The orders of one account, indexed by client order id. Each account has its own store, so a
+ * command cannot name an order of another account.
+ *
+ * <p>Closed orders stay in a history, which serves status queries and detects duplicate ids. If the
+ * history is full, a new order reuses the oldest object in it, so the steady state allocates
+ * nothing.
+ *
+ * <p>The layout of the hash table differs between replicas, because the hash function has a secret
+ * key. This is deterministic only because nothing iterates over the table.
+ */
+final class OrderStore {
+  private final OrderList history = new OrderList();
+  private Order[] slots = {};
+  private Order[] buckets = {};
+  private int size;
+  private int historyLength;
+
+  /** Makes room for the given numbers of open and closed orders, which must not decrease. */
+  void reserve(final int openOrders, final int closedOrders) {
+    historyLength = closedOrders;
+    slots = Arrays.copyOf(slots, openOrders + closedOrders);
+    buckets = new Order[BitUtil.findNextPositivePowerOfTwo(2 * slots.length)];
+    for (int slot = 0; slot < size; slot++) {
+      index(slots[slot]);
+    }
+  }
+
+  int size() {
+    return size;
+  }
+
+  Order atSlot(final int slot) {
+    return slots[slot];
+  }
+
+  OrderList history() {
+    return history;
+  }
+
+  /** Returns true if an order has this id, or had it and is still in the history. */
+  boolean contains(final ClientOrderId id) {
+    return lookUp(id) != null;
+  }
+
+  /** Returns the open or closed order whose latest id is the given one, or null. */
+  Order find(final ClientOrderId id) {
+    final Order order = lookUp(id);
+    return order == null || order.status == OrderStatus.REJECTED ? null : order;
+  }
+
+  /** Returns a cleared order with an id that the store does not contain yet. */
+  Order create(final ClientOrderId id) {
+    if (history.size() < historyLength) {
+      return append(id);
+    }
+    final Order order = history.first();
+    history.remove(order);
+    order.clear();
+    changeId(order, id);
+    return order;
+  }
+
+  /** Creates an order in the next unused slot. */
+  Order append(final ClientOrderId id) {
+    final Order order = new Order(size);
+    slots[size++] = order;
+    order.clientOrderId.set(id);
+    index(order);
+    return order;
+  }
+
+  /** Gives an open order a new id. A cleared order in the history keeps the old id reserved. */
+  void rename(final Order order, final ClientOrderId id) {
+    history.add(create(order.clientOrderId));
+    changeId(order, id);
+  }
+
+  private void changeId(final Order order, final ClientOrderId id) {
+    final int bucket = bucket(order.clientOrderId);
+    if (buckets[bucket] == order) {
+      buckets[bucket] = order.collision;
+    } else {
+      Order before = buckets[bucket];
+      while (before.collision != order) {
+        before = before.collision;
+      }
+      before.collision = order.collision;
+    }
+    order.clientOrderId.set(id);
+    index(order);
+  }
+
+  private Order lookUp(final ClientOrderId id) {
+    Order order = buckets[bucket(id)];
+    while (order != null && !order.clientOrderId.equals(id)) {
+      order = order.collision;
+    }
+    return order;
+  }
+
+  private void index(final Order order) {
+    final int bucket = bucket(order.clientOrderId);
+    order.collision = buckets[bucket];
+    buckets[bucket] = order;
+  }
+
+  private int bucket(final ClientOrderId id) {
+    return id.hashCode() & (buckets.length - 1);
+  }
+}

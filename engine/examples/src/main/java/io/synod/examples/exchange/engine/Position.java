@@ -1,0 +1,65 @@
+package io.synod.examples.exchange.engine;
+
+import io.synod.examples.exchange.codec.Side;
+
+/** The net position and the open orders of one account in one instrument. */
+final class Position {
+  /** An upper bound of the heap that a position takes with its lists. */
+  static final int HEAP_BYTES = 160;
+
+  final Account account;
+  final Instrument instrument;
+  long netQuantity;
+  private final OrderList buys = new OrderList();
+  private final OrderList sells = new OrderList();
+  private long openBuyQuantity;
+  private long openSellQuantity;
+
+  Position(final Account account, final Instrument instrument) {
+    this.account = account;
+    this.instrument = instrument;
+  }
+
+  /** Returns the open orders of a side, in ascending order of their references. */
+  OrderList orders(final Side side) {
+    return side == Side.BUY ? buys : sells;
+  }
+
+  long openQuantity(final Side side) {
+    return side == Side.BUY ? openBuyQuantity : openSellQuantity;
+  }
+
+  /** Returns the long or short position that results if all open orders of a side are filled. */
+  long worstCase(final Side side) {
+    return side == Side.BUY ? netQuantity + openBuyQuantity : openSellQuantity - netQuantity;
+  }
+
+  boolean isEmpty() {
+    return netQuantity == 0 && openBuyQuantity == 0 && openSellQuantity == 0;
+  }
+
+  /** Counts an open order against the account's limits. */
+  void add(final Order order) {
+    order.position = this;
+    orders(order.side).add(order);
+    account.openOrders++;
+    addOpenQuantity(order, order.leavesQuantity());
+  }
+
+  /** Reverses {@link #add}. The order's status must still be open. */
+  void remove(final Order order) {
+    orders(order.side).remove(order);
+    account.openOrders--;
+    addOpenQuantity(order, -order.leavesQuantity());
+  }
+
+  /** Records a change of an order's open quantity, which is negative for a fill or a reduction. */
+  void addOpenQuantity(final Order order, final long shares) {
+    if (order.side == Side.BUY) {
+      openBuyQuantity += shares;
+    } else {
+      openSellQuantity += shares;
+    }
+    account.openNotional += shares * order.price;
+  }
+}

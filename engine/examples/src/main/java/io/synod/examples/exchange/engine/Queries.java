@@ -1,0 +1,203 @@
+package io.synod.examples.exchange.engine;
+
+import io.synod.api.QueryContext;
+import io.synod.examples.exchange.codec.AccountQueryDecoder;
+import io.synod.examples.exchange.codec.AccountStateEncoder;
+import io.synod.examples.exchange.codec.DepthEncoder;
+import io.synod.examples.exchange.codec.DepthQueryDecoder;
+import io.synod.examples.exchange.codec.Flag;
+import io.synod.examples.exchange.codec.InstrumentsEncoder;
+import io.synod.examples.exchange.codec.InstrumentsQueryDecoder;
+import io.synod.examples.exchange.codec.MessageHeaderDecoder;
+import io.synod.examples.exchange.codec.MessageHeaderEncoder;
+import io.synod.examples.exchange.codec.OrderQueryDecoder;
+import io.synod.examples.exchange.codec.Reason;
+import io.synod.examples.exchange.codec.ReportsEncoder;
+import io.synod.examples.exchange.codec.ReportsQueryDecoder;
+import io.synod.examples.exchange.codec.ResultEncoder;
+import io.synod.examples.exchange.codec.Side;
+import io.synod.examples.exchange.protocol.AccountLimits;
+import io.synod.examples.exchange.protocol.ClientOrderId;
+import io.synod.examples.exchange.protocol.InstrumentSpec;
+import io.synod.examples.exchange.protocol.Messages;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** Answers queries without changing the state. A query that fails gets a Result with the reason. */
+final class Queries {
+  private final MessageHeaderDecoder request = new MessageHeaderDecoder();
+  private final OrderQueryDecoder orderQuery = new OrderQueryDecoder();
+  private final ReportsQueryDecoder reportsQuery = new ReportsQueryDecoder();
+  private final AccountQueryDecoder accountQuery = new AccountQueryDecoder();
+  private final DepthQueryDecoder depthQuery = new DepthQueryDecoder();
+  private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+  private final ResultEncoder result = new ResultEncoder();
+  private final ReportsEncoder reports = new ReportsEncoder();
+  private final AccountStateEncoder accountState = new AccountStateEncoder();
+  private final DepthEncoder depth = new DepthEncoder();
+  private final InstrumentsEncoder instruments = new InstrumentsEncoder();
+  private final UnsafeBuffer reply = new UnsafeBuffer(new byte[Messages.MAX_REPLY_LENGTH]);
+  private final ClientOrderId id = new ClientOrderId();
+  private final Reporter reporter = new Reporter();
+  private final Exchange exchange;
+
+  Queries(final Exchange exchange) {
+    this.exchange = exchange;
+  }
+
+  void answer(
+      final QueryContext context, final DirectBuffer buffer, final int offset, final int length) {
+    final Account account = exchange.account(context.principal());
+    final int replyLength =
+        switch (Messages.templateId(request, buffer, offset, length)) {
+          case OrderQueryDecoder.TEMPLATE_ID ->
+              order(context, account, orderQuery.wrapAndApplyHeader(buffer, offset, request));
+          case ReportsQueryDecoder.TEMPLATE_ID ->
+              reports(account, reportsQuery.wrapAndApplyHeader(buffer, offset, request));
+          case AccountQueryDecoder.TEMPLATE_ID ->
+              account(context, account, accountQuery.wrapAndApplyHeader(buffer, offset, request));
+          case DepthQueryDecoder.TEMPLATE_ID ->
+              depth(depthQuery.wrapAndApplyHeader(buffer, offset, request));
+          case InstrumentsQueryDecoder.TEMPLATE_ID -> instruments();
+          default -> fail(Reason.MALFORMED);
+        };
+    context.reply(reply, 0, replyLength);
+  }
+
+  private int order(
+      final QueryContext context, final Account account, final OrderQueryDecoder query) {
+    if (account == null) {
+      return fail(Reason.UNKNOWN_ACCOUNT);
+    }
+    id.read(query.buffer(), query.offset() + OrderQueryDecoder.clientOrderIdEncodingOffset());
+    final Order order = account.orders.find(id);
+    if (order == null) {
+      return fail(Reason.UNKNOWN_ORDER);
+    }
+    reporter.encodeStatus(reply, account, order, context.clusterTimeNs());
+    return Messages.REPORT_LENGTH;
+  }
+
+  private int reports(final Account account, final ReportsQueryDecoder query) {
+    if (account == null) {
+      return fail(Reason.UNKNOWN_ACCOUNT);
+    }
+    final ReportLog log = account.reports;
+    final long from = Math.max(query.fromSequence(), log.firstSequence());
+    final int count =
+        (int) Math.max(0, Math.min(log.lastSequence() + 1 - from, Messages.MAX_REPORTS_PER_QUERY));
+    reports
+        .wrapAndApplyHeader(reply, 0, header)
+        .firstSequence(log.firstSequence())
+        .lastSequence(log.lastSequence())
+        .count(count);
+    int length = reports.limit();
+    for (int i = 0; i < count; i++) {
+      reply.putBytes(length, log.buffer(), log.offset(from + i), Messages.REPORT_LENGTH);
+      length += Messages.REPORT_LENGTH;
+    }
+    return length;
+  }
+
+  private int account(
+      final QueryContext context, final Account own, final AccountQueryDecoder query) {
+    final boolean isOwn = query.name(0) == 0 || query.name().equals(context.principal());
+    if (!isOwn && !ExchangeMachine.isOperator(context.principal())) {
+      return fail(Reason.NOT_AUTHORISED);
+    }
+    final Account account = isOwn ? own : exchange.account(query.name());
+    if (account == null) {
+      return fail(Reason.UNKNOWN_ACCOUNT);
+    }
+    final AccountLimits limits = account.limits();
+    accountState
+        .wrapAndApplyHeader(reply, 0, header)
+        .lastRequestId(account.lastRequestId)
+        .firstSequence(account.reports.firstSequence())
+        .lastSequence(account.reports.lastSequence())
+        .openNotional(account.openNotional)
+        .maxOrderQuantity(limits.maxOrderQuantity())
+        .maxPosition(limits.maxPosition())
+        .maxNotional(limits.maxNotional())
+        .maxOpenOrders(limits.maxOpenOrders())
+        .maxReports(limits.maxReports())
+        .openOrders(account.openOrders);
+    final AccountStateEncoder.PositionsEncoder positions =
+        accountState.positionsCount(Exchange.MAX_INSTRUMENTS);
+    for (int i = 0; i < exchange.instruments.size(); i++) {
+      final Position position = account.findPosition(exchange.instruments.get(i));
+      if (position != null) {
+        positions
+            .next()
+            .symbol(position.instrument.spec.symbol())
+            .netQuantity(position.netQuantity)
+            .openBuyQuantity(position.openQuantity(Side.BUY))
+            .openSellQuantity(position.openQuantity(Side.SELL));
+      }
+    }
+    positions.resetCountToIndex();
+    return accountState.limit();
+  }
+
+  private int depth(final DepthQueryDecoder query) {
+    final Instrument instrument = exchange.instrument(query.symbol());
+    if (instrument == null) {
+      return fail(Reason.UNKNOWN_SYMBOL);
+    }
+    if (query.levels() < 1 || query.levels() > Messages.MAX_DEPTH) {
+      return fail(Reason.INVALID_ARGUMENT);
+    }
+    final DepthEncoder.LevelsEncoder levels =
+        depth
+            .wrapAndApplyHeader(reply, 0, header)
+            .symbol(query.symbol())
+            .levelsCount(2 * query.levels());
+    encodeLevels(levels, instrument.book, Side.BUY, query.levels());
+    encodeLevels(levels, instrument.book, Side.SELL, query.levels());
+    levels.resetCountToIndex();
+    return depth.limit();
+  }
+
+  private static void encodeLevels(
+      final DepthEncoder.LevelsEncoder levels, final Book book, final Side side, final int limit) {
+    int level = book.bestLevel(side);
+    for (int i = 0; i < limit && level != Book.NO_LEVEL; i++) {
+      levels
+          .next()
+          .price(book.price(level))
+          .quantity(book.quantity(level))
+          .orders(book.orderCount(level))
+          .side(side);
+      level = book.nextLevel(side, level);
+    }
+  }
+
+  private int instruments() {
+    final InstrumentsEncoder.EntriesEncoder entries =
+        instruments.wrapAndApplyHeader(reply, 0, header).entriesCount(exchange.instruments.size());
+    for (int i = 0; i < exchange.instruments.size(); i++) {
+      final Instrument instrument = exchange.instruments.get(i);
+      final InstrumentSpec spec = instrument.spec;
+      entries
+          .next()
+          .symbol(spec.symbol())
+          .tickSize(spec.tickSize())
+          .lotSize(spec.lotSize())
+          .lowPrice(spec.lowPrice())
+          .highPrice(spec.highPrice())
+          .halted(instrument.isHalted ? Flag.YES : Flag.NO);
+    }
+    return instruments.limit();
+  }
+
+  private int fail(final Reason reason) {
+    return result
+        .wrapAndApplyHeader(reply, 0, header)
+        .orderId(0)
+        .filledQuantity(0)
+        .leavesQuantity(0)
+        .lastSequence(0)
+        .reason(reason)
+        .limit();
+  }
+}

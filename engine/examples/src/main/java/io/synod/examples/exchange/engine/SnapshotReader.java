@@ -1,0 +1,133 @@
+package io.synod.examples.exchange.engine;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import io.synod.api.SnapshotInput;
+import io.synod.examples.exchange.codec.OrderStatus;
+import io.synod.examples.exchange.codec.OrderType;
+import io.synod.examples.exchange.codec.SelfTradePrevention;
+import io.synod.examples.exchange.codec.Side;
+import io.synod.examples.exchange.codec.TimeInForce;
+import io.synod.examples.exchange.protocol.AccountLimits;
+import io.synod.examples.exchange.protocol.ClientOrderId;
+import io.synod.examples.exchange.protocol.InstrumentSpec;
+import io.synod.examples.exchange.protocol.Messages;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Reads the output of {@link SnapshotWriter}, and rebuilds the books and the totals from the open
+ * orders. The node verifies the snapshot's checksum and state hash, so this class checks only that
+ * the snapshot is one of an equally configured exchange.
+ */
+final class SnapshotReader {
+  private final UnsafeBuffer field = new UnsafeBuffer(new byte[ClientOrderId.LENGTH]);
+  private final ClientOrderId id = new ClientOrderId();
+  private final List<Order> openOrders = new ArrayList<>();
+  private final SnapshotInput input;
+  private final Exchange exchange;
+
+  /** Creates a reader that fills an empty exchange. */
+  SnapshotReader(final SnapshotInput input, final Exchange exchange) {
+    this.input = input;
+    this.exchange = exchange;
+  }
+
+  void read(final long maxHeapBytes) {
+    checkHeader(maxHeapBytes);
+    exchange.lastOrderId = get();
+    exchange.lastReference = get();
+    exchange.lastTradeId = get();
+    for (long i = get(); i > 0; i--) {
+      final InstrumentSpec spec = new InstrumentSpec(get(), get(), get(), get(), get());
+      exchange.addInstrument(spec).isHalted = get() != 0;
+    }
+    for (long i = get(); i > 0; i--) {
+      final Account account = readAccount();
+      exchange.instruments.forEach(instrument -> account.position(instrument).netQuantity = get());
+      readOrders(account);
+      readReports(account.reports);
+    }
+    // The queues of the books and the lists of the positions are in the order of the references.
+    openOrders.sort(Comparator.comparingLong(Order::reference));
+    for (final Order order : openOrders) {
+      order.position.add(order);
+      order.position.instrument.book.add(order);
+      if (order.sessionId != Order.NO_SESSION) {
+        exchange.accountsBySession.put(order.sessionId, order.account());
+      }
+    }
+  }
+
+  private void checkHeader(final long maxHeapBytes) {
+    if (get() != SnapshotWriter.MAGIC) {
+      throw new IllegalArgumentException("this is not a snapshot of the exchange");
+    }
+    final long saved = get();
+    if (saved != maxHeapBytes) {
+      throw new IllegalArgumentException(
+          "the snapshot needs an exchange with maxHeapBytes=" + saved + ", not " + maxHeapBytes);
+    }
+  }
+
+  private Account readAccount() {
+    final int nameLength = (int) get();
+    final String name = read(nameLength).getStringWithoutLengthAscii(0, nameLength);
+    final Account account = exchange.addAccount(name);
+    account.limits(new AccountLimits(get(), get(), get(), (int) get(), (int) get()));
+    account.reserve((int) get(), (int) get());
+    account.lastRequestId = get();
+    account.subscriber = get();
+    account.throttledUntilNs = get();
+    return account;
+  }
+
+  private void readOrders(final Account account) {
+    for (long i = get(); i > 0; i--) {
+      final Order order = account.orders.append(id.read(read(ClientOrderId.LENGTH), 0));
+      order.orderId = get();
+      order.reference = get();
+      order.symbol = get();
+      order.price = get();
+      order.quantity = get();
+      order.filledQuantity = get();
+      order.filledNotional = get();
+      order.sessionId = get();
+      order.side = Side.get(getEnum());
+      order.type = OrderType.get(getEnum());
+      order.timeInForce = TimeInForce.get(getEnum());
+      order.selfTradePrevention = SelfTradePrevention.get(getEnum());
+      order.status = OrderStatus.get(getEnum());
+      if (order.isOpen()) {
+        order.position = account.position(exchange.instrument(order.symbol));
+        openOrders.add(order);
+      }
+    }
+    for (long i = get(); i > 0; i--) {
+      account.orders.history().add(account.orders.atSlot((int) get()));
+    }
+  }
+
+  private void readReports(final ReportLog log) {
+    log.restore(get(), get(), get());
+    for (long sequence = log.firstSequence(); sequence <= log.lastSequence(); sequence++) {
+      input.read(log.buffer(), log.offset(sequence), Messages.REPORT_LENGTH);
+    }
+  }
+
+  private long get() {
+    return read(Long.BYTES).getLong(0, LITTLE_ENDIAN);
+  }
+
+  private short getEnum() {
+    return read(1).getByte(0);
+  }
+
+  private DirectBuffer read(final int length) {
+    input.read(field, 0, length);
+    return field;
+  }
+}

@@ -1,0 +1,99 @@
+package io.synod.examples.exchange.engine;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import io.synod.api.SnapshotOutput;
+import io.synod.examples.exchange.protocol.AccountLimits;
+import io.synod.examples.exchange.protocol.ClientOrderId;
+import io.synod.examples.exchange.protocol.InstrumentSpec;
+import io.synod.examples.exchange.protocol.Messages;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** Writes the state in the format that {@link SnapshotReader} reads. */
+final class SnapshotWriter {
+  /** The first eight bytes of a snapshot, which are "EXCHANGE" in ASCII. */
+  static final long MAGIC = 0x4547_4E41_4843_5845L;
+
+  private static final int CHUNK_LENGTH = 16 * 1024;
+
+  private final UnsafeBuffer chunk = new UnsafeBuffer(new byte[CHUNK_LENGTH]);
+  private final SnapshotOutput output;
+  private int length;
+
+  SnapshotWriter(final SnapshotOutput output) {
+    this.output = output;
+  }
+
+  void write(final Exchange exchange, final long maxHeapBytes) {
+    put(MAGIC).put(maxHeapBytes);
+    put(exchange.lastOrderId).put(exchange.lastReference).put(exchange.lastTradeId);
+    put(exchange.instruments.size());
+    for (final Instrument instrument : exchange.instruments) {
+      final InstrumentSpec spec = instrument.spec;
+      put(spec.symbol()).put(spec.tickSize()).put(spec.lotSize());
+      put(spec.lowPrice()).put(spec.highPrice()).put(instrument.isHalted ? 1 : 0);
+    }
+    put(exchange.accounts.size());
+    for (final Account account : exchange.accounts) {
+      writeAccount(account);
+      exchange.instruments.forEach(instrument -> put(account.netQuantity(instrument)));
+      writeOrders(account.orders);
+      writeReports(account.reports);
+    }
+    output.write(chunk, 0, length);
+  }
+
+  private void writeAccount(final Account account) {
+    put(account.name().length());
+    chunk.putStringWithoutLengthAscii(claim(account.name().length()), account.name());
+    final AccountLimits limits = account.limits();
+    put(limits.maxOrderQuantity()).put(limits.maxPosition()).put(limits.maxNotional());
+    put(limits.maxOpenOrders()).put(limits.maxReports());
+    put(account.reservedOrders).put(account.reservedReports);
+    put(account.lastRequestId).put(account.subscriber).put(account.throttledUntilNs);
+  }
+
+  /** Orders keep their slots, because the ids of their timers depend on them. */
+  private void writeOrders(final OrderStore orders) {
+    put(orders.size());
+    for (int slot = 0; slot < orders.size(); slot++) {
+      final Order order = orders.atSlot(slot);
+      order.clientOrderId.write(chunk, claim(ClientOrderId.LENGTH));
+      put(order.orderId).put(order.reference).put(order.symbol).put(order.price);
+      put(order.quantity).put(order.filledQuantity).put(order.filledNotional).put(order.sessionId);
+      putEnum(order.side.value()).putEnum(order.type.value()).putEnum(order.timeInForce.value());
+      putEnum(order.selfTradePrevention.value()).putEnum(order.status.value());
+    }
+    put(orders.history().size());
+    for (Order order = orders.history().first(); order != null; order = order.next) {
+      put(order.slot);
+    }
+  }
+
+  private void writeReports(final ReportLog log) {
+    put(log.firstSequence()).put(log.lastSequence()).put(log.digest());
+    for (long sequence = log.firstSequence(); sequence <= log.lastSequence(); sequence++) {
+      final int offset = claim(Messages.REPORT_LENGTH);
+      chunk.putBytes(offset, log.buffer(), log.offset(sequence), Messages.REPORT_LENGTH);
+    }
+  }
+
+  private SnapshotWriter put(final long value) {
+    chunk.putLong(claim(Long.BYTES), value, LITTLE_ENDIAN);
+    return this;
+  }
+
+  private SnapshotWriter putEnum(final short value) {
+    chunk.putByte(claim(1), (byte) value);
+    return this;
+  }
+
+  private int claim(final int bytes) {
+    if (length + bytes > CHUNK_LENGTH) {
+      output.write(chunk, 0, length);
+      length = 0;
+    }
+    length += bytes;
+    return length - bytes;
+  }
+}

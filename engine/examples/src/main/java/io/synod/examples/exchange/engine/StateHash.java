@@ -1,0 +1,50 @@
+package io.synod.examples.exchange.engine;
+
+import io.synod.examples.exchange.protocol.AccountLimits;
+import io.synod.examples.exchange.protocol.InstrumentSpec;
+
+/**
+ * Computes the hash with which replicas detect divergence. It is not cryptographic. Books and
+ * report logs maintain their hashes incrementally, so the cost does not depend on the number of
+ * orders. Every change of an order or a position has a report, which the account's digest covers.
+ */
+final class StateHash {
+  private static final long MULTIPLIER = 0x9E37_79B9_7F4A_7C15L;
+
+  private StateHash() {}
+
+  static long of(final Exchange exchange) {
+    long hash =
+        mix(mix(mix(1, exchange.lastOrderId), exchange.lastReference), exchange.lastTradeId);
+    for (int i = 0; i < exchange.instruments.size(); i++) {
+      hash = mix(hash, of(exchange.instruments.get(i)));
+    }
+    for (int i = 0; i < exchange.accounts.size(); i++) {
+      hash = mix(hash, of(exchange.accounts.get(i)));
+    }
+    return hash;
+  }
+
+  static long mix(final long hash, final long value) {
+    final long product = (hash ^ value) * MULTIPLIER;
+    return product ^ (product >>> 32);
+  }
+
+  private static long of(final Instrument instrument) {
+    final InstrumentSpec spec = instrument.spec;
+    long hash = mix(mix(mix(1, spec.symbol()), spec.tickSize()), spec.lotSize());
+    hash = mix(mix(hash, spec.lowPrice()), spec.highPrice());
+    return mix(mix(hash, instrument.isHalted ? 1 : 0), instrument.book.hash());
+  }
+
+  private static long of(final Account account) {
+    final AccountLimits limits = account.limits();
+    long hash = mix(mix(1, account.name().hashCode()), limits.maxOrderQuantity());
+    hash = mix(mix(hash, limits.maxPosition()), limits.maxNotional());
+    hash = mix(mix(hash, limits.maxOpenOrders()), limits.maxReports());
+    hash = mix(mix(hash, account.reservedOrders), account.reservedReports);
+    hash = mix(mix(hash, account.openOrders), account.openNotional);
+    hash = mix(mix(mix(hash, account.lastRequestId), account.subscriber), account.throttledUntilNs);
+    return mix(mix(hash, account.reports.firstSequence()), account.reports.digest());
+  }
+}

@@ -1,0 +1,38 @@
+package io.synod.examples.exchange.protocol;
+
+/**
+ * The pre-trade risk limits of an account. If the operator lowers a limit below the account's use,
+ * open orders remain, and only commands that increase the use are rejected.
+ *
+ * @param maxOrderQuantity the largest quantity of one order in shares, at least 0.
+ * @param maxPosition the largest long or short position in each instrument in shares, at least 0.
+ *     The check assumes that all open orders on the side of the new order are filled.
+ * @param maxNotional the largest sum of price times open quantity of all open orders, in units of
+ *     0.0001, at least 0. A market order is valued at the top of the price band.
+ * @param maxOpenOrders the largest number of resting orders, from 0 to {@value #MAX_COUNT}.
+ * @param maxReports the number of unacknowledged execution reports at which the account stops
+ *     trading, from 1 to {@value #MAX_COUNT}. This limits the number of fills in one sweep. The
+ *     exchange also remembers at least this many client order ids that are no longer in use.
+ */
+public record AccountLimits(
+    long maxOrderQuantity, long maxPosition, long maxNotional, int maxOpenOrders, int maxReports) {
+  /** The upper bound of {@link #maxOpenOrders} and {@link #maxReports}. */
+  public static final int MAX_COUNT = 1 << 20;
+
+  /** Returns limits that restrict only the numbers of open orders and unacknowledged reports. */
+  public static AccountLimits ofCapacity(final int maxOpenOrders, final int maxReports) {
+    return new AccountLimits(
+        Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, maxOpenOrders, maxReports);
+  }
+
+  /** Returns true if all limits are within their bounds. */
+  public boolean isValid() {
+    return maxOrderQuantity >= 0
+        && maxPosition >= 0
+        && maxNotional >= 0
+        && maxOpenOrders >= 0
+        && maxOpenOrders <= MAX_COUNT
+        && maxReports >= 1
+        && maxReports <= MAX_COUNT;
+  }
+}

@@ -1,0 +1,92 @@
+package io.synod.examples.exchange.protocol;
+
+import io.synod.examples.exchange.codec.AccountQueryDecoder;
+import io.synod.examples.exchange.codec.AcknowledgeDecoder;
+import io.synod.examples.exchange.codec.CancelOrderDecoder;
+import io.synod.examples.exchange.codec.DefineAccountDecoder;
+import io.synod.examples.exchange.codec.DefineInstrumentDecoder;
+import io.synod.examples.exchange.codec.DepthQueryDecoder;
+import io.synod.examples.exchange.codec.ExecutionReportDecoder;
+import io.synod.examples.exchange.codec.InstrumentsQueryDecoder;
+import io.synod.examples.exchange.codec.MassCancelDecoder;
+import io.synod.examples.exchange.codec.MessageHeaderDecoder;
+import io.synod.examples.exchange.codec.NewOrderDecoder;
+import io.synod.examples.exchange.codec.OrderQueryDecoder;
+import io.synod.examples.exchange.codec.ReplaceOrderDecoder;
+import io.synod.examples.exchange.codec.ReportsQueryDecoder;
+import io.synod.examples.exchange.codec.SetHaltedDecoder;
+import io.synod.examples.exchange.codec.SubscribeDecoder;
+import org.agrona.DirectBuffer;
+
+/** The framing and the limits of the messages in exchange.xml. */
+public final class Messages {
+  /** The result of {@link #templateId} for bytes that are not a command or a query. */
+  public static final int MALFORMED = -1;
+
+  /** The length of the header that precedes every message, in bytes. */
+  public static final int HEADER_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH;
+
+  /** The length of the longest command or query, in bytes. */
+  public static final int MAX_REQUEST_LENGTH = HEADER_LENGTH + ReplaceOrderDecoder.BLOCK_LENGTH;
+
+  /** The length of an execution report with its header, in bytes. */
+  public static final int REPORT_LENGTH = HEADER_LENGTH + ExecutionReportDecoder.BLOCK_LENGTH;
+
+  /** No reply is longer than this many bytes, which is the default of {@code max.reply.length}. */
+  public static final int MAX_REPLY_LENGTH = 16 * 1024;
+
+  /** The largest number of reports in the result of a ReportsQuery. */
+  public static final int MAX_REPORTS_PER_QUERY = 64;
+
+  /** The largest number of levels per side in a DepthQuery. */
+  public static final int MAX_DEPTH = 256;
+
+  /** The sequence that acknowledges all reports, for a client that does not read them. */
+  public static final long ALL_REPORTS = Long.MAX_VALUE;
+
+  /** The request id of a command that need not be checked for repetition. */
+  public static final long NO_REQUEST_ID = 0;
+
+  private Messages() {}
+
+  /**
+   * Wraps the header around a command or a query, and returns its template id. The result is {@link
+   * #MALFORMED} if the header or the length is wrong.
+   */
+  public static int templateId(
+      final MessageHeaderDecoder header,
+      final DirectBuffer buffer,
+      final int offset,
+      final int length) {
+    if (length < HEADER_LENGTH) {
+      return MALFORMED;
+    }
+    final int blockLength = blockLength(header.wrap(buffer, offset).templateId());
+    final boolean isValid =
+        header.schemaId() == MessageHeaderDecoder.SCHEMA_ID
+            && header.version() == MessageHeaderDecoder.SCHEMA_VERSION
+            && header.blockLength() == blockLength
+            && length == HEADER_LENGTH + blockLength;
+    return isValid ? header.templateId() : MALFORMED;
+  }
+
+  private static int blockLength(final int templateId) {
+    return switch (templateId) {
+      case NewOrderDecoder.TEMPLATE_ID -> NewOrderDecoder.BLOCK_LENGTH;
+      case CancelOrderDecoder.TEMPLATE_ID -> CancelOrderDecoder.BLOCK_LENGTH;
+      case ReplaceOrderDecoder.TEMPLATE_ID -> ReplaceOrderDecoder.BLOCK_LENGTH;
+      case MassCancelDecoder.TEMPLATE_ID -> MassCancelDecoder.BLOCK_LENGTH;
+      case SubscribeDecoder.TEMPLATE_ID -> SubscribeDecoder.BLOCK_LENGTH;
+      case AcknowledgeDecoder.TEMPLATE_ID -> AcknowledgeDecoder.BLOCK_LENGTH;
+      case DefineAccountDecoder.TEMPLATE_ID -> DefineAccountDecoder.BLOCK_LENGTH;
+      case DefineInstrumentDecoder.TEMPLATE_ID -> DefineInstrumentDecoder.BLOCK_LENGTH;
+      case SetHaltedDecoder.TEMPLATE_ID -> SetHaltedDecoder.BLOCK_LENGTH;
+      case OrderQueryDecoder.TEMPLATE_ID -> OrderQueryDecoder.BLOCK_LENGTH;
+      case ReportsQueryDecoder.TEMPLATE_ID -> ReportsQueryDecoder.BLOCK_LENGTH;
+      case AccountQueryDecoder.TEMPLATE_ID -> AccountQueryDecoder.BLOCK_LENGTH;
+      case DepthQueryDecoder.TEMPLATE_ID -> DepthQueryDecoder.BLOCK_LENGTH;
+      case InstrumentsQueryDecoder.TEMPLATE_ID -> InstrumentsQueryDecoder.BLOCK_LENGTH;
+      default -> MALFORMED;
+    };
+  }
+}

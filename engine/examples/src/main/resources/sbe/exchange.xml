@@ -1,0 +1,267 @@
+<?xml version="1.0" encoding="UTF-8" standalone="yes"?>
+<!--
+  Commands, queries, replies and execution reports of the exchange. Market data uses ITCH 5.0 instead.
+  Prices and notional amounts are in units of 0.0001, quantities are in shares, and times are in nanoseconds since 1970-01-01T00:00:00Z.
+  No trading command names an account, because the account is the principal of the sender's session.
+-->
+<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
+                   package="io.synod.examples.exchange.codec"
+                   id="7006"
+                   version="1"
+                   semanticVersion="0.1"
+                   description="The exchange's native protocol"
+                   byteOrder="littleEndian">
+  <types>
+    <composite name="messageHeader" description="Template and version of the message that follows">
+      <type name="blockLength" primitiveType="uint16"/>
+      <type name="templateId" primitiveType="uint16"/>
+      <type name="schemaId" primitiveType="uint16"/>
+      <type name="version" primitiveType="uint16"/>
+    </composite>
+    <composite name="groupSizeEncoding" description="The length of an entry in bytes, and the number of entries">
+      <type name="blockLength" primitiveType="uint16"/>
+      <type name="numInGroup" primitiveType="uint16"/>
+    </composite>
+    <type name="AccountName" primitiveType="char" length="32" characterEncoding="US-ASCII" description="A principal, padded with zero bytes"/>
+    <type name="ClientOrderId" primitiveType="char" length="40" characterEncoding="US-ASCII" description="Text that the client chooses, padded with zero bytes"/>
+    <type name="Symbol" primitiveType="int64" description="Eight ASCII characters, padded with spaces"/>
+    <type name="RequestId" primitiveType="int64" description="0, or a number above the account's previous request id. Otherwise the command is ignored"/>
+    <enum name="Flag" encodingType="uint8">
+      <validValue name="NO">0</validValue>
+      <validValue name="YES">1</validValue>
+    </enum>
+    <enum name="Side" encodingType="uint8">
+      <validValue name="BUY">0</validValue>
+      <validValue name="SELL">1</validValue>
+    </enum>
+    <enum name="OrderType" encodingType="uint8">
+      <validValue name="LIMIT" description="Trades at its price or better">0</validValue>
+      <validValue name="MARKET" description="Trades at any price within the band, and never rests">1</validValue>
+      <validValue name="POST_ONLY" description="A GTC or GTD limit order that is rejected if it would trade on entry">2</validValue>
+    </enum>
+    <enum name="TimeInForce" encodingType="uint8">
+      <validValue name="GTC" description="Good till cancelled">0</validValue>
+      <validValue name="IOC" description="Immediate or cancel: the quantity that does not trade on entry is cancelled">1</validValue>
+      <validValue name="FOK" description="Fill or kill: the order trades completely on entry, or is cancelled without trading">2</validValue>
+      <validValue name="GTD" description="Good till date: the order expires at expireTimeNs">3</validValue>
+    </enum>
+    <enum name="SelfTradePrevention" encodingType="uint8" description="Applies if an incoming order reaches a resting order of the same account">
+      <validValue name="NONE" description="The orders trade">0</validValue>
+      <validValue name="CANCEL_RESTING">1</validValue>
+      <validValue name="CANCEL_INCOMING">2</validValue>
+      <validValue name="CANCEL_BOTH">3</validValue>
+    </enum>
+    <enum name="OrderStatus" encodingType="uint8">
+      <validValue name="NEW">0</validValue>
+      <validValue name="PARTIALLY_FILLED">1</validValue>
+      <validValue name="FILLED">2</validValue>
+      <validValue name="CANCELLED">3</validValue>
+      <validValue name="EXPIRED">4</validValue>
+      <validValue name="REJECTED" description="The order was rejected or is unknown">5</validValue>
+    </enum>
+    <enum name="ExecType" encodingType="uint8">
+      <validValue name="NEW">0</validValue>
+      <validValue name="TRADE">1</validValue>
+      <validValue name="REPLACED">2</validValue>
+      <validValue name="CANCELLED">3</validValue>
+      <validValue name="EXPIRED">4</validValue>
+      <validValue name="REJECTED">5</validValue>
+      <validValue name="CANCEL_REJECTED">6</validValue>
+      <validValue name="REPLACE_REJECTED">7</validValue>
+      <validValue name="STATUS" description="The result of an OrderQuery. Its sequence is that of the account's latest report">8</validValue>
+    </enum>
+    <enum name="Reason" encodingType="uint8" description="The reason for a rejection, or for a cancellation that the client did not request">
+      <validValue name="NONE">0</validValue>
+      <validValue name="MALFORMED" description="The header, the length or an enum value is invalid">1</validValue>
+      <validValue name="NOT_AUTHORISED" description="Only the operator may do this">2</validValue>
+      <validValue name="UNKNOWN_ACCOUNT" description="The operator has not defined an account for the principal">3</validValue>
+      <validValue name="DUPLICATE_REQUEST" description="The request id is not above the account's previous one">4</validValue>
+      <validValue name="REPORT_BACKLOG" description="The account has too many unacknowledged reports">5</validValue>
+      <validValue name="UNKNOWN_SYMBOL">6</validValue>
+      <validValue name="HALTED">7</validValue>
+      <validValue name="UNKNOWN_ORDER">8</validValue>
+      <validValue name="ORDER_CLOSED" description="The order has been filled or cancelled, or has expired">9</validValue>
+      <validValue name="DUPLICATE_CLIENT_ORDER_ID">10</validValue>
+      <validValue name="MISSING_CLIENT_ORDER_ID">11</validValue>
+      <validValue name="INVALID_PRICE" description="The price is not a multiple of the tick size">12</validValue>
+      <validValue name="PRICE_BAND" description="The price is outside the band">13</validValue>
+      <validValue name="INVALID_QUANTITY" description="The quantity is not a multiple of the lot size, is too large, or does not exceed the filled quantity">14</validValue>
+      <validValue name="INVALID_TIME_IN_FORCE" description="The expiry time has passed, or a post-only order is IOC or FOK">15</validValue>
+      <validValue name="WOULD_TRADE" description="A post-only order crosses the book">16</validValue>
+      <validValue name="ORDER_QUANTITY_LIMIT">17</validValue>
+      <validValue name="OPEN_ORDER_LIMIT">18</validValue>
+      <validValue name="POSITION_LIMIT">19</validValue>
+      <validValue name="NOTIONAL_LIMIT">20</validValue>
+      <validValue name="THROTTLED" description="A recent FOK order of the account examined many orders without trading">21</validValue>
+      <validValue name="NO_LIQUIDITY" description="An IOC, FOK or market order could not be filled">22</validValue>
+      <validValue name="SELF_TRADE">23</validValue>
+      <validValue name="DISCONNECTED" description="The session that entered the order has ended">24</validValue>
+      <validValue name="INVALID_ARGUMENT" description="A limit, a definition, a count or a report sequence is out of range">25</validValue>
+      <validValue name="NO_CAPACITY" description="The exchange cannot reserve memory for this account or instrument">26</validValue>
+    </enum>
+  </types>
+
+  <!-- The commands of an account. The reply to every command is a Result. -->
+  <sbe:message name="NewOrder" id="1">
+    <field name="requestId" id="1" type="RequestId"/>
+    <field name="clientOrderId" id="2" type="ClientOrderId"/>
+    <field name="symbol" id="3" type="Symbol"/>
+    <field name="price" id="4" type="int64" description="Ignored for a market order"/>
+    <field name="quantity" id="5" type="int64"/>
+    <field name="expireTimeNs" id="6" type="int64" description="Ignored unless the order is GTD"/>
+    <field name="side" id="7" type="Side"/>
+    <field name="orderType" id="8" type="OrderType"/>
+    <field name="timeInForce" id="9" type="TimeInForce"/>
+    <field name="selfTradePrevention" id="10" type="SelfTradePrevention"/>
+    <field name="cancelOnDisconnect" id="11" type="Flag" description="Cancels the order when the sender's session is closed or expires"/>
+  </sbe:message>
+
+  <sbe:message name="CancelOrder" id="2">
+    <field name="requestId" id="1" type="RequestId"/>
+    <field name="clientOrderId" id="2" type="ClientOrderId" description="The order's new id, or empty to keep the current one"/>
+    <field name="origClientOrderId" id="3" type="ClientOrderId" description="The order's current id"/>
+  </sbe:message>
+
+  <sbe:message name="ReplaceOrder" id="3" description="The order keeps its time priority only if the price is unchanged and the quantity does not grow">
+    <field name="requestId" id="1" type="RequestId"/>
+    <field name="clientOrderId" id="2" type="ClientOrderId" description="The order's new id, or empty to keep the current one"/>
+    <field name="origClientOrderId" id="3" type="ClientOrderId" description="The order's current id"/>
+    <field name="price" id="4" type="int64"/>
+    <field name="quantity" id="5" type="int64" description="The new total quantity, including the filled quantity"/>
+  </sbe:message>
+
+  <sbe:message name="MassCancel" id="4" description="Cancels open orders of the account">
+    <field name="requestId" id="1" type="RequestId"/>
+    <field name="symbol" id="2" type="Symbol" description="0 for all instruments"/>
+    <field name="side" id="3" type="Side" presence="optional" description="Null for both sides"/>
+  </sbe:message>
+
+  <sbe:message name="Subscribe" id="5" description="Has the account's future reports pushed to this session, and to no other"/>
+
+  <sbe:message name="Acknowledge" id="6" description="Allows the exchange to discard reports">
+    <field name="sequence" id="1" type="int64" description="The last report to discard, or 2^63-1 for all reports"/>
+  </sbe:message>
+
+  <!-- The commands of the operator. -->
+  <sbe:message name="DefineAccount" id="11" description="Opens an account or changes its limits">
+    <field name="name" id="1" type="AccountName"/>
+    <field name="maxOrderQuantity" id="2" type="int64"/>
+    <field name="maxPosition" id="3" type="int64"/>
+    <field name="maxNotional" id="4" type="int64"/>
+    <field name="maxOpenOrders" id="5" type="int32"/>
+    <field name="maxReports" id="6" type="int32"/>
+  </sbe:message>
+
+  <sbe:message name="DefineInstrument" id="12" description="Lists an instrument, or moves its price band and cancels the orders outside it">
+    <field name="symbol" id="1" type="Symbol"/>
+    <field name="tickSize" id="2" type="int64"/>
+    <field name="lotSize" id="3" type="int64"/>
+    <field name="lowPrice" id="4" type="int64"/>
+    <field name="highPrice" id="5" type="int64"/>
+  </sbe:message>
+
+  <sbe:message name="SetHalted" id="13" description="Halts or resumes an instrument. During a halt, orders can only be cancelled">
+    <field name="symbol" id="1" type="Symbol"/>
+    <field name="halted" id="2" type="Flag"/>
+  </sbe:message>
+
+  <!-- Queries. If one fails, its result is a Result with the reason. -->
+  <sbe:message name="OrderQuery" id="21" description="Returns an ExecutionReport of type STATUS">
+    <field name="clientOrderId" id="1" type="ClientOrderId"/>
+  </sbe:message>
+
+  <sbe:message name="ReportsQuery" id="22" description="Returns Reports">
+    <field name="fromSequence" id="1" type="int64" description="The first report to return. If it has been discarded, the oldest retained report is the first"/>
+  </sbe:message>
+
+  <sbe:message name="AccountQuery" id="23" description="Returns AccountState">
+    <field name="name" id="1" type="AccountName" description="Empty for the sender's account. Only the operator may name another"/>
+  </sbe:message>
+
+  <sbe:message name="DepthQuery" id="24" description="Returns Depth">
+    <field name="symbol" id="1" type="Symbol"/>
+    <field name="levels" id="2" type="int32" description="The maximum number of levels per side, from 1 to 256"/>
+  </sbe:message>
+
+  <sbe:message name="InstrumentsQuery" id="25" description="Returns Instruments"/>
+
+  <!-- Replies and pushes. -->
+  <sbe:message name="Result" id="31" description="Summarises a command. The details are in the execution reports">
+    <field name="orderId" id="1" type="int64" description="The command's order, or 0"/>
+    <field name="filledQuantity" id="2" type="int64" description="The order's filled quantity after the command"/>
+    <field name="leavesQuantity" id="3" type="int64" description="The order's open quantity after the command"/>
+    <field name="lastSequence" id="4" type="int64" description="The account's latest report after the command, or 0"/>
+    <field name="reason" id="5" type="Reason" description="NONE if the command was accepted"/>
+  </sbe:message>
+
+  <sbe:message name="ExecutionReport" id="32" description="An event of one order, and the order's state after it">
+    <field name="sequence" id="1" type="int64" description="Consecutive within the account, from 1"/>
+    <field name="timeNs" id="2" type="int64" description="Cluster time"/>
+    <field name="orderId" id="3" type="int64" description="Assigned by the exchange, or 0 if the order was rejected or is unknown"/>
+    <field name="clientOrderId" id="4" type="ClientOrderId"/>
+    <field name="origClientOrderId" id="5" type="ClientOrderId" description="The id that a CancelOrder or ReplaceOrder named. Empty in other reports"/>
+    <field name="reference" id="6" type="int64" description="The order's reference number in the market data. It changes if the order loses its priority"/>
+    <field name="symbol" id="7" type="Symbol" description="0 if the order is unknown"/>
+    <field name="price" id="8" type="int64" description="The limit price. For an accepted market order, it is the edge of the band"/>
+    <field name="quantity" id="9" type="int64"/>
+    <field name="filledQuantity" id="10" type="int64"/>
+    <field name="filledNotional" id="11" type="int64" description="The sum of price times quantity of all fills"/>
+    <field name="leavesQuantity" id="12" type="int64"/>
+    <field name="tradeId" id="13" type="int64" description="The same in both accounts' reports and in the market data. 0 unless the type is TRADE"/>
+    <field name="lastPrice" id="14" type="int64" description="The price of the trade, or 0"/>
+    <field name="lastQuantity" id="15" type="int64" description="The quantity of the trade, or 0"/>
+    <field name="execType" id="16" type="ExecType"/>
+    <field name="status" id="17" type="OrderStatus"/>
+    <field name="reason" id="18" type="Reason"/>
+    <field name="side" id="19" type="Side"/>
+    <field name="orderType" id="20" type="OrderType"/>
+    <field name="timeInForce" id="21" type="TimeInForce"/>
+    <field name="aggressor" id="22" type="Flag" description="YES if the order removed liquidity in this trade"/>
+  </sbe:message>
+
+  <sbe:message name="Reports" id="33" description="Followed by count ExecutionReport messages, each with its header">
+    <field name="firstSequence" id="1" type="int64" description="The oldest report that has not been acknowledged"/>
+    <field name="lastSequence" id="2" type="int64" description="The account's latest report, or 0"/>
+    <field name="count" id="3" type="int32" description="From 0 to 64"/>
+  </sbe:message>
+
+  <sbe:message name="AccountState" id="34">
+    <field name="lastRequestId" id="1" type="int64"/>
+    <field name="firstSequence" id="2" type="int64" description="The oldest report that has not been acknowledged"/>
+    <field name="lastSequence" id="3" type="int64" description="The account's latest report, or 0"/>
+    <field name="openNotional" id="4" type="int64"/>
+    <field name="maxOrderQuantity" id="5" type="int64"/>
+    <field name="maxPosition" id="6" type="int64"/>
+    <field name="maxNotional" id="7" type="int64"/>
+    <field name="maxOpenOrders" id="8" type="int32"/>
+    <field name="maxReports" id="9" type="int32"/>
+    <field name="openOrders" id="10" type="int32"/>
+    <group name="positions" id="11" dimensionType="groupSizeEncoding" description="The instruments with a position or an open order">
+      <field name="symbol" id="1" type="Symbol"/>
+      <field name="netQuantity" id="2" type="int64" description="Bought minus sold"/>
+      <field name="openBuyQuantity" id="3" type="int64"/>
+      <field name="openSellQuantity" id="4" type="int64"/>
+    </group>
+  </sbe:message>
+
+  <sbe:message name="Depth" id="35">
+    <field name="symbol" id="1" type="Symbol"/>
+    <group name="levels" id="2" dimensionType="groupSizeEncoding" description="The bids and then the asks, each with the best price first">
+      <field name="price" id="1" type="int64"/>
+      <field name="quantity" id="2" type="int64"/>
+      <field name="orders" id="3" type="int32"/>
+      <field name="side" id="4" type="Side"/>
+    </group>
+  </sbe:message>
+
+  <sbe:message name="Instruments" id="36">
+    <group name="entries" id="1" dimensionType="groupSizeEncoding" description="In the order of listing. The first has ITCH stock locate 1">
+      <field name="symbol" id="1" type="Symbol"/>
+      <field name="tickSize" id="2" type="int64"/>
+      <field name="lotSize" id="3" type="int64"/>
+      <field name="lowPrice" id="4" type="int64"/>
+      <field name="highPrice" id="5" type="int64"/>
+      <field name="halted" id="6" type="Flag"/>
+    </group>
+  </sbe:message>
+</sbe:messageSchema>
