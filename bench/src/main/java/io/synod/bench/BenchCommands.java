@@ -1,5 +1,6 @@
 package io.synod.bench;
 
+import io.synod.api.CommandProvider;
 import io.synod.bench.book.BookCommand;
 import io.synod.bench.compare.ReferenceNodeCommand;
 import io.synod.bench.compare.TrialCommand;
@@ -7,7 +8,6 @@ import io.synod.bench.demo.DemoCommand;
 import io.synod.bench.run.LoadCommand;
 import io.synod.bench.scenario.ColdStartTrial;
 import io.synod.bench.scenario.LossTrialCommand;
-import io.synod.cli.internal.CommandProvider;
 import java.util.List;
 
 /** Adds the demo, the load generator and the benchmarks to the {@code synod} command. */

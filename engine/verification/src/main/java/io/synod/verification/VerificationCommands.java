@@ -1,6 +1,6 @@
 package io.synod.verification;
 
-import io.synod.cli.internal.CommandProvider;
+import io.synod.api.CommandProvider;
 import io.synod.verification.chaos.ChaosClientCommand;
 import io.synod.verification.chaos.ChaosCommand;
 import io.synod.verification.chaos.ChaosNodeCommand;

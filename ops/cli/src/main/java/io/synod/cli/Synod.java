@@ -1,7 +1,7 @@
 package io.synod.cli;
 
+import io.synod.api.CommandProvider;
 import io.synod.cli.internal.Choice;
-import io.synod.cli.internal.CommandProvider;
 import io.synod.cli.internal.FlagsCommand;
 import io.synod.cli.internal.JvmSetup;
 import io.synod.cli.internal.Termination;

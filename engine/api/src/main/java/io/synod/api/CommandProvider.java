@@ -1,0 +1,15 @@
+package io.synod.api;
+
+import java.util.List;
+
+/**
+ * Adds subcommands, such as an application's own tools, to the {@code synod} command.
+ *
+ * <p>An implementation needs a public constructor without arguments, and must be listed in {@code
+ * META-INF/services/io.synod.api.CommandProvider}. Its jar must be on the class path of the command
+ * itself, which {@code SYNOD_CLASS_PATH} extends.
+ */
+public interface CommandProvider {
+  /** Returns classes that are annotated with picocli's {@code Command}. */
+  List<Class<?>> commands();
+}

@@ -1,0 +1,229 @@
+package io.synod.examples.exchange;
+
+import io.synod.api.ApplicationFormatter;
+import io.synod.api.StateMachine;
+import io.synod.examples.exchange.codec.AccountQueryDecoder;
+import io.synod.examples.exchange.codec.AccountStateDecoder;
+import io.synod.examples.exchange.codec.AcknowledgeDecoder;
+import io.synod.examples.exchange.codec.CancelOrderDecoder;
+import io.synod.examples.exchange.codec.DefineAccountDecoder;
+import io.synod.examples.exchange.codec.DefineInstrumentDecoder;
+import io.synod.examples.exchange.codec.DepthDecoder;
+import io.synod.examples.exchange.codec.DepthQueryDecoder;
+import io.synod.examples.exchange.codec.ExecutionReportDecoder;
+import io.synod.examples.exchange.codec.InstrumentsDecoder;
+import io.synod.examples.exchange.codec.InstrumentsQueryDecoder;
+import io.synod.examples.exchange.codec.MassCancelDecoder;
+import io.synod.examples.exchange.codec.MessageHeaderDecoder;
+import io.synod.examples.exchange.codec.NewOrderDecoder;
+import io.synod.examples.exchange.codec.OrderQueryDecoder;
+import io.synod.examples.exchange.codec.ReplaceOrderDecoder;
+import io.synod.examples.exchange.codec.ReportsDecoder;
+import io.synod.examples.exchange.codec.ReportsQueryDecoder;
+import io.synod.examples.exchange.codec.ResultDecoder;
+import io.synod.examples.exchange.codec.SetHaltedDecoder;
+import io.synod.examples.exchange.codec.Side;
+import io.synod.examples.exchange.codec.SubscribeDecoder;
+import io.synod.examples.exchange.engine.Account;
+import io.synod.examples.exchange.engine.Book;
+import io.synod.examples.exchange.engine.Exchange;
+import io.synod.examples.exchange.engine.ExchangeMachine;
+import io.synod.examples.exchange.engine.Instrument;
+import io.synod.examples.exchange.protocol.Prices;
+import io.synod.examples.exchange.protocol.Symbols;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.agrona.BitUtil;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** Turns the exchange's messages and state into text for {@code synod journal} and {@code feed}. */
+public final class ExchangeFormatter implements ApplicationFormatter {
+  private static final Pattern SYMBOL = Pattern.compile("(?<=symbol=)-?\\d+");
+
+  private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+
+  /** Formats a command, a query, a reply or a report. Other bytes are shown in hexadecimal. */
+  public String format(final byte[] message) {
+    final String text = formatCommand(new UnsafeBuffer(message), 0, message.length);
+    return text == null ? BitUtil.toHex(message) : text;
+  }
+
+  @Override
+  public String formatCommand(final DirectBuffer buffer, final int offset, final int length) {
+    try {
+      final Object decoder = decoder(new UnsafeBuffer(buffer, offset, length));
+      if (decoder == null) {
+        return null;
+      }
+      final String fields =
+          decoder.toString().replaceFirst("^\\[(\\w+)]\\(sbe[^)]*\\):", "$1 ").replace('|', ' ');
+      // Clients choose their ids, which must not be able to forge a line or control a terminal.
+      return SYMBOL
+          .matcher(fields.strip().replaceAll("[^ -~]", "?"))
+          .replaceAll(
+              match -> Matcher.quoteReplacement(Symbols.unpack(Long.parseLong(match.group()))));
+    } catch (final IllegalArgumentException | IllegalStateException | IndexOutOfBoundsException e) {
+      // The message is truncated, or has an unknown enum value.
+      return null;
+    }
+  }
+
+  @Override
+  public String formatReply(final DirectBuffer buffer, final int offset, final int length) {
+    return formatCommand(buffer, offset, length);
+  }
+
+  /** Formats an ITCH message. Its fields start at offset 11, after the common ones. */
+  @Override
+  public String formatEvent(final DirectBuffer buffer, final int offset, final int length) {
+    final byte[] bytes = new byte[length];
+    buffer.getBytes(offset, bytes);
+    final ByteBuffer itch = ByteBuffer.wrap(bytes).position(11);
+    return switch (itch.get(0)) {
+      case 'S' -> "SystemEvent code=" + (char) itch.get();
+      case 'R' -> "StockDirectory" + stock(itch) + " locate=" + itch.getShort(1);
+      case 'H' -> "TradingAction" + stock(itch) + " state=" + (char) itch.get();
+      case 'A' ->
+          "AddOrder"
+              + order(itch)
+              + " side="
+              + (char) itch.get()
+              + shares(itch)
+              + stock(itch)
+              + price(itch);
+      case 'E' -> "OrderExecuted" + order(itch) + shares(itch) + " match=" + itch.getLong();
+      case 'X' -> "OrderCancel" + order(itch) + shares(itch);
+      case 'D' -> "OrderDelete" + order(itch);
+      case 'U' ->
+          "OrderReplace"
+              + order(itch)
+              + " newReference="
+              + itch.getLong()
+              + shares(itch)
+              + price(itch);
+      default -> null;
+    };
+  }
+
+  /**
+   * Shows the accounts' positions and the best price levels. The option {@code symbols=A,B} selects
+   * instruments, and {@code levels} sets the number of levels per side (default: 1).
+   */
+  @Override
+  public String formatState(final StateMachine machine, final Map<String, String> options) {
+    final String levels = options.getOrDefault("levels", "1");
+    if (!List.of("symbols", "levels").containsAll(options.keySet())
+        || !levels.matches("[1-9]\\d{0,8}")) {
+      throw new IllegalArgumentException(
+          "the exchange's options are symbols=SYMBOL,... and levels=N, with N at least 1");
+    }
+    final Exchange exchange = ((ExchangeMachine) machine).exchange();
+    final StringJoiner lines = new StringJoiner(System.lineSeparator());
+    lines.add(exchange.tradeCount() + " trades");
+    for (final Instrument instrument : select(exchange, options.get("symbols"))) {
+      lines.add(
+          Symbols.unpack(instrument.spec().symbol()) + (instrument.isHalted() ? " (halted)" : ""));
+      addLevels(lines, instrument.book(), Side.BUY, Integer.parseInt(levels));
+      addLevels(lines, instrument.book(), Side.SELL, Integer.parseInt(levels));
+      for (final Account account : exchange.accounts()) {
+        if (account.netQuantity(instrument) != 0) {
+          lines.add("  position of '" + account.name() + "': " + account.netQuantity(instrument));
+        }
+      }
+    }
+    return lines.toString();
+  }
+
+  private Object decoder(final DirectBuffer message) {
+    if (header.wrap(message, 0).schemaId() != MessageHeaderDecoder.SCHEMA_ID) {
+      return null;
+    }
+    final Wrapper wrapper =
+        switch (header.templateId()) {
+          case NewOrderDecoder.TEMPLATE_ID -> new NewOrderDecoder()::wrapAndApplyHeader;
+          case CancelOrderDecoder.TEMPLATE_ID -> new CancelOrderDecoder()::wrapAndApplyHeader;
+          case ReplaceOrderDecoder.TEMPLATE_ID -> new ReplaceOrderDecoder()::wrapAndApplyHeader;
+          case MassCancelDecoder.TEMPLATE_ID -> new MassCancelDecoder()::wrapAndApplyHeader;
+          case SubscribeDecoder.TEMPLATE_ID -> new SubscribeDecoder()::wrapAndApplyHeader;
+          case AcknowledgeDecoder.TEMPLATE_ID -> new AcknowledgeDecoder()::wrapAndApplyHeader;
+          case DefineAccountDecoder.TEMPLATE_ID -> new DefineAccountDecoder()::wrapAndApplyHeader;
+          case DefineInstrumentDecoder.TEMPLATE_ID ->
+              new DefineInstrumentDecoder()::wrapAndApplyHeader;
+          case SetHaltedDecoder.TEMPLATE_ID -> new SetHaltedDecoder()::wrapAndApplyHeader;
+          case OrderQueryDecoder.TEMPLATE_ID -> new OrderQueryDecoder()::wrapAndApplyHeader;
+          case ReportsQueryDecoder.TEMPLATE_ID -> new ReportsQueryDecoder()::wrapAndApplyHeader;
+          case AccountQueryDecoder.TEMPLATE_ID -> new AccountQueryDecoder()::wrapAndApplyHeader;
+          case DepthQueryDecoder.TEMPLATE_ID -> new DepthQueryDecoder()::wrapAndApplyHeader;
+          case InstrumentsQueryDecoder.TEMPLATE_ID ->
+              new InstrumentsQueryDecoder()::wrapAndApplyHeader;
+          case ResultDecoder.TEMPLATE_ID -> new ResultDecoder()::wrapAndApplyHeader;
+          case ExecutionReportDecoder.TEMPLATE_ID ->
+              new ExecutionReportDecoder()::wrapAndApplyHeader;
+          case ReportsDecoder.TEMPLATE_ID -> new ReportsDecoder()::wrapAndApplyHeader;
+          case AccountStateDecoder.TEMPLATE_ID -> new AccountStateDecoder()::wrapAndApplyHeader;
+          case DepthDecoder.TEMPLATE_ID -> new DepthDecoder()::wrapAndApplyHeader;
+          case InstrumentsDecoder.TEMPLATE_ID -> new InstrumentsDecoder()::wrapAndApplyHeader;
+          default -> null;
+        };
+    return wrapper == null ? null : wrapper.wrap(message, 0, header);
+  }
+
+  private static List<Instrument> select(final Exchange exchange, final String symbols) {
+    if (symbols == null) {
+      return exchange.instruments();
+    }
+    final List<Instrument> selected = new ArrayList<>();
+    for (final String symbol : symbols.split(",", -1)) {
+      final Instrument instrument = exchange.instrument(Symbols.pack(symbol));
+      if (instrument == null) {
+        throw new IllegalArgumentException(symbol + " is not listed: omit symbols to see all");
+      }
+      selected.add(instrument);
+    }
+    return selected;
+  }
+
+  private static void addLevels(
+      final StringJoiner lines, final Book book, final Side side, final int count) {
+    int level = book.bestLevel(side);
+    for (int i = 0; i < count && level != Book.NO_LEVEL; i++) {
+      lines.add(
+          String.format(
+              Locale.ROOT,
+              "  %s %d at %s, orders=%d",
+              side == Side.BUY ? "bid" : "ask",
+              book.quantity(level),
+              Prices.format(book.price(level)),
+              book.orderCount(level)));
+      level = book.nextLevel(side, level);
+    }
+  }
+
+  private static String order(final ByteBuffer itch) {
+    return " locate=" + itch.getShort(1) + " reference=" + itch.getLong();
+  }
+
+  private static String stock(final ByteBuffer itch) {
+    return " stock=" + Symbols.unpack(Long.reverseBytes(itch.getLong()));
+  }
+
+  private static String shares(final ByteBuffer itch) {
+    return " shares=" + itch.getInt();
+  }
+
+  private static String price(final ByteBuffer itch) {
+    return " price=" + Prices.format(itch.getInt());
+  }
+
+  /** The method that all SBE decoders have, although they share no interface. */
+  private interface Wrapper {
+    Object wrap(DirectBuffer buffer, int offset, MessageHeaderDecoder header);
+  }
+}

@@ -1,0 +1,89 @@
+package io.synod.examples.exchange.cli;
+
+import io.synod.api.ReadConsistency;
+import io.synod.client.ClientContext;
+import io.synod.client.SharedSecret;
+import io.synod.client.SynodClient;
+import io.synod.examples.exchange.client.ExchangeCommands;
+import io.synod.examples.exchange.codec.MessageHeaderDecoder;
+import io.synod.examples.exchange.codec.Reason;
+import io.synod.examples.exchange.codec.ResultDecoder;
+import io.synod.examples.exchange.engine.Exchange;
+import io.synod.examples.exchange.engine.ExchangeMachine;
+import io.synod.examples.exchange.protocol.Messages;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options of a subcommand that sends one request, and the code that sends it. */
+final class RequestOptions {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  @Mixin private ClusterOptions cluster;
+
+  @Option(
+      names = "--secret",
+      paramLabel = "FILE",
+      description = "A file with one line name=secret, if the cluster authenticates clients.")
+  private Path secret;
+
+  /**
+   * Sends a command and waits for its result.
+   *
+   * @param rules explains the reason {@code INVALID_ARGUMENT}.
+   * @throws IllegalStateException if the exchange rejects the command.
+   */
+  void call(final ExchangeCommands command, final String rules) {
+    try (SynodClient client = SynodClient.connect(context())) {
+      check(client.call(command.buffer(), 0, command.length(), TIMEOUT), rules);
+    }
+  }
+
+  /** Sends a query as {@link #call} sends a command, and returns a copy of its result. */
+  DirectBuffer query(final ExchangeCommands query, final String rules) {
+    try (SynodClient client = SynodClient.connect(context().readOnly(true))) {
+      final DirectBuffer result =
+          client.query(query.buffer(), 0, query.length(), ReadConsistency.LINEARIZABLE, TIMEOUT);
+      check(result, rules);
+      final byte[] copy = new byte[result.capacity()];
+      result.getBytes(0, copy);
+      return new UnsafeBuffer(copy);
+    }
+  }
+
+  private ClientContext context() {
+    final ClientContext context = cluster.context();
+    return secret == null ? context : context.credentials(SharedSecret.load(secret));
+  }
+
+  private static void check(final DirectBuffer reply, final String rules) {
+    final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    if (reply.capacity() < Messages.HEADER_LENGTH
+        || header.wrap(reply, 0).schemaId() != MessageHeaderDecoder.SCHEMA_ID
+        || header.templateId() < ResultDecoder.TEMPLATE_ID) {
+      throw new IllegalStateException("this cluster does not run the exchange: check --nodes");
+    }
+    if (header.templateId() == ResultDecoder.TEMPLATE_ID) {
+      final Reason reason = new ResultDecoder().wrapAndApplyHeader(reply, 0, header).reason();
+      if (reason != Reason.NONE) {
+        throw new IllegalStateException("rejected with " + reason + ": " + remedy(reason, rules));
+      }
+    }
+  }
+
+  private static String remedy(final Reason reason, final String rules) {
+    return switch (reason) {
+      case NOT_AUTHORISED -> "use the --secret of the client " + ExchangeMachine.OPERATOR;
+      case UNKNOWN_ACCOUNT -> "check the name, or open the account with synod exchange account";
+      case UNKNOWN_SYMBOL -> "synod exchange instruments shows the listed symbols";
+      case NO_CAPACITY ->
+          "the exchange's heap or its "
+              + Exchange.MAX_INSTRUMENTS
+              + " instruments are reserved: ask for fewer orders, reports or ticks";
+      default -> rules;
+    };
+  }
+}

@@ -1,0 +1,2 @@
+/** The command {@code synod exchange}. */
+package io.synod.examples.exchange.cli;
