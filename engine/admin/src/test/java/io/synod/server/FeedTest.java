@@ -14,6 +14,7 @@ import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
 import io.synod.client.ClientContext;
 import io.synod.client.FeedListener;
+import io.synod.client.FeedReader;
 import io.synod.client.FeedSubscriber;
 import io.synod.client.SynodClient;
 import io.synod.client.internal.protocol.ClientStreams;
@@ -342,7 +343,7 @@ class FeedTest {
   }
 
   @Test
-  void shouldReportEventsThatNoNodeRetains() throws IOException {
+  void shouldReportEventsThatNoNodeRetains() throws IOException, InterruptedException {
     try (TestCluster cluster = start(1, context -> {})) {
       final SynodClient client = connect(cluster, 1);
       publish(cluster, client, 50, 8);
@@ -383,6 +384,20 @@ class FeedTest {
       }
       assertEquals(List.of(1L, 50L), lost);
       assertEquals(51, behind.first);
+
+      // Nothing listens at the first endpoint.
+      final FeedReader reader =
+          FeedReader.create(
+              cluster
+                  .clientContext(1)
+                  .ingressEndpoints("127.0.0.1:" + port(2), "127.0.0.1:" + port(1)));
+      assertThrows(IllegalStateException.class, () -> reader.read(50, new Follower()));
+      behind.first = 0;
+      behind.last = 0;
+      assertEquals(50, reader.read(7, listener));
+      assertEquals(List.of(1L, 50L, 7L, 50L), lost);
+      assertEquals(11, reader.read(90, new Follower()));
+      assertEquals(0, reader.read(101, new Follower()));
     }
   }
 

@@ -267,7 +267,7 @@ public final class FeedSubscriber implements AutoCloseable {
             == null;
   }
 
-  private record Listener(FeedListener listener) implements EventOrder.EventConsumer {
+  record Listener(FeedListener listener) implements EventOrder.EventConsumer {
     @Override
     public void onEvent(final EventMessage event) {
       listener.onEvent(

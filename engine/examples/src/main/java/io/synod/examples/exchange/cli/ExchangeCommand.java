@@ -24,7 +24,10 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 /** The operator's tools, and the parent of the commands that run the gateways. */
-@Command(name = "exchange", description = "Operate the example exchange and run its gateways.")
+@Command(
+    name = "exchange",
+    subcommands = {MarketDataCommand.class},
+    description = "Operate the example exchange and run its gateways.")
 public final class ExchangeCommand {
   private final ExchangeCommands commands = new ExchangeCommands();
   private final MessageHeaderDecoder header = new MessageHeaderDecoder();

@@ -1,0 +1,164 @@
+package io.synod.examples.exchange.cli;
+
+import io.synod.examples.exchange.itch.Network;
+import io.synod.examples.exchange.itch.Publisher;
+import io.synod.examples.exchange.itch.RequestServer;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.StandardSocketOptions;
+import java.nio.channels.DatagramChannel;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
+import org.agrona.concurrent.BackoffIdleStrategy;
+import org.agrona.concurrent.IdleStrategy;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Runs a {@link Publisher} and a {@link RequestServer} until the process is stopped. */
+@Command(
+    name = "market-data",
+    sortOptions = false,
+    description = "Publish ITCH 5.0 over MoldUDP64, and answer requests for missed messages.")
+final class MarketDataCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+  @Mixin private ClusterOptions cluster;
+
+  @Option(
+      names = "--to",
+      paramLabel = "HOST:PORT",
+      split = ",",
+      required = true,
+      description = "The multicast groups or subscribers that receive the live stream.")
+  private List<String> destinations;
+
+  @Option(
+      names = "--interface",
+      paramLabel = "NAME",
+      description = "The network interface for multicast (default: that of the group's route).")
+  private String interfaceName;
+
+  @Option(
+      names = "--ttl",
+      paramLabel = "HOPS",
+      defaultValue = "1",
+      description = "The time to live of multicast packets (default: ${DEFAULT-VALUE}).")
+  private int ttl;
+
+  @Option(
+      names = "--session",
+      paramLabel = "NAME",
+      defaultValue = "SYNOD00001",
+      description =
+          "Up to 10 letters or digits, the same for all publishers of the cluster"
+              + " (default: ${DEFAULT-VALUE}).")
+  private String session;
+
+  @Option(
+      names = "--listen",
+      paramLabel = "HOST:PORT",
+      defaultValue = "127.0.0.1:31001",
+      description = "The UDP address of the request server (default: ${DEFAULT-VALUE}).")
+  private String listen;
+
+  @Option(
+      names = "--allow",
+      paramLabel = "CIDR",
+      split = ",",
+      defaultValue = "127.0.0.0/8,::1",
+      description = "The networks whose requests are answered (default: ${DEFAULT-VALUE}).")
+  private List<String> allowed;
+
+  @Option(
+      names = "--max-rate",
+      paramLabel = "N",
+      defaultValue = "10000",
+      description = "Requests per second from one address (default: ${DEFAULT-VALUE}).")
+  private int maxRate;
+
+  @Override
+  public Integer call() throws IOException {
+    if (ttl < 0 || ttl > 255 || maxRate < 1) {
+      throw new IllegalArgumentException("--ttl must be from 0 to 255, and --max-rate positive");
+    }
+    final Consumer<String> log = spec.commandLine().getErr()::println;
+    final List<Network> networks = allowed.stream().map(Network::parse).toList();
+    final List<InetSocketAddress> to = destinations.stream().map(text -> parse(text)).toList();
+    final CountDownLatch closed = new CountDownLatch(1);
+    try (DatagramChannel live = DatagramChannel.open();
+        DatagramChannel requests = DatagramChannel.open();
+        Publisher publisher = new Publisher(cluster.context(), session, live, to, log)) {
+      interruptAtShutdown(closed);
+      configure(live, requests);
+      final Thread server =
+          new Thread(
+              new RequestServer(cluster.context(), session, requests, networks, maxRate, log),
+              "mold-requests");
+      server.start();
+      spec.commandLine()
+          .getOut()
+          .printf("session %s: sending to %s, requests at %s%n", session, destinations, listen);
+      final IdleStrategy idle = new BackoffIdleStrategy(10, 10, 1_000, 100_000);
+      while (!Thread.interrupted()) {
+        if (!server.isAlive()) {
+          throw new IllegalStateException("the request server has failed");
+        }
+        idle.idle(publisher.poll());
+      }
+    } finally {
+      closed.countDown();
+    }
+    return 0;
+  }
+
+  private void configure(final DatagramChannel live, final DatagramChannel requests)
+      throws IOException {
+    live.setOption(StandardSocketOptions.IP_MULTICAST_TTL, ttl).configureBlocking(false);
+    if (interfaceName != null) {
+      final NetworkInterface network = NetworkInterface.getByName(interfaceName);
+      if (network == null) {
+        throw new IllegalArgumentException("this host has no interface " + interfaceName);
+      }
+      live.setOption(StandardSocketOptions.IP_MULTICAST_IF, network);
+    }
+    try {
+      requests.bind(parse(listen));
+    } catch (final IOException e) {
+      throw new IllegalStateException("cannot use --listen " + listen + ": " + e.getMessage(), e);
+    }
+  }
+
+  /** Lets the publisher delete the directory of its media driver. */
+  private static void interruptAtShutdown(final CountDownLatch closed) {
+    final Thread caller = Thread.currentThread();
+    final Runnable hook =
+        () -> {
+          try {
+            caller.interrupt();
+            closed.await();
+          } catch (final InterruptedException e) {
+            Thread.currentThread().interrupt();
+          }
+        };
+    Runtime.getRuntime().addShutdownHook(new Thread(hook));
+  }
+
+  private static InetSocketAddress parse(final String text) {
+    if (!text.matches(".+:[1-9][0-9]{0,4}")) {
+      throw new IllegalArgumentException(text + " is not an address such as 239.1.1.1:31000");
+    }
+    final int colon = text.lastIndexOf(':');
+    final InetSocketAddress address =
+        new InetSocketAddress(
+            text.substring(0, colon), Integer.parseInt(text.substring(colon + 1)));
+    if (address.isUnresolved()) {
+      throw new IllegalArgumentException("cannot resolve the host of " + text);
+    }
+    return address;
+  }
+}

@@ -1,0 +1,479 @@
+package io.synod.examples.exchange.itch;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.paritytrading.juncture.nasdaq.itch50.ITCH50Parser;
+import com.paritytrading.nassau.moldudp64.MoldUDP64Client;
+import com.paritytrading.nassau.moldudp64.MoldUDP64ClientState;
+import com.paritytrading.nassau.moldudp64.MoldUDP64ClientStatusListener;
+import io.synod.api.ReadConsistency;
+import io.synod.client.SynodClient;
+import io.synod.examples.exchange.cli.ExchangeCommand;
+import io.synod.examples.exchange.client.ExchangeCommands;
+import io.synod.examples.exchange.codec.ExecutionReportDecoder;
+import io.synod.examples.exchange.codec.MessageHeaderDecoder;
+import io.synod.examples.exchange.codec.OrderStatus;
+import io.synod.examples.exchange.codec.OrderType;
+import io.synod.examples.exchange.codec.SelfTradePrevention;
+import io.synod.examples.exchange.codec.Side;
+import io.synod.examples.exchange.codec.TimeInForce;
+import io.synod.examples.exchange.engine.Exchange;
+import io.synod.examples.exchange.engine.ExchangeMachine;
+import io.synod.examples.exchange.engine.Instrument;
+import io.synod.examples.exchange.engine.Order;
+import io.synod.examples.exchange.protocol.AccountLimits;
+import io.synod.examples.exchange.protocol.ClientOrderId;
+import io.synod.examples.exchange.protocol.InstrumentSpec;
+import io.synod.examples.exchange.protocol.Symbols;
+import io.synod.testkit.LocalCluster;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketAddress;
+import java.net.StandardProtocolFamily;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import org.agrona.CloseHelper;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import picocli.CommandLine;
+
+/** Tests the market data of real nodes with a subscriber that is built from Nassau and Juncture. */
+@Timeout(180)
+class MarketDataTest {
+  private static final String SESSION = "TEST1";
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final long[] SYMBOLS = {Symbols.pack("ACME"), Symbols.pack("ABCDEFGH")};
+  private static final long TICK = 100;
+  private static final long MIDDLE = 1_000_000;
+
+  /** The length of each type of message according to the specification. */
+  private static final Map<Character, Integer> LENGTHS =
+      Map.of('S', 12, 'R', 39, 'H', 25, 'A', 36, 'E', 31, 'X', 23, 'D', 19, 'U', 35);
+
+  private final Random random = new Random(1);
+  private final ExchangeCommands commands = new ExchangeCommands();
+  private final List<ExchangeMachine> machines = new ArrayList<>();
+  private final List<AutoCloseable> resources = new ArrayList<>();
+  private final List<Publisher> publishers = new ArrayList<>();
+  private final List<Subscriber> subscribers = new ArrayList<>();
+  private final List<String> warnings = new CopyOnWriteArrayList<>();
+  private final List<Long> prices = new ArrayList<>();
+  private LocalCluster cluster;
+  private SynodClient client;
+
+  @AfterEach
+  void close() {
+    CloseHelper.closeAll(publishers);
+    CloseHelper.closeAll(resources);
+    CloseHelper.closeAll(client, cluster);
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldRebuildTheBooksDespiteLossAFailoverAndAKilledPublisher() throws Exception {
+    start(3, 64 << 20);
+    final int leader = cluster.awaitLeader();
+    final int second = leader % 3 + 1;
+    final int third = second % 3 + 1;
+    final Subscriber lossy =
+        new Subscriber(open().bind(loopback()), serve(second, "127.0.0.0/8", 100_000), 0.1);
+    final Subscriber late =
+        new Subscriber(open().bind(loopback()), serve(third, "127.0.0.0/8", 100_000), 0);
+    final Publisher first = publish(leader, lossy);
+    await(() -> lossy.next > 1);
+    trade(800);
+
+    cluster.isolate(leader);
+    trade(400);
+    cluster.stop(leader);
+    trade(400);
+    await(() -> lossy.next > published(second));
+    publishers.remove(first);
+    first.close();
+    trade(200);
+
+    lossy.requestFrom(serve(third, "127.0.0.1", 100_000));
+    publish(second, lossy, late);
+    trade(400);
+    publish(third, lossy);
+    trade(800);
+    awaitExpiries();
+    commands.setHalted(SYMBOLS[1], true);
+    call();
+    cluster.awaitSameState();
+    await(() -> lossy.next > published(second) && late.next > published(second));
+
+    final List<String> replicated = lines(machines.get(second - 1).exchange());
+    assertTrue(replicated.size() > 50, replicated::toString);
+    assertEquals(replicated, lossy.books.lines());
+    assertEquals(replicated, late.books.lines());
+    assertEquals(LENGTHS, lossy.lengths);
+    assertTrue(lossy.dropped > 0);
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldAnswerOnlyValidRequestsOfAllowedNetworksAtALimitedRate() throws Exception {
+    start(1, 64 << 20);
+    trade(200);
+    final DatagramChannel channel = open().bind(loopback());
+    channel.configureBlocking(false);
+    channel.send(request(SESSION, 1, 1), serve(1, "10.0.0.0/8", 1000));
+    await(() -> !warnings.isEmpty());
+    assertTrue(warnings.get(0).contains("not allowed"), warnings::toString);
+
+    final SocketAddress server = serve(1, "127.0.0.1", 1000);
+    for (final ByteBuffer hostile :
+        List.of(
+            ByteBuffer.allocate(0),
+            request(SESSION, 1, 1).limit(19),
+            request(SESSION, 1, 1).limit(21),
+            request("TEST2", 1, 1),
+            request(SESSION, 0, 1),
+            request(SESSION, Long.MIN_VALUE, 1),
+            request(SESSION, Long.MAX_VALUE, 0xFFFF),
+            request(SESSION, 1_000_000, 1),
+            request(SESSION, 1, 0))) {
+      channel.send(hostile, server);
+    }
+    channel.send(request(SESSION, 2, 0xFFFF), server);
+    channel.send(request(SESSION, 3, 2), server);
+    final ByteBuffer response = ByteBuffer.allocate(1 << 16);
+    await(() -> channel.receive(response.clear()) != null);
+    assertEquals(2, response.getLong(10));
+    assertTrue(response.position() <= 1400, response::toString);
+    await(() -> channel.receive(response.clear()) != null);
+    assertEquals(request(SESSION, 3, 2), response.limit(20).position(0));
+
+    final SocketAddress limited = serve(1, "127.0.0.1", 1);
+    await(
+        () ->
+            channel.send(request(SESSION, 1, 1), limited) > 0
+                && warnings.stream().anyMatch(warning -> warning.contains("rate limit")));
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldNameTheSettingIfTheNodesHaveNoFeed() throws Exception {
+    start(1, 0);
+    open().send(request(SESSION, 1, 1), serve(1, "127.0.0.1", 1000));
+    await(() -> !warnings.isEmpty());
+    assertTrue(warnings.get(0).contains("set feed.max.bytes"), warnings::toString);
+    publish(1);
+    final Exception thrown = assertThrows(IllegalStateException.class, () -> await(() -> false));
+    assertTrue(thrown.getMessage().contains("set feed.max.bytes"), thrown::getMessage);
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldServeALateSubscriberOfAMulticastGroupFromTheCommandLine() throws Exception {
+    start(1, 64 << 20);
+    trade(100);
+    final InetSocketAddress server;
+    try (DatagramChannel free = DatagramChannel.open().bind(loopback())) {
+      server = (InetSocketAddress) free.getLocalAddress();
+    }
+    final NetworkInterface network = NetworkInterface.getByInetAddress(server.getAddress());
+    final DatagramChannel group = DatagramChannel.open(StandardProtocolFamily.INET).bind(null);
+    resources.add(group);
+    group.join(InetAddress.getByName("239.20.30.42"), network);
+    final Subscriber subscriber = new Subscriber(group, server, 0);
+    final String[] arguments = {
+      "market-data",
+      "--nodes=" + cluster.endpoint(1),
+      "--cluster=" + cluster.node(1).settings().get("cluster.id"),
+      "--to=239.20.30.42:" + group.socket().getLocalPort(),
+      "--interface=" + network.getName(),
+      "--ttl=0",
+      "--listen=127.0.0.1:" + server.getPort()
+    };
+    final FutureTask<Integer> command =
+        new FutureTask<>(() -> new CommandLine(new ExchangeCommand()).execute(arguments));
+    final Thread thread = new Thread(command);
+    thread.start();
+    try {
+      await(() -> command.isDone() || subscriber.next > published(1));
+    } finally {
+      thread.interrupt();
+    }
+    assertEquals(0, command.get());
+  }
+
+  @Test
+  void shouldMatchNetworks() throws IOException {
+    assertTrue(Network.parse("10.1.128.0/17").contains(InetAddress.getByName("10.1.255.3")));
+    assertFalse(Network.parse("10.1.128.0/17").contains(InetAddress.getByName("10.1.127.3")));
+    assertFalse(Network.parse("10.1.0.1").contains(InetAddress.getByName("10.1.0.0")));
+    assertTrue(Network.parse("fd00::/8").contains(InetAddress.getByName("fdff::1")));
+    assertFalse(Network.parse("::/0").contains(InetAddress.getByName("10.1.0.0")));
+    assertThrows(IllegalArgumentException.class, () -> Network.parse("10.0.0.0/33"));
+  }
+
+  private void start(final int size, final long feedBytes) {
+    cluster =
+        LocalCluster.start(
+            size,
+            () -> {
+              machines.add(new ExchangeMachine(32 << 20));
+              return machines.get(machines.size() - 1);
+            },
+            node -> node.feedMaxBytes(feedBytes));
+    client = SynodClient.connect(cluster.clientContext());
+    commands.defineAccount("", AccountLimits.ofCapacity(4096, 1 << 15));
+    call();
+    for (final long symbol : SYMBOLS) {
+      define(symbol, 20);
+      call();
+    }
+  }
+
+  private void define(final long symbol, final int ticks) {
+    commands.defineInstrument(
+        new InstrumentSpec(symbol, TICK, 10, MIDDLE - ticks * TICK, MIDDLE + ticks * TICK));
+  }
+
+  private void trade(final int count) throws IOException {
+    for (int i = 0; i < count; i++) {
+      encodeRandomCommand();
+      call();
+      pump();
+    }
+  }
+
+  private void encodeRandomCommand() {
+    final long symbol = SYMBOLS[random.nextInt(SYMBOLS.length)];
+    final Side side = random.nextBoolean() ? Side.BUY : Side.SELL;
+    final long price = MIDDLE + (side == Side.BUY ? -TICK : TICK) * (random.nextInt(16) - 3);
+    final long quantity = 10L * (1 + random.nextInt(20));
+    final int kind = prices.isEmpty() ? 999 : random.nextInt(1000);
+    final int older = Math.max(0, prices.size() - 1 - random.nextInt(30));
+    if (kind < 2) {
+      commands.massCancel().symbol(symbol).side(side);
+    } else if (kind < 6) {
+      define(symbol, 8 + random.nextInt(12));
+    } else if (kind < 40) {
+      commands.setHalted(symbol, kind < 10);
+    } else if (kind < 140) {
+      commands.cancel(id(older), id(older));
+    } else if (kind < 340) {
+      commands.replace(id(older), id(older), kind < 240 ? price : prices.get(older), quantity);
+    } else {
+      commands
+          .newOrder(id(prices.size()), symbol, side, price, quantity)
+          .orderType(OrderType.get((short) (kind < 420 ? 1 + kind % 2 : 0)))
+          .timeInForce(TimeInForce.get((short) (random.nextInt(3) == 0 ? random.nextInt(4) : 0)))
+          .selfTradePrevention(SelfTradePrevention.get((short) (kind > 850 ? kind % 4 : 0)))
+          .expireTimeNs(inMs(50));
+      prices.add(price);
+    }
+  }
+
+  /** Enters an order that expires after all others, and waits for that. */
+  private void awaitExpiries() throws Exception {
+    commands.setHalted(SYMBOLS[0], false);
+    call();
+    final ClientOrderId id = ClientOrderId.of("last");
+    commands
+        .newOrder(id, SYMBOLS[0], Side.BUY, MIDDLE - 8 * TICK, 10)
+        .timeInForce(TimeInForce.GTD)
+        .expireTimeNs(inMs(1000));
+    call();
+    commands.orderQuery(id);
+    await(
+        () ->
+            new ExecutionReportDecoder()
+                    .wrapAndApplyHeader(
+                        client.query(
+                            commands.buffer(),
+                            0,
+                            commands.length(),
+                            ReadConsistency.LINEARIZABLE,
+                            TIMEOUT),
+                        0,
+                        new MessageHeaderDecoder())
+                    .status()
+                == OrderStatus.EXPIRED);
+  }
+
+  private void call() {
+    client.call(commands.buffer(), 0, commands.length(), TIMEOUT);
+  }
+
+  private long published(final int node) {
+    return cluster.node(node).metric("synod_events_published_total", Long.MAX_VALUE);
+  }
+
+  private Publisher publish(final int node, final Subscriber... receivers) throws IOException {
+    final List<InetSocketAddress> destinations = new ArrayList<>();
+    for (final Subscriber receiver : receivers) {
+      destinations.add((InetSocketAddress) receiver.live.getLocalAddress());
+    }
+    final List<String> nodes = new ArrayList<>(List.of(cluster.endpoint(node)));
+    cluster.nodeIds().stream().filter(id -> id != node).map(cluster::endpoint).forEach(nodes::add);
+    publishers.add(
+        new Publisher(
+            cluster.clientContext().ingressEndpoints(nodes.toArray(String[]::new)),
+            SESSION,
+            open(),
+            destinations,
+            warnings::add));
+    return publishers.get(publishers.size() - 1);
+  }
+
+  private SocketAddress serve(final int node, final String network, final int maxRate)
+      throws IOException {
+    final DatagramChannel channel = open().bind(loopback());
+    final Thread thread =
+        new Thread(
+            new RequestServer(
+                cluster.clientContext().ingressEndpoints(cluster.endpoint(node)),
+                SESSION,
+                channel,
+                List.of(Network.parse(network)),
+                maxRate,
+                warnings::add));
+    thread.start();
+    resources.add(thread::join);
+    return channel.getLocalAddress();
+  }
+
+  private DatagramChannel open() throws IOException {
+    final DatagramChannel channel = DatagramChannel.open();
+    resources.add(channel);
+    return channel;
+  }
+
+  private void pump() throws IOException {
+    publishers.forEach(Publisher::poll);
+    for (final Subscriber subscriber : subscribers) {
+      subscriber.poll();
+    }
+  }
+
+  private void await(final Callable<Boolean> condition) throws Exception {
+    final long startNs = System.nanoTime();
+    while (!condition.call()) {
+      assertTrue(System.nanoTime() - startNs < TIMEOUT.toNanos(), warnings::toString);
+      client.poll();
+      pump();
+      Thread.sleep(1);
+    }
+  }
+
+  private static List<String> lines(final Exchange exchange) {
+    final List<String> lines = new ArrayList<>();
+    for (final Instrument instrument : exchange.instruments()) {
+      final InstrumentSpec spec = instrument.spec();
+      lines.add(
+          Symbols.unpack(spec.symbol())
+              + " lot "
+              + spec.lotSize()
+              + " halted "
+              + instrument.isHalted());
+      for (final Side side : List.of(Side.BUY, Side.SELL)) {
+        for (final Order order : instrument.book().orders(side)) {
+          lines.add(
+              "%s %d at %d reference %d"
+                  .formatted(side, order.leavesQuantity(), order.price(), order.reference()));
+        }
+      }
+    }
+    lines.add(exchange.tradeCount() + " trades");
+    return lines;
+  }
+
+  private static ByteBuffer request(final String session, final long sequence, final int count) {
+    return ByteBuffer.allocate(21)
+        .put("%10s".formatted(session).getBytes(StandardCharsets.US_ASCII))
+        .putLong(sequence)
+        .putShort((short) count)
+        .flip();
+  }
+
+  private static ClientOrderId id(final int number) {
+    return new ClientOrderId().set(number);
+  }
+
+  private static long inMs(final long delayMs) {
+    return TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis() + delayMs);
+  }
+
+  private static InetSocketAddress loopback() {
+    return new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+  }
+
+  /** Starts at the first message, and drops a share of the live packets. */
+  private final class Subscriber implements MoldUDP64ClientStatusListener {
+    private final DatagramChannel live;
+    private final DatagramChannel requests = open().bind(loopback());
+    private final ItchBooks books = new ItchBooks();
+    private final ITCH50Parser parser = new ITCH50Parser(books);
+    private final Map<Character, Integer> lengths = new TreeMap<>();
+    private final Random losses = new Random(2);
+    private final double lossRate;
+    private MoldUDP64Client mold;
+    private long next = 1;
+    private long dropped;
+    private boolean dropsNext;
+
+    Subscriber(final DatagramChannel live, final SocketAddress server, final double lossRate)
+        throws IOException {
+      this.live = live;
+      this.lossRate = lossRate;
+      live.configureBlocking(false);
+      requests.configureBlocking(false);
+      requestFrom(server);
+      subscribers.add(this);
+    }
+
+    void requestFrom(final SocketAddress server) {
+      mold = new MoldUDP64Client(live, requests, server, this::onMessage, this, next);
+    }
+
+    void poll() throws IOException {
+      while (dropsNext ? live.receive(ByteBuffer.allocate(1)) != null : mold.receive()) {
+        dropped += dropsNext ? 1 : 0;
+        dropsNext = !dropsNext && losses.nextDouble() < lossRate;
+      }
+      while (mold.receiveResponse()) {
+        // Each response may cause the next request.
+      }
+    }
+
+    private void onMessage(final ByteBuffer message) throws IOException {
+      lengths.put((char) message.get(message.position()), message.remaining());
+      parser.message(message);
+      next++;
+    }
+
+    @Override
+    public void state(final MoldUDP64Client session, final MoldUDP64ClientState state) {}
+
+    @Override
+    public void downstream(final MoldUDP64Client session, final long sequence, final int count) {}
+
+    @Override
+    public void request(final MoldUDP64Client session, final long sequence, final int count) {}
+
+    @Override
+    public void endOfSession(final MoldUDP64Client session) {}
+  }
+}
