@@ -2,6 +2,7 @@ package io.synod.bench;
 
 import io.synod.bench.compare.AgentCommand;
 import io.synod.bench.compare.CompareCommand;
+import io.synod.bench.flow.RestingOrders;
 import io.synod.bench.jmh.DiffCommand;
 import io.synod.bench.jmh.JmhCommand;
 import io.synod.bench.jmh.JmhSuite;
@@ -88,7 +89,7 @@ public final class BenchCommand implements Callable<Integer> {
   @Option(
       names = "--orders",
       paramLabel = "N",
-      defaultValue = "1000000",
+      defaultValue = "100000",
       description = "With snapshot: resting orders in the book (default: ${DEFAULT-VALUE}).")
   private int orders;
 
@@ -132,6 +133,7 @@ public final class BenchCommand implements Callable<Integer> {
     checkApplies("--orders", "snapshot");
     Arguments.checkRange(spec, "--rate", rate, 1, Pacing.MAX_RATE);
     Arguments.checkRange(spec, "--mib", mibOr(32), 32, 1 << 20);
+    Arguments.checkRange(spec, "--orders", orders, 1, RestingOrders.MAX_COUNT);
     // Without --processes, "commit" names the JMH suite.
     final List<NamedScenario> scenarios =
         scenarios().stream()

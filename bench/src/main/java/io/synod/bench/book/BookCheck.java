@@ -1,14 +1,17 @@
 package io.synod.bench.book;
 
 import io.synod.bench.flow.LobsterMessages;
+import io.synod.bench.flow.PriceBand;
 import io.synod.cli.internal.UserException;
+import io.synod.examples.exchange.codec.Side;
+import io.synod.examples.exchange.protocol.InstrumentSpec;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 
 /**
- * Replays a LOBSTER message file through the order book, and compares the result with the matching
+ * Replays a LOBSTER message file through the exchange, and compares the result with the matching
  * order-book file. Row k of the order-book file is the book after message k. Row 1 therefore serves
  * as the opening depth, and the replay starts at message 2.
  */
@@ -25,8 +28,8 @@ final class BookCheck {
   record Report(int levels, BookReplay replay, Picks picks, DepthComparison comparison) {
 
     /**
-     * Returns true if the replayed book matches the exchange's at every known price, in both depth
-     * and executed orders.
+     * Returns true if the replayed book matches the recorded one at every known price, in both
+     * depth and executed orders.
      */
     boolean isEqual() {
       return comparison.inViewEqual() == comparison.rows() && picks.otherInView() == 0;
@@ -103,10 +106,10 @@ final class BookCheck {
     try (LobsterMessages messages = new LobsterMessages(messageFile);
         LobsterDepths depths = new LobsterDepths(bookFile)) {
       final Picks picks = new Picks(maxDifferences);
-      final BookReplay replay = new BookReplay(picks);
-      final DepthComparison comparison = new DepthComparison(replay, maxDifferences);
       messages.next();
       depths.next();
+      final BookReplay replay = new BookReplay(instrument(messageFile, depths), picks);
+      final DepthComparison comparison = new DepthComparison(replay, maxDifferences);
       replay.open(depths, messages);
 
       boolean hasMessage = messages.next();
@@ -122,6 +125,25 @@ final class BookCheck {
       }
       return new Report(depths.levels(), replay, picks, comparison);
     }
+  }
+
+  /** Returns an instrument whose band has the prices of the opening depth and of all messages. */
+  private static InstrumentSpec instrument(final Path messageFile, final LobsterDepths opening) {
+    final PriceBand band = new PriceBand();
+    try (LobsterMessages messages = new LobsterMessages(messageFile)) {
+      messages.next();
+      for (final Side side : List.of(Side.BUY, Side.SELL)) {
+        for (int level = 0; level < opening.levels(side); level++) {
+          band.include(opening.price(side, level), messages);
+        }
+      }
+      while (messages.next()) {
+        if (messages.isOfVisibleOrder()) {
+          band.include(messages.price(), messages);
+        }
+      }
+    }
+    return band.instrument(0);
   }
 
   private static UserException unequal(

@@ -13,7 +13,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "book",
     synopsisSubcommandLabel = "COMMAND",
-    description = "Checks the order book against an exchange's recorded book.",
+    description = "Checks the exchange's matching against a recorded book.",
     subcommands = BookCommand.Check.class)
 public final class BookCommand {
 
@@ -21,7 +21,7 @@ public final class BookCommand {
   @Command(
       name = "check",
       description = {
-        "Replays a LOBSTER message file through the order book and compares the result with"
+        "Replays a LOBSTER message file through the exchange and compares the result with"
             + " the matching order-book file.",
         "Row 1 of the order-book file is the opening depth. The replay starts at message 2.",
         "Exits with 1 if a known price level or execution differs."

@@ -1,14 +1,11 @@
 package io.synod.bench.book;
 
+import io.synod.bench.book.ReplayedBook.Resting;
 import io.synod.bench.flow.LobsterMessages;
-import io.synod.examples.orderbook.BookEvents;
-import io.synod.examples.orderbook.BookLimits;
-import io.synod.examples.orderbook.OrderBook;
-import io.synod.examples.orderbook.OrderBooks;
-import io.synod.examples.orderbook.codec.EventKind;
-import io.synod.examples.orderbook.codec.RejectReason;
-import io.synod.examples.orderbook.codec.Side;
-import io.synod.examples.orderbook.codec.TimeInForce;
+import io.synod.examples.exchange.codec.Reason;
+import io.synod.examples.exchange.codec.Side;
+import io.synod.examples.exchange.codec.TimeInForce;
+import io.synod.examples.exchange.protocol.InstrumentSpec;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,15 +21,12 @@ import org.agrona.collections.Long2LongHashMap;
  * according to the message, so that one difference does not cause all later rows to differ. The
  * book is never corrected from the order-book file.
  */
-final class BookReplay implements BookEvents {
-  private static final BookLimits LIMITS = new BookLimits(1, 1 << 24, 1 << 20);
+final class BookReplay {
   private static final long AGGRESSOR_ID = Long.MAX_VALUE;
   private static final long FIRST_OPENING_ID = 1L << 62;
   private static final long NO_ORDER = 0;
 
-  private record Resting(long orderId, long price, long size) {}
-
-  private final OrderBook book = new OrderBooks(LIMITS).book(0);
+  private final ReplayedBook book;
 
   /** The last anomaly at each price, which explains a difference there. Bid prices are negated. */
   private final Map<Long, String> notes = new HashMap<>();
@@ -44,16 +38,13 @@ final class BookReplay implements BookEvents {
   /** The id of the synthetic order at each price of the opening depth. Bid prices are negated. */
   private final Long2LongHashMap openingOrders = new Long2LongHashMap(NO_ORDER);
 
-  private final List<Resting> trades = new ArrayList<>();
-  private final List<Resting> resting = new ArrayList<>();
   private long nextOpeningId = FIRST_OPENING_ID;
   private int levels;
   private int droppedOrders;
   private int unknownOrders;
-  private long cancelledPrice;
-  private RejectReason rejectReason = RejectReason.NONE;
 
-  BookReplay(final Picks picks) {
+  BookReplay(final InstrumentSpec instrument, final Picks picks) {
+    book = new ReplayedBook(instrument);
     this.picks = picks;
   }
 
@@ -93,7 +84,7 @@ final class BookReplay implements BookEvents {
     shrinkToView(Side.SELL);
   }
 
-  OrderBook book() {
+  ReplayedBook book() {
     return book;
   }
 
@@ -125,21 +116,6 @@ final class BookReplay implements BookEvents {
     return message.isBuy() ? Side.BUY : Side.SELL;
   }
 
-  @Override
-  public void onEvent(
-      final EventKind kind,
-      final long orderId,
-      final long price,
-      final long size,
-      final RejectReason reason) {
-    switch (kind) {
-      case TRADE -> trades.add(new Resting(orderId, price, size));
-      case CANCELLED, REDUCED -> cancelledPrice = price;
-      case REJECTED -> rejectReason = reason;
-      default -> {}
-    }
-  }
-
   private void openLevel(
       final Side side, final long price, final long size, final LobsterMessages first) {
     final boolean isOfFirst =
@@ -161,7 +137,7 @@ final class BookReplay implements BookEvents {
   private void add(final LobsterMessages message, final Side side) {
     if (book.restingQuantity(message.orderId()) > 0) {
       note(message, side, "adds an order that is already resting");
-      book.cancel(message.orderId(), this);
+      book.cancel(message.orderId());
     }
     rest(message.orderId(), side, message.price(), message.size(), message);
   }
@@ -182,9 +158,9 @@ final class BookReplay implements BookEvents {
       if (size > rests) {
         note(message, side, "removes size=" + size + " from size=" + rests);
       }
-      book.reduce(orderId, size, this);
-      if (cancelledPrice != message.price()) {
-        note(message, side, "names an order that rests at price=" + cancelledPrice);
+      final long price = book.reduce(orderId, size);
+      if (price != message.price()) {
+        note(message, side, "names an order that rests at price=" + price);
       }
       return;
     }
@@ -192,7 +168,7 @@ final class BookReplay implements BookEvents {
     final long openingId = openingOrders.get(key(side, message.price()));
     final long openingSize = openingId == NO_ORDER ? 0 : book.restingQuantity(openingId);
     if (openingSize > 0) {
-      book.reduce(openingId, Math.min(size, openingSize), this);
+      book.reduce(openingId, Math.min(size, openingSize));
     }
     if (openingSize < size) {
       unknownOrders++;
@@ -212,9 +188,10 @@ final class BookReplay implements BookEvents {
     final long openingId = openingOrders.get(key(side, message.price()));
     final long expectedId =
         book.restingQuantity(message.orderId()) > 0 ? message.orderId() : openingId;
-    trades.clear();
-    book.add(AGGRESSOR_ID, opposite(side), message.price(), message.size(), TimeInForce.IOC, this);
-    checkAccepted(message);
+    checkAccepted(
+        book.add(AGGRESSOR_ID, opposite(side), message.price(), message.size(), TimeInForce.IOC),
+        message);
+    final List<Resting> trades = book.trades();
     range(side).onExecution(message.price());
 
     final boolean isAsNamed =
@@ -226,15 +203,16 @@ final class BookReplay implements BookEvents {
     } else if (isAsNamed) {
       picks.onNamed();
     } else {
-      final String reason = reason(message, expectedId);
+      final String reason = reason(message, trades, expectedId);
       picks.onOther(range(side).isInView(message.price()), message(message) + ": " + reason);
-      restore(message, side);
+      restore(message, trades, side);
       drop(side, message.price(), message);
       reduce(message, side, message.size());
     }
   }
 
-  private String reason(final LobsterMessages message, final long expectedId) {
+  private static String reason(
+      final LobsterMessages message, final List<Resting> trades, final long expectedId) {
     if (trades.isEmpty()) {
       return "the replayed book has no order at this price";
     }
@@ -252,22 +230,18 @@ final class BookReplay implements BookEvents {
   }
 
   /** Undoes the trades at the message's price, and restores the time priority of the orders. */
-  private void restore(final LobsterMessages message, final Side side) {
+  private void restore(final LobsterMessages message, final List<Resting> trades, final Side side) {
     final long price = message.price();
-    resting.clear();
+    final List<Resting> resting = new ArrayList<>();
     for (final Resting trade : trades) {
       if (trade.price() == price) {
         resting.add(trade);
       }
     }
     final int traded = resting.size();
-    for (int level = 0; level < book.levels(side); level++) {
-      if (book.price(side, level) == price) {
-        book.forEachOrder(side, level, (id, at, size) -> resting.add(new Resting(id, at, size)));
-      }
-    }
+    resting.addAll(book.orders(side, price));
     for (int i = traded; i < resting.size(); i++) {
-      book.cancel(resting.get(i).orderId(), this);
+      book.cancel(resting.get(i).orderId());
     }
     if (traded > 0
         && traded < resting.size()
@@ -288,16 +262,14 @@ final class BookReplay implements BookEvents {
    */
   private void drop(final Side side, final long price, final LobsterMessages message) {
     final boolean isOwnSide = side == side(message);
-    while (book.levels(side) > 0) {
+    while (book.hasLevel(side, 0)) {
       final long best = book.price(side, 0);
       final boolean isBetter = side == Side.BUY ? best > price : best < price;
       if (!isBetter && (isOwnSide || best != price)) {
         return;
       }
-      resting.clear();
-      book.forEachOrder(side, 0, (id, at, size) -> resting.add(new Resting(id, at, size)));
-      for (final Resting order : resting) {
-        book.cancel(order.orderId(), this);
+      for (final Resting order : book.orders(side, best)) {
+        book.cancel(order.orderId());
         droppedOrders++;
       }
       notes.put(key(side, best), message(message) + " shows that this level must be empty");
@@ -305,7 +277,7 @@ final class BookReplay implements BookEvents {
   }
 
   private void shrinkToView(final Side side) {
-    if (book.levels(side) >= levels) {
+    if (book.hasLevel(side, levels - 1)) {
       range(side).onLastLevel(book.price(side, levels - 1));
     }
   }
@@ -316,13 +288,12 @@ final class BookReplay implements BookEvents {
       final long price,
       final long size,
       final LobsterMessages message) {
-    book.add(orderId, side, price, size, TimeInForce.GTC, this);
-    checkAccepted(message);
+    checkAccepted(book.add(orderId, side, price, size, TimeInForce.GTC), message);
   }
 
-  private void checkAccepted(final LobsterMessages message) {
-    if (rejectReason != RejectReason.NONE) {
-      throw message.error("the order book rejects this order: " + rejectReason);
+  private static void checkAccepted(final Reason reason, final LobsterMessages message) {
+    if (reason != Reason.NONE) {
+      throw message.error("the exchange rejects this order: " + reason);
     }
   }
 

@@ -1,8 +1,7 @@
 package io.synod.bench.book;
 
 import io.synod.bench.flow.LobsterMessages;
-import io.synod.examples.orderbook.OrderBook;
-import io.synod.examples.orderbook.codec.Side;
+import io.synod.examples.exchange.codec.Side;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -105,7 +104,7 @@ final class DepthComparison {
 
   /** Returns the index of the first level in the opening range that differs, or -1 if none does. */
   private int firstDifference(final Side side, final LobsterDepths depths) {
-    final OrderBook book = replay.book();
+    final ReplayedBook book = replay.book();
     final KnownRange range = replay.range(side);
     for (int level = 0; level < depths.levels(); level++) {
       final long filePrice = filePrice(side, depths, level);
@@ -136,9 +135,9 @@ final class DepthComparison {
   }
 
   private boolean isBestEqual(final Side side, final LobsterDepths depths) {
-    final OrderBook book = replay.book();
+    final ReplayedBook book = replay.book();
     return filePrice(side, depths, 0) == ourPrice(side, book, 0)
-        && (book.levels(side) == 0 || depths.size(side, 0) == book.quantity(side, 0));
+        && (!book.hasLevel(side, 0) || depths.size(side, 0) == book.quantity(side, 0));
   }
 
   private void keep(
@@ -167,7 +166,7 @@ final class DepthComparison {
   }
 
   private String describeLevel(final Side side, final int level, final LobsterDepths depths) {
-    final OrderBook book = replay.book();
+    final ReplayedBook book = replay.book();
     return (side == Side.BUY ? "bid" : "ask")
         + " level "
         + (level + 1)
@@ -176,7 +175,7 @@ final class DepthComparison {
             ? depths.price(side, level) + " x " + depths.size(side, level)
             : "empty")
         + ", replayed "
-        + (level < book.levels(side)
+        + (book.hasLevel(side, level)
             ? book.price(side, level) + " x " + book.quantity(side, level)
             : "empty");
   }
@@ -218,7 +217,7 @@ final class DepthComparison {
 
   /** Returns the size of the replayed level if it has the given price, and 0 otherwise. */
   private static long sizeAt(
-      final Side side, final OrderBook book, final int level, final long price) {
+      final Side side, final ReplayedBook book, final int level, final long price) {
     return ourPrice(side, book, level) == price ? book.quantity(side, level) : 0;
   }
 
@@ -228,7 +227,7 @@ final class DepthComparison {
   }
 
   /** Returns the price of the replayed level, or 0 if there is no such level. */
-  private static long ourPrice(final Side side, final OrderBook book, final int level) {
-    return level < book.levels(side) ? book.price(side, level) : 0;
+  private static long ourPrice(final Side side, final ReplayedBook book, final int level) {
+    return book.hasLevel(side, level) ? book.price(side, level) : 0;
   }
 }

@@ -1,6 +1,6 @@
 package io.synod.bench.book;
 
-import io.synod.examples.orderbook.codec.Side;
+import io.synod.examples.exchange.codec.Side;
 
 /**
  * Tracks the prices of one side whose quantities follow from the opening depth and the later

@@ -1,5 +1,5 @@
 /**
- * Implements {@code synod book}, which checks the order book against an exchange's book as recorded
- * in LOBSTER files.
+ * Implements {@code synod book}, which checks the exchange's matching against a book that is
+ * recorded in LOBSTER files.
  */
 package io.synod.bench.book;

@@ -9,7 +9,7 @@ import io.synod.bench.cluster.LoopbackCluster;
 import io.synod.bench.cluster.Preflight;
 import io.synod.cli.internal.Json;
 import io.synod.examples.echo.EchoApplication;
-import io.synod.examples.orderbook.OrderBookApplication;
+import io.synod.examples.exchange.ExchangeApplication;
 import io.synod.server.SynodNode;
 import io.synod.server.internal.config.NodeConfig;
 import java.io.IOException;
@@ -60,7 +60,7 @@ final class LocalNodes implements Nodes {
     try {
       switch (deployment.system()) {
         case SYNOD -> startSynod(new EchoApplication());
-        case ORDER_BOOK -> startSynod(new OrderBookApplication());
+        case ORDER_BOOK -> startSynod(new ExchangeApplication());
         case AERON_CLUSTER -> startReferences(AeronClusterSettings.PORT_COUNT);
         default -> startReferences(BaselineSettings.PORT_COUNT);
       }

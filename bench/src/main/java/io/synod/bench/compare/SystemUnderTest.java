@@ -27,7 +27,7 @@ public enum SystemUnderTest {
    * machine.
    */
   JOURNAL("transport and journal"),
-  /** Synod with the order book, driven by an exchange-like order flow. */
+  /** Synod with the exchange, driven by a generated order flow of one account. */
   ORDER_BOOK("Synod, order book"),
   /** One node that echoes over plain Aeron. It is measured only with one message in flight. */
   ROUND_TRIP("bare round trip");
@@ -52,7 +52,7 @@ public enum SystemUnderTest {
   /** Returns a new source of commands for this system. */
   public CommandSource source(final int length) {
     return this == ORDER_BOOK
-        ? new GeneratedFlow(FlowProfile.ITCH, SYMBOLS, ORDERS_PER_SYMBOL, 1, 1)
+        ? new GeneratedFlow(FlowProfile.ITCH, SYMBOLS, ORDERS_PER_SYMBOL, 1, 1).withDefinitions()
         : CommandSource.echo(length);
   }
 

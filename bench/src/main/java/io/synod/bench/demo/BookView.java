@@ -3,10 +3,13 @@ package io.synod.bench.demo;
 import io.synod.api.ReadConsistency;
 import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
-import io.synod.examples.orderbook.OrderBookCommands;
-import io.synod.examples.orderbook.OrderBookReplies;
-import io.synod.examples.orderbook.codec.EventKind;
-import io.synod.examples.orderbook.codec.OrderOutcomeDecoder;
+import io.synod.examples.exchange.client.ExchangeCommands;
+import io.synod.examples.exchange.codec.DepthDecoder;
+import io.synod.examples.exchange.codec.ExecType;
+import io.synod.examples.exchange.codec.ExecutionReportDecoder;
+import io.synod.examples.exchange.codec.MessageHeaderDecoder;
+import io.synod.examples.exchange.codec.Side;
+import io.synod.examples.exchange.protocol.Symbols;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -14,37 +17,38 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Follows the busiest book of a {@link LiveDemo} as an ordinary client. The depth comes from
- * linearizable queries, and the trades are the outcomes that the order book pushes to all sessions.
+ * linearizable queries, and the trades are the fills that the exchange pushes to the taker's
+ * account. A push that is lost in a failover is not fetched again.
  *
  * <p>One thread calls {@link #poll}. Any thread may call {@link #view}.
  */
 final class BookView implements AutoCloseable {
-  private static final int SYMBOL = 0;
   private static final int LEVELS = 7;
   private static final int TRADES = 16;
   private static final long QUERY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  private final OrderBookReplies replies = new OrderBookReplies();
-  private final UnsafeBuffer query =
-      new UnsafeBuffer(new byte[OrderBookCommands.MAX_COMMAND_LENGTH]);
-  private final int queryLength = new OrderBookCommands().depth(query, 0, SYMBOL, LEVELS);
+  private final ExchangeCommands commands = new ExchangeCommands();
+  private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+  private final DepthDecoder depth = new DepthDecoder();
+  private final ExecutionReportDecoder report = new ExecutionReportDecoder();
+  private final long symbol;
   private final Deque<Map<String, Long>> trades = new ArrayDeque<>();
   private final SynodClient client;
+  private boolean isSubscribed;
   private long dueNs = System.nanoTime();
   private volatile Map<String, Object> view = Map.of();
 
-  BookView(final ClientContext context) {
+  BookView(final ClientContext context, final long symbol) {
+    this.symbol = symbol;
     client =
         SynodClient.connect(
             context
                 .queryListener(
-                    (number, instance, buffer, offset, length) -> onDepth(buffer, offset, length))
-                .pushListener(
-                    (instance, buffer, offset, length) -> onOutcome(buffer, offset, length)));
+                    (number, instance, buffer, offset, length) -> onDepth(buffer, offset))
+                .pushListener((instance, buffer, offset, length) -> onReport(buffer, offset)));
   }
 
   /** Returns the latest depth and trades for the page. It is empty before the first answer. */
@@ -56,9 +60,14 @@ final class BookView implements AutoCloseable {
     while (client.poll() > 0 && System.nanoTime() - dueNs < 0) {
       // This thread sleeps between its calls, so several messages may be waiting.
     }
+    if (!isSubscribed) {
+      commands.subscribe();
+      isSubscribed = client.offer(commands.buffer(), 0, commands.length()) > 0;
+    }
     if (System.nanoTime() - dueNs >= 0) {
+      commands.depthQuery(symbol, LEVELS);
       // If the query is refused during an election, the next one takes its place.
-      client.offerQuery(query, 0, queryLength, ReadConsistency.LINEARIZABLE);
+      client.offerQuery(commands.buffer(), 0, commands.length(), ReadConsistency.LINEARIZABLE);
       dueNs = System.nanoTime() + QUERY_INTERVAL_NS;
     }
   }
@@ -68,16 +77,17 @@ final class BookView implements AutoCloseable {
     client.close();
   }
 
-  private void onDepth(final DirectBuffer buffer, final int offset, final int length) {
-    if (replies.wrap(buffer, offset, length) != OrderBookReplies.Kind.DEPTH) {
-      return;
-    }
+  private void onDepth(final DirectBuffer buffer, final int offset) {
     final List<Map<String, Long>> bids = new ArrayList<>();
     final List<Map<String, Long>> asks = new ArrayList<>();
-    replies.depth().bids().forEach(level -> bids.add(entry(level.price(), level.quantity())));
-    replies.depth().asks().forEach(level -> asks.add(entry(level.price(), level.quantity())));
+    for (final DepthDecoder.LevelsDecoder level :
+        depth.wrapAndApplyHeader(buffer, offset, header).levels()) {
+      (level.side() == Side.BUY ? bids : asks).add(entry(level.price(), level.quantity()));
+    }
     view =
         Map.of(
+            "symbol",
+            Symbols.unpack(symbol),
             "timeMs",
             System.currentTimeMillis(),
             "bids",
@@ -88,21 +98,16 @@ final class BookView implements AutoCloseable {
             List.copyOf(trades));
   }
 
-  private void onOutcome(final DirectBuffer buffer, final int offset, final int length) {
-    if (replies.wrap(buffer, offset, length) != OrderBookReplies.Kind.OUTCOME
-        || replies.outcome().symbolId() != SYMBOL) {
-      return;
-    }
-    for (final OrderOutcomeDecoder.EventsDecoder event : replies.outcome().events()) {
-      if (event.kind() == EventKind.TRADE) {
-        trades.addFirst(
-            Map.of(
-                "timeMs", System.currentTimeMillis(),
-                "price", event.price(),
-                "quantity", event.quantity()));
-        if (trades.size() > TRADES) {
-          trades.removeLast();
-        }
+  private void onReport(final DirectBuffer buffer, final int offset) {
+    report.wrapAndApplyHeader(buffer, offset, header);
+    if (report.execType() == ExecType.TRADE && report.symbol() == symbol) {
+      trades.addFirst(
+          Map.of(
+              "timeMs", System.currentTimeMillis(),
+              "price", report.lastPrice(),
+              "quantity", report.lastQuantity()));
+      if (trades.size() > TRADES) {
+        trades.removeLast();
       }
     }
   }

@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "demo",
     description =
-        "Starts three nodes on loopback and sends them an order flow. Reports the latency of one command in flight and the throughput under load, and checks that all nodes reach the same state.")
+        "Starts a replicated exchange of three nodes on loopback, on which a maker and a taker trade. Reports the latency of one command in flight and the throughput under load, and checks that all nodes reach the same state.")
 public final class DemoCommand implements Callable<Integer> {
   private static final int MAX_PORT = 0xFFFF - LoopbackCluster.NODES * LoopbackCluster.PORT_STRIDE;
   private static final Path TEMPORARY = Path.of(System.getProperty("java.io.tmpdir"));
@@ -133,15 +133,23 @@ public final class DemoCommand implements Callable<Integer> {
       new LiveDemo(options, settings, out).run(source, directory, port);
       return 0;
     }
+    final DemoAccounts accounts = new DemoAccounts(directory);
     try (LoopbackCluster cluster =
-            LoopbackCluster.processes(directory, port, Map.of(), options.nodeOptions());
-        FlowRun flow = new FlowRun(options, options.pacing().window(), cluster::client, out)) {
+            LoopbackCluster.processes(
+                directory, port, accounts.nodeSettings(), options.nodeOptions());
+        FlowRun flow = accounts.connect(cluster, options, out)) {
       out.println("Starting three node processes on loopback; data and logs in " + directory);
       if (cluster.isRestarted()) {
         out.println("The nodes continue from an earlier run, whose plot will be replaced.");
       }
       out.println(
           "Node " + flow.awaitLeader(cluster::checkAlive) + " leads; " + options.describeFlow());
+      if (options.hasBooks()) {
+        accounts.define(cluster, options.flow(), Map.of());
+        flow.clearAccounts();
+        out.println(
+            "Limits of the maker and the taker: " + DemoAccounts.describe(options.flow().limits()));
+      }
       final LeaderKill kill =
           new LeaderKill(cluster, flow.connection(), options.duration().toMillis() / 2);
       final List<LatencyReport> reports = measure(source, cluster, flow, kill);

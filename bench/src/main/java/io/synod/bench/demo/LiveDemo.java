@@ -11,9 +11,8 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.security.SecureRandom;
-import java.util.HexFormat;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +24,6 @@ import java.util.concurrent.TimeUnit;
  */
 final class LiveDemo {
   private static final long POLL_MS = 10;
-  private static final int TOKEN_BYTES = 32;
 
   /** Regular snapshots keep the journal small, however long the demo runs. */
   private static final String SNAPSHOT_INTERVAL_MS = "60000";
@@ -36,7 +34,8 @@ final class LiveDemo {
 
   /** Creates a demo whose nodes get additional settings of the form {@code name=value}. */
   LiveDemo(final LoadOptions options, final List<String> settings, final PrintWriter out) {
-    this.nodeOptions = settings.stream().map(setting -> "--set=" + setting).toList();
+    nodeOptions = new ArrayList<>(options.nodeOptions());
+    settings.forEach(setting -> nodeOptions.add("--set=" + setting));
     this.options = options;
     this.out = out;
   }
@@ -45,18 +44,24 @@ final class LiveDemo {
   void run(final CommandSource source, final Path directory, final int port)
       throws IOException, InterruptedException {
     final Path tokenFile = directory.resolve("admin-token");
-    final Map<String, String> settings =
-        Map.of(
-            "admin.token.file", tokenFile.toString(), "snapshot.interval.ms", SNAPSHOT_INTERVAL_MS);
+    DemoAccounts.createPrivate(
+        tokenFile, DemoAccounts.newSecret() + DemoAccounts.newSecret() + "\n");
+    final DemoAccounts accounts = new DemoAccounts(directory);
+    final Map<String, String> settings = new HashMap<>(accounts.nodeSettings());
+    settings.put("admin.token.file", tokenFile.toString());
+    settings.put("snapshot.interval.ms", SNAPSHOT_INTERVAL_MS);
     final int consolePort = port + LoopbackCluster.NODES * LoopbackCluster.PORT_STRIDE;
     out.println("Starting three node processes on loopback; data and logs in " + directory);
-    try (DemoServer server = new DemoServer(consolePort, token(tokenFile));
+    try (DemoServer server = new DemoServer(consolePort, Files.readString(tokenFile).strip());
         LoopbackCluster cluster =
             LoopbackCluster.processes(directory, port, settings, nodeOptions);
-        FlowRun flow = new FlowRun(options, options.pacing().window(), cluster::client, out)) {
+        FlowRun flow = accounts.connect(cluster, options, out)) {
       out.println(
           "Node " + flow.awaitLeader(cluster::checkAlive) + " leads; " + options.describe());
-      try (BookView book = new BookView(cluster.client());
+      accounts.define(cluster, options.flow(), Map.of());
+      flow.clearAccounts();
+      final long symbol = options.flow().instruments().get(0).symbol();
+      try (BookView book = new BookView(accounts.client(cluster, DemoAccounts.TAKER), symbol);
           LoadRun load = flow.start(source, Idle.BACK_OFF)) {
         final Failover failover =
             new Failover(cluster, flow.connection(), load.generator(), out::println);
@@ -75,17 +80,5 @@ final class LiveDemo {
         }
       }
     }
-  }
-
-  /** Returns the admin token of an earlier run in this directory, or creates one. */
-  private static String token(final Path file) throws IOException {
-    if (!Files.exists(file)) {
-      final byte[] random = new byte[TOKEN_BYTES];
-      new SecureRandom().nextBytes(random);
-      Files.createFile(
-          file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-      Files.writeString(file, HexFormat.of().formatHex(random) + "\n");
-    }
-    return Files.readString(file).strip();
   }
 }

@@ -1,32 +1,38 @@
 package io.synod.bench.flow;
 
-import io.synod.bench.load.CommandSource;
 import io.synod.cli.internal.UserException;
-import io.synod.examples.orderbook.BookLimits;
-import io.synod.examples.orderbook.OrderBookCommands;
-import io.synod.examples.orderbook.codec.Side;
-import io.synod.examples.orderbook.codec.TimeInForce;
+import io.synod.examples.exchange.codec.Side;
+import io.synod.examples.exchange.codec.TimeInForce;
+import io.synod.examples.exchange.protocol.AccountLimits;
+import io.synod.examples.exchange.protocol.InstrumentSpec;
 import java.nio.file.Path;
 import java.util.Arrays;
-import org.agrona.MutableDirectBuffer;
-import org.agrona.collections.Long2LongHashMap;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Converts a LOBSTER message file into order book commands. An added order becomes a new order, and
- * an execution becomes an IOC order from the other side with the same price and size. Hidden
- * executions, crosses, halts and messages about orders that the file never added are skipped.
+ * Converts a LOBSTER message file into commands of the exchange. An added order becomes a new
+ * order, and an execution becomes an IOC order from the other side with the same price and size.
+ * Hidden executions, crosses, halts and messages about orders that the file never added are
+ * skipped.
  *
  * <p>The file is read once, into memory. At the end of each pass the flow cancels all resting
  * orders, and then starts again with new order ids in the next symbol's book.
  */
-public final class LobsterFlow implements CommandSource {
+public final class LobsterFlow extends OrderFlow {
   /** The maximum number of commands that a file may produce. */
   public static final int MAX_COMMANDS = 1 << 24;
 
   private static final int INITIAL_COMMANDS = 1 << 16;
-  private static final long UNKNOWN = -1;
 
-  private final OrderBookCommands commands = new OrderBookCommands();
+  /** Matching may execute another order than the file names, which then stays in the book. */
+  private static final int SPARE_ORDERS = 4096;
+
+  /** An order of the file. The quantity includes the shares that have been filled. */
+  private record Resting(int order, long price, long quantity, long leaves) {}
+
+  private final List<InstrumentSpec> instruments;
   private final int symbols;
   private final boolean repeats;
   private CommandKind[] kinds = new CommandKind[INITIAL_COMMANDS];
@@ -36,6 +42,7 @@ public final class LobsterFlow implements CommandSource {
   private float[] gaps = new float[INITIAL_COMMANDS];
   private int commandCount;
   private int orderCount;
+  private int maxResting;
   private long firstOrderId;
   private int symbol;
   private int position;
@@ -43,7 +50,7 @@ public final class LobsterFlow implements CommandSource {
   /**
    * Reads a message file.
    *
-   * @param symbols the number of books to cycle through, one per pass. Their ids start at 0.
+   * @param symbols the number of books to cycle through, one per pass.
    * @param firstOrderId the first order id, at least 1. Each pass uses new ids.
    * @param repeats true to start again at the end of the file.
    * @throws UserException if the file is invalid, or produces no commands or too many.
@@ -59,133 +66,106 @@ public final class LobsterFlow implements CommandSource {
     this.symbols = symbols;
     this.firstOrderId = firstOrderId;
     this.repeats = repeats;
+    final PriceBand band = new PriceBand();
     try (LobsterMessages messages = new LobsterMessages(file)) {
-      read(messages);
+      read(messages, band);
     }
     if (commandCount == 0) {
       throw new UserException("file=" + file + " adds no order: there is nothing to replay");
     }
     scaleGaps();
-  }
-
-  /** Returns the number of commands in one pass, including the final cancellations. */
-  public int commandsPerPass() {
-    return commandCount;
+    instruments = IntStream.range(0, symbols).mapToObj(band::instrument).toList();
   }
 
   @Override
-  public int next(final MutableDirectBuffer buffer, final int offset) {
-    if (position == commandCount) {
+  public List<InstrumentSpec> instruments() {
+    return instruments;
+  }
+
+  /** Every pass adds the same amount to the positions, so they cannot have a limit. */
+  @Override
+  public AccountLimits limits() {
+    return AccountLimits.ofCapacity(
+        Math.min(maxResting + SPARE_ORDERS, AccountLimits.MAX_COUNT), MAX_REPORTS);
+  }
+
+  @Override
+  boolean encodeNext() {
+    if (position > commandCount) {
       if (!repeats) {
-        return 0;
+        return false;
       }
       position = 0;
       symbol = (symbol + 1) % symbols;
       firstOrderId += orderCount;
     }
     final int at = position++;
+    final long packed = instruments.get(symbol).symbol();
+    if (at == commandCount) {
+      cancelAll(packed);
+      return true;
+    }
     final long orderId = firstOrderId + orders[at];
-    return switch (kinds[at]) {
-      case ADD -> limit(buffer, offset, orderId, at, TimeInForce.GTC);
-      case EXECUTE -> limit(buffer, offset, orderId, at, TimeInForce.IOC);
-      case REDUCE -> commands.reduceOrder(buffer, offset, symbol, orderId, quantities[at]);
-      case DELETE -> commands.cancelOrder(buffer, offset, symbol, orderId);
-      case REPLACE -> throw new IllegalStateException("LOBSTER has no replace message");
-    };
+    final Side side = prices[at] > 0 ? Side.BUY : Side.SELL;
+    final long price = Math.abs(prices[at]);
+    switch (kinds[at]) {
+      case ADD -> newOrder(orderId, packed, side, price, quantities[at], TimeInForce.GTC);
+      case EXECUTE -> newOrder(orderId, packed, side, price, quantities[at], TimeInForce.IOC);
+      case REDUCE, REPLACE -> replace(orderId, price, quantities[at]);
+      case DELETE -> cancel(orderId);
+    }
+    return true;
   }
 
   @Override
-  public double gap() {
-    return gaps[Math.max(0, position - 1)];
+  double orderGap() {
+    return position == 0 || position > commandCount ? 1 : gaps[position - 1];
   }
 
-  private int limit(
-      final MutableDirectBuffer buffer,
-      final int offset,
-      final long orderId,
-      final int at,
-      final TimeInForce timeInForce) {
-    final Side side = prices[at] > 0 ? Side.BUY : Side.SELL;
-    return commands.newOrder(
-        buffer, offset, symbol, orderId, side, Math.abs(prices[at]), quantities[at], timeInForce);
-  }
-
-  private void read(final LobsterMessages messages) {
-    final Long2LongHashMap orderOfId = new Long2LongHashMap(UNKNOWN);
-    final Long2LongHashMap sizeOfOrder = new Long2LongHashMap(UNKNOWN);
+  private void read(final LobsterMessages messages, final PriceBand band) {
+    final Long2ObjectHashMap<Resting> resting = new Long2ObjectHashMap<>();
     long lastTimeNs = -1;
     while (messages.next()) {
-      if (!messages.isOfVisibleOrder()) {
+      final boolean isAdd = messages.type() == LobsterMessages.ADD;
+      if (!messages.isOfVisibleOrder() || !(isAdd || resting.containsKey(messages.orderId()))) {
         continue;
       }
+      band.include(messages.price(), messages);
+      final long size = messages.size();
+      if (size > InstrumentSpec.MAX_QUANTITY) {
+        throw messages.error("size=" + size + " exceeds " + InstrumentSpec.MAX_QUANTITY);
+      }
       final float gapNs = lastTimeNs < 0 ? 0 : Math.max(0, messages.timeNs() - lastTimeNs);
-      if (messages.type() == LobsterMessages.ADD) {
-        checkRange(messages);
-        orderOfId.put(messages.orderId(), orderCount);
-        sizeOfOrder.put(orderCount, messages.size());
-        append(
-            CommandKind.ADD,
-            orderCount++,
-            signedPrice(messages, messages.isBuy()),
-            messages.size(),
-            gapNs);
+      if (isAdd) {
+        resting.put(messages.orderId(), new Resting(orderCount, messages.price(), size, size));
+        maxResting = Math.max(maxResting, resting.size());
+        append(CommandKind.ADD, orderCount++, signedPrice(messages, messages.isBuy()), size, gapNs);
       } else {
-        final long order = orderOfId.get(messages.orderId());
-        if (order == UNKNOWN) {
-          continue;
-        }
-        readChange(messages, (int) order, gapNs);
-        final long left = sizeOfOrder.get(order) - messages.size();
-        if (left <= 0 || messages.type() == LobsterMessages.DELETE) {
-          orderOfId.remove(messages.orderId());
-          sizeOfOrder.remove(order);
-        } else {
-          sizeOfOrder.put(order, left);
+        final Resting changed = readChange(messages, resting.remove(messages.orderId()), gapNs);
+        if (changed.leaves > 0) {
+          resting.put(messages.orderId(), changed);
         }
       }
       lastTimeNs = messages.timeNs();
     }
-    cancelRest(sizeOfOrder);
   }
 
-  private void readChange(final LobsterMessages messages, final int order, final float gapNs) {
-    checkRange(messages);
-    switch (messages.type()) {
-      case LobsterMessages.REDUCE -> append(CommandKind.REDUCE, order, 0, messages.size(), gapNs);
-      case LobsterMessages.DELETE -> append(CommandKind.DELETE, order, 0, 0, gapNs);
-      default ->
-          append(
-              CommandKind.EXECUTE,
-              orderCount++,
-              signedPrice(messages, !messages.isBuy()),
-              messages.size(),
-              gapNs);
+  /** Appends the command for a message about a resting order, and returns the changed order. */
+  private Resting readChange(final LobsterMessages messages, final Resting old, final float gapNs) {
+    final long size = messages.size();
+    final long leaves = messages.type() == LobsterMessages.DELETE ? 0 : old.leaves - size;
+    if (messages.type() == LobsterMessages.EXECUTE) {
+      append(
+          CommandKind.EXECUTE, orderCount++, signedPrice(messages, !messages.isBuy()), size, gapNs);
+      return new Resting(old.order, old.price, old.quantity, leaves);
     }
-  }
-
-  /**
-   * Cancels the resting orders in ascending order of their ids, so that the flow is deterministic.
-   */
-  private void cancelRest(final Long2LongHashMap sizeOfOrder) {
-    final long[] rest = sizeOfOrder.keySet().stream().mapToLong(Long::longValue).sorted().toArray();
-    for (final long order : rest) {
-      append(CommandKind.DELETE, (int) order, 0, 0, 0);
-    }
+    final CommandKind kind = leaves > 0 ? CommandKind.REDUCE : CommandKind.DELETE;
+    append(kind, old.order, old.price, old.quantity - size, gapNs);
+    return new Resting(old.order, old.price, old.quantity - size, leaves);
   }
 
   private static long signedPrice(final LobsterMessages messages, final boolean isBuy) {
     return isBuy ? messages.price() : -messages.price();
-  }
-
-  private static void checkRange(final LobsterMessages messages) {
-    if (messages.price() > BookLimits.MAX_PRICE || messages.size() > Integer.MAX_VALUE) {
-      throw messages.error(
-          "price="
-              + messages.price()
-              + " size="
-              + messages.size()
-              + " exceeds the maximum price or size");
-    }
   }
 
   private void append(

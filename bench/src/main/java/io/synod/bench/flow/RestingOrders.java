@@ -1,76 +1,91 @@
 package io.synod.bench.flow;
 
-import io.synod.bench.load.CommandSource;
-import io.synod.examples.orderbook.OrderBookCommands;
-import io.synod.examples.orderbook.codec.Side;
-import io.synod.examples.orderbook.codec.TimeInForce;
+import io.synod.examples.exchange.codec.Side;
+import io.synod.examples.exchange.codec.TimeInForce;
+import io.synod.examples.exchange.protocol.AccountLimits;
+import io.synod.examples.exchange.protocol.InstrumentSpec;
+import io.synod.examples.exchange.protocol.Symbols;
+import java.util.List;
 import java.util.SplittableRandom;
-import org.agrona.MutableDirectBuffer;
+import java.util.stream.IntStream;
 
 /** Generates orders that never trade, for benchmarks that need large books of a constant size. */
-public final class RestingOrders {
-  private static final int SYMBOLS = 1000;
+public final class RestingOrders extends OrderFlow {
+  /** The largest number of orders, which nearly fills the heap that the exchange has by default. */
+  public static final int MAX_COUNT = 128_000;
+
+  private static final int SYMBOLS = 100;
   private static final int LEVELS = 50;
   private static final long BEST_BID = 1000;
   private static final int MAX_QUANTITY = 1000;
+  private static final List<InstrumentSpec> INSTRUMENTS =
+      IntStream.range(0, SYMBOLS)
+          .mapToObj(
+              i ->
+                  new InstrumentSpec(
+                      Symbols.pack("REST" + i), 1, 1, BEST_BID - LEVELS, BEST_BID + LEVELS))
+          .toList();
 
-  private RestingOrders() {}
+  private final int count;
+  private final boolean isChurn;
+  private final SplittableRandom random;
+  private int added;
 
-  /**
-   * Returns a finite source of {@code count} new orders, spread over 1,000 symbols and up to 50
-   * levels per side. Their ids start at 1.
-   */
-  public static CommandSource fill(final int count) {
-    return new CommandSource() {
-      private final OrderBookCommands commands = new OrderBookCommands();
-      private int orderId;
-
-      @Override
-      public int next(final MutableDirectBuffer buffer, final int offset) {
-        if (orderId == count) {
-          return 0;
-        }
-        orderId++;
-        return commands.newOrder(
-            buffer,
-            offset,
-            symbolId(orderId),
-            orderId,
-            isBuy(orderId) ? Side.BUY : Side.SELL,
-            price(orderId, orderId / (2 * SYMBOLS) % LEVELS),
-            1 + orderId % MAX_QUANTITY,
-            TimeInForce.GTC);
-      }
-    };
+  private RestingOrders(final int count, final boolean isChurn) {
+    if (count < 1 || count > MAX_COUNT) {
+      throw new IllegalArgumentException("count=" + count + " is not between 1 and " + MAX_COUNT);
+    }
+    this.count = count;
+    this.isChurn = isChurn;
+    random = new SplittableRandom(count);
   }
 
   /**
-   * Returns an endless, deterministic source that moves random orders to other prices on their
-   * side.
+   * Returns a finite flow of {@code count} new orders, spread over 100 symbols and up to 50 levels
+   * per side.
+   */
+  public static OrderFlow fill(final int count) {
+    return new RestingOrders(count, false);
+  }
+
+  /**
+   * Returns an endless, deterministic flow that moves random orders to other prices on their side.
    *
    * @param count the number of orders that {@link #fill} created.
    */
-  public static CommandSource churn(final int count) {
-    return new CommandSource() {
-      private final OrderBookCommands commands = new OrderBookCommands();
-      private final SplittableRandom random = new SplittableRandom(count);
-
-      @Override
-      public int next(final MutableDirectBuffer buffer, final int offset) {
-        final int orderId = 1 + random.nextInt(count);
-        return commands.replaceOrder(
-            buffer,
-            offset,
-            symbolId(orderId),
-            orderId,
-            price(orderId, random.nextInt(LEVELS)),
-            1 + random.nextInt(MAX_QUANTITY));
-      }
-    };
+  public static OrderFlow churn(final int count) {
+    return new RestingOrders(count, true);
   }
 
-  private static int symbolId(final int orderId) {
-    return orderId % SYMBOLS;
+  @Override
+  public List<InstrumentSpec> instruments() {
+    return INSTRUMENTS;
+  }
+
+  @Override
+  public AccountLimits limits() {
+    return AccountLimits.ofCapacity(count, MAX_REPORTS);
+  }
+
+  @Override
+  boolean encodeNext() {
+    if (isChurn) {
+      final int orderId = 1 + random.nextInt(count);
+      replace(orderId, price(orderId, random.nextInt(LEVELS)), 1 + random.nextInt(MAX_QUANTITY));
+      return true;
+    }
+    if (added == count) {
+      return false;
+    }
+    final int orderId = ++added;
+    newOrder(
+        orderId,
+        INSTRUMENTS.get(orderId % SYMBOLS).symbol(),
+        isBuy(orderId) ? Side.BUY : Side.SELL,
+        price(orderId, orderId / (2 * SYMBOLS) % LEVELS),
+        1 + orderId % MAX_QUANTITY,
+        TimeInForce.GTC);
+    return true;
   }
 
   private static boolean isBuy(final int orderId) {

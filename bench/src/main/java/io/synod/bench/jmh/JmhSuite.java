@@ -17,9 +17,9 @@ import org.openjdk.jmh.runner.options.VerboseMode;
 public enum JmhSuite {
   CODEC("Encode, decode, checksum and sign messages", CodecBenchmark.class),
   JOURNAL("Append and read votes, against a plain mapped file", JournalBenchmark.class),
-  ORDER_BOOK("Apply order flows, and hash the state", OrderBookBenchmark.class),
+  ORDER_BOOK("Apply order flows to the exchange, and hash the state", ExchangeBenchmark.class),
   SESSIONS("Apply new and duplicate commands of 1 and 1,000 sessions", SessionBenchmark.class),
-  BOOK_SNAPSHOT("Save and load an order book", SnapshotBenchmark.class),
+  BOOK_SNAPSHOT("Save and load the exchange's state", SnapshotBenchmark.class),
   COMMIT("One commit on three replicas in one thread, without a network", CommitBenchmark.class),
   CLUSTER(
       "Commands through three nodes and a client in one thread, over UDP", ClusterBenchmark.class),

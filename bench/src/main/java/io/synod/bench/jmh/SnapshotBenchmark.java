@@ -1,9 +1,9 @@
 package io.synod.bench.jmh;
 
+import io.synod.bench.flow.NoOpCommandContext;
 import io.synod.bench.flow.RestingOrders;
 import io.synod.bench.load.CommandSource;
-import io.synod.examples.orderbook.BookLimits;
-import io.synod.examples.orderbook.OrderBookMachine;
+import io.synod.examples.exchange.engine.ExchangeMachine;
 import java.util.concurrent.TimeUnit;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -17,7 +17,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * Measures saving an order book to memory and loading it again. Saving pauses a follower's state
+ * Measures saving the exchange to memory and loading it again. Saving pauses a follower's state
  * machine, and loading delays a restart.
  */
 @State(Scope.Thread)
@@ -26,8 +26,8 @@ import org.openjdk.jmh.annotations.State;
 public class SnapshotBenchmark extends ForkedBenchmark {
   private final UnsafeBuffer command = new UnsafeBuffer(new byte[CommandSource.MAX_LENGTH]);
   private final ExpandableArrayBuffer saved = new ExpandableArrayBuffer();
-  private final OrderBookMachine machine = new OrderBookMachine(BookLimits.DEFAULT);
-  private final OrderBookMachine other = new OrderBookMachine(BookLimits.DEFAULT);
+  private final ExchangeMachine machine = new ExchangeMachine(ExchangeMachine.DEFAULT_HEAP_BYTES);
+  private final ExchangeMachine other = new ExchangeMachine(ExchangeMachine.DEFAULT_HEAP_BYTES);
 
   @Param({"10000", "100000"})
   private int orders;
@@ -38,7 +38,7 @@ public class SnapshotBenchmark extends ForkedBenchmark {
   @Setup
   public void open() {
     final NoOpCommandContext context = new NoOpCommandContext();
-    final CommandSource source = RestingOrders.fill(orders);
+    final CommandSource source = RestingOrders.fill(orders).withDefinitions();
     for (int length = source.next(command, 0); length > 0; length = source.next(command, 0)) {
       machine.onCommand(context, command, 0, length);
     }

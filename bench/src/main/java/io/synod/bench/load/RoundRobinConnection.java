@@ -2,6 +2,7 @@ package io.synod.bench.load;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 
@@ -18,6 +19,8 @@ public final class RoundRobinConnection implements Connection {
 
   private final Session[] sessions;
   private ReplyHandler handler;
+  private BooleanSupplier isForLast = () -> false;
+  private int rotating;
   private long last;
   private int next;
   private int nextToPoll;
@@ -31,22 +34,26 @@ public final class RoundRobinConnection implements Connection {
     final int capacity = BitUtil.findNextPositivePowerOfTwo(window);
     sessions =
         connections.stream().map(each -> new Session(each, capacity)).toArray(Session[]::new);
+    rotating = sessions.length;
+  }
+
+  /** Sends a command on the last session if and only if the condition holds during its offer. */
+  public void reserveLast(final BooleanSupplier condition) {
+    isForLast = condition;
+    rotating = sessions.length - 1;
   }
 
   @Override
   public long offer(final DirectBuffer buffer, final int offset, final int length) {
-    long failure = 0;
-    for (int i = 0; i < sessions.length; i++) {
-      final Session session = sessions[next];
-      next = next + 1 == sessions.length ? 0 : next + 1;
-      final long sequence = session.connection.offer(buffer, offset, length);
-      if (sequence > 0) {
-        session.sent(sequence, ++last);
-        return last;
-      }
-      failure = sequence;
+    if (isForLast.getAsBoolean()) {
+      return sessions[rotating].offer(buffer, offset, length);
     }
-    return failure;
+    long result = 0;
+    for (int i = 0; i < rotating && result <= 0; i++) {
+      result = sessions[next].offer(buffer, offset, length);
+      next = next + 1 == rotating ? 0 : next + 1;
+    }
+    return result;
   }
 
   @Override
@@ -88,10 +95,15 @@ public final class RoundRobinConnection implements Connection {
       numbers = new long[capacity];
     }
 
-    void sent(final long sequence, final long number) {
+    long offer(final DirectBuffer buffer, final int offset, final int length) {
+      final long sequence = connection.offer(buffer, offset, length);
+      if (sequence <= 0) {
+        return sequence;
+      }
       final int slot = (int) sequence & (sequences.length - 1);
       sequences[slot] = sequence;
-      numbers[slot] = number;
+      numbers[slot] = ++last;
+      return last;
     }
 
     @Override

@@ -14,9 +14,10 @@ import io.synod.cli.internal.Terminal;
 import io.synod.cli.internal.UserException;
 import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
-import io.synod.examples.orderbook.BestPrices;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -24,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -54,6 +56,7 @@ public final class FlowRun implements AutoCloseable {
   private final PrintWriter out;
   private final SessionPool sessions;
   private final Connection combined;
+  private final Map<String, SynodClient> traders = new LinkedHashMap<>();
   private List<ProgressLine.Second> progress = List.of();
   private boolean isWarm;
   private long warmUpMs;
@@ -66,16 +69,34 @@ public final class FlowRun implements AutoCloseable {
    *
    * @param window the most commands in flight over all sessions.
    * @param clients supplies a new context for each session.
+   * @param taker supplies the context of one more session, which sends the commands of the flow's
+   *     taker. If it is null, one account plays both roles.
    */
   public FlowRun(
       final LoadOptions options,
       final int window,
       final Supplier<ClientContext> clients,
+      final Supplier<ClientContext> taker,
       final PrintWriter out) {
     this.options = options;
     this.out = out;
-    sessions = new SessionPool(options.sessions(), window, clients);
-    combined = sessions.combined();
+    final int count = options.sessions();
+    final Iterator<ClientContext> contexts =
+        Stream.concat(
+                Stream.generate(clients).limit(count), Stream.ofNullable(taker).map(Supplier::get))
+            .iterator();
+    sessions = new SessionPool(taker == null ? count : count + 1, window, contexts::next);
+    combined = options.hasBooks() ? new Rejections(sessions.combined()) : sessions.combined();
+    traders.put(taker == null ? "position" : "maker position", connection().client());
+    if (taker != null) {
+      traders.put("taker position", sessions.connections().get(count).client());
+      sessions.reserveLast(options.flow()::isTaker);
+    }
+  }
+
+  /** Prepares the accounts for the order flow. See {@link Market#clear}. */
+  public void clearAccounts() {
+    traders.values().forEach(new Market(options.flow())::clear);
   }
 
   /**
@@ -253,7 +274,7 @@ public final class FlowRun implements AutoCloseable {
   }
 
   /**
-   * Prints a table of latencies and the best prices, and returns the JSON results.
+   * Prints a table of latencies and one of the market, and returns the JSON results.
    *
    * @param report the result of the load that the options describe.
    */
@@ -267,10 +288,9 @@ public final class FlowRun implements AutoCloseable {
     results.put("progress", progress);
     results.put("machine", HostInfo.describe());
     out.println(System.lineSeparator() + latencies);
-    if (options.hasBooks()) {
-      final BestPrices prices = new BestPrices(connection().client(), options.symbols());
-      results.put("bestPrices", prices.figures());
-      out.println(prices.table());
+    if (combined instanceof Rejections rejections) {
+      out.print(new Market(options.flow()).summarize(traders, results));
+      out.println(rejections.summarize(results) + System.lineSeparator());
     }
     return results;
   }

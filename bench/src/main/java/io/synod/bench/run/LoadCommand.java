@@ -16,7 +16,7 @@ import io.synod.client.SharedSecret;
 import io.synod.client.SynodClient;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.codec.internal.frame.MessageKeys;
-import io.synod.examples.orderbook.BestPrices;
+import io.synod.codec.internal.frame.PrivateFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -38,7 +38,10 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "load",
-    description = "Sends an order flow to a running cluster and shows its latency.")
+    description = {
+      "Sends an order flow to a running cluster and shows its latency.",
+      "It lists its instruments and defines the client's account, if the client is the exchange's operator. Without authentication, every client is. It cancels the account's orders in these instruments, and discards the account's reports."
+    })
 public final class LoadCommand implements Callable<Integer> {
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
   private static final int MAX_READS = 1 << 16;
@@ -148,7 +151,8 @@ public final class LoadCommand implements Callable<Integer> {
     final PrintWriter out = spec.commandLine().getOut();
     final String description = isRamp ? options.describe("rising loads") : options.describe();
     try (FlowRun run =
-        new FlowRun(options, isRamp ? Ramp.WINDOW : options.pacing().window(), this::client, out)) {
+        new FlowRun(
+            options, isRamp ? Ramp.WINDOW : options.pacing().window(), this::client, null, out)) {
 
       out.println(
           "node "
@@ -157,8 +161,11 @@ public final class LoadCommand implements Callable<Integer> {
               + (run.connection().client().isLocal() ? " and is reached by shared memory; " : "; ")
               + description);
       if (options.hasBooks()) {
-        // Fail before the run, not after it, if the nodes have no order book.
-        new BestPrices(run.connection().client(), 1);
+        final String account =
+            secret == null ? "" : PrivateFile.pairs(secret).keySet().iterator().next();
+        new Market(options.flow())
+            .define(run.connection().client(), Map.of(account, options.flow().limits()));
+        run.clearAccounts();
       } else {
         checkEcho(run.connection().client());
       }
@@ -175,7 +182,7 @@ public final class LoadCommand implements Callable<Integer> {
     return 0;
   }
 
-  /** An order book would reject every echo command, and timing rejections is useless. */
+  /** The exchange would reject every echo command, and timing rejections is useless. */
   private void checkEcho(final SynodClient client) {
     final DirectBuffer sent = new UnsafeBuffer(new byte[options.payload()]);
     if (!sent.equals(client.call(sent, 0, sent.capacity(), CALL_TIMEOUT))) {
@@ -215,7 +222,7 @@ public final class LoadCommand implements Callable<Integer> {
   private ReadLoad readLoad() {
     return new ReadLoad(
         client(),
-        options.hasBooks() ? ReadLoad.bestPrices(options.symbols()) : options.echo(),
+        options.hasBooks() ? ReadLoad.bestPrices(options.flow().instruments()) : options.echo(),
         reads);
   }
 

@@ -3,6 +3,7 @@ package io.synod.bench.run;
 import io.synod.bench.flow.FlowProfile;
 import io.synod.bench.flow.GeneratedFlow;
 import io.synod.bench.flow.LobsterFlow;
+import io.synod.bench.flow.OrderFlow;
 import io.synod.bench.load.Arrivals;
 import io.synod.bench.load.CommandSource;
 import io.synod.bench.load.Pacing;
@@ -12,6 +13,7 @@ import io.synod.cli.internal.DurationConverter;
 import io.synod.cli.internal.FileProblem;
 import io.synod.cli.internal.Json;
 import io.synod.cli.internal.UserException;
+import io.synod.examples.exchange.engine.Exchange;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -33,10 +35,14 @@ public final class LoadOptions {
   private static final int DEFAULT_WINDOW = 64;
   private static final long DEFAULT_SEED = 1;
   private static final int ORDERS_PER_SYMBOL = 512;
-  private static final int MAX_SYMBOLS = 1024;
+
+  /** Many books get fewer orders each, so that the account fits into the exchange's heap. */
+  private static final int MAX_ORDERS = 1 << 15;
+
+  private static final int MAX_SYMBOLS = Exchange.MAX_INSTRUMENTS;
   private static final int MAX_SESSIONS = 1000;
 
-  /** Clients of one cluster must not reuse order ids, so each run starts in a random range. */
+  /** An account must not reuse client order ids, so each run starts in a random range. */
   private static final long ORDER_ID_STRIDE = 1L << 40;
 
   private static final long ORDER_ID_RANGES = 1L << 20;
@@ -104,7 +110,8 @@ public final class LoadOptions {
       names = "--symbols",
       paramLabel = "N",
       defaultValue = "8",
-      description = "Books to use, from 1 to " + MAX_SYMBOLS + " (default: ${DEFAULT-VALUE}).")
+      description =
+          "Instruments to trade, from 1 to " + MAX_SYMBOLS + " (default: ${DEFAULT-VALUE}).")
   private int symbols;
 
   @Option(
@@ -115,6 +122,8 @@ public final class LoadOptions {
 
   @Option(names = "--json", paramLabel = "FILE", description = "Write all results to this file.")
   private Path json;
+
+  private OrderFlow flow;
 
   /** The mutually exclusive options for a closed loop and an open loop. */
   private static final class Pace {
@@ -169,7 +178,7 @@ public final class LoadOptions {
 
   /** Returns the arguments that {@code synod node} needs to serve this flow. */
   public List<String> nodeOptions() {
-    return hasBooks() ? List.of() : List.of("--application=echo");
+    return List.of(hasBooks() ? "--application=exchange" : "--application=echo");
   }
 
   /** Returns true if {@code --window} or {@code --rate} was given. */
@@ -201,9 +210,9 @@ public final class LoadOptions {
     return Optional.ofNullable(warmUp);
   }
 
-  /** Returns the number of books that the flow uses. Their ids start at 0. */
-  public int symbols() {
-    return symbols;
+  /** Returns the order flow of {@link #source}, or null if that sends echo commands. */
+  public OrderFlow flow() {
+    return flow;
   }
 
   /** Writes the results to the file of {@code --json}, if there is one. */
@@ -225,7 +234,8 @@ public final class LoadOptions {
     if (json != null) {
       FileProblem.checkWritable("--json", json);
     }
-    return arrivals.of(payload == null ? orders() : echo(), seed());
+    flow = hasBooks() ? orders() : null;
+    return arrivals.of(hasBooks() ? flow : echo(), seed());
   }
 
   /** Creates the source of echo commands for {@code --payload}. */
@@ -239,7 +249,7 @@ public final class LoadOptions {
     return CommandSource.echo(payload.stream().mapToInt(Integer::intValue).toArray(), seed());
   }
 
-  private CommandSource orders() {
+  private OrderFlow orders() {
     Arguments.checkRange(spec, "--symbols", symbols, 1, MAX_SYMBOLS);
     if (orders != null && (profile != null || (seed != null && arrivals == Arrivals.FLOW))) {
       throw new ParameterException(
@@ -250,7 +260,8 @@ public final class LoadOptions {
     final long firstOrderId =
         1 + ORDER_ID_STRIDE * ThreadLocalRandom.current().nextLong(ORDER_ID_RANGES);
     if (orders == null) {
-      return new GeneratedFlow(profile(), symbols, ORDERS_PER_SYMBOL, firstOrderId, seed());
+      final int perSymbol = Math.min(ORDERS_PER_SYMBOL, MAX_ORDERS / symbols);
+      return new GeneratedFlow(profile(), symbols, perSymbol, firstOrderId, seed());
     }
     FileProblem.checkReadable("--orders", orders);
     return new LobsterFlow(orders, symbols, firstOrderId, true);

@@ -9,7 +9,9 @@ import io.synod.bench.load.Pacing;
 import io.synod.bench.load.SynodConnection;
 import io.synod.bench.report.LatencyReport;
 import io.synod.client.ClientContext;
-import io.synod.examples.orderbook.OrderBookCommands;
+import io.synod.examples.exchange.client.ExchangeCommands;
+import io.synod.examples.exchange.protocol.InstrumentSpec;
+import java.util.List;
 import java.util.function.Consumer;
 import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
@@ -46,15 +48,17 @@ final class ReadLoad implements FaultHook, AutoCloseable {
   }
 
   /** Returns a source that queries the best prices of each book in turn. */
-  static CommandSource bestPrices(final int symbols) {
-    final OrderBookCommands commands = new OrderBookCommands();
+  static CommandSource bestPrices(final List<InstrumentSpec> instruments) {
+    final ExchangeCommands commands = new ExchangeCommands();
     return new CommandSource() {
       private int symbol;
 
       @Override
       public int next(final MutableDirectBuffer buffer, final int offset) {
-        symbol = (symbol + 1) % symbols;
-        return commands.topOfBook(buffer, offset, symbol);
+        symbol = (symbol + 1) % instruments.size();
+        commands.depthQuery(instruments.get(symbol).symbol(), 1);
+        buffer.putBytes(offset, commands.buffer(), 0, commands.length());
+        return commands.length();
       }
     };
   }

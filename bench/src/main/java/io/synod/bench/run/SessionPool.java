@@ -6,6 +6,7 @@ import io.synod.bench.load.RoundRobinConnection;
 import io.synod.bench.load.SynodConnection;
 import io.synod.client.ClientContext;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -77,6 +78,11 @@ public final class SessionPool implements AutoCloseable {
    */
   public Connection combined() {
     return combined;
+  }
+
+  /** See {@link RoundRobinConnection#reserveLast}. The pool must have at least two sessions. */
+  void reserveLast(final BooleanSupplier condition) {
+    ((RoundRobinConnection) combined).reserveLast(condition);
   }
 
   @Override

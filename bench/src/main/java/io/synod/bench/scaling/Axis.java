@@ -37,7 +37,7 @@ enum Axis {
       case PAYLOAD ->
           isQuick ? List.of(16, 1024) : List.of(16, 64, 256, 1024, 4096, 16_384, 65_536);
       case LOG -> isQuick ? List.of(1000, 10_000) : List.of(100_000, 1_000_000, 10_000_000);
-      case STATE -> isQuick ? List.of(100, 1000) : List.of(1000, 10_000, 100_000, 1_000_000);
+      case STATE -> isQuick ? List.of(100, 1000) : List.of(1000, 10_000, 100_000);
     };
   }
 }

@@ -11,8 +11,7 @@ import io.synod.bench.load.SynodConnection;
 import io.synod.bench.report.HostInfo;
 import io.synod.cli.internal.UserException;
 import io.synod.examples.echo.EchoMachine;
-import io.synod.examples.orderbook.BookLimits;
-import io.synod.examples.orderbook.OrderBookMachine;
+import io.synod.examples.exchange.engine.ExchangeMachine;
 import io.synod.server.SynodNode;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.snapshot.SnapshotDirectory;
@@ -75,12 +74,13 @@ final class RestartScaling {
 
   Row measureState(final int orders, final Path directory)
       throws IOException, InterruptedException {
-    final Supplier<StateMachine> books = () -> new OrderBookMachine(BookLimits.DEFAULT);
+    final Supplier<StateMachine> books =
+        () -> new ExchangeMachine(ExchangeMachine.DEFAULT_HEAP_BYTES);
     final Map<String, Long> metrics;
     final double snapshotUs;
     final long bytes;
     try (LoopbackCluster cluster = launch(directory, books)) {
-      fill(cluster, RestingOrders.fill(orders), orders);
+      fill(cluster, RestingOrders.fill(orders).withDefinitions(), orders);
       final SynodNode node = cluster.awaitLeader();
       final long startNs = System.nanoTime();
       final long instance = node.takeSnapshot().get();

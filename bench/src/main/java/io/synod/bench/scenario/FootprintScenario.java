@@ -4,15 +4,18 @@ import io.synod.bench.cluster.LoopbackCluster;
 import io.synod.bench.cluster.WorkDirectory;
 import io.synod.bench.flow.FlowProfile;
 import io.synod.bench.flow.GeneratedFlow;
+import io.synod.bench.flow.OrderFlow;
 import io.synod.bench.load.Idle;
 import io.synod.bench.load.LoadRun;
 import io.synod.bench.load.Pacing;
 import io.synod.bench.report.Report;
 import io.synod.bench.report.Table;
+import io.synod.bench.run.Market;
 import io.synod.bench.run.Scenario;
 import io.synod.bench.run.SessionPool;
 import io.synod.cli.internal.JvmFlags;
 import io.synod.cli.internal.UserException;
+import io.synod.client.SynodClient;
 import io.synod.server.internal.config.Profile;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
@@ -29,7 +32,7 @@ import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 
 /**
- * Measures the resources of a node in a cluster of three processes that run the order book with the
+ * Measures the resources of a node in a cluster of three processes that run the exchange with the
  * launcher's JVM flags: first while it is idle, and then after a load, a snapshot and a scrape each
  * second. Each result is the highest of the three nodes. It needs Linux.
  */
@@ -54,7 +57,7 @@ public final class FootprintScenario implements Scenario {
       throw new UserException("the footprint benchmark reads /proc: run it on Linux");
     }
     report.text(
-        "The highest value of three order book nodes. The load is %d clients with %d commands in flight for %d s."
+        "The highest value of three nodes of the exchange. The load is %d clients with %d commands in flight for %d s."
             .formatted(SESSIONS, WINDOW, phaseS));
     report.text(
         "Memory is anonymous memory plus /dev/shm, which a container must hold. Resident memory"
@@ -80,7 +83,7 @@ public final class FootprintScenario implements Scenario {
     try (WorkDirectory directory = new WorkDirectory();
         LoopbackCluster cluster =
             LoopbackCluster.processes(
-                directory.path(), port, settings, List.of("--application=orderbook"), flags)) {
+                directory.path(), port, settings, List.of("--application=exchange"), flags)) {
       final Observers observers = new Observers(cluster);
       observers.awaitNodes();
       TimeUnit.SECONDS.sleep(phaseS);
@@ -88,13 +91,13 @@ public final class FootprintScenario implements Scenario {
       TimeUnit.SECONDS.sleep(phaseS);
       addRow(report, table, name + ", idle", cluster, idle.percent(), 0);
 
+      final OrderFlow flow = new GeneratedFlow(FlowProfile.ITCH, SYMBOLS, ORDERS_PER_SYMBOL, 1, 1);
+      try (SynodClient operator = SynodClient.connect(cluster.client())) {
+        new Market(flow).define(operator, Map.of("", flow.limits()));
+      }
       try (SessionPool sessions = new SessionPool(SESSIONS, WINDOW, cluster::client);
           LoadRun load =
-              LoadRun.start(
-                  sessions.combined(),
-                  new GeneratedFlow(FlowProfile.ITCH, SYMBOLS, ORDERS_PER_SYMBOL, 1, 1),
-                  Pacing.closed(WINDOW),
-                  Idle.YIELD)) {
+              LoadRun.start(sessions.combined(), flow, Pacing.closed(WINDOW), Idle.YIELD)) {
         load.awaitFirstReply();
         load.restartMeasurement();
         final CpuMeter loaded = new CpuMeter(cluster);

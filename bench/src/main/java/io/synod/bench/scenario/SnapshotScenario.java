@@ -59,9 +59,13 @@ public final class SnapshotScenario implements Scenario {
     try (WorkDirectory directory = new WorkDirectory();
         LoopbackCluster cluster =
             LoopbackCluster.processes(
-                directory.path(), port, Map.of("snapshot.interval.bytes", "0"), List.of());
+                directory.path(),
+                port,
+                Map.of("snapshot.interval.bytes", "0"),
+                List.of("--application=exchange"));
         SynodConnection connection = new SynodConnection(cluster.client())) {
-      LoadRun.sendAll(connection, RestingOrders.fill(orders), orders, FILL_WINDOW);
+      LoadRun.sendAll(
+          connection, RestingOrders.fill(orders).withDefinitions(), orders, FILL_WINDOW);
       try (LoadRun load =
           LoadRun.start(connection, RestingOrders.churn(orders), pacing, Idle.YIELD)) {
         for (int round = 1 - WARM_UP_ROUNDS; round <= rounds; round++) {

@@ -12,7 +12,7 @@ const LEVELS = 7;
 const TRADES = 8;
 
 const get = async (path) => (await request('GET', `demo/${path}`, null, TIMEOUT_MS)).body;
-const price = (ticks) => (ticks / 100).toFixed(2);
+const price = (units) => (units / 10_000).toFixed(2);
 
 function card(id, title, note, ...content) {
   const created = element('section', 'card', element('header', '', element('h2', '', title), note), ...content);
@@ -54,7 +54,7 @@ function renderFailover({phase, killed, successor, gapNs}) {
   kill.disabled = phase !== 'idle';
 }
 
-function renderBook({timeMs, bids = [], asks = [], trades: recent = []}) {
+function renderBook({symbol, timeMs, bids = [], asks = [], trades: recent = []}) {
   const sum = (levels) => levels.reduce((total, level) => total + level.quantity, 0);
   const largest = Math.max(sum(bids), sum(asks));
   const levelRows = (levels, name) => Array.from({length: LEVELS}, (unused, i) => {
@@ -76,12 +76,12 @@ function renderBook({timeMs, bids = [], asks = [], trades: recent = []}) {
   trades.replaceChildren(...recent.slice(0, TRADES).map((trade, i) =>
     row(direction(i), `${clock(trade.timeMs)}.${String(trade.timeMs % 1000).padStart(3, '0')}`,
         price(trade.price), integer(trade.quantity))));
-  markBook(timeMs > Date.now() - STALE_MS ? '' : 'Waiting for the cluster');
+  markBook(timeMs > Date.now() - STALE_MS ? '' : 'Waiting for the cluster', symbol);
 }
 
-function markBook(problem) {
+function markBook(problem, symbol) {
   side.classList.toggle('outdated', problem !== '');
-  setText(bookNote, problem || 'Symbol 0 · linearizable reads');
+  setText(bookNote, problem || `${symbol} · linearizable reads`);
 }
 
 async function poll() {

@@ -211,7 +211,7 @@ class BookCheckTest {
     assertRefused(
         "column=7 (bid price): '4' follows an empty", messages, List.of("10,1,5,0,11,1,4,1"));
     assertRefused(
-        "line=1: the order book rejects this order: PRICE_OUT_OF_RANGE",
+        "line=1: price=999999999999999999 does not fit into a price band",
         messages,
         List.of("999999999999999999,10,990000,5", row));
   }

@@ -1,43 +1,44 @@
 package io.synod.bench.flow;
 
-import io.synod.api.CommandContext;
 import io.synod.bench.load.CommandSource;
-import io.synod.examples.orderbook.BookLimits;
-import io.synod.examples.orderbook.OrderBookCommands;
-import io.synod.examples.orderbook.OrderBookMachine;
-import io.synod.examples.orderbook.OrderBookReplies;
-import io.synod.examples.orderbook.codec.EventKind;
-import io.synod.examples.orderbook.codec.OrderOutcomeDecoder;
-import java.util.EnumMap;
-import java.util.Map;
+import io.synod.examples.exchange.client.ExchangeCommands;
+import io.synod.examples.exchange.codec.ExecType;
+import io.synod.examples.exchange.codec.ExecutionReportDecoder;
+import io.synod.examples.exchange.codec.MessageHeaderDecoder;
+import io.synod.examples.exchange.codec.Reason;
+import io.synod.examples.exchange.engine.Book;
+import io.synod.examples.exchange.engine.ExchangeMachine;
+import io.synod.examples.exchange.protocol.Messages;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Applies a flow to an order book and counts the outcomes. */
-final class FlowDriver implements CommandContext {
-  final OrderBookMachine machine;
-  final Map<EventKind, Integer> firstEvents = new EnumMap<>(EventKind.class);
-  int trades;
-  int expired;
-  private final CommandSource flow;
-  private final OrderBookReplies replies = new OrderBookReplies();
+/** Applies a flow to an exchange with a maker and a taker, and counts the outcomes. */
+final class FlowDriver extends NoOpCommandContext {
+  final ExchangeMachine machine = new ExchangeMachine(ExchangeMachine.DEFAULT_HEAP_BYTES);
+  int rejected;
+  int unfilled;
+  private final int[] reports = new int[ExecType.values().length];
+  private final OrderFlow flow;
+  private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+  private final ExecutionReportDecoder report = new ExecutionReportDecoder();
   private final MutableDirectBuffer command =
-      new UnsafeBuffer(new byte[OrderBookCommands.MAX_COMMAND_LENGTH]);
-  private boolean countsReplies;
-  private long instance;
+      new UnsafeBuffer(new byte[Messages.MAX_REQUEST_LENGTH]);
+  private String principal = "";
 
-  FlowDriver(final CommandSource flow, final BookLimits limits) {
+  FlowDriver(final OrderFlow flow) {
     this.flow = flow;
-    machine = new OrderBookMachine(limits);
-  }
-
-  /** Applies commands and counts the outcomes in their replies. Returns the number applied. */
-  int runAndCount(final int commands) {
-    countsReplies = true;
-    final int count = run(commands);
-    countsReplies = false;
-    return count;
+    final CommandSource definitions = flow.withDefinitions();
+    for (int i = 0; i <= flow.instruments().size(); i++) {
+      apply(command, definitions.next(command, 0));
+    }
+    final ExchangeCommands commands = new ExchangeCommands();
+    commands.defineAccount("taker", flow.limits());
+    apply(commands.buffer(), commands.length());
+    commands.subscribe();
+    apply(commands.buffer(), commands.length());
+    principal = "taker";
+    apply(commands.buffer(), commands.length());
   }
 
   /** Applies commands without allocating, and returns the number applied. */
@@ -47,77 +48,43 @@ final class FlowDriver implements CommandContext {
       if (length == 0) {
         return i;
       }
-      instance++;
-      machine.onCommand(this, command, 0, length);
+      principal = flow.isTaker() ? "taker" : "";
+      apply(command, length);
     }
     return commands;
   }
 
-  @Override
-  public void reply(final DirectBuffer buffer, final int offset, final int length) {
-    if (countsReplies) {
-      count(buffer, offset, length);
-    }
+  /** Generates a command that the exchange never sees. */
+  void lose() {
+    flow.next(command, 0);
   }
 
-  private void count(final DirectBuffer buffer, final int offset, final int length) {
-    if (replies.wrap(buffer, offset, length) != OrderBookReplies.Kind.OUTCOME) {
-      throw new AssertionError("not an outcome");
-    }
-    final OrderOutcomeDecoder outcome = replies.outcome();
-    trades += outcome.tradeCount();
-    boolean isFirst = true;
-    for (final OrderOutcomeDecoder.EventsDecoder event : outcome.events()) {
-      if (isFirst) {
-        firstEvents.merge(event.kind(), 1, Integer::sum);
-      }
-      isFirst = false;
-      expired += event.kind() == EventKind.EXPIRED ? 1 : 0;
-    }
+  int reports(final ExecType type) {
+    return reports[type.ordinal()];
   }
 
-  @Override
-  public long instance() {
-    return instance;
+  int openOrders() {
+    return machine.exchange().account("").openOrders();
   }
 
-  @Override
-  public int applicationVersion() {
-    return 1;
-  }
-
-  @Override
-  public long clusterTimeNs() {
-    return instance;
-  }
-
-  @Override
-  public long sessionId() {
-    return 1;
+  Book book(final int symbol) {
+    return machine.exchange().instruments().get(symbol).book();
   }
 
   @Override
   public String principal() {
-    return "";
+    return principal;
   }
-
-  @Override
-  public long sequence() {
-    return instance;
-  }
-
-  @Override
-  public boolean schedule(final long timerId, final long deadlineNs, final long intervalNs) {
-    return true;
-  }
-
-  @Override
-  public void cancel(final long timerId) {}
 
   @Override
   public void push(
-      final long sessionId, final DirectBuffer buffer, final int offset, final int length) {}
+      final long sessionId, final DirectBuffer buffer, final int offset, final int length) {
+    reports[report.wrapAndApplyHeader(buffer, offset, header).execType().ordinal()]++;
+    unfilled += report.reason() == Reason.NO_LIQUIDITY ? 1 : 0;
+  }
 
-  @Override
-  public void publish(final DirectBuffer buffer, final int offset, final int length) {}
+  private void apply(final DirectBuffer buffer, final int length) {
+    machine.onCommand(this, buffer, 0, length);
+    rejected += reason() == Reason.NONE ? 0 : 1;
+  }
 }

@@ -7,10 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import io.synod.bench.load.CommandSource;
-import io.synod.examples.orderbook.BookLimits;
-import io.synod.examples.orderbook.OrderBook;
-import io.synod.examples.orderbook.codec.EventKind;
-import io.synod.examples.orderbook.codec.Side;
+import io.synod.examples.exchange.codec.ExecType;
+import io.synod.examples.exchange.codec.Side;
+import io.synod.examples.exchange.engine.Book;
 import java.lang.management.ManagementFactory;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -20,47 +19,59 @@ import org.junit.jupiter.params.provider.EnumSource;
 class GeneratedFlowTest {
   private static final int SYMBOLS = 50;
   private static final int ORDERS_PER_SYMBOL = 100;
-  private static final BookLimits LIMITS = new BookLimits(SYMBOLS, 1 << 14, 1 << 10);
   private static final int COMMANDS = 300_000;
 
   @ParameterizedTest
   @EnumSource(FlowProfile.class)
-  void shouldCauseNoRejectionInAnOrderBook(final FlowProfile profile) {
+  void shouldCauseNoRejectionInTheExchange(final FlowProfile profile) {
     final FlowDriver driver = driver(profile, 3);
 
-    driver.runAndCount(COMMANDS);
+    driver.run(COMMANDS);
 
-    assertEquals(COMMANDS, driver.machine.commandCount());
-    assertEquals(0, driver.machine.rejectedCount());
-    assertEquals(0, driver.expired, "every execution must fill completely");
-    assertTrue(driver.trades > COMMANDS / 200, "trades=" + driver.trades);
+    assertEquals(0, driver.rejected);
+    assertEquals(0, driver.unfilled, "every execution must fill completely");
+    assertTrue(driver.machine.exchange().tradeCount() > COMMANDS / 200);
     for (int symbol = 0; symbol < SYMBOLS; symbol++) {
-      final OrderBook book = driver.machine.books().book(symbol);
-      final int orders = book.orders(Side.BUY) + book.orders(Side.SELL);
+      final Book book = driver.book(symbol);
+      final int orders = book.orders(Side.BUY).size() + book.orders(Side.SELL).size();
       assertTrue(orders >= ORDERS_PER_SYMBOL / 4, "orders=" + orders);
       assertTrue(orders <= ORDERS_PER_SYMBOL, "orders=" + orders);
     }
   }
 
   @Test
+  void shouldRemoveTheOrdersThatItHasLostTrackOf() {
+    final FlowDriver driver = new FlowDriver(new GeneratedFlow(FlowProfile.ITCH, 1, 100, 1, 1));
+    for (int i = 0; i < 1000; i++) {
+      driver.run(9);
+      driver.lose();
+    }
+    assertTrue(driver.openOrders() > 100, "orders=" + driver.openOrders());
+
+    driver.run(60_000);
+    driver.rejected = 0;
+    driver.run(10_000);
+
+    assertEquals(0, driver.rejected);
+    assertTrue(driver.openOrders() <= 100, "orders=" + driver.openOrders());
+  }
+
+  @Test
   void shouldMostlyAddAndDeleteWhenTheProfileIsItch() {
     final FlowDriver driver = driver(FlowProfile.ITCH, 5);
-    driver.runAndCount(COMMANDS);
+    driver.run(COMMANDS);
 
-    assertShare(0.48, driver, EventKind.ACCEPTED);
-    assertShare(0.47, driver, EventKind.CANCELLED);
-    assertShare(0.05, driver, EventKind.REPLACED);
+    assertShare(0.48, driver, ExecType.NEW);
+    assertShare(0.47, driver, ExecType.CANCELLED);
+    assertShare(0.05, driver, ExecType.REPLACED);
   }
 
   @Test
   void shouldMostlyReplaceWhenTheProfileIsMarketMaker() {
     final FlowDriver driver = driver(FlowProfile.MARKET_MAKER, 5);
-    driver.runAndCount(COMMANDS);
+    driver.run(COMMANDS);
 
-    // The book treats a replace with the same price and no larger quantity as a reduction.
-    final int moved =
-        driver.firstEvents.get(EventKind.REPLACED) + driver.firstEvents.get(EventKind.REDUCED);
-    assertEquals(0.91, moved / (double) COMMANDS, 0.02);
+    assertShare(0.91, driver, ExecType.REPLACED);
   }
 
   @Test
@@ -80,7 +91,7 @@ class GeneratedFlowTest {
   void shouldHaveBurstsAndAMeanGapOfOne() {
     final CommandSource flow =
         new GeneratedFlow(FlowProfile.ITCH, SYMBOLS, ORDERS_PER_SYMBOL, 1, 4);
-    final UnsafeBuffer buffer = new UnsafeBuffer(new byte[64]);
+    final UnsafeBuffer buffer = new UnsafeBuffer(new byte[256]);
     double sum = 0;
     int near = 0;
     for (int i = 0; i < COMMANDS; i++) {
@@ -97,9 +108,8 @@ class GeneratedFlowTest {
   void shouldAllocateNothingWhenTheFlowAndTheBookAreWarm(final FlowProfile profile) {
     final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     final long thread = Thread.currentThread().getId();
-    final FlowDriver driver = new FlowDriver(new GeneratedFlow(profile, SYMBOLS, 64, 1, 6), LIMITS);
-    // With so few orders per symbol, a book never outgrows its initial capacity for price levels.
-    driver.run(1_000_000);
+    final FlowDriver driver = new FlowDriver(new GeneratedFlow(profile, SYMBOLS, 64, 1, 6));
+    driver.run(500_000);
     long minBytes = Long.MAX_VALUE;
     for (int i = 0; i < 5 && minBytes > 0; i++) {
       final long before = threads.getThreadAllocatedBytes(thread);
@@ -123,11 +133,11 @@ class GeneratedFlowTest {
   }
 
   private static void assertShare(
-      final double expected, final FlowDriver driver, final EventKind kind) {
-    assertEquals(expected, driver.firstEvents.get(kind) / (double) COMMANDS, 0.02, kind.toString());
+      final double expected, final FlowDriver driver, final ExecType kind) {
+    assertEquals(expected, driver.reports(kind) / (double) COMMANDS, 0.02, kind.toString());
   }
 
   private static FlowDriver driver(final FlowProfile profile, final long seed) {
-    return new FlowDriver(new GeneratedFlow(profile, SYMBOLS, ORDERS_PER_SYMBOL, 1, seed), LIMITS);
+    return new FlowDriver(new GeneratedFlow(profile, SYMBOLS, ORDERS_PER_SYMBOL, 1, seed));
   }
 }

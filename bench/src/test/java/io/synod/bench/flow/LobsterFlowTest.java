@@ -6,10 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.cli.internal.UserException;
-import io.synod.examples.orderbook.BookLimits;
-import io.synod.examples.orderbook.OrderBook;
-import io.synod.examples.orderbook.codec.EventKind;
-import io.synod.examples.orderbook.codec.Side;
+import io.synod.examples.exchange.codec.ExecType;
+import io.synod.examples.exchange.codec.Side;
+import io.synod.examples.exchange.engine.Book;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LobsterFlowTest {
-  /** Produces six commands that use four order ids, and two more that cancel the resting orders. */
+  /** Produces six commands that use four order ids, and a mass cancel. */
   private static final String MESSAGES =
       """
       34200.1,1,11,100,5853300,1
@@ -36,39 +35,47 @@ class LobsterFlowTest {
   @Test
   void shouldTurnRowsIntoCommandsWhenTheFileIsReplayedOnce() throws IOException {
     final LobsterFlow flow = new LobsterFlow(file(MESSAGES), 1, 1000, false);
-    final FlowDriver driver = new FlowDriver(flow, new BookLimits(1, 100, 100));
+    final FlowDriver driver = new FlowDriver(flow);
 
-    assertEquals(6, driver.runAndCount(6));
-    final OrderBook book = driver.machine.books().book(0);
-    assertEquals(5853300, book.price(Side.BUY, 0));
-    assertEquals(60, book.quantity(Side.BUY, 0));
-    assertEquals(30, book.quantity(Side.SELL, 0));
-    assertEquals(60, book.restingQuantity(1000));
-    assertEquals(1, driver.trades);
+    assertEquals(6, driver.run(6));
+    final Book book = driver.book(0);
+    assertEquals(5853300, book.price(book.bestLevel(Side.BUY)));
+    assertEquals(60, book.quantity(book.bestLevel(Side.BUY)));
+    assertEquals(30, book.quantity(book.bestLevel(Side.SELL)));
+    assertEquals(1, driver.machine.exchange().tradeCount());
 
-    assertEquals(2, driver.run(100), "the resting orders are cancelled, then the flow ends");
-    assertEquals(0, driver.machine.books().orderCount());
-    assertEquals(0, driver.machine.rejectedCount());
-    assertEquals(8, flow.commandsPerPass());
+    assertEquals(3, driver.run(100), "a mass cancel and two acknowledgements end the flow");
+    assertEquals(0, driver.openOrders());
+    assertEquals(0, driver.rejected);
   }
 
   @Test
   void shouldUseFreshIdsAndTheNextBookWhenItRepeats() throws IOException {
     final LobsterFlow flow = new LobsterFlow(file(MESSAGES), 3, 1, true);
-    final FlowDriver driver = new FlowDriver(flow, new BookLimits(3, 100, 100));
+    final FlowDriver driver = new FlowDriver(flow);
 
-    driver.runAndCount(8 * 4 + 2);
+    driver.run(9 * 4 + 2);
 
-    assertEquals(0, driver.machine.rejectedCount());
-    assertEquals(100, driver.machine.books().book(1).restingQuantity(1 + 4 * 4));
-    assertEquals(2, driver.machine.books().book(0).tradeCount());
-    assertEquals(4 * 4 + 2, driver.firstEvents.get(EventKind.ACCEPTED));
+    assertEquals(0, driver.rejected);
+    assertEquals(100, driver.book(1).orders(Side.BUY).get(0).leavesQuantity());
+    assertEquals(4, driver.machine.exchange().tradeCount());
+    assertEquals(4 * 4 + 2, driver.reports(ExecType.NEW));
+  }
+
+  @Test
+  void shouldCountTheFilledSharesWhenItReducesAnOrder() throws IOException {
+    final Path file = file("1,1,1,100,5001,1\n2,4,1,30,5001,1\n3,2,1,20,5001,1\n");
+    final FlowDriver driver = new FlowDriver(new LobsterFlow(file, 1, 1, false));
+
+    driver.run(3);
+
+    assertEquals(50, driver.book(0).orders(Side.BUY).get(0).leavesQuantity());
   }
 
   @Test
   void shouldGiveGapsInUnitsOfTheirMeanWhenTimesDiffer() throws IOException {
     final LobsterFlow flow = new LobsterFlow(file(MESSAGES), 1, 1, true);
-    final FlowDriver driver = new FlowDriver(flow, new BookLimits(1, 100, 100));
+    final FlowDriver driver = new FlowDriver(flow);
     double sum = 0;
     for (int i = 0; i < 8; i++) {
       driver.run(1);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -50,6 +51,18 @@ class RoundRobinConnectionTest {
     }
     assertEquals(1, first.last);
     assertEquals(3, second.last);
+  }
+
+  @Test
+  void shouldUseAReservedSessionOnlyForItsOwnCommands() {
+    final AtomicBoolean isForLast = new AtomicBoolean();
+    sessions.reserveLast(isForLast::get);
+
+    assertEquals(1, sessions.offer(COMMAND, 0, 8));
+    assertEquals(0, sessions.offer(COMMAND, 0, 8), "the first session is full");
+    isForLast.set(true);
+    assertEquals(2, sessions.offer(COMMAND, 0, 8));
+    assertEquals(1, second.last);
   }
 
   @Test

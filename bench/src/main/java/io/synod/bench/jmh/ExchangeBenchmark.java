@@ -2,8 +2,10 @@ package io.synod.bench.jmh;
 
 import io.synod.bench.flow.FlowProfile;
 import io.synod.bench.flow.GeneratedFlow;
-import io.synod.examples.orderbook.BookLimits;
-import io.synod.examples.orderbook.OrderBookMachine;
+import io.synod.bench.flow.NoOpCommandContext;
+import io.synod.bench.load.CommandSource;
+import io.synod.examples.exchange.codec.Reason;
+import io.synod.examples.exchange.engine.ExchangeMachine;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -16,13 +18,13 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * Measures the order book under a generated flow. The cost of generating the flow is measured
+ * Measures the exchange under a generated flow. The cost of generating the flow is measured
  * separately, so that it can be subtracted.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
-public class OrderBookBenchmark extends ForkedBenchmark {
+public class ExchangeBenchmark extends ForkedBenchmark {
   private static final int SYMBOLS = 64;
   private static final int ORDERS_PER_SYMBOL = 512;
   private static final long SEED = 1;
@@ -34,14 +36,14 @@ public class OrderBookBenchmark extends ForkedBenchmark {
   @Param({"ITCH", "MARKET_MAKER"})
   private FlowProfile profile;
 
-  private GeneratedFlow flow;
-  private OrderBookMachine machine;
+  private CommandSource flow;
+  private ExchangeMachine machine;
 
   /** Fills the books with orders. */
   @Setup
   public void open() {
-    flow = new GeneratedFlow(profile, SYMBOLS, ORDERS_PER_SYMBOL, 1, SEED);
-    machine = new OrderBookMachine(BookLimits.DEFAULT);
+    flow = new GeneratedFlow(profile, SYMBOLS, ORDERS_PER_SYMBOL, 1, SEED).withDefinitions();
+    machine = new ExchangeMachine(ExchangeMachine.DEFAULT_HEAP_BYTES);
     for (int i = 0; i < FILLED; i++) {
       machine.onCommand(context, command, 0, flow.next(command, 0));
     }
@@ -49,10 +51,10 @@ public class OrderBookBenchmark extends ForkedBenchmark {
 
   /** Generates a command and applies it. */
   @Benchmark
-  public int flowAndApply() {
+  public Reason flowAndApply() {
     final int length = flow.next(command, 0);
     machine.onCommand(context, command, 0, length);
-    return context.replyLength();
+    return context.reason();
   }
 
   /** Hashes the state, as every node does for divergence detection. */

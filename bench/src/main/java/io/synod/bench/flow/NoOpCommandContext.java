@@ -1,19 +1,25 @@
-package io.synod.bench.jmh;
+package io.synod.bench.flow;
 
 import io.synod.api.CommandContext;
+import io.synod.examples.exchange.codec.Reason;
+import io.synod.examples.exchange.codec.ResultDecoder;
+import io.synod.examples.exchange.protocol.Messages;
 import org.agrona.DirectBuffer;
 
 /**
- * A command context for running a state machine without a cluster. It discards replies, events and
+ * A command context for running the exchange without a cluster. It discards pushes, events and
  * timers.
  */
-final class NoOpCommandContext implements CommandContext {
-  private long sequence;
-  private int replyLength;
+public class NoOpCommandContext implements CommandContext {
+  private static final int REASON_OFFSET =
+      Messages.HEADER_LENGTH + ResultDecoder.reasonEncodingOffset();
 
-  /** Returns the length of the last reply in bytes. */
-  int replyLength() {
-    return replyLength;
+  private long sequence;
+  private byte reason;
+
+  /** Returns the reason in the last reply. */
+  public Reason reason() {
+    return Reason.get(reason);
   }
 
   @Override
@@ -48,7 +54,7 @@ final class NoOpCommandContext implements CommandContext {
 
   @Override
   public void reply(final DirectBuffer buffer, final int offset, final int length) {
-    replyLength = length;
+    reason = buffer.getByte(offset + REASON_OFFSET);
   }
 
   @Override

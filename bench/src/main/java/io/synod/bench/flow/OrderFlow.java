@@ -1,0 +1,140 @@
+package io.synod.bench.flow;
+
+import io.synod.bench.load.CommandSource;
+import io.synod.examples.exchange.client.ExchangeCommands;
+import io.synod.examples.exchange.codec.Side;
+import io.synod.examples.exchange.codec.TimeInForce;
+import io.synod.examples.exchange.protocol.AccountLimits;
+import io.synod.examples.exchange.protocol.ClientOrderId;
+import io.synod.examples.exchange.protocol.InstrumentSpec;
+import io.synod.examples.exchange.protocol.Messages;
+import java.util.List;
+import org.agrona.MutableDirectBuffer;
+
+/**
+ * A source of commands for the exchange. It has two roles: a maker, whose orders rest, and a taker,
+ * whose orders trade with them. One account may play both. The flow reads no execution reports, so
+ * it acknowledges them periodically for each role.
+ */
+public abstract class OrderFlow implements CommandSource {
+  /** The report limit of a flow's account, which is ample for the commands between two acks. */
+  static final int MAX_REPORTS = 4096;
+
+  /** One cent in the exchange's units. */
+  static final long CENT = 100;
+
+  private static final int COMMANDS_PER_ACKNOWLEDGEMENT = 1024;
+
+  private final ExchangeCommands commands = new ExchangeCommands();
+  private final ClientOrderId id = new ClientOrderId();
+
+  /** The commands since the last acknowledgements. */
+  private int count;
+
+  private boolean isTaker;
+  private boolean isAcknowledgement;
+
+  OrderFlow() {}
+
+  /** Returns the instruments that the operator must list before the flow starts. */
+  public abstract List<InstrumentSpec> instruments();
+
+  /** Returns limits within which the flow's account stays. */
+  public abstract AccountLimits limits();
+
+  /** Returns true if the most recent command is the taker's. */
+  public final boolean isTaker() {
+    return isTaker;
+  }
+
+  @Override
+  public final int next(final MutableDirectBuffer buffer, final int offset) {
+    isAcknowledgement = ++count > COMMANDS_PER_ACKNOWLEDGEMENT;
+    isTaker = count > COMMANDS_PER_ACKNOWLEDGEMENT + 1;
+    if (isAcknowledgement) {
+      count = isTaker ? 0 : count;
+      commands.acknowledge(Messages.ALL_REPORTS);
+    } else if (!encodeNext()) {
+      return 0;
+    }
+    return copy(buffer, offset);
+  }
+
+  @Override
+  public final double gap() {
+    return isAcknowledgement ? 1 : orderGap();
+  }
+
+  /**
+   * Returns a source that first defines the instruments and the account of the empty principal, and
+   * then continues with this flow. It suits a single session of a new cluster without
+   * authentication.
+   */
+  public final CommandSource withDefinitions() {
+    final List<InstrumentSpec> instruments = instruments();
+    final AccountLimits limits = limits();
+    return new CommandSource() {
+      private int defined;
+
+      @Override
+      public int next(final MutableDirectBuffer buffer, final int offset) {
+        if (defined > instruments.size()) {
+          return OrderFlow.this.next(buffer, offset);
+        }
+        if (defined == instruments.size()) {
+          commands.defineAccount("", limits);
+        } else {
+          commands.defineInstrument(instruments.get(defined));
+        }
+        defined++;
+        return copy(buffer, offset);
+      }
+
+      @Override
+      public double gap() {
+        return OrderFlow.this.gap();
+      }
+    };
+  }
+
+  /** Calls one of the encoding methods below, or returns false if the flow has ended. */
+  abstract boolean encodeNext();
+
+  /** Returns the gap before the most recent order command, as a multiple of the mean gap. */
+  double orderGap() {
+    return 1;
+  }
+
+  /** Encodes a limit order, which is the maker's if it can rest and the taker's otherwise. */
+  final void newOrder(
+      final long orderId,
+      final long symbol,
+      final Side side,
+      final long price,
+      final long quantity,
+      final TimeInForce timeInForce) {
+    commands.newOrder(id.set(orderId), symbol, side, price, quantity).timeInForce(timeInForce);
+    isTaker = timeInForce != TimeInForce.GTC;
+  }
+
+  final void cancel(final long orderId) {
+    commands.cancel(id.set(orderId), id);
+  }
+
+  /** Encodes a cancel/replace. The quantity includes the shares that have been filled. */
+  final void replace(final long orderId, final long price, final long quantity) {
+    commands.replace(id.set(orderId), id, price, quantity);
+  }
+
+  /** Encodes a mass cancel. It causes many reports, so the acknowledgements follow immediately. */
+  final void cancelAll(final long symbol) {
+    commands.massCancel().symbol(symbol);
+    count = COMMANDS_PER_ACKNOWLEDGEMENT;
+  }
+
+  private int copy(final MutableDirectBuffer buffer, final int offset) {
+    final int length = commands.length();
+    buffer.putBytes(offset, commands.buffer(), 0, length);
+    return length;
+  }
+}
