@@ -6,24 +6,20 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.SnapshotInput;
-import io.synod.examples.orderbook.BookLimits;
-import io.synod.examples.orderbook.OrderBookCommands;
-import io.synod.examples.orderbook.OrderBookMachine;
-import io.synod.examples.orderbook.codec.Side;
-import io.synod.examples.orderbook.codec.TimeInForce;
 import io.synod.examples.upgrade.AccountV2;
 import io.synod.testkit.internal.simulation.CounterMachine;
 import io.synod.testkit.internal.simulation.PlanChanges;
 import io.synod.testkit.internal.simulation.SimulationPlan;
+import io.synod.verification.workload.BookCommand;
+import io.synod.verification.workload.OrderBookMachine;
+import io.synod.verification.workload.OrderBookMachine.Limits;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -35,11 +31,10 @@ class SimulationTest {
 
   @Test
   void shouldFindTheOrderBookSound() {
-    final OrderBookCommands commands = new OrderBookCommands();
     final Simulation<OrderBookMachine> simulation =
-        Simulation.of(() -> new OrderBookMachine(new BookLimits(2, 500, 100)))
-            .commands((random, client, sequence) -> order(commands, random, client, sequence))
-            .invariant("never more orders than the limit", SimulationTest::fits);
+        Simulation.of(() -> new OrderBookMachine(new Limits(2, 500, 100)))
+            .commands(SimulationTest::order)
+            .invariant("never more orders than the limit", machine -> machine.orderCount() <= 500);
     long replies = 0;
     for (long seed = 1; seed <= 30; seed++) {
       replies += simulation.run(seed).replies();
@@ -318,34 +313,21 @@ class SimulationTest {
     assertTrue(Pattern.compile(pattern).matcher(message).find(), () -> pattern + "\n" + message);
   }
 
-  private static boolean fits(final OrderBookMachine machine) {
-    return machine.books().orderCount() <= machine.books().limits().maxOrders();
-  }
-
-  private static byte[] order(
-      final OrderBookCommands commands,
-      final RandomGenerator random,
-      final int client,
-      final long sequence) {
-    final UnsafeBuffer buffer = new UnsafeBuffer(new byte[OrderBookCommands.MAX_COMMAND_LENGTH]);
+  private static byte[] order(final RandomGenerator random, final int client, final long sequence) {
     final int symbol = 1 + random.nextInt(2);
     final long known = client * 1_000L + 1 + random.nextLong(sequence);
-    final int length =
-        switch (random.nextInt(4)) {
-          case 0 -> commands.cancelOrder(buffer, 0, symbol, known);
-          case 1 -> commands.reduceOrder(buffer, 0, symbol, known, 1 + random.nextInt(50));
-          default ->
-              commands.newOrder(
-                  buffer,
-                  0,
-                  symbol,
-                  client * 1_000L + sequence,
-                  random.nextBoolean() ? Side.BUY : Side.SELL,
-                  100 + random.nextInt(20),
-                  1 + random.nextInt(100),
-                  TimeInForce.GTC);
-        };
-    return Arrays.copyOf(buffer.byteArray(), length);
+    return switch (random.nextInt(4)) {
+      case 0 -> BookCommand.cancel(symbol, known);
+      case 1 -> BookCommand.reduce(symbol, known, 1 + random.nextInt(50));
+      default ->
+          BookCommand.newOrder(
+              symbol,
+              client * 1_000L + sequence,
+              random.nextBoolean(),
+              100 + random.nextInt(20),
+              1 + random.nextInt(100),
+              false);
+    };
   }
 
   private static void assertFound(

@@ -1,14 +1,11 @@
 package io.synod.verification.workload;
 
-import io.synod.examples.orderbook.BookLimits;
-import io.synod.examples.orderbook.OrderBookFormatter;
-import io.synod.examples.orderbook.OrderBookMachine;
-import io.synod.examples.orderbook.codec.MessageHeaderEncoder;
-import io.synod.examples.orderbook.codec.SnapshotHeadEncoder;
 import io.synod.testkit.internal.history.Model;
 import io.synod.testkit.internal.history.Operation;
 import io.synod.testkit.internal.history.StateMachineModel;
+import io.synod.verification.workload.OrderBookMachine.Limits;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.agrona.MutableDirectBuffer;
@@ -21,17 +18,16 @@ import org.agrona.MutableDirectBuffer;
  * <p>The cost of a step is proportional to the limits, so keep them small.
  */
 public final class OrderBookModel extends StateMachineModel {
-  private final BookLimits limits;
-  private final SnapshotHeadEncoder head = new SnapshotHeadEncoder();
+  private final Limits limits;
 
-  public OrderBookModel(final BookLimits limits) {
+  public OrderBookModel(final Limits limits) {
     super(() -> new OrderBookMachine(limits), OrderBookModel::symbolId);
     this.limits = limits;
   }
 
   @Override
   public List<List<Operation>> partition(final List<Operation> operations) {
-    if (newOrders(operations) > limits.maxOrders()) {
+    if (newOrders(operations) > limits.orders()) {
       return List.of(operations);
     }
     final Map<Integer, Integer> parents = new HashMap<>();
@@ -39,8 +35,8 @@ public final class OrderBookModel extends StateMachineModel {
     for (final Operation operation : operations) {
       final int symbolId = symbolId(operation);
       parents.putIfAbsent(symbolId, symbolId);
-      final long orderId = OrderBookText.orderId(operation.command());
-      if (orderId != OrderBookText.NO_ORDER) {
+      final long orderId = command(operation).orderId();
+      if (orderId != 0) {
         final int other = symbolOfOrder.computeIfAbsent(orderId, unused -> symbolId);
         parents.put(root(parents, other), root(parents, symbolId));
       }
@@ -50,23 +46,27 @@ public final class OrderBookModel extends StateMachineModel {
 
   @Override
   public boolean isRead(final Operation operation, final boolean isReplyKnown) {
-    return OrderBookText.isQuery(operation.command())
-        || (isReplyKnown
-            && operation.isCompleted()
-            && OrderBookText.isRejection(operation.reply()));
+    if (command(operation).type().isQuery()) {
+      return true;
+    }
+    final BookOutcome outcome =
+        isReplyKnown && operation.isCompleted() ? BookOutcome.decode(operation.reply()) : null;
+    return outcome != null && outcome.isRejection();
   }
 
   @Override
   public boolean mayExplain(final Operation open, final Operation completed) {
-    return OrderBookText.isNamed(
-        OrderBookText.orderId(open.command()), completed.command(), completed.reply());
+    final long orderId = command(open).orderId();
+    final BookOutcome outcome = BookOutcome.decode(completed.reply());
+    return orderId == command(completed).orderId()
+        || (outcome != null
+            && outcome.events().stream().anyMatch(each -> each.orderId() == orderId));
   }
 
   /** Clears the command counts, which no reply reveals. */
   @Override
   protected void blank(final MutableDirectBuffer snapshot) {
-    head.wrap(snapshot, MessageHeaderEncoder.ENCODED_LENGTH);
-    head.commandCount(0).rejectedCount(0).malformedCount(0);
+    snapshot.setMemory(OrderBookMachine.COUNTS_OFFSET, OrderBookMachine.COUNTS_LENGTH, (byte) 0);
   }
 
   @Override
@@ -74,16 +74,23 @@ public final class OrderBookModel extends StateMachineModel {
     return operation.describe(text(operation.command()) + " -> " + text(operation.reply()));
   }
 
-  /**
-   * Formats a command, query or reply of the order book as one line. Other bytes are shown in
-   * hexadecimal.
-   */
+  /** Formats a command, a query or an outcome as one line. Other bytes are shown in hexadecimal. */
   public static String text(final byte[] bytes) {
-    return bytes == null ? Operation.show(null) : new OrderBookFormatter().format(bytes);
+    if (bytes == null) {
+      return Operation.show(null);
+    }
+    final BookCommand command = BookCommand.decode(bytes);
+    final Object message =
+        command.type() == BookCommand.Type.MALFORMED ? BookOutcome.decode(bytes) : command;
+    return message == null ? HexFormat.of().formatHex(bytes) : message.toString();
+  }
+
+  private static BookCommand command(final Operation operation) {
+    return BookCommand.decode(operation.command());
   }
 
   private static int symbolId(final Operation operation) {
-    return OrderBookText.symbolId(operation.command());
+    return command(operation).symbol();
   }
 
   private static int root(final Map<Integer, Integer> parents, final int symbolId) {
@@ -96,7 +103,7 @@ public final class OrderBookModel extends StateMachineModel {
 
   private static long newOrders(final List<Operation> operations) {
     return operations.stream()
-        .filter(operation -> OrderBookText.isNewOrder(operation.command()))
+        .filter(operation -> command(operation).type() == BookCommand.Type.NEW_ORDER)
         .count();
   }
 }

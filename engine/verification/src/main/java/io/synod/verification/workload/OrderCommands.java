@@ -1,26 +1,17 @@
 package io.synod.verification.workload;
 
-import io.synod.examples.orderbook.OrderBookCommands;
-import io.synod.examples.orderbook.codec.Side;
-import io.synod.examples.orderbook.codec.TimeInForce;
 import io.synod.testkit.CommandSource;
-import java.util.Arrays;
 import java.util.random.RandomGenerator;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Generates commands for {@link io.synod.examples.orderbook.OrderBookMachine}: orders at a few
- * prices, so that they match, and commands for orders that another client may have sent. An order's
- * id determines its symbol.
+ * Generates commands for {@link OrderBookMachine}: orders at a few prices, so that they match, and
+ * commands for orders that another client may have sent. An order's id determines its symbol.
  */
 final class OrderCommands implements CommandSource {
   private static final long IDS_PER_CLIENT = 1_000_000;
   private static final int LATEST = 8;
   private static final int DEPTH = 3;
 
-  private final OrderBookCommands commands = new OrderBookCommands();
-  private final UnsafeBuffer buffer =
-      new UnsafeBuffer(new byte[OrderBookCommands.MAX_COMMAND_LENGTH]);
   private final int symbols;
   private final int clients;
 
@@ -33,39 +24,25 @@ final class OrderCommands implements CommandSource {
   public byte[] next(final RandomGenerator random, final int client, final long sequence) {
     final long known =
         orderId(random.nextInt(clients), Math.max(1, sequence - random.nextInt(LATEST)));
-    final int length =
-        switch (random.nextInt(10)) {
-          case 0 -> commands.cancelOrder(buffer, 0, symbol(known), known);
-          case 1 -> commands.reduceOrder(buffer, 0, symbol(known), known, size(random));
-          case 2 ->
-              commands.replaceOrder(buffer, 0, symbol(known), known, price(random), size(random));
-          case 3 -> commands.topOfBook(buffer, 0, random.nextInt(symbols));
-          case 4 -> commands.depth(buffer, 0, random.nextInt(symbols), DEPTH);
-          default -> newOrder(random, orderId(client, sequence));
-        };
-    return Arrays.copyOf(buffer.byteArray(), length);
+    return switch (random.nextInt(10)) {
+      case 0 -> BookCommand.cancel(symbol(known), known);
+      case 1 -> BookCommand.reduce(symbol(known), known, size(random));
+      case 2 -> BookCommand.replace(symbol(known), known, price(random), size(random));
+      case 3 -> BookCommand.topOfBook(random.nextInt(symbols));
+      case 4 -> BookCommand.depth(random.nextInt(symbols), DEPTH);
+      default -> newOrder(random, orderId(client, sequence));
+    };
   }
 
   /** Generates a query. The signature is that of {@link CommandSource}. */
   byte[] query(final RandomGenerator random, final int client, final long sequence) {
     final int symbol = random.nextInt(symbols);
-    final int length =
-        random.nextBoolean()
-            ? commands.topOfBook(buffer, 0, symbol)
-            : commands.depth(buffer, 0, symbol, DEPTH);
-    return Arrays.copyOf(buffer.byteArray(), length);
+    return random.nextBoolean() ? BookCommand.topOfBook(symbol) : BookCommand.depth(symbol, DEPTH);
   }
 
-  private int newOrder(final RandomGenerator random, final long id) {
-    return commands.newOrder(
-        buffer,
-        0,
-        symbol(id),
-        id,
-        random.nextBoolean() ? Side.BUY : Side.SELL,
-        price(random),
-        size(random),
-        random.nextInt(4) == 0 ? TimeInForce.IOC : TimeInForce.GTC);
+  private byte[] newOrder(final RandomGenerator random, final long id) {
+    return BookCommand.newOrder(
+        symbol(id), id, random.nextBoolean(), price(random), size(random), random.nextInt(4) == 0);
   }
 
   private static long orderId(final int client, final long sequence) {

@@ -1,13 +1,12 @@
 package io.synod.verification.workload;
 
 import io.synod.api.StateMachine;
-import io.synod.examples.orderbook.BookLimits;
-import io.synod.examples.orderbook.OrderBookMachine;
 import io.synod.testkit.CommandSource;
 import io.synod.testkit.internal.history.LinearizabilitySearch;
 import io.synod.testkit.internal.simulation.SeededRandom;
 import io.synod.testkit.internal.simulation.SimulationPlan;
 import io.synod.testkit.internal.simulation.Workload;
+import io.synod.verification.workload.OrderBookMachine.Limits;
 import java.nio.charset.StandardCharsets;
 
 /** The workloads with which Synod verifies itself. */
@@ -61,7 +60,7 @@ public enum StandardWorkload implements Workload {
   ORDER_BOOK {
     @Override
     public CommandSource queries() {
-      return new OrderCommands(BOOKS.maxSymbols(), 1)::query;
+      return new OrderCommands(BOOKS.symbols(), 1)::query;
     }
 
     @Override
@@ -71,7 +70,7 @@ public enum StandardWorkload implements Workload {
 
     @Override
     public CommandSource commands(final int clients, final int padding) {
-      return new OrderCommands(BOOKS.maxSymbols(), clients);
+      return new OrderCommands(BOOKS.symbols(), clients);
     }
 
     @Override
@@ -88,7 +87,7 @@ public enum StandardWorkload implements Workload {
   };
 
   private static final int KEYS = 4;
-  private static final BookLimits BOOKS = new BookLimits(2, 64, 8);
+  private static final Limits BOOKS = new Limits(2, 64, 8);
   private static final long SEARCH_STEPS = 50_000;
   private static final int STEPS_PER_COMMAND = 4;
 

@@ -1,12 +1,8 @@
 package io.synod.testkit.internal.history;
 
-import io.synod.examples.orderbook.OrderBookCommands;
-import io.synod.examples.orderbook.codec.Side;
-import io.synod.examples.orderbook.codec.TimeInForce;
-import java.util.Arrays;
+import io.synod.verification.workload.BookCommand;
 import java.util.SplittableRandom;
 import java.util.function.Function;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /** Random commands for the objects of these tests. */
 final class Commands {
@@ -50,35 +46,28 @@ final class Commands {
 
   /** Generates commands for an order book. Each order id belongs to one symbol. */
   static Function<SplittableRandom, byte[]> orderBook(final int symbols) {
-    final OrderBookCommands commands = new OrderBookCommands();
-    final UnsafeBuffer buffer = new UnsafeBuffer(new byte[OrderBookCommands.MAX_COMMAND_LENGTH]);
     final long[] ids = new long[symbols];
     return random -> {
       final int symbolId = random.nextInt(symbols);
-      final Side side = random.nextBoolean() ? Side.BUY : Side.SELL;
-      final long price = 100L + random.nextInt(6) + (side == Side.BUY ? 0 : 2);
+      final boolean isBuy = random.nextBoolean();
+      final long price = 100L + random.nextInt(6) + (isBuy ? 0 : 2);
       final long size = 1L + random.nextInt(9);
       final long known = 1 + Math.max(0, ids[symbolId] - random.nextInt(20));
-      final int length =
-          switch (random.nextInt(10)) {
-            case 0 -> commands.cancelOrder(buffer, 0, symbolId, known * symbols + symbolId);
-            case 1 -> commands.reduceOrder(buffer, 0, symbolId, known * symbols + symbolId, size);
-            case 2 ->
-                commands.replaceOrder(buffer, 0, symbolId, known * symbols + symbolId, price, size);
-            case 3 -> commands.topOfBook(buffer, 0, symbolId);
-            case 4 -> commands.depth(buffer, 0, symbolId, 5);
-            default ->
-                commands.newOrder(
-                    buffer,
-                    0,
-                    symbolId,
-                    (1 + ids[symbolId]++) * symbols + symbolId,
-                    side,
-                    price,
-                    size,
-                    random.nextInt(4) == 0 ? TimeInForce.IOC : TimeInForce.GTC);
-          };
-      return Arrays.copyOf(buffer.byteArray(), length);
+      return switch (random.nextInt(10)) {
+        case 0 -> BookCommand.cancel(symbolId, known * symbols + symbolId);
+        case 1 -> BookCommand.reduce(symbolId, known * symbols + symbolId, size);
+        case 2 -> BookCommand.replace(symbolId, known * symbols + symbolId, price, size);
+        case 3 -> BookCommand.topOfBook(symbolId);
+        case 4 -> BookCommand.depth(symbolId, 5);
+        default ->
+            BookCommand.newOrder(
+                symbolId,
+                (1 + ids[symbolId]++) * symbols + symbolId,
+                isBuy,
+                price,
+                size,
+                random.nextInt(4) == 0);
+      };
     };
   }
 }

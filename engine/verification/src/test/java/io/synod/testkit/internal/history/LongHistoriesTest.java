@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.StateMachine;
-import io.synod.examples.orderbook.BookLimits;
-import io.synod.examples.orderbook.OrderBookMachine;
 import io.synod.testkit.internal.history.SearchResult.Verdict;
 import io.synod.verification.workload.KeyValueMachine;
 import io.synod.verification.workload.KeyValueModel;
+import io.synod.verification.workload.OrderBookMachine;
+import io.synod.verification.workload.OrderBookMachine.Limits;
 import io.synod.verification.workload.OrderBookModel;
 import io.synod.verification.workload.RegisterMachine;
 import io.synod.verification.workload.RegisterModel;
@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * reply is wrong.
  */
 class LongHistoriesTest {
-  private static final BookLimits LIMITS = new BookLimits(3, 8192, 64);
+  private static final Limits LIMITS = new Limits(3, 8192, 64);
   private static final int CLIENTS = 4;
   private static final int SHORTER = 5_000;
   private static final int LONGER = 10_000;

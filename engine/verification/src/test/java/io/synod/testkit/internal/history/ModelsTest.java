@@ -4,14 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.synod.examples.orderbook.BookLimits;
-import io.synod.examples.orderbook.OrderBookCommands;
-import io.synod.examples.orderbook.codec.Side;
-import io.synod.examples.orderbook.codec.TimeInForce;
+import io.synod.verification.workload.BookCommand;
 import io.synod.verification.workload.KeyValueMachine;
 import io.synod.verification.workload.KeyValueModel;
+import io.synod.verification.workload.OrderBookMachine.Limits;
 import io.synod.verification.workload.OrderBookModel;
-import java.util.Arrays;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -19,8 +16,6 @@ import org.junit.jupiter.api.Test;
 class ModelsTest {
   private final Script script = new Script();
   private final Replay replay = new Replay();
-  private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[64]);
-  private final OrderBookCommands commands = new OrderBookCommands();
 
   @Test
   void shouldRestoreTheMapFromItsSnapshot() {
@@ -67,7 +62,7 @@ class ModelsTest {
 
   @Test
   void shouldKeepSymbolsApartUnlessAnOrderIdIsInBoth() {
-    final OrderBookModel model = new OrderBookModel(new BookLimits(4, 8, 8));
+    final OrderBookModel model = new OrderBookModel(new Limits(4, 8, 8));
     order(0, 10);
     order(1, 11);
     order(2, 12);
@@ -80,7 +75,7 @@ class ModelsTest {
 
   @Test
   void shouldKeepAllTogetherWhenOrdersMayRunOut() {
-    final OrderBookModel model = new OrderBookModel(new BookLimits(4, 2, 8));
+    final OrderBookModel model = new OrderBookModel(new Limits(4, 2, 8));
     order(0, 10);
     order(1, 11);
     assertEquals(2, model.partition(script.history.operations()).size());
@@ -90,9 +85,8 @@ class ModelsTest {
 
   @Test
   void shouldTreatIndistinguishableStatesAsEqual() {
-    final OrderBookModel model = new OrderBookModel(new BookLimits(1, 8, 8));
-    final int length = commands.cancelOrder(buffer, 0, 0, 5);
-    final int number = script.call(1, Arrays.copyOf(buffer.byteArray(), length));
+    final OrderBookModel model = new OrderBookModel(new Limits(1, 8, 8));
+    final int number = script.call(1, BookCommand.cancel(0, 5));
     final StateBytes empty = model.initial();
     assertEquals(empty, model.step(empty, script.history.operation(number), false));
     order(0, 5);
@@ -100,9 +94,7 @@ class ModelsTest {
   }
 
   private void order(final int symbolId, final long orderId) {
-    final int length =
-        commands.newOrder(buffer, 0, symbolId, orderId, Side.BUY, 5, 5, TimeInForce.GTC);
-    script.call(1, Arrays.copyOf(buffer.byteArray(), length));
+    script.call(1, BookCommand.newOrder(symbolId, orderId, true, 5, 5, false));
   }
 
   private String all(final KeyValueMachine machine) {

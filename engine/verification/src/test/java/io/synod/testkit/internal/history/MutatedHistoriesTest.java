@@ -3,26 +3,25 @@ package io.synod.testkit.internal.history;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.examples.orderbook.BookLimits;
-import io.synod.examples.orderbook.OrderBookMachine;
-import io.synod.examples.orderbook.OrderBookReplies;
 import io.synod.testkit.internal.history.SearchResult.Verdict;
+import io.synod.verification.workload.BookCommand;
+import io.synod.verification.workload.BookOutcome;
 import io.synod.verification.workload.KeyValueMachine;
 import io.synod.verification.workload.KeyValueModel;
+import io.synod.verification.workload.OrderBookMachine;
+import io.synod.verification.workload.OrderBookMachine.Limits;
 import io.synod.verification.workload.OrderBookModel;
-import io.synod.verification.workload.OrderBookText;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Changes one reply in long linearizable histories, so that no order can explain them. */
 class MutatedHistoriesTest {
-  private static final BookLimits SMALL = new BookLimits(1, 256, 32);
-  private static final BookLimits LIMITS = new BookLimits(1, 1024, 32);
+  private static final Limits SMALL = new Limits(1, 256, 32);
+  private static final Limits LIMITS = new Limits(1, 1024, 32);
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
@@ -105,7 +104,7 @@ class MutatedHistoriesTest {
           new LinearizabilitySearch<>(new OrderBookModel(SMALL)).search(script.history);
       assertEquals(Verdict.VIOLATION, result.verdict(), "seed=" + seed);
       assertEquals(151, result.violation().operations().size());
-      assertTrue(result.violation().text().contains("NewOrder"), result.violation().text());
+      assertTrue(result.violation().text().contains("NEW_ORDER"), result.violation().text());
     }
     assertTrue(mutated > 10, "mutated=" + mutated);
   }
@@ -169,13 +168,11 @@ class MutatedHistoriesTest {
    * different orders.
    */
   private static boolean trades(final Operation operation) {
-    final OrderBookReplies replies = new OrderBookReplies();
-    final byte[] reply = operation.reply();
-    return OrderBookText.isNewOrder(operation.command())
-        && replies.wrap(new UnsafeBuffer(reply), 0, reply.length) == OrderBookReplies.Kind.OUTCOME
-        && replies.outcome().tradedQuantity() > 0
-        && replies.outcome().restingQuantity() == 0
-        && replies.outcome().eventCount() > 2;
+    final BookOutcome outcome = BookOutcome.decode(operation.reply());
+    return BookCommand.decode(operation.command()).type() == BookCommand.Type.NEW_ORDER
+        && !outcome.trades().isEmpty()
+        && outcome.restingQuantity() == 0
+        && outcome.events().size() > 2;
   }
 
   private static String text(final Operation operation) {

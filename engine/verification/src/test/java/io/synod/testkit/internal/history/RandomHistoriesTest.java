@@ -3,11 +3,11 @@ package io.synod.testkit.internal.history;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.examples.orderbook.BookLimits;
-import io.synod.examples.orderbook.OrderBookMachine;
 import io.synod.testkit.internal.history.SearchResult.Verdict;
 import io.synod.verification.workload.KeyValueMachine;
 import io.synod.verification.workload.KeyValueModel;
+import io.synod.verification.workload.OrderBookMachine;
+import io.synod.verification.workload.OrderBookMachine.Limits;
 import io.synod.verification.workload.OrderBookModel;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks long random histories of real objects. */
 class RandomHistoriesTest {
-  private static final BookLimits LIMITS = new BookLimits(3, 2048, 64);
+  private static final Limits LIMITS = new Limits(3, 2048, 64);
 
   @ParameterizedTest
   @CsvSource({
