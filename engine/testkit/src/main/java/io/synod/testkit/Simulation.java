@@ -7,9 +7,11 @@ import io.synod.testkit.internal.simulation.PlanChanges;
 import io.synod.testkit.internal.simulation.RunTrace;
 import io.synod.testkit.internal.simulation.SequenceDiagram;
 import io.synod.testkit.internal.simulation.Shrinker;
+import io.synod.testkit.internal.simulation.SimulatedClock;
 import io.synod.testkit.internal.simulation.SimulationPlan;
 import io.synod.testkit.internal.simulation.SimulationRun;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -38,6 +40,12 @@ import java.util.stream.Collectors;
  * @param <M> the type of the state machine.
  */
 public final class Simulation<M extends StateMachine> {
+  /** The approximate cluster time at which every run starts. The clocks of the nodes differ. */
+  public static final Instant START_TIME = Instant.ofEpochSecond(0, SimulatedClock.EPOCH_NS);
+
+  /** The largest number of clients that send commands in a run. */
+  public static final int MAX_CLIENTS = SimulationPlan.MAX_CLIENTS;
+
   private static final int SHOWN_CALLS = 16;
 
   /** The number of times that a shrunk run, which is known to fail, is repeated if it passes. */
@@ -71,6 +79,16 @@ public final class Simulation<M extends StateMachine> {
     ClientJvmFlags.check();
     final M first = Objects.requireNonNull(machines.get(), "the supplier returned null");
     return new Simulation<>(machines, (Class<M>) first.getClass());
+  }
+
+  /**
+   * Returns the principal of a client in the runs that use authentication, which are about half of
+   * all runs. In the other runs, every principal is empty.
+   *
+   * @param client the number that the {@link CommandSource} receives.
+   */
+  public static String principal(final int client) {
+    return SimulationPlan.principal(client);
   }
 
   /**

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The resting orders of one symbol of {@link OrderBookMachine}, as two sorted lists. */
+@SuppressWarnings("ByteBufferBackingArray") // BookCommand.allocate returns a whole array.
 final class Book {
   private static final int LEVEL_LENGTH = 20;
   private static final Level NO_LEVEL = new Level(0, 0, 0);

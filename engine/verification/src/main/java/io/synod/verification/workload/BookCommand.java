@@ -130,6 +130,7 @@ public record BookCommand(
     return new BookCommand(type, symbol, id, price, quantity, false, false).encode();
   }
 
+  @SuppressWarnings("ByteBufferBackingArray") // The buffer has a whole array.
   private byte[] encode() {
     final ByteBuffer out = allocate(type.templateId, type.blockLength, 0);
     if (!type.isQuery()) {

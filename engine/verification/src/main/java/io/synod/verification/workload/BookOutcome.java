@@ -69,6 +69,7 @@ public record BookOutcome(long orderId, int symbol, long restingQuantity, List<E
     return !events.isEmpty() && events.get(0).kind == Kind.REJECTED;
   }
 
+  @SuppressWarnings("ByteBufferBackingArray") // BookCommand.allocate returns a whole array.
   byte[] encode() {
     final List<Event> listed = events.subList(0, Math.min(events.size(), MAX_EVENTS));
     final List<Event> trades = trades();

@@ -7,7 +7,6 @@ import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
 import io.synod.verification.workload.Book.Order;
-import io.synod.verification.workload.BookCommand.Type;
 import io.synod.verification.workload.BookOutcome.Event;
 import io.synod.verification.workload.BookOutcome.Kind;
 import io.synod.verification.workload.BookOutcome.Reason;
@@ -25,6 +24,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>The schedule of a simulation depends on the bytes of the messages, the snapshots and the state
  * hash. A change to any of them invalidates the trace hashes and the recorded seeds of the mutants.
  */
+@SuppressWarnings("ByteBufferBackingArray") // BookCommand.allocate returns a whole array.
 public final class OrderBookMachine implements StateMachine {
   /** The position of the command counts in a snapshot. No reply reveals them. */
   static final int COUNTS_OFFSET = 24;
@@ -129,7 +129,7 @@ public final class OrderBookMachine implements StateMachine {
       return outcome(query, rejection(query, Reason.UNKNOWN_SYMBOL)).encode();
     }
     final Book book = books.get(query.symbol());
-    return query.type() == Type.DEPTH
+    return query.type() == BookCommand.Type.DEPTH
         ? book.encodeDepth(query.symbol(), query.quantity())
         : book.encodeTop(query.symbol());
   }
@@ -143,6 +143,10 @@ public final class OrderBookMachine implements StateMachine {
       return outcome(command, rejection(command, reason)).encode();
     }
     final Book book = books.get(command.symbol());
+    if (command.type() == BookCommand.Type.NEW_ORDER || command.type() == BookCommand.Type.CANCEL) {
+      // The book sets no timers, but the simulator's wrapper sets some with small ids.
+      context.cancel(command.orderId());
+    }
     final List<Long> quote = book.quote();
     final BookOutcome outcome = outcome(command, change(book, command));
     for (final Event trade : outcome.trades()) {
@@ -162,15 +166,17 @@ public final class OrderBookMachine implements StateMachine {
 
   private Reason check(final BookCommand command) {
     if (!hasBook(command)) {
-      return command.type() == Type.MALFORMED ? Reason.MALFORMED : Reason.UNKNOWN_SYMBOL;
+      return command.type() == BookCommand.Type.MALFORMED
+          ? Reason.MALFORMED
+          : Reason.UNKNOWN_SYMBOL;
     }
     final Book book = books.get(command.symbol());
     final Order old = book.find(command.orderId());
-    if (command.type() != Type.NEW_ORDER) {
+    if (command.type() != BookCommand.Type.NEW_ORDER) {
       if (old == null) {
         return Reason.UNKNOWN_ORDER;
       }
-      return command.type() == Type.REPLACE
+      return command.type() == BookCommand.Type.REPLACE
           ? checkLevels(book, order(command, old.isBuy()))
           : Reason.NONE;
     }
@@ -196,12 +202,13 @@ public final class OrderBookMachine implements StateMachine {
     final List<Event> events = new ArrayList<>();
     final Order old = book.find(command.orderId());
     final long quantity = command.quantity();
-    if (command.type() == Type.NEW_ORDER) {
+    if (command.type() == BookCommand.Type.NEW_ORDER) {
       final Order order = order(command, command.isBuy());
       events.add(order.event(Kind.ACCEPTED));
       book.enter(order, command.isImmediate(), events);
-    } else if (command.type() != Type.REPLACE) {
-      final boolean isCancel = command.type() == Type.CANCEL || quantity >= old.quantity();
+    } else if (command.type() != BookCommand.Type.REPLACE) {
+      final boolean isCancel =
+          command.type() == BookCommand.Type.CANCEL || quantity >= old.quantity();
       final long by = isCancel ? old.quantity() : quantity;
       events.add(old.withQuantity(by).event(isCancel ? Kind.CANCELLED : Kind.REDUCED));
       book.reduce(old, by);

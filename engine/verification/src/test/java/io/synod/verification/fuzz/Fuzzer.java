@@ -1,7 +1,7 @@
 package io.synod.verification.fuzz;
 
 import io.synod.codec.internal.frame.EventFuzzTarget;
-import io.synod.examples.orderbook.OrderBookFuzzTarget;
+import io.synod.examples.exchange.ExchangeFuzzTarget;
 import io.synod.server.SettingsFuzzTarget;
 import io.synod.server.internal.feed.EventQueueFuzzTarget;
 import io.synod.server.internal.journal.RecoveryFuzzTarget;
@@ -25,7 +25,7 @@ import java.util.List;
  */
 public final class Fuzzer {
   static final String DECODERS =
-      "peer,ingress,egress,batch,event,snapshot-file,snapshot-tables,book-commands,book-snapshot,settings";
+      "peer,ingress,egress,batch,event,snapshot-file,snapshot-tables,exchange,settings";
   static final String RECOVERY = "segment,redo,sync-watermark,truncation-mark,manifest,feed-files";
   static final String REPORT_PREFIX = "fuzzed ";
 
@@ -43,8 +43,7 @@ public final class Fuzzer {
       case "event" -> new EventFuzzTarget();
       case "snapshot-file" -> new SnapshotFuzzTarget(directory);
       case "snapshot-tables" -> new BatchFuzzTarget.Tables();
-      case "book-commands" -> new OrderBookFuzzTarget();
-      case "book-snapshot" -> new OrderBookFuzzTarget.Snapshots();
+      case "exchange" -> new ExchangeFuzzTarget();
       case "settings" -> new SettingsFuzzTarget(directory);
       case "segment" -> new RecoveryFuzzTarget(directory, RecoveryFuzzTarget.Part.SEGMENT);
       case "redo" -> new RecoveryFuzzTarget(directory, RecoveryFuzzTarget.Part.REDO);

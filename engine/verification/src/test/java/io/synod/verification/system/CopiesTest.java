@@ -92,7 +92,7 @@ class CopiesTest implements ConnectionListener {
 
   /** Commits a command, and returns the places in which a node holds its bytes. */
   private List<String> copies(final SynodClient client, final long pid) throws IOException {
-    // The order book rejects this command, and the reply does not repeat its bytes.
+    // The exchange rejects this command, and the reply does not repeat its bytes.
     final byte[] command = new byte[LENGTH];
     random.nextBytes(command);
     final long before = replied;

@@ -3,31 +3,36 @@ package io.synod.verification.system;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.api.ReadConsistency;
 import io.synod.bench.cluster.LoopbackCluster;
 import io.synod.cli.internal.CommandRun;
 import io.synod.client.ClientContext;
 import io.synod.client.ConnectionListener;
 import io.synod.client.SynodClient;
 import io.synod.client.internal.protocol.Endpoint;
-import io.synod.examples.orderbook.BestPrices;
-import io.synod.examples.orderbook.OrderBookCommands;
-import io.synod.examples.orderbook.OrderBookReplies;
-import io.synod.examples.orderbook.codec.Side;
-import io.synod.examples.orderbook.codec.TimeInForce;
+import io.synod.examples.exchange.Venue;
+import io.synod.examples.exchange.client.ExchangeCommands;
+import io.synod.examples.exchange.codec.DepthDecoder;
+import io.synod.examples.exchange.codec.MessageHeaderDecoder;
+import io.synod.examples.exchange.codec.Reason;
+import io.synod.examples.exchange.codec.ResultDecoder;
+import io.synod.examples.exchange.codec.Side;
+import io.synod.examples.exchange.protocol.ClientOrderId;
+import io.synod.examples.exchange.protocol.Messages;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Sends orders with unique ids to three node processes while the leader is repeatedly killed. Each
- * order takes one unit from one large resting order, so the remaining quantity reveals an order
- * that was applied twice or never.
+ * order takes one unit from one large resting order, so the remaining quantity and the number of
+ * reports reveal an order that was applied twice or never.
  *
  * <p>Set {@code synod.exactlyOnce.commands} and {@code synod.exactlyOnce.killMs} for a longer run.
  */
@@ -40,16 +45,19 @@ class ExactlyOnceTest {
   private static final long UNITS = 1_000_000_000;
   private static final int PRICE = 100;
   private static final int WINDOW = 64;
+  private static final int SET_UP_COMMANDS = 3;
+  private static final int ACKNOWLEDGEMENT_INTERVAL = 100;
   private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
 
   @TempDir private Path directory;
 
-  private final OrderBookCommands orders = new OrderBookCommands();
-  private final ExpandableArrayBuffer command = new ExpandableArrayBuffer();
-  private final OrderBookReplies replies = new OrderBookReplies();
+  private final ExchangeCommands commands = new ExchangeCommands();
+  private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+  private final ResultDecoder result = new ResultDecoder();
   private final Leader leader = new Leader();
   private long offered;
   private long replied;
+  private long trades;
   private long lastInstance;
   private int killed;
   private int kills;
@@ -57,13 +65,24 @@ class ExactlyOnceTest {
   @Test
   void shouldApplyEveryOrderOnceAndReplyInOrderWhenLeadersAreKilled() {
     try (LoopbackCluster cluster =
-            LoopbackCluster.processes(directory, CommandRun.freePort(), Map.of(), List.of());
+            LoopbackCluster.processes(
+                directory, CommandRun.freePort(), Map.of(), List.of("--application=exchange"));
         SynodClient client = connect(cluster)) {
-      offer(client, Side.BUY, UNITS, TimeInForce.GTC);
-      awaitReplies(client, 1);
+      commands.defineAccount("", Venue.LIMITS);
+      offer(client);
+      commands.defineInstrument(Venue.SPEC);
+      offer(client);
+      commands.newOrder(ClientOrderId.of("large"), Venue.ACME, Side.BUY, PRICE, UNITS);
+      offer(client);
+      awaitReplies(client, SET_UP_COMMANDS);
       long killNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(KILL_MS);
       while (offered <= COMMANDS || kills < MIN_KILLS) {
-        offer(client, Side.SELL, 1, TimeInForce.IOC);
+        if (isOrder(offered + 1)) {
+          commands.newOrder(new ClientOrderId().set(offered), Venue.ACME, Side.SELL, PRICE, 1);
+        } else {
+          commands.acknowledge(Messages.ALL_REPORTS);
+        }
+        offer(client);
         if (System.nanoTime() - killNs >= 0) {
           awaitReplies(client, replied + 1);
           disturb(cluster);
@@ -72,9 +91,17 @@ class ExactlyOnceTest {
       }
       awaitReplies(client, offered);
 
-      final BestPrices.Book book = new BestPrices(client, 1).figures().get(0);
-      assertEquals(offered - 1, book.trades());
-      assertEquals(UNITS - (offered - 1), book.bidQuantity());
+      commands.depthQuery(Venue.ACME, 1);
+      final DirectBuffer depth =
+          client.query(
+              commands.buffer(),
+              0,
+              commands.length(),
+              ReadConsistency.LINEARIZABLE,
+              Duration.ofNanos(TIMEOUT_NS));
+      assertEquals(
+          UNITS - trades,
+          new DepthDecoder().wrapAndApplyHeader(depth, 0, header).levels().next().quantity());
       assertTrue(client.connectionCount() > 1, "no failover");
     }
   }
@@ -106,11 +133,13 @@ class ExactlyOnceTest {
             .replyListener(this::onReply));
   }
 
-  private void offer(
-      final SynodClient client, final Side side, final long size, final TimeInForce inForce) {
-    final int length = orders.newOrder(command, 0, 0, offered + 1, side, PRICE, size, inForce);
+  private static boolean isOrder(final long sequence) {
+    return sequence > SET_UP_COMMANDS && sequence % ACKNOWLEDGEMENT_INTERVAL != 0;
+  }
+
+  private void offer(final SynodClient client) {
     final long deadlineNs = System.nanoTime() + TIMEOUT_NS;
-    while (client.offer(command, 0, length) < 0) {
+    while (client.offer(commands.buffer(), 0, commands.length()) < 0) {
       client.poll();
       assertTrue(System.nanoTime() - deadlineNs < 0, client::connectionProblem);
     }
@@ -134,10 +163,13 @@ class ExactlyOnceTest {
     assertEquals(++replied, sequence, "replies are out of order");
     assertTrue(instance >= lastInstance, "instances went backwards");
     lastInstance = instance;
-    assertEquals(OrderBookReplies.Kind.OUTCOME, replies.wrap(buffer, offset, length));
-    assertEquals(sequence, replies.outcome().orderId(), "the reply to another order");
-    assertEquals(
-        sequence == 1 ? 0 : 1, replies.outcome().tradedQuantity(), "wrong traded quantity");
+    assertEquals(Reason.NONE, result.wrapAndApplyHeader(buffer, offset, header).reason());
+    if (isOrder(sequence)) {
+      trades++;
+      assertEquals(1 + trades, result.orderId(), "the reply to another order");
+      assertEquals(1, result.filledQuantity(), "wrong traded quantity");
+      assertEquals(1 + 3 * trades, result.lastSequence(), "wrong number of reports");
+    }
   }
 
   private static final class Leader implements ConnectionListener {

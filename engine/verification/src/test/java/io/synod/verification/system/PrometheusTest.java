@@ -12,7 +12,12 @@ import com.google.gson.JsonParser;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.synod.admin.SynodCollector;
 import io.synod.client.SynodClient;
-import io.synod.examples.orderbook.codec.Side;
+import io.synod.examples.exchange.Venue;
+import io.synod.examples.exchange.client.ExchangeCommands;
+import io.synod.examples.exchange.codec.Side;
+import io.synod.examples.exchange.engine.ExchangeMachine;
+import io.synod.examples.exchange.protocol.ClientOrderId;
+import io.synod.examples.exchange.protocol.Messages;
 import io.synod.server.SynodNode;
 import io.synod.testkit.LocalCluster;
 import java.io.File;
@@ -36,7 +41,6 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +52,7 @@ class PrometheusTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir private Path directory;
+  private final ExchangeCommands commands = new ExchangeCommands();
   private HttpClient http;
   private String prometheus;
   private long orderId;
@@ -86,11 +91,17 @@ class PrometheusTest {
     http = HttpClient.newHttpClient();
     try (LocalCluster cluster =
         LocalCluster.start(
-            3, StateMachineMetricsTest::newBook, node -> node.set("session.timeout.ms", 600_000))) {
+            3,
+            () -> new ExchangeMachine(1 << 20),
+            node -> node.set("session.timeout.ms", 600_000))) {
       final int added = cluster.replace(3);
       final Process server = startPrometheus(program, cluster);
       try {
         try (SynodClient client = SynodClient.connect(cluster.clientContext())) {
+          commands.defineAccount("", Venue.LIMITS);
+          call(client);
+          commands.defineInstrument(Venue.SPEC);
+          call(client);
           checkDashboard(client);
           checkExports(cluster);
           checkAlertsOfAHealthyCluster();
@@ -117,7 +128,7 @@ class PrometheusTest {
       }
     }
     assertTrue(queries.size() > 30);
-    queries.add("orderbook_trades_total > 0");
+    queries.add("exchange_trades_total > 0");
     for (final String query : queries) {
       final String expanded =
           query
@@ -145,7 +156,7 @@ class PrometheusTest {
         registry.scrape().stream().map(each -> each.getMetadata().getName()).collect(toSet());
     assertTrue(
         names.containsAll(
-            List.of("synod_ballot", "orderbook_trades", "synod_stage_duration_seconds")),
+            List.of("synod_ballot", "exchange_trades", "synod_stage_duration_seconds")),
         names::toString);
   }
 
@@ -215,9 +226,15 @@ class PrometheusTest {
 
   private void trade(final SynodClient client) {
     for (final Side side : List.of(Side.BUY, Side.SELL)) {
-      final byte[] order = StateMachineMetricsTest.order(++orderId, side);
-      client.call(new UnsafeBuffer(order), 0, order.length, TIMEOUT);
+      commands.newOrder(new ClientOrderId().set(++orderId), Venue.ACME, side, 100, 1);
+      call(client);
     }
+    commands.acknowledge(Messages.ALL_REPORTS);
+    call(client);
+  }
+
+  private void call(final SynodClient client) {
+    client.call(commands.buffer(), 0, commands.length(), TIMEOUT);
   }
 
   private Set<String> firingAlerts() throws Exception {

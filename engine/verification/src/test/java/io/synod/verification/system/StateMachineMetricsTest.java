@@ -9,52 +9,37 @@ import io.synod.api.MetricRegistry;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
-import io.synod.examples.orderbook.BookLimits;
-import io.synod.examples.orderbook.OrderBookCommands;
-import io.synod.examples.orderbook.OrderBookMachine;
-import io.synod.examples.orderbook.codec.Side;
-import io.synod.examples.orderbook.codec.TimeInForce;
+import io.synod.examples.exchange.Trader;
+import io.synod.examples.exchange.Venue;
+import io.synod.examples.exchange.engine.ExchangeMachine;
 import io.synod.server.NodeContext;
 import io.synod.testkit.LocalCluster;
 import io.synod.testkit.Simulation;
 import io.synod.testkit.StateMachineHarness;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class StateMachineMetricsTest {
-  static OrderBookMachine newBook() {
-    return new OrderBookMachine(new BookLimits(1, 1024, 16));
-  }
-
-  static byte[] order(final long id, final Side side) {
-    final UnsafeBuffer buffer = new UnsafeBuffer(new byte[OrderBookCommands.MAX_COMMAND_LENGTH]);
-    final int length =
-        new OrderBookCommands().newOrder(buffer, 0, 0, id, side, 100, 1, TimeInForce.GTC);
-    return Arrays.copyOf(buffer.byteArray(), length);
-  }
-
   /** The determinism check applies each command twice, which must not be counted twice. */
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
   void shouldCountEachCommandOnceAndRestoreGauges(final int checkInterval) {
-    final StateMachineHarness<OrderBookMachine> harness =
-        StateMachineHarness.of(
-            StateMachineMetricsTest::newBook,
-            new NodeContext().set("determinism.check.interval", checkInterval));
-    final long session = harness.openSession("");
-    harness.command(session, order(1, Side.BUY));
-    harness.command(session, order(2, Side.BUY));
-    harness.command(session, order(2, Side.BUY));
-    harness.command(session, new byte[3]);
-    harness.command(session, order(3, Side.SELL));
-    assertEquals(List.of(3L, 2L, 1L, 1L), values(harness.metrics()));
+    final Venue venue =
+        new Venue(1 << 20, new NodeContext().set("determinism.check.interval", checkInterval));
+    final StateMachineHarness<ExchangeMachine> harness = venue.harness;
+    final Trader trader = venue.open("alice");
+    trader.buy("1", 1, 100);
+    trader.buy("2", 1, 100);
+    trader.buy("2", 1, 100);
+    trader.sendBytes(new byte[3]);
+    trader.sell("3", 1, 100);
+    // The definitions and the subscription are three more accepted commands.
+    assertEquals(List.of(6L, 2L, 1L, 1L), values(harness.metrics()));
 
     harness.snapshotRoundTrip();
     assertEquals(List.of(0L, 0L, 0L, 1L), values(harness.metrics()));
@@ -97,9 +82,9 @@ class StateMachineMetricsTest {
 
   private static List<Long> values(final Map<String, Long> metrics) {
     return List.of(
-        metrics.get("orderbook_commands_total{outcome=\"accepted\"}"),
-        metrics.get("orderbook_commands_total{outcome=\"rejected\"}"),
-        metrics.get("orderbook_trades_total"),
-        metrics.get("orderbook_orders_resting"));
+        metrics.get("exchange_commands_total{outcome=\"accepted\"}"),
+        metrics.get("exchange_commands_total{outcome=\"rejected\"}"),
+        metrics.get("exchange_trades_total"),
+        metrics.get("exchange_orders_open"));
   }
 }

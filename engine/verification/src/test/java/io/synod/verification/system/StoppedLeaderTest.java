@@ -10,10 +10,10 @@ import io.synod.client.ClientContext;
 import io.synod.client.ConnectionListener;
 import io.synod.client.SynodClient;
 import io.synod.client.internal.protocol.Endpoint;
-import io.synod.examples.orderbook.OrderBookCommands;
-import io.synod.examples.orderbook.OrderBookReplies;
-import io.synod.examples.orderbook.codec.Side;
-import io.synod.examples.orderbook.codec.TimeInForce;
+import io.synod.examples.exchange.client.ExchangeCommands;
+import io.synod.examples.exchange.codec.AccountStateDecoder;
+import io.synod.examples.exchange.codec.MessageHeaderDecoder;
+import io.synod.examples.exchange.protocol.AccountLimits;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -25,7 +25,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -45,7 +44,6 @@ class StoppedLeaderTest implements ConnectionListener {
   private static final int ROUNDS = 3;
   private static final int WRITES = 50;
   private static final int QUERIES = 64;
-  private static final int PRICE = 100;
   private static final int CLIENT_WINDOW = 1024;
   private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
   private static final ReadConsistency[] KINDS = {
@@ -54,11 +52,9 @@ class StoppedLeaderTest implements ConnectionListener {
 
   @TempDir private Path directory;
 
-  private final OrderBookCommands orders = new OrderBookCommands();
-  private final OrderBookReplies replies = new OrderBookReplies();
-  private final ExpandableArrayBuffer command = new ExpandableArrayBuffer();
+  private final ExchangeCommands commands = new ExchangeCommands();
 
-  /** The number of units known to be in the book when each query was sent, by query number. */
+  /** The number of replies that had been received when each query was sent, by query number. */
   private final Map<Long, Long> expected = new HashMap<>();
 
   private long offered;
@@ -70,7 +66,8 @@ class StoppedLeaderTest implements ConnectionListener {
   void shouldNeverReturnAStaleResultAfterTheLeaderIsPaused() throws Exception {
     final Map<String, String> settings = Map.of("lease.ms", "200");
     try (LoopbackCluster cluster =
-            LoopbackCluster.processes(directory, CommandRun.freePort(), settings, List.of());
+            LoopbackCluster.processes(
+                directory, CommandRun.freePort(), settings, List.of("--application=exchange"));
         SynodClient writer = SynodClient.connect(context(cluster).connectionListener(this))) {
       write(writer, null);
       for (int round = 0; round < ROUNDS; round++) {
@@ -108,7 +105,8 @@ class StoppedLeaderTest implements ConnectionListener {
     // Longer than the pauses of a loaded machine, but shorter than the follower's pause.
     final Map<String, String> settings = Map.of("election.timeout.ms", "1000");
     try (LoopbackCluster cluster =
-            LoopbackCluster.processes(directory, CommandRun.freePort(), settings, List.of());
+            LoopbackCluster.processes(
+                directory, CommandRun.freePort(), settings, List.of("--application=exchange"));
         SynodClient writer =
             SynodClient.connect(context(cluster).leaderTimeoutMs(1000).connectionListener(this))) {
       write(writer, null);
@@ -153,21 +151,23 @@ class StoppedLeaderTest implements ConnectionListener {
         .replyListener((sequence, instance, buffer, offset, length) -> replied++);
   }
 
-  /** Sends several orders for one unit, and waits for the replies. */
+  /**
+   * Sets an account's limit to the sequence of each of several commands, and awaits the replies.
+   */
   private void write(final SynodClient writer, final SynodClient reader) {
     for (int i = 0; i < WRITES; i++) {
-      final int length =
-          orders.newOrder(command, 0, 0, offered + 1, Side.BUY, PRICE, 1, TimeInForce.GTC);
-      await(writer, reader, () -> writer.offer(command, 0, length) > 0);
+      commands.defineAccount("", new AccountLimits(offered + 1, 0, 0, 0, 1));
+      await(writer, reader, () -> writer.offer(commands.buffer(), 0, commands.length()) > 0);
       offered++;
     }
     await(writer, reader, () -> replied == offered);
   }
 
   private void ask(final SynodClient reader) {
-    final int length = orders.topOfBook(command, 0, 0);
+    commands.accountQuery("");
     for (int i = 0; i < QUERIES; i++) {
-      final long number = reader.offerQuery(command, 0, length, KINDS[i % KINDS.length]);
+      final long number =
+          reader.offerQuery(commands.buffer(), 0, commands.length(), KINDS[i % KINDS.length]);
       assertTrue(number > 0, () -> "the query was not accepted: " + reader.connectionProblem());
       expected.put(number, replied);
     }
@@ -180,11 +180,13 @@ class StoppedLeaderTest implements ConnectionListener {
       final DirectBuffer buffer,
       final int offset,
       final int length) {
-    assertEquals(OrderBookReplies.Kind.TOP_OF_BOOK, replies.wrap(buffer, offset, length));
-    final long units = replies.topOfBook().bidQuantity();
+    final long limit =
+        new AccountStateDecoder()
+            .wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder())
+            .maxOrderQuantity();
     final long least = expected.remove(number);
-    assertTrue(units >= least, () -> "stale: units=" + units + " of at least " + least);
-    assertTrue(units <= offered, () -> "units=" + units + " of at most " + offered);
+    assertTrue(limit >= least, () -> "stale: limit=" + limit + " of at least " + least);
+    assertTrue(limit <= offered, () -> "limit=" + limit + " of at most " + offered);
     answered++;
   }
 

@@ -38,8 +38,8 @@ public final class ExchangeMachine implements StateMachine {
   /** The principal of the operator. */
   public static final String OPERATOR = "operator";
 
-  /** The heap for accounts and instruments under {@code synod node}, which is 96 MiB. */
-  public static final long DEFAULT_HEAP_BYTES = 96L << 20;
+  /** The heap for accounts and instruments under {@code synod node}, which is 80 MiB. */
+  public static final long DEFAULT_HEAP_BYTES = 80L << 20;
 
   private final MessageHeaderDecoder header = new MessageHeaderDecoder();
   private final NewOrderDecoder newOrder = new NewOrderDecoder();

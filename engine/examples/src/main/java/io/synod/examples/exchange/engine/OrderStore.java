@@ -26,7 +26,7 @@ final class OrderStore {
   /** Makes room for the given numbers of open and closed orders, which must not decrease. */
   void reserve(final int openOrders, final int closedOrders) {
     historyLength = closedOrders;
-    slots = Arrays.copyOf(slots, openOrders + closedOrders);
+    slots = Arrays.copyOf(slots, openOrders + closedOrders + 1);
     buckets = new Order[BitUtil.findNextPositivePowerOfTwo(2 * slots.length)];
     for (int slot = 0; slot < size; slot++) {
       index(slots[slot]);
@@ -58,7 +58,7 @@ final class OrderStore {
 
   /** Returns a cleared order with an id that the store does not contain yet. */
   Order create(final ClientOrderId id) {
-    if (history.size() < historyLength) {
+    if (history.size() <= historyLength) {
       return append(id);
     }
     final Order order = history.first();

@@ -32,7 +32,7 @@ final class Principals {
 
   /** Returns a client's principal, which is empty if the run uses no authentication. */
   String name(final int client) {
-    return isEnabled ? "client " + client : "";
+    return isEnabled ? SimulationPlan.principal(client) : "";
   }
 
   Credentials credentials(final int client) {

@@ -4,8 +4,8 @@ package io.synod.testkit.internal.simulation;
  * The clocks of one node: a monotonic clock that may run fast or slow and jump forwards, and a wall
  * clock that may jump in either direction.
  */
-final class SimulatedClock {
-  private static final long EPOCH_NS = 1_700_000_000_000_000_000L;
+public final class SimulatedClock {
+  public static final long EPOCH_NS = 1_700_000_000_000_000_000L;
 
   private double rate = 1;
   private long trueNs;

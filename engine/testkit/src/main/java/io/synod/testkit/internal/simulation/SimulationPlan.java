@@ -73,6 +73,7 @@ public record SimulationPlan(
   /** The length of a run that ends by itself. */
   public static final long UNLIMITED = Long.MAX_VALUE;
 
+  public static final int MAX_CLIENTS = 16;
   public static final int MAX_COMMAND_LENGTH = 4096;
   static final int MAX_REPLY_LENGTH = 64 * 1024;
   public static final int MAX_QUERY_LENGTH = 256;
@@ -99,13 +100,17 @@ public record SimulationPlan(
   private static final int LONG_RUN_COMMANDS = 6000;
   private static final int LONG_RUN_WINDOW = 1 << 10;
   private static final int LONG_RUN_WINDOW_BYTES = 1 << 17;
-  private static final int LONG_RUN_CLIENTS = 16;
   private static final int LONG_RUN_RARITY = 32;
   private static final int MIN_BATCH_LENGTH = 64;
   private static final int MAX_COMMANDS = 70;
 
   /** The choices for the maximum padding of values, in bytes. Half of the runs use 200. */
   private static final int[] VALUE_PADDINGS = {200, 200, 200, 1, 1000, 3900};
+
+  /** Returns the principal of a client in a run with authentication. */
+  public static String principal(final int client) {
+    return "client " + client;
+  }
 
   /** Draws the plan of a seed. */
   public static SimulationPlan draw(final long seed) {
@@ -114,7 +119,7 @@ public record SimulationPlan(
     final boolean isTorn = hasTornTail(seed);
     final Configuration configuration = isTorn ? Configuration.servers(1, 2, 3, 4, 5) : drawn;
     final long heartbeatNs = (5 + random.nextInt(26)) * MILLISECOND;
-    final int clients = 1 + random.nextInt(random.nextInt(4) == 0 ? 16 : 5);
+    final int clients = 1 + random.nextInt(random.nextInt(4) == 0 ? MAX_CLIENTS : 5);
     final Set<Fault> faults = EnumSet.noneOf(Fault.class);
     final double share = 0.15 + 0.6 * random.nextDouble();
     for (final Fault fault : Fault.values()) {
@@ -155,10 +160,9 @@ public record SimulationPlan(
         (2 + random.nextInt(7)) * MILLISECOND,
         isDurable,
         fragile,
-        isLong ? LONG_RUN_CLIENTS : isBusy ? Math.max(clients, 5) : clients,
-        isLong ? LONG_RUN_WINDOW / LONG_RUN_CLIENTS : 1 + random.nextInt(8),
-        (10 + random.nextInt(MAX_COMMANDS - 10))
-            + (isLong ? LONG_RUN_COMMANDS / LONG_RUN_CLIENTS : 0),
+        isLong ? MAX_CLIENTS : isBusy ? Math.max(clients, 5) : clients,
+        isLong ? LONG_RUN_WINDOW / MAX_CLIENTS : 1 + random.nextInt(8),
+        (10 + random.nextInt(MAX_COMMANDS - 10)) + (isLong ? LONG_RUN_COMMANDS / MAX_CLIENTS : 0),
         (1 + random.nextInt(isLong ? 3 : 20)) * MILLISECOND,
         (50 + random.nextInt(400)) * MILLISECOND,
         (1 + random.nextInt(5)) * MILLISECOND,

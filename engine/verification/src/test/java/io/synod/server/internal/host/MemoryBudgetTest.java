@@ -5,8 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.StateMachine;
-import io.synod.examples.orderbook.BookLimits;
-import io.synod.examples.orderbook.OrderBookMachine;
+import io.synod.examples.exchange.engine.ExchangeMachine;
 import io.synod.server.EchoMachine;
 import io.synod.server.NodeContext;
 import io.synod.server.NodeInternals;
@@ -26,11 +25,11 @@ class MemoryBudgetTest {
 
   @TempDir private Path directory;
 
-  private final StateMachine book = new OrderBookMachine(BookLimits.DEFAULT);
+  private final StateMachine exchange = new ExchangeMachine(ExchangeMachine.DEFAULT_HEAP_BYTES);
 
   @Test
-  void shouldFitTheDefaultsAndTheOrderBookInto256Mib() {
-    final long journalBytes = check(context().feedMaxBytes(1 << 30), book, HEAP);
+  void shouldFitTheDefaultsAndTheExchangeInto256Mib() {
+    final long journalBytes = check(context().feedMaxBytes(1 << 30), exchange, HEAP);
 
     assertTrue(journalBytes > 4L << 30 && journalBytes < 200L << 30, "bytes=" + journalBytes);
   }
@@ -51,11 +50,11 @@ class MemoryBudgetTest {
   }
 
   @Test
-  void shouldNameAHeapThatFitsTheOrderBook() {
-    final String message = refusal(context(), book, reported(128));
+  void shouldNameAHeapThatFitsTheExchange() {
+    final String message = refusal(context(), exchange, reported(128));
 
     assertTrue(message.contains("the state machine's maxHeapBytes()"), message);
-    check(context(), book, reported(Long.parseLong(find("-Xmx(\\d+)m", message))));
+    check(context(), exchange, reported(Long.parseLong(find("-Xmx(\\d+)m", message))));
   }
 
   @Test
@@ -64,7 +63,7 @@ class MemoryBudgetTest {
 
     assertThrows(
         IllegalArgumentException.class,
-        () -> SynodNode.launchOnCallerThread(context, book).close());
+        () -> SynodNode.launchOnCallerThread(context, exchange).close());
     assertFalse(Files.exists(context.dataDirectory()));
   }
 

@@ -2,15 +2,18 @@ package io.synod.server.internal.rsm;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.synod.api.SnapshotInput;
 import io.synod.codec.internal.log.EntryKind;
-import io.synod.examples.orderbook.BookLimits;
-import io.synod.examples.orderbook.OrderBookCommands;
-import io.synod.examples.orderbook.OrderBookFuzzTarget;
-import io.synod.examples.orderbook.OrderBookMachine;
-import io.synod.examples.orderbook.codec.Side;
-import io.synod.examples.orderbook.codec.TimeInForce;
+import io.synod.examples.exchange.Venue;
+import io.synod.examples.exchange.client.ExchangeCommands;
+import io.synod.examples.exchange.codec.Side;
+import io.synod.examples.exchange.codec.TimeInForce;
+import io.synod.examples.exchange.engine.ExchangeMachine;
+import io.synod.examples.exchange.protocol.AccountLimits;
+import io.synod.examples.exchange.protocol.ClientOrderId;
 import io.synod.test.FuzzInput;
 import io.synod.test.FuzzTarget;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
@@ -19,7 +22,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /** Sequences of log values. The state that they lead to must survive a snapshot. */
 public final class BatchFuzzTarget implements FuzzTarget {
   private static final int MAX_LENGTH = 4096;
-  private static final BookLimits LIMITS = new BookLimits(2, 16, 4);
+  private static final long HEAP_BYTES = 256 * 1024;
   private static final ReplySink NO_REPLIES =
       new ReplySink() {
         @Override
@@ -40,22 +43,21 @@ public final class BatchFuzzTarget implements FuzzTarget {
   @Override
   public List<byte[]> seeds() {
     final long session = SessionTable.idOf(1, 0);
-    final OrderBookCommands commands = new OrderBookCommands();
-    final UnsafeBuffer command = new UnsafeBuffer(new byte[OrderBookCommands.MAX_COMMAND_LENGTH]);
+    final ExchangeCommands commands = new ExchangeCommands();
     final BatchBuilder batch = new BatchBuilder(MAX_LENGTH, MAX_LENGTH);
     final List<byte[]> values = new ArrayList<>();
-    batch.appendOpen(1, 2, 1_000_000, 8, 4, "alice");
-    batch.appendOpen(3, 4, 1_000_000, 8, 4, "");
+    batch.appendOpen(1, 2, 1_000_000, 8, 4, "");
+    batch.appendOpen(3, 4, 1_000_000, 8, 4, "alice");
     values.add(take(batch));
-    batch.append(
-        session,
-        0,
-        1,
-        0,
-        command,
-        0,
-        commands.newOrder(command, 0, 0, 1, Side.BUY, 5, 5, TimeInForce.GTC));
-    batch.append(session, 0, 2, 0, command, 0, commands.goodTillDate(command, 0, 0, 1, 1000));
+    commands.defineAccount("", AccountLimits.ofCapacity(4, 4));
+    batch.append(session, 0, 1, 0, commands.buffer(), 0, commands.length());
+    commands.defineInstrument(Venue.SPEC);
+    batch.append(session, 0, 2, 0, commands.buffer(), 0, commands.length());
+    commands
+        .newOrder(ClientOrderId.of("a"), Venue.ACME, Side.BUY, 5, 5)
+        .timeInForce(TimeInForce.GTD)
+        .expireTimeNs(1000);
+    batch.append(session, 0, 3, 0, commands.buffer(), 0, commands.length());
     values.add(take(batch));
     batch.appendSessionEvent(EntryKind.SESSION_KEEP_ALIVE, session, 1);
     batch.appendSessionEvent(EntryKind.SESSION_CLOSE, SessionTable.idOf(1, 1), 0);
@@ -80,7 +82,7 @@ public final class BatchFuzzTarget implements FuzzTarget {
 
   private static CommandApplier apply(final byte[] input) {
     final CommandApplier applier =
-        new CommandApplier(new OrderBookMachine(LIMITS), NO_REPLIES, MAX_LENGTH);
+        new CommandApplier(new ExchangeMachine(HEAP_BYTES), NO_REPLIES, MAX_LENGTH);
     long instance = 0;
     for (final byte[] value : FuzzInput.split(input)) {
       applier.apply(++instance, new UnsafeBuffer(value), 0, value.length);
@@ -107,7 +109,7 @@ public final class BatchFuzzTarget implements FuzzTarget {
     public boolean run(final byte[] input) {
       final SystemState systemState = new SystemState();
       try {
-        systemState.load(OrderBookFuzzTarget.input(input));
+        systemState.load(read(ByteBuffer.wrap(input)));
       } catch (final IllegalArgumentException expected) {
         return false;
       }
@@ -115,6 +117,15 @@ public final class BatchFuzzTarget implements FuzzTarget {
       SnapshotBytes.load(again::load, SnapshotBytes.save(systemState::save));
       assertEquals(systemState.hash(), again.hash());
       return true;
+    }
+
+    private static SnapshotInput read(final ByteBuffer snapshot) {
+      return (buffer, offset, length) -> {
+        if (length > snapshot.remaining()) {
+          throw new IllegalArgumentException("the snapshot ends at " + snapshot.limit());
+        }
+        buffer.putBytes(offset, snapshot, length);
+      };
     }
   }
 }

@@ -1,0 +1,119 @@
+package io.synod.examples.exchange;
+
+import io.synod.examples.exchange.client.ExchangeCommands;
+import io.synod.examples.exchange.codec.Flag;
+import io.synod.examples.exchange.codec.NewOrderEncoder;
+import io.synod.examples.exchange.codec.OrderType;
+import io.synod.examples.exchange.codec.SelfTradePrevention;
+import io.synod.examples.exchange.codec.Side;
+import io.synod.examples.exchange.codec.TimeInForce;
+import io.synod.examples.exchange.engine.ExchangeMachine;
+import io.synod.examples.exchange.protocol.AccountLimits;
+import io.synod.examples.exchange.protocol.ClientOrderId;
+import io.synod.examples.exchange.protocol.Messages;
+import io.synod.server.NodeContext;
+import io.synod.testkit.Simulation;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/** Runs the exchange in simulated clusters with random faults. */
+public final class ExchangeSimulation implements Supplier<Simulation<ExchangeMachine>> {
+  /** The limits are so tight that every run reaches them. */
+  static final AccountLimits LIMITS = new AccountLimits(9, 12, 2_000, 3, 12);
+
+  private static final long HEAP_BYTES = 1 << 20;
+  private static final long START_NS =
+      Duration.ofSeconds(Simulation.START_TIME.getEpochSecond()).toNanos();
+
+  private final ExchangeCommands commands = new ExchangeCommands();
+  private final byte[] opening = openingSnapshot();
+
+  @Override
+  public Simulation<ExchangeMachine> get() {
+    return Simulation.of(this::newMachine)
+        .commands(this::command)
+        .queries(this::query)
+        .formatter(new ExchangeFormatter()::format)
+        .invariant("the book is not crossed", m -> Invariants.isUncrossed(m.exchange()))
+        .invariant("positions sum to zero", m -> Invariants.isBalanced(m.exchange()))
+        .invariant("no limit is exceeded", m -> Invariants.isWithinLimits(m.exchange()));
+  }
+
+  /** Returns an exchange with one instrument, and an account for each principal of a simulation. */
+  private static byte[] openingSnapshot() {
+    Venue venue = new Venue(HEAP_BYTES, new NodeContext());
+    venue.define("", LIMITS);
+    for (int client = 0; client < Simulation.MAX_CLIENTS; client++) {
+      venue.define(Simulation.principal(client), LIMITS);
+    }
+    return venue.harness.snapshotRoundTrip();
+  }
+
+  private ExchangeMachine newMachine() {
+    ExchangeMachine machine = new ExchangeMachine(HEAP_BYTES);
+    ByteBuffer snapshot = ByteBuffer.wrap(opening);
+    machine.loadSnapshot((buffer, offset, length) -> buffer.putBytes(offset, snapshot, length));
+    return machine;
+  }
+
+  private byte[] command(RandomGenerator random, int client, long sequence) {
+    ClientOrderId id = id(client, sequence);
+    ClientOrderId earlier = id(client, sequence - 1 - random.nextInt(4));
+    switch (random.nextInt(20)) {
+      case 0 -> commands.subscribe();
+      case 1, 2, 3 -> commands.acknowledge(Messages.ALL_REPORTS);
+      case 4 -> commands.massCancel().side(side(random));
+      case 5 -> commands.setHalted(Venue.ACME, random.nextInt(8) == 0);
+      case 6, 7 -> commands.cancel(id, earlier);
+      case 8, 9, 10 -> commands.replace(id, earlier, price(random), quantity(random));
+      default -> newOrder(random, id);
+    }
+    return commands.toBytes();
+  }
+
+  private void newOrder(RandomGenerator random, ClientOrderId id) {
+    NewOrderEncoder order =
+        commands
+            .newOrder(id, Venue.ACME, side(random), price(random), quantity(random))
+            .selfTradePrevention(SelfTradePrevention.get((short) random.nextInt(4)))
+            .cancelOnDisconnect(random.nextBoolean() ? Flag.YES : Flag.NO);
+    switch (random.nextInt(10)) {
+      case 0 -> order.orderType(OrderType.MARKET).quantity(2);
+      case 1 -> order.orderType(OrderType.POST_ONLY);
+      case 2 -> order.timeInForce(TimeInForce.IOC);
+      case 3 -> order.timeInForce(TimeInForce.FOK);
+      case 4, 5, 6 ->
+          order
+              .timeInForce(TimeInForce.GTD)
+              .expireTimeNs(START_NS + random.nextLong(Duration.ofSeconds(5).toNanos()));
+      default -> order.timeInForce(TimeInForce.GTC);
+    }
+  }
+
+  private byte[] query(RandomGenerator random, int client, long sequence) {
+    switch (random.nextInt(3)) {
+      case 0 -> commands.depthQuery(Venue.ACME, 3);
+      case 1 -> commands.accountQuery("");
+      default -> commands.reportsQuery(0);
+    }
+    return commands.toBytes();
+  }
+
+  private static ClientOrderId id(int client, long sequence) {
+    return ClientOrderId.of(client + "/" + sequence);
+  }
+
+  private static Side side(RandomGenerator random) {
+    return random.nextBoolean() ? Side.BUY : Side.SELL;
+  }
+
+  private static long price(RandomGenerator random) {
+    return 100L + random.nextInt(5);
+  }
+
+  private static long quantity(RandomGenerator random) {
+    return 1L + random.nextInt(10);
+  }
+}
