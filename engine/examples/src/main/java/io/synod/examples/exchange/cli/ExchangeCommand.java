@@ -26,7 +26,7 @@ import picocli.CommandLine.TypeConversionException;
 /** The operator's tools, and the parent of the commands that run the gateways. */
 @Command(
     name = "exchange",
-    subcommands = {MarketDataCommand.class},
+    subcommands = {GatewayCommand.class, MarketDataCommand.class},
     description = "Operate the example exchange and run its gateways.")
 public final class ExchangeCommand {
   private final ExchangeCommands commands = new ExchangeCommands();

@@ -1,0 +1,265 @@
+package io.synod.examples.exchange.fix;
+
+import io.synod.examples.exchange.codec.ExecType;
+import io.synod.examples.exchange.codec.ExecutionReportDecoder;
+import io.synod.examples.exchange.codec.Flag;
+import io.synod.examples.exchange.codec.OrderStatus;
+import io.synod.examples.exchange.codec.OrderType;
+import io.synod.examples.exchange.codec.Reason;
+import io.synod.examples.exchange.codec.Side;
+import io.synod.examples.exchange.protocol.ClientOrderId;
+import io.synod.examples.exchange.protocol.Prices;
+import io.synod.examples.exchange.protocol.Symbols;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import quickfix.FieldNotFound;
+import quickfix.Message;
+import quickfix.field.AvgPx;
+import quickfix.field.ClOrdID;
+import quickfix.field.CumQty;
+import quickfix.field.CxlRejReason;
+import quickfix.field.CxlRejResponseTo;
+import quickfix.field.ExecID;
+import quickfix.field.LastLiquidityInd;
+import quickfix.field.LastPx;
+import quickfix.field.LastQty;
+import quickfix.field.LeavesQty;
+import quickfix.field.MassCancelRejectReason;
+import quickfix.field.MassCancelRequestType;
+import quickfix.field.MassCancelResponse;
+import quickfix.field.MsgSeqNum;
+import quickfix.field.MsgType;
+import quickfix.field.OrdRejReason;
+import quickfix.field.OrdStatus;
+import quickfix.field.OrdStatusReqID;
+import quickfix.field.OrdType;
+import quickfix.field.OrderID;
+import quickfix.field.OrderQty;
+import quickfix.field.OrigClOrdID;
+import quickfix.field.Price;
+import quickfix.field.SecondaryExecID;
+import quickfix.field.Symbol;
+import quickfix.field.Text;
+import quickfix.field.TransactTime;
+
+/** An application message for the client. It knows its origin, which is stored with it. */
+final class Outbound extends Message {
+  private static final long serialVersionUID = 1L;
+  private static final String NONE = "NONE";
+  private static final int AVERAGE_PRICE_SCALE = 8;
+
+  /** The sequence of the exchange's report that this message carries, or 0. */
+  final long report;
+
+  /** The MsgSeqNum of the request that the gateway answers with this message, or 0. */
+  final int answered;
+
+  private Outbound(final String type, final long report, final int answered) {
+    this.report = report;
+    this.answered = answered;
+    getHeader().setString(MsgType.FIELD, type);
+  }
+
+  /** Translates a report of the exchange into an ExecutionReport or an OrderCancelReject. */
+  static Outbound of(final ExecutionReportDecoder report) {
+    final long sequence = report.sequence();
+    final boolean isCancel = report.execType() == ExecType.CANCEL_REJECTED;
+    if (isCancel || report.execType() == ExecType.REPLACE_REJECTED) {
+      final Outbound reject = new Outbound(MsgType.ORDER_CANCEL_REJECT, sequence, 0);
+      reject.setOrder(report);
+      reject.setCancelReject(isCancel, cancelRejectReason(report.reason()));
+      return reject;
+    }
+    final Outbound message = new Outbound(MsgType.EXECUTION_REPORT, sequence, 0);
+    message.setExecution(report, Long.toString(sequence));
+    return message;
+  }
+
+  /** Answers an OrderStatusRequest. The order is null if it is unknown. */
+  static Outbound status(final Message request, final ExecutionReportDecoder order)
+      throws FieldNotFound {
+    final Outbound message = answer(MsgType.EXECUTION_REPORT, request, OrdStatusReqID.FIELD);
+    if (order == null) {
+      message.setRejection(request, 'I', "0", OrdRejReason.UNKNOWN_ORDER, "UNKNOWN_ORDER");
+    } else {
+      message.setExecution(order, "0");
+    }
+    return message;
+  }
+
+  /** Rejects a NewOrderSingle that the exchange's protocol cannot express. */
+  static Outbound orderReject(final Message request, final long requestId, final Refusal refusal)
+      throws FieldNotFound {
+    final Outbound message = answer(MsgType.EXECUTION_REPORT, request, OrderQty.FIELD);
+    message.setRejection(request, '8', "R" + requestId, refusal.reason, refusal.getMessage());
+    return message;
+  }
+
+  /** Rejects an OrderCancelReplaceRequest that the exchange's protocol cannot express. */
+  static Outbound replaceReject(
+      final Message request, final ExecutionReportDecoder order, final Refusal refusal)
+      throws FieldNotFound {
+    final Outbound message =
+        answer(MsgType.ORDER_CANCEL_REJECT, request, ClOrdID.FIELD, OrigClOrdID.FIELD);
+    message.setString(OrderID.FIELD, order == null ? NONE : Long.toString(order.orderId()));
+    message.setChar(OrdStatus.FIELD, order == null ? OrdStatus.REJECTED : status(order.status()));
+    message.setString(Text.FIELD, refusal.getMessage());
+    message.setCancelReject(false, order == null ? CxlRejReason.UNKNOWN_ORDER : CxlRejReason.OTHER);
+    return message;
+  }
+
+  /** Answers an OrderMassCancelRequest. The refusal is null if the request was accepted. */
+  static Outbound massCancelReport(
+      final Message request, final long requestId, final Refusal refusal) throws FieldNotFound {
+    final int type = MassCancelRequestType.FIELD;
+    final Outbound message = answer(MsgType.ORDER_MASS_CANCEL_REPORT, request, ClOrdID.FIELD, type);
+    message.setString(OrderID.FIELD, "M" + requestId);
+    message.setChar(MassCancelResponse.FIELD, refusal == null ? request.getChar(type) : '0');
+    if (refusal != null) {
+      message.setInt(MassCancelRejectReason.FIELD, refusal.reason);
+      message.setString(Text.FIELD, refusal.getMessage());
+    }
+    return message;
+  }
+
+  /** Creates an answer that repeats some tags of the request, if they are present. */
+  private static Outbound answer(final String type, final Message request, final int... tags)
+      throws FieldNotFound {
+    final Outbound message = new Outbound(type, 0, request.getHeader().getInt(MsgSeqNum.FIELD));
+    message.copy(request, tags);
+    return message;
+  }
+
+  private void copy(final Message request, final int... tags) {
+    for (final int tag : tags) {
+      request.getOptionalString(tag).ifPresent(value -> setString(tag, value));
+    }
+  }
+
+  private void setRejection(
+      final Message request,
+      final char type,
+      final String id,
+      final int reason,
+      final String text) {
+    copy(request, ClOrdID.FIELD, Symbol.FIELD, quickfix.field.Side.FIELD);
+    setString(OrderID.FIELD, NONE);
+    setString(ExecID.FIELD, id);
+    setChar(quickfix.field.ExecType.FIELD, type);
+    setChar(OrdStatus.FIELD, OrdStatus.REJECTED);
+    setInt(OrdRejReason.FIELD, reason);
+    setString(Text.FIELD, text);
+    setInt(LeavesQty.FIELD, 0);
+    setInt(CumQty.FIELD, 0);
+    setInt(AvgPx.FIELD, 0);
+  }
+
+  private void setCancelReject(final boolean isCancel, final int reason) {
+    setChar(CxlRejResponseTo.FIELD, isCancel ? '1' : '2');
+    setInt(CxlRejReason.FIELD, reason);
+    if (!isSetField(OrigClOrdID.FIELD)) {
+      setString(OrigClOrdID.FIELD, NONE);
+    }
+  }
+
+  private void setOrder(final ExecutionReportDecoder report) {
+    final String id = printable(report.clientOrderId());
+    final String origId = printable(report.origClientOrderId());
+    setString(OrderID.FIELD, report.orderId() == 0 ? NONE : Long.toString(report.orderId()));
+    setString(ClOrdID.FIELD, id.isEmpty() ? NONE : id);
+    if (!origId.isEmpty()) {
+      setString(OrigClOrdID.FIELD, origId);
+    }
+    setChar(OrdStatus.FIELD, status(report.status()));
+    final Instant time = Instant.EPOCH.plusNanos(report.timeNs());
+    setUtcTimeStamp(TransactTime.FIELD, LocalDateTime.ofInstant(time, ZoneOffset.UTC), true);
+    if (report.reason() != Reason.NONE) {
+      setString(Text.FIELD, report.reason().name());
+    }
+  }
+
+  private void setExecution(final ExecutionReportDecoder report, final String id) {
+    final String symbol = Symbols.unpack(report.symbol());
+    setOrder(report);
+    setString(ExecID.FIELD, id);
+    setChar(quickfix.field.ExecType.FIELD, execType(report.execType()));
+    setString(Symbol.FIELD, symbol.isEmpty() ? "[N/A]" : symbol);
+    setChar(quickfix.field.Side.FIELD, report.side() == Side.BUY ? '1' : '2');
+    setString(OrderQty.FIELD, Long.toString(report.quantity()));
+    setString(LeavesQty.FIELD, Long.toString(report.leavesQuantity()));
+    setString(CumQty.FIELD, Long.toString(report.filledQuantity()));
+    setString(AvgPx.FIELD, averagePrice(report));
+    setChar(OrdType.FIELD, report.orderType() == OrderType.MARKET ? OrdType.MARKET : OrdType.LIMIT);
+    if (report.orderType() != OrderType.MARKET) {
+      setString(Price.FIELD, Prices.format(report.price()));
+    }
+    if (report.execType() == ExecType.TRADE) {
+      setString(LastPx.FIELD, Prices.format(report.lastPrice()));
+      setString(LastQty.FIELD, Long.toString(report.lastQuantity()));
+      setString(SecondaryExecID.FIELD, Long.toString(report.tradeId()));
+      setInt(LastLiquidityInd.FIELD, report.aggressor() == Flag.YES ? 2 : 1);
+    } else if (report.execType() == ExecType.REJECTED) {
+      setInt(OrdRejReason.FIELD, orderRejectReason(report.reason()));
+    }
+  }
+
+  /** A native client of the same account can put any byte into an id, including the delimiter. */
+  private static String printable(final String id) {
+    return ClientOrderId.isValid(id) ? id : id.replaceAll("[^ -~]", "?");
+  }
+
+  private static String averagePrice(final ExecutionReportDecoder report) {
+    final BigDecimal shares = BigDecimal.valueOf(Math.max(1, report.filledQuantity()));
+    return BigDecimal.valueOf(report.filledNotional(), Prices.SCALE)
+        .divide(shares, AVERAGE_PRICE_SCALE, RoundingMode.HALF_EVEN)
+        .stripTrailingZeros()
+        .toPlainString();
+  }
+
+  private static char execType(final ExecType type) {
+    return switch (type) {
+      case NEW -> quickfix.field.ExecType.NEW;
+      case TRADE -> quickfix.field.ExecType.TRADE;
+      case REPLACED -> quickfix.field.ExecType.REPLACED;
+      case CANCELLED -> quickfix.field.ExecType.CANCELED;
+      case EXPIRED -> quickfix.field.ExecType.EXPIRED;
+      case STATUS -> quickfix.field.ExecType.ORDER_STATUS;
+      default -> quickfix.field.ExecType.REJECTED;
+    };
+  }
+
+  private static char status(final OrderStatus status) {
+    return switch (status) {
+      case NEW -> OrdStatus.NEW;
+      case PARTIALLY_FILLED -> OrdStatus.PARTIALLY_FILLED;
+      case FILLED -> OrdStatus.FILLED;
+      case CANCELLED -> OrdStatus.CANCELED;
+      case EXPIRED -> OrdStatus.EXPIRED;
+      default -> OrdStatus.REJECTED;
+    };
+  }
+
+  private static int orderRejectReason(final Reason reason) {
+    return switch (reason) {
+      case UNKNOWN_SYMBOL -> OrdRejReason.UNKNOWN_SYMBOL;
+      case HALTED -> OrdRejReason.EXCHANGE_CLOSED;
+      case ORDER_QUANTITY_LIMIT, OPEN_ORDER_LIMIT, POSITION_LIMIT, NOTIONAL_LIMIT ->
+          OrdRejReason.ORDER_EXCEEDS_LIMIT;
+      case DUPLICATE_CLIENT_ORDER_ID -> OrdRejReason.DUPLICATE_ORDER;
+      case INVALID_QUANTITY -> OrdRejReason.INCORRECT_QUANTITY;
+      default -> OrdRejReason.OTHER;
+    };
+  }
+
+  private static int cancelRejectReason(final Reason reason) {
+    return switch (reason) {
+      case ORDER_CLOSED -> CxlRejReason.TOO_LATE_TO_CANCEL;
+      case UNKNOWN_ORDER -> CxlRejReason.UNKNOWN_ORDER;
+      case DUPLICATE_CLIENT_ORDER_ID -> CxlRejReason.DUPLICATE_CLORDID_RECEIVED;
+      default -> CxlRejReason.OTHER;
+    };
+  }
+}

@@ -1,0 +1,120 @@
+package io.synod.examples.exchange.fix;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.synod.api.ReadConsistency;
+import io.synod.client.AsyncClient;
+import io.synod.client.ClientContext;
+import io.synod.client.SharedSecret;
+import io.synod.examples.exchange.client.ExchangeCommands;
+import io.synod.examples.exchange.codec.AccountStateDecoder;
+import io.synod.examples.exchange.codec.MessageHeaderDecoder;
+import io.synod.examples.exchange.codec.Reason;
+import io.synod.examples.exchange.codec.ResultDecoder;
+import io.synod.examples.exchange.codec.Side;
+import io.synod.examples.exchange.engine.ExchangeMachine;
+import io.synod.examples.exchange.protocol.AccountLimits;
+import io.synod.examples.exchange.protocol.ClientOrderId;
+import io.synod.examples.exchange.protocol.InstrumentSpec;
+import io.synod.examples.exchange.protocol.Symbols;
+import io.synod.testkit.LocalCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.Map;
+import org.agrona.DirectBuffer;
+
+/** An exchange in this process that authenticates the accounts t0 to t19 and lists ACME. */
+final class Venue implements AutoCloseable {
+  static final String PASSWORD = "open-sesame";
+  private static final int ACCOUNTS = 20;
+  private static final String SECRET = "0123456789abcdef0123456789abcdef";
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  final LocalCluster cluster;
+  private final ExchangeCommands commands = new ExchangeCommands();
+  private final Path directory;
+  private final AsyncClient operator;
+  private int accounts;
+
+  Venue(final int size, final Path directory) throws IOException {
+    this.directory = directory;
+    final StringBuilder clients = new StringBuilder("operator=" + SECRET + "\n");
+    for (int i = 0; i < ACCOUNTS; i++) {
+      clients.append(Files.readString(privateFile("t" + i, "t" + i + "=" + SECRET + "\n")));
+    }
+    final String clientsFile = privateFile("clients", clients.toString()).toString();
+    final Path key = privateFile("key", SECRET + SECRET);
+    cluster =
+        LocalCluster.start(
+            size,
+            () -> new ExchangeMachine(ExchangeMachine.DEFAULT_HEAP_BYTES),
+            node -> node.keyFile(key).set("clients.file", clientsFile));
+    operator = AsyncClient.launch(context().credentials(new SharedSecret("operator", SECRET)));
+    list("ACME");
+  }
+
+  ClientContext context() {
+    return cluster.clientContext().keyFile(directory.resolve("key"));
+  }
+
+  /** Lists an instrument with a tick of 0.01 and a band from 50 to 150. */
+  void list(final String symbol) {
+    commands.defineInstrument(new InstrumentSpec(Symbols.pack(symbol), 100, 1, 500_000, 1_500_000));
+    call(operator);
+  }
+
+  /** Opens an account, and returns its name. */
+  String open(final int maxReports) {
+    final String name = "t" + accounts++;
+    commands.defineAccount(name, AccountLimits.ofCapacity(4096, maxReports));
+    call(operator);
+    return name;
+  }
+
+  /** Returns the gateway's settings for an account. */
+  Map<String, String> session(final String name) {
+    final String secret = directory.resolve(name).toString();
+    return Map.of(GatewaySettings.SECRET_FILE, secret, GatewaySettings.PASSWORD, PASSWORD);
+  }
+
+  /** Enters an order for an account without FIX, and with a request id if that is not 0. */
+  void order(final String name, final String id, final Side side, final long requestId) {
+    try (AsyncClient client =
+        AsyncClient.launch(context().credentials(new SharedSecret(name, SECRET)))) {
+      commands
+          .newOrder(ClientOrderId.of(id), Symbols.pack("ACME"), side, 1_000_000, 1)
+          .requestId(requestId);
+      call(client);
+    }
+  }
+
+  AccountStateDecoder state(final String name) {
+    commands.accountQuery(name);
+    final DirectBuffer reply =
+        operator
+            .query(commands.buffer(), 0, commands.length(), ReadConsistency.LINEARIZABLE, TIMEOUT)
+            .buffer();
+    return new AccountStateDecoder().wrapAndApplyHeader(reply, 0, new MessageHeaderDecoder());
+  }
+
+  Path privateFile(final String name, final String content) throws IOException {
+    final Path file = Files.writeString(directory.resolve(name), content);
+    return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+  }
+
+  @Override
+  public void close() {
+    operator.close();
+    cluster.close();
+  }
+
+  private void call(final AsyncClient client) {
+    final DirectBuffer reply = client.call(commands.buffer(), 0, commands.length(), TIMEOUT);
+    assertEquals(
+        Reason.NONE,
+        new ResultDecoder().wrapAndApplyHeader(reply, 0, new MessageHeaderDecoder()).reason());
+  }
+}
