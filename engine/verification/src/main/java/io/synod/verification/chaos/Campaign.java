@@ -66,7 +66,10 @@ final class Campaign {
     }
     final RoundResult result = readResult(plan, directory, exitCode);
     results.add(result);
-    if (result.failures().isEmpty()) {
+    if (result.failures().isEmpty() && plan.isExchange()) {
+      print("  passed: each request was entered once, and the reports match the replicated state");
+      deleteLogs(directory);
+    } else if (result.failures().isEmpty()) {
       print(
           String.format(
               Locale.ROOT,
@@ -138,8 +141,8 @@ final class Campaign {
         Stream.of(Fault.values()).filter(fault -> !plan.faults().contains(fault)).toList();
     return ("./ops/synod chaos --topology " + plan.topology() + " --seed " + plan.seed())
         + (" --rate " + plan.rate() + " --max-gap " + plan.maxGapMs() + "ms")
-        + (plan.isMembership()
-            ? " --membership"
+        + (plan.isMembership() || plan.isExchange()
+            ? (plan.isExchange() ? " --exchange" : " --membership")
             : skipped.size() < plan.faults().size()
                 ? option(" --skip ", skipped)
                 : option(" --fault ", plan.faults()));

@@ -41,7 +41,8 @@ import picocli.CommandLine.Spec;
       "  synod chaos --duration 1h",
       "  synod chaos --topology five --seed 7",
       "  synod chaos --topology three --fault kill-leader,send-errors --rounds 5",
-      "  synod chaos --membership --topology three"
+      "  synod chaos --membership --topology three",
+      "  synod chaos --exchange --topology three"
     },
     exitCodeList = {
       "0:all rounds passed",
@@ -53,6 +54,9 @@ public final class ChaosCommand implements Callable<Integer> {
   private static final int FAILED = 1;
   private static final int UNAVAILABLE = 3;
   private static final int MAX_RATE = 10_000;
+
+  /** At this rate, {@link Venue#MAX_REQUESTS} last for more than two minutes. */
+  private static final int MAX_EXCHANGE_RATE = 300;
 
   /** A round that has less time than this would do little more than start its cluster. */
   private static final long MIN_ROUND_MS = 20_000;
@@ -96,6 +100,13 @@ public final class ChaosCommand implements Callable<Integer> {
           "Instead of the faults: replace all three nodes, grow to five, shrink to three and upgrade"
               + " the state machine, with a kill in every step. Uses only topologies of three servers.")
   private boolean isMembership;
+
+  @Option(
+      names = "--exchange",
+      description =
+          "Instead of the faults: run the example exchange with FIX clients, kill leaders and"
+              + " gateways, and reconcile the clients' reports with the replicated state.")
+  private boolean isExchange;
 
   @Option(
       names = "--seed",
@@ -149,7 +160,7 @@ public final class ChaosCommand implements Callable<Integer> {
       return unavailable(
           "it needs Linux, root or user namespaces, iproute2 and nftables: " + e.getMessage());
     }
-    faults.removeIf(fault -> !isMembership && !isAvailable(fault, sandbox));
+    faults.removeIf(fault -> !isMembership && !isExchange && !isAvailable(fault, sandbox));
     if (topologiesFor(faults).isEmpty()) {
       return unavailable("none of the selected faults is available");
     }
@@ -176,6 +187,7 @@ public final class ChaosCommand implements Callable<Integer> {
               topology,
               seed + i,
               isMembership,
+              isExchange,
               faults,
               rate,
               maxGap.toMillis(),
@@ -183,14 +195,23 @@ public final class ChaosCommand implements Callable<Integer> {
               hasLoopDevices,
               warmsUp));
     }
-    return campaign.finish(isMembership ? List.of(MembershipScenario.Step.values()) : faults)
-        ? 0
-        : FAILED;
+    final List<?> steps =
+        isExchange
+            ? List.of(ExchangeScenario.Step.values())
+            : isMembership ? List.of(MembershipScenario.Step.values()) : faults;
+    return campaign.finish(steps) ? 0 : FAILED;
   }
 
   private void checkArguments(final List<Fault> faults) {
     Arguments.checkPositive(spec, "--rounds", rounds);
     Arguments.checkRange(spec, "--rate", rate, 1, MAX_RATE);
+    if (isExchange) {
+      Arguments.check(
+          spec,
+          !isMembership && faults.size() == Fault.values().length,
+          "--exchange has its own faults: leave out --membership, --fault and --skip");
+      Arguments.checkRange(spec, "--rate", rate, 1, MAX_EXCHANGE_RATE);
+    }
     if (isMembership) {
       Arguments.check(
           spec,

@@ -71,7 +71,8 @@ final class ClientLog {
       for (final String line : reader.poll()) {
         final Event event = Event.parse(line);
         events.add(event);
-        if (event.kind == (event.client == Schedule.READER ? Kind.ANSWER : Kind.REPLY)) {
+        if (event.kind == Kind.REPLY
+            || (event.client == Schedule.READER && event.kind == Kind.ANSWER)) {
           lastServedNs.put(event.client, event.timeNs);
         }
       }

@@ -24,8 +24,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * Runs one round inside a {@link Sandbox}: a new cluster, each fault once or the {@link
- * MembershipScenario}, then the checks.
+ * Runs one round inside a {@link Sandbox}: a new cluster, each fault once, the {@link
+ * MembershipScenario} or the {@link ExchangeScenario}, then the checks.
  */
 @Command(name = "chaos-round", hidden = true)
 public final class RoundCommand implements Callable<Integer> {
@@ -48,6 +48,7 @@ public final class RoundCommand implements Callable<Integer> {
   private Operator operator;
   private Injector injector;
   private MembershipScenario scenario;
+  private ExchangeScenario exchange;
   private int changes;
   private String activity = "start-up";
 
@@ -63,6 +64,7 @@ public final class RoundCommand implements Callable<Integer> {
     operator = new Operator(testbed, monitor, directory.resolve("operator.log"));
     injector = new Injector(testbed, operator);
     scenario = new MembershipScenario(testbed, monitor, operator, plan.seed());
+    exchange = new ExchangeScenario(plan, testbed, monitor, injector);
     try {
       run(testbed);
     } catch (final UserException e) {
@@ -79,35 +81,53 @@ public final class RoundCommand implements Callable<Integer> {
 
   private void run(final Testbed testbed) throws IOException, InterruptedException {
     testbed.start();
+    if (plan.isExchange()) {
+      exchange.start(directory);
+    }
     monitor.awaitRecovery();
     print("the cluster serves all clients after " + elapsedMs() / 1000 + " s");
     monitor.sleep(CALM);
     if (plan.isMembership()) {
       for (final MembershipScenario.Step step : MembershipScenario.Step.values()) {
-        runStep(step);
+        runStep(step, step.description, () -> scenario.run(step));
       }
+    } else if (plan.isExchange()) {
+      runExchange();
     } else {
       runFaults();
     }
     activity = "final comparison";
-    Schedule.CLIENTS.forEach(id -> testbed.host(id).kill());
+    testbed.clientHosts().forEach(id -> testbed.host(id).kill());
     monitor.checkStateHashes();
   }
 
+  private void runExchange() throws IOException, InterruptedException {
+    for (final ExchangeScenario.Step step : ExchangeScenario.Step.values()) {
+      runStep(step, step.description, () -> exchange.run(step));
+    }
+    activity = "reconciliation";
+    exchange.reconcile().forEach(this::fail);
+    print(exchange.totals());
+  }
+
+  private interface StepBody {
+    void run() throws IOException, InterruptedException;
+  }
+
   /** A quorum is connected throughout a step, so the whole step counts for the gap. */
-  private void runStep(final MembershipScenario.Step step)
+  private void runStep(final Enum<?> step, final String description, final StepBody body)
       throws IOException, InterruptedException {
     final String time = TIME.format(LocalTime.now(ZoneId.systemDefault()));
-    activity = step + " (" + step.description + ")";
+    activity = step + " (" + description + ")";
     final long beginNs = System.nanoTime();
     try {
-      scenario.run(step);
+      body.run();
       awaitRecovery();
     } finally {
       final long endNs = System.nanoTime();
       judge(
           new Episode(step.toString(), beginNs, endNs, beginNs, endNs),
-          time + "  " + pad(step, 19) + pad(step.description, 58));
+          time + "  " + pad(step, 19) + pad(description, 58));
     }
   }
 
@@ -258,12 +278,18 @@ public final class RoundCommand implements Callable<Integer> {
     }
   }
 
-  private void report(final Testbed testbed) throws IOException {
+  private void checkSafety(final Testbed testbed) throws IOException {
     final SafetyCheck safety =
         SafetyCheck.of(clients, directory, testbed.allNodes(), scenario.upgradeCheck());
     safety.violations().forEach(this::fail);
     if (!safety.isSearchDecided()) {
       print("note: the search gave up, so the history was only checked against the log");
+    }
+  }
+
+  private void report(final Testbed testbed) throws IOException {
+    if (!plan.isExchange()) {
+      checkSafety(testbed);
     }
     final List<Operation> completed =
         clients.toHistory().operations().stream().filter(Operation::isCompleted).toList();

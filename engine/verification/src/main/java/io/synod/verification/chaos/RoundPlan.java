@@ -7,6 +7,7 @@ import java.util.List;
  *
  * @param isMembership whether the round is the {@link MembershipScenario}, which ignores the faults
  *     and the time limit.
+ * @param isExchange whether the round is the {@link ExchangeScenario}, which also ignores them.
  * @param faults the selected faults, in any order.
  * @param rate the operations per second of each client.
  * @param maxGapMs the longest acceptable gap in commits while a quorum is connected.
@@ -18,6 +19,7 @@ record RoundPlan(
     Topology topology,
     long seed,
     boolean isMembership,
+    boolean isExchange,
     List<Fault> faults,
     int rate,
     long maxGapMs,

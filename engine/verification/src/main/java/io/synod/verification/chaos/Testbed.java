@@ -2,6 +2,7 @@ package io.synod.verification.chaos;
 
 import io.synod.bench.cluster.Shell;
 import io.synod.cli.internal.Choice;
+import io.synod.client.ClientContext;
 import io.synod.client.internal.protocol.Endpoint;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,6 +40,11 @@ final class Testbed {
   /** Much shorter than the scenario, so that a client that fails to follow loses its session. */
   private static final int MEMBERSHIP_SESSION_TIMEOUT_MS = 30_000;
 
+  private static final int SESSION_LIMIT = 16;
+
+  /** Each killed gateway leaves the sessions of its accounts behind. */
+  private static final int EXCHANGE_SESSION_LIMIT = 64;
+
   private static final String SET_UP =
       """
       mount -t tmpfs -o mode=700 hosts "$1"
@@ -64,7 +70,6 @@ final class Testbed {
       snapshot.interval.bytes=4194304
       disk.reserve.bytes=4194304
       state.hash.interval=512
-      session.limit=16
       session.window=1024
       latency.tracing.enabled=false
       """;
@@ -97,8 +102,13 @@ final class Testbed {
       addNode(id);
       Files.write(settingsFile(id), bootstrapSettings(id));
     }
-    for (final int id : Schedule.CLIENTS) {
-      addClient(id);
+    writePrivate(clientsFile(), Venue.clientsFile());
+    for (final int id : clientHosts()) {
+      if (plan.isExchange()) {
+        addGateway(id);
+      } else {
+        addClient(id);
+      }
     }
   }
 
@@ -121,7 +131,20 @@ final class Testbed {
 
   /** The hosts that have ever run a node. */
   List<Integer> allNodes() {
-    return List.copyOf(disks.keySet());
+    return disks.keySet().stream().filter(id -> !clientHosts().contains(id)).toList();
+  }
+
+  /** The hosts of the clients, or of the gateways in an exchange round. */
+  List<Integer> clientHosts() {
+    return plan.isExchange() ? Venue.GATEWAYS : Schedule.CLIENTS;
+  }
+
+  /** Returns a new context for a client in this process. */
+  ClientContext clientContext() {
+    return new ClientContext()
+        .clusterId(CLUSTER_ID)
+        .ingressEndpoints(addresses().split(","))
+        .keyFile(topology.isSigned ? keyFile() : null);
   }
 
   /** The addresses of the current members, separated by commas. */
@@ -129,7 +152,7 @@ final class Testbed {
     return nodes.stream().map(id -> endpoint(id).toString()).collect(Collectors.joining(","));
   }
 
-  /** The number of times that {@link #crash} has killed a node. */
+  /** The number of times that {@link #crash} has killed a node or a gateway. */
   int kills() {
     return kills;
   }
@@ -172,7 +195,7 @@ final class Testbed {
   /** Bootstraps the cluster and starts the clients. */
   void start() {
     topology.nodes().forEach(id -> host(id).start("--set", "bootstrap=true"));
-    Schedule.CLIENTS.forEach(id -> host(id).start());
+    clientHosts().forEach(id -> host(id).start());
   }
 
   void checkAlive() {
@@ -185,7 +208,7 @@ final class Testbed {
 
   /** Copies the data directories to the output, because the disks vanish with the round. */
   void saveData() throws InterruptedException {
-    for (final int id : allNodes()) {
+    for (final int id : disks.keySet()) {
       Shell.run(
           "[ ! -d \"$1\" ] || cp -a --sparse=always \"$1\" \"$2\"",
           dataDirectory(id),
@@ -199,6 +222,9 @@ final class Testbed {
   }
 
   private List<String> nodeArguments(final int id, final String... options) {
+    if (plan.isExchange()) {
+      return List.of("node", settingsFile(id).toString(), "--application=exchange");
+    }
     final List<String> arguments =
         new ArrayList<>(List.of("chaos-node", settingsFile(id).toString()));
     arguments.addAll(
@@ -226,6 +252,8 @@ final class Testbed {
         "data.dir=" + dataDirectory(id),
         "session.timeout.ms="
             + (plan.isMembership() ? MEMBERSHIP_SESSION_TIMEOUT_MS : SESSION_TIMEOUT_MS),
+        "session.limit=" + (plan.isExchange() ? EXCHANGE_SESSION_LIMIT : SESSION_LIMIT),
+        "clients.file=" + (plan.isExchange() ? clientsFile() : ""),
         "durability=" + Choice.word(topology.durability),
         "key.file=" + (topology.isSigned ? keyFile() : ""),
         "warm.up=" + (plan.warmsUp() ? "auto" : "off"),
@@ -254,6 +282,23 @@ final class Testbed {
     addHost(id, "client", arguments);
   }
 
+  private void addGateway(final int id) throws IOException, InterruptedException {
+    final Path settings = output.resolve("gateway-" + id + ".cfg");
+    writePrivate(settings, Venue.gatewaySettings(id, scratch));
+    for (final String account : Schedule.CLIENTS.stream().map(Venue::account).toList()) {
+      writePrivate(scratch.resolve(account), Venue.secretLine(account));
+    }
+    addHost(id, "gateway", List.of());
+    disks.put(id, new Disk(scratch.resolve(id + "/disk"), plan.hasLoopDevices()));
+    final List<String> arguments = new ArrayList<>(List.of("exchange", "gateway"));
+    arguments.addAll(List.of("--nodes=" + addresses(), "--cluster=" + CLUSTER_ID));
+    arguments.addAll(List.of("--sessions=" + settings, "--store=" + dataDirectory(id)));
+    if (topology.isSigned) {
+      arguments.add("--key=" + keyFile());
+    }
+    host(id).setArguments(arguments);
+  }
+
   private void addHost(final int id, final String kind, final List<String> arguments)
       throws IOException, InterruptedException {
     final Path directory = Files.createDirectory(scratch.resolve(Integer.toString(id)));
@@ -277,6 +322,10 @@ final class Testbed {
     return scratch.resolve("release");
   }
 
+  private Path clientsFile() {
+    return scratch.resolve("clients");
+  }
+
   private Path keyFile() {
     return scratch.resolve("key");
   }
@@ -284,7 +333,11 @@ final class Testbed {
   private static void writeSecret(final Path file) throws IOException {
     final byte[] secret = new byte[32];
     new SecureRandom().nextBytes(secret);
-    Files.writeString(file, HexFormat.of().formatHex(secret) + "\n");
+    writePrivate(file, HexFormat.of().formatHex(secret) + "\n");
+  }
+
+  private static void writePrivate(final Path file, final String text) throws IOException {
+    Files.writeString(file, text);
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
   }
 }

@@ -36,6 +36,13 @@ class ChaosCommandTest {
   }
 
   @Test
+  void shouldRejectOptionsThatTheExchangeScenarioCannotFollow() {
+    final CommandRun run = CommandRun.of("chaos", "--exchange", "--membership");
+    assertEquals(2, run.exitCode());
+    assertTrue(run.err().contains("--exchange has its own faults"), run.err());
+  }
+
+  @Test
   void shouldNotRunARoundOutsideASandbox() {
     final CommandRun run = CommandRun.of("chaos-round", directory.toString());
     assertEquals(1, run.exitCode());
