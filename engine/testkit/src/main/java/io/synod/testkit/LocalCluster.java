@@ -422,8 +422,8 @@ public final class LocalCluster implements AutoCloseable {
     return created;
   }
 
-  /** Differs between clusters, so that a leaked client of an earlier test cannot connect. */
-  private long clusterId() {
+  /** Returns the id, which is unique so that a leaked client of an earlier test cannot connect. */
+  public long clusterId() {
     return (long) ports.first() << Integer.SIZE | Integer.toUnsignedLong(directory.hashCode());
   }
 

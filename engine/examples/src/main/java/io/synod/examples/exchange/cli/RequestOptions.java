@@ -56,7 +56,8 @@ final class RequestOptions {
 
   private ClientContext context() {
     final ClientContext context = cluster.context();
-    return secret == null ? context : context.credentials(SharedSecret.load(secret));
+    final Path file = secret == null ? cluster.clientSecret() : secret;
+    return file == null ? context : context.credentials(SharedSecret.load(file));
   }
 
   private static void check(final DirectBuffer reply, final String rules) {
@@ -76,7 +77,7 @@ final class RequestOptions {
 
   private static String remedy(final Reason reason, final String rules) {
     return switch (reason) {
-      case NOT_AUTHORISED -> "use the --secret of the client " + ExchangeMachine.OPERATOR;
+      case NOT_AUTHORISED -> "use the secret of the client " + ExchangeMachine.OPERATOR;
       case UNKNOWN_ACCOUNT -> "check the name, or open the account with synod exchange account";
       case UNKNOWN_SYMBOL -> "synod exchange instruments shows the listed symbols";
       case NO_CAPACITY ->

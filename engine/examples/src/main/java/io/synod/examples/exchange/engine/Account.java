@@ -94,7 +94,7 @@ public final class Account {
 
   Position position(final Instrument instrument) {
     if (positions[instrument.index] == null) {
-      positions[instrument.index] = new Position(this, instrument);
+      positions[instrument.index] = new Position(index, instrument);
     }
     return positions[instrument.index];
   }
@@ -103,6 +103,26 @@ public final class Account {
   Position findPosition(final Instrument instrument) {
     final Position position = positions[instrument.index];
     return position == null || position.isEmpty() ? null : position;
+  }
+
+  /** Counts an open order, whose position has been set, against the limits. */
+  void addOpenOrder(final Order order) {
+    order.position.orders(order.side).add(order);
+    openOrders++;
+    addOpenQuantity(order, order.leavesQuantity());
+  }
+
+  /** Reverses {@link #addOpenOrder}. The order's status must still be open. */
+  void removeOpenOrder(final Order order) {
+    order.position.orders(order.side).remove(order);
+    openOrders--;
+    addOpenQuantity(order, -order.leavesQuantity());
+  }
+
+  /** Records a change of an order's open quantity, which is negative for a fill or a reduction. */
+  void addOpenQuantity(final Order order, final long shares) {
+    order.position.addOpenQuantity(order.side, shares);
+    openNotional += shares * order.price;
   }
 
   boolean isBacklogged() {

@@ -47,6 +47,11 @@ public final class Exchange {
     return accountsByName.get(principal);
   }
 
+  /** Returns the account of an open order. */
+  public Account owner(final Order order) {
+    return accounts.get(order.position.accountIndex);
+  }
+
   /** Returns the instrument with a packed symbol, or null if none is listed. */
   public Instrument instrument(final long symbol) {
     return instrumentsBySymbol.get(symbol);

@@ -48,13 +48,14 @@ final class Matcher {
     order.orderId = ++exchange.lastOrderId;
     order.reference = ++exchange.lastReference;
     order.status = OrderStatus.NEW;
-    position.add(order);
+    order.position = position;
+    owner(order).addOpenOrder(order);
     metrics.addOpenOrders(1);
     if (order.expires()) {
       // This cannot fail, because the exchange reserves a timer for every open order.
       context.schedule(timerId(order), expireTimeNs);
     }
-    reporter.report(context, position.account, order, ExecType.NEW, Reason.NONE);
+    reporter.report(context, owner(order), order, ExecType.NEW, Reason.NONE);
     final Reason killed =
         order.timeInForce == TimeInForce.FOK ? checkFillOrKill(context, order) : Reason.NONE;
     if (killed == Reason.NONE) {
@@ -79,11 +80,11 @@ final class Matcher {
     final long oldReference = order.reference;
     final Book book = order.position.instrument.book;
     book.remove(order);
-    order.position.remove(order);
+    owner(order).removeOpenOrder(order);
     order.price = price;
     order.quantity = quantity;
     order.reference = ++exchange.lastReference;
-    order.position.add(order);
+    owner(order).addOpenOrder(order);
     reportReplaced(context, order, origId);
     if (Book.crosses(order.side, price, book.opposite(order.side))) {
       marketData.orderDelete(context, order, oldReference);
@@ -98,12 +99,12 @@ final class Matcher {
   void cancelOnRequest(final EventContext context, final Order order, final ClientOrderId origId) {
     close(context, order, OrderStatus.CANCELLED);
     final ClientOrderId id = order.clientOrderId;
-    reporter.report(context, order.account(), order, ExecType.CANCELLED, Reason.NONE, id, origId);
+    reporter.report(context, owner(order), order, ExecType.CANCELLED, Reason.NONE, id, origId);
   }
 
   void cancel(final EventContext context, final Order order, final Reason reason) {
     close(context, order, OrderStatus.CANCELLED);
-    reporter.report(context, order.account(), order, ExecType.CANCELLED, reason);
+    reporter.report(context, owner(order), order, ExecType.CANCELLED, reason);
   }
 
   /** Closes the good-till-date order whose timer has fired. */
@@ -149,8 +150,8 @@ final class Matcher {
     marketData.orderExecuted(context, resting, shares, tradeId);
     fill(context, resting, price, shares);
     fill(context, incoming, price, shares);
-    reporter.reportTrade(context, resting, tradeId, price, shares, Flag.NO);
-    reporter.reportTrade(context, incoming, tradeId, price, shares, Flag.YES);
+    reporter.reportTrade(context, owner(resting), resting, tradeId, price, shares, Flag.NO);
+    reporter.reportTrade(context, owner(incoming), incoming, tradeId, price, shares, Flag.YES);
     metrics.trades.increment();
   }
 
@@ -159,7 +160,7 @@ final class Matcher {
     order.filledQuantity += shares;
     order.filledNotional += shares * price;
     order.status = OrderStatus.PARTIALLY_FILLED;
-    order.position.addOpenQuantity(order, -shares);
+    owner(order).addOpenQuantity(order, -shares);
     order.position.netQuantity += order.side == Side.BUY ? shares : -shares;
     if (order.filledQuantity == order.quantity) {
       close(context, order, OrderStatus.FILLED);
@@ -169,7 +170,7 @@ final class Matcher {
   private void reduce(final EventContext context, final Order order, final long shares) {
     if (shares > 0) {
       order.quantity -= shares;
-      order.position.addOpenQuantity(order, -shares);
+      owner(order).addOpenQuantity(order, -shares);
       order.position.instrument.book.reduce(order, shares);
       marketData.orderCancel(context, order, shares);
     }
@@ -187,7 +188,7 @@ final class Matcher {
 
   /** Keeps the account's report log from overflowing. See {@link Account}. */
   private void cancelIfBacklogged(final EventContext context, final Order order) {
-    if (order.isOpen() && order.account().isBacklogged()) {
+    if (order.isOpen() && owner(order).isBacklogged()) {
       cancel(context, order, Reason.REPORT_BACKLOG);
     }
   }
@@ -198,7 +199,7 @@ final class Matcher {
    * repeat it for free. A long walk that fails therefore throttles the account.
    */
   private Reason checkFillOrKill(final EventContext context, final Order order) {
-    final Account account = order.account();
+    final Account account = owner(order);
     final Book book = order.position.instrument.book;
     Reason reason = Reason.NO_LIQUIDITY;
     long missing = order.quantity;
@@ -209,7 +210,7 @@ final class Matcher {
       steps++;
       if (!isSelfTradePrevented(order, resting)) {
         missing -= resting.leavesQuantity();
-        reports += resting.account() == account ? 2 : 1;
+        reports += resting.position == order.position ? 2 : 1;
       } else if (order.selfTradePrevention == SelfTradePrevention.CANCEL_RESTING) {
         reports++;
       } else {
@@ -240,16 +241,20 @@ final class Matcher {
     if (order.expires()) {
       context.cancel(timerId(order));
     }
-    order.position.remove(order);
+    owner(order).removeOpenOrder(order);
     order.status = status;
-    order.account().orders.history().add(order);
+    owner(order).orders.history().add(order);
     metrics.addOpenOrders(-1);
   }
 
   private void reportReplaced(
       final EventContext context, final Order order, final ClientOrderId origId) {
     final ClientOrderId id = order.clientOrderId;
-    reporter.report(context, order.account(), order, ExecType.REPLACED, Reason.NONE, id, origId);
+    reporter.report(context, owner(order), order, ExecType.REPLACED, Reason.NONE, id, origId);
+  }
+
+  private Account owner(final Order order) {
+    return exchange.owner(order);
   }
 
   private static boolean isSelfTradePrevented(final Order incoming, final Order resting) {
@@ -259,6 +264,6 @@ final class Matcher {
 
   /** Slots are dense, so a client cannot choose timer ids that crowd the node's table of timers. */
   private static long timerId(final Order order) {
-    return (long) order.account().index << Integer.SIZE | order.slot;
+    return (long) order.position.accountIndex << Integer.SIZE | order.slot;
   }
 }

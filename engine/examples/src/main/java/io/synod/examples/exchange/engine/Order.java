@@ -78,11 +78,6 @@ public final class Order {
     return isOpen() ? quantity - filledQuantity : 0;
   }
 
-  /** Returns the owner of an open order. */
-  public Account account() {
-    return position.account;
-  }
-
   boolean isOpen() {
     return status == OrderStatus.NEW || status == OrderStatus.PARTIALLY_FILLED;
   }

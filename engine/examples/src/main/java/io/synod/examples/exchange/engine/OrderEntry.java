@@ -111,7 +111,7 @@ final class OrderEntry {
     final Order order = account.orders.find(origId);
     Reason reason = checkIds(account, order);
     if (reason == Reason.NONE) {
-      reason = checkReplace(order, command.price(), command.quantity());
+      reason = checkReplace(account, order, command.price(), command.quantity());
     }
     if (reason != Reason.NONE) {
       return reject(context, account, order, ExecType.REPLACE_REJECTED, reason);
@@ -250,7 +250,8 @@ final class OrderEntry {
     return account.checkRisk(instrument, request.side, quantity, quantity, price * quantity);
   }
 
-  private static Reason checkReplace(final Order order, final long price, final long quantity) {
+  private static Reason checkReplace(
+      final Account account, final Order order, final long price, final long quantity) {
     final Instrument instrument = order.position.instrument;
     final Reason reason = checkTerms(instrument, order, price, quantity);
     if (reason != Reason.NONE) {
@@ -258,9 +259,8 @@ final class OrderEntry {
     }
     final long addedNotional =
         price * (quantity - order.filledQuantity) - order.price * order.leavesQuantity();
-    return order
-        .account()
-        .checkRisk(instrument, order.side, quantity, quantity - order.quantity, addedNotional);
+    return account.checkRisk(
+        instrument, order.side, quantity, quantity - order.quantity, addedNotional);
   }
 
   /** If this check passes, the product of the price and the quantity cannot overflow. */

@@ -7,7 +7,7 @@ final class Position {
   /** An upper bound of the heap that a position takes with its lists. */
   static final int HEAP_BYTES = 160;
 
-  final Account account;
+  final int accountIndex;
   final Instrument instrument;
   long netQuantity;
   private final OrderList buys = new OrderList();
@@ -15,8 +15,8 @@ final class Position {
   private long openBuyQuantity;
   private long openSellQuantity;
 
-  Position(final Account account, final Instrument instrument) {
-    this.account = account;
+  Position(final int accountIndex, final Instrument instrument) {
+    this.accountIndex = accountIndex;
     this.instrument = instrument;
   }
 
@@ -38,28 +38,11 @@ final class Position {
     return netQuantity == 0 && openBuyQuantity == 0 && openSellQuantity == 0;
   }
 
-  /** Counts an open order against the account's limits. */
-  void add(final Order order) {
-    order.position = this;
-    orders(order.side).add(order);
-    account.openOrders++;
-    addOpenQuantity(order, order.leavesQuantity());
-  }
-
-  /** Reverses {@link #add}. The order's status must still be open. */
-  void remove(final Order order) {
-    orders(order.side).remove(order);
-    account.openOrders--;
-    addOpenQuantity(order, -order.leavesQuantity());
-  }
-
-  /** Records a change of an order's open quantity, which is negative for a fill or a reduction. */
-  void addOpenQuantity(final Order order, final long shares) {
-    if (order.side == Side.BUY) {
+  void addOpenQuantity(final Side side, final long shares) {
+    if (side == Side.BUY) {
       openBuyQuantity += shares;
     } else {
       openSellQuantity += shares;
     }
-    account.openNotional += shares * order.price;
   }
 }

@@ -73,7 +73,7 @@ final class ReportLog {
   void commit(final int offset) {
     checksum.reset();
     checksum.update(ring.byteArray(), offset, Messages.REPORT_LENGTH);
-    digest = StateHash.mix(digest, checksum.getValue());
+    digest = Hash.mix(digest, checksum.getValue());
     lastSequence++;
   }
 

@@ -45,18 +45,19 @@ final class Reporter {
 
   void reportTrade(
       final EventContext context,
+      final Account account,
       final Order order,
       final long tradeId,
       final long price,
       final long quantity,
       final Flag aggressor) {
-    begin(context, order.account(), order, order.clientOrderId, EMPTY)
+    begin(context, account, order, order.clientOrderId, EMPTY)
         .execType(ExecType.TRADE)
         .tradeId(tradeId)
         .lastPrice(price)
         .lastQuantity(quantity)
         .aggressor(aggressor);
-    commit(context, order.account());
+    commit(context, account);
   }
 
   /** Encodes the state of an order at index 0 of a buffer, without appending it to the log. */

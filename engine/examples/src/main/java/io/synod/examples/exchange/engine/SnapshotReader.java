@@ -54,10 +54,10 @@ final class SnapshotReader {
     // The queues of the books and the lists of the positions are in the order of the references.
     openOrders.sort(Comparator.comparingLong(Order::reference));
     for (final Order order : openOrders) {
-      order.position.add(order);
+      exchange.owner(order).addOpenOrder(order);
       order.position.instrument.book.add(order);
       if (order.sessionId != Order.NO_SESSION) {
-        exchange.accountsBySession.put(order.sessionId, order.account());
+        exchange.accountsBySession.put(order.sessionId, exchange.owner(order));
       }
     }
   }

@@ -1,16 +1,16 @@
 package io.synod.examples.exchange.engine;
 
+import static io.synod.examples.exchange.engine.Hash.mix;
+
 import io.synod.examples.exchange.protocol.AccountLimits;
 import io.synod.examples.exchange.protocol.InstrumentSpec;
 
 /**
- * Computes the hash with which replicas detect divergence. It is not cryptographic. Books and
- * report logs maintain their hashes incrementally, so the cost does not depend on the number of
- * orders. Every change of an order or a position has a report, which the account's digest covers.
+ * Computes the hash with which replicas detect divergence. Books and report logs maintain their
+ * hashes incrementally, so the cost does not depend on the number of orders. Every change of an
+ * order or a position has a report, which the account's digest covers.
  */
 final class StateHash {
-  private static final long MULTIPLIER = 0x9E37_79B9_7F4A_7C15L;
-
   private StateHash() {}
 
   static long of(final Exchange exchange) {
@@ -23,11 +23,6 @@ final class StateHash {
       hash = mix(hash, of(exchange.accounts.get(i)));
     }
     return hash;
-  }
-
-  static long mix(final long hash, final long value) {
-    final long product = (hash ^ value) * MULTIPLIER;
-    return product ^ (product >>> 32);
   }
 
   private static long of(final Instrument instrument) {
