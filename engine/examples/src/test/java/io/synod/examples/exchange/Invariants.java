@@ -45,7 +45,7 @@ final class Invariants {
       for (final Side side : List.of(Side.BUY, Side.SELL)) {
         long worstCase = (side == Side.BUY ? 1 : -1) * account.netQuantity(instrument);
         for (final Order order : instrument.book().orders(side)) {
-          if (order.account() == account) {
+          if (exchange.owner(order) == account) {
             count++;
             notional += order.price() * order.leavesQuantity();
             worstCase += order.leavesQuantity();

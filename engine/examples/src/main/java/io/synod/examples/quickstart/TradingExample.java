@@ -1,0 +1,51 @@
+package io.synod.examples.quickstart;
+
+import io.synod.client.ClientContext;
+import io.synod.examples.exchange.client.ExchangeClient;
+import io.synod.examples.exchange.client.ExchangeCommands;
+import io.synod.examples.exchange.codec.ExecutionReportDecoder;
+import io.synod.examples.exchange.codec.Side;
+import io.synod.examples.exchange.codec.TimeInForce;
+import io.synod.examples.exchange.protocol.ClientOrderId;
+import io.synod.examples.exchange.protocol.Symbols;
+
+/** Trades on the exchange with its native client. */
+public final class TradingExample implements AutoCloseable {
+  private final ExchangeCommands commands = new ExchangeCommands();
+  private final ExchangeClient client;
+  private String awaitedId = "";
+  private long filled;
+
+  /** The context has the credentials of the account. */
+  public TradingExample(ClientContext context) {
+    client = ExchangeClient.connect(context, ExchangeClient.OLDEST, this::onReport);
+  }
+
+  /** Sends an immediate-or-cancel order, and returns the number of shares that it bought. */
+  public long buy(String id, String symbol, long price, long quantity) {
+    commands
+        .newOrder(ClientOrderId.of(id), Symbols.pack(symbol), Side.BUY, price, quantity)
+        .timeInForce(TimeInForce.IOC);
+    while (client.offer(commands) < 0) {
+      client.poll();
+    }
+    awaitedId = id;
+    while (!awaitedId.isEmpty()) {
+      client.poll();
+    }
+    return filled;
+  }
+
+  private void onReport(ExecutionReportDecoder report) {
+    if (report.clientOrderId().equals(awaitedId) && report.leavesQuantity() == 0) {
+      filled = report.filledQuantity();
+      awaitedId = "";
+    }
+    client.acknowledge(report.sequence());
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+}
