@@ -56,7 +56,7 @@ public final class ChaosCommand implements Callable<Integer> {
   private static final int MAX_RATE = 10_000;
 
   /** At this rate, {@link Venue#MAX_REQUESTS} last for more than two minutes. */
-  private static final int MAX_EXCHANGE_RATE = 300;
+  private static final int MAX_EXCHANGE_RATE = 200;
 
   /** A round that has less time than this would do little more than start its cluster. */
   private static final long MIN_ROUND_MS = 20_000;

@@ -48,9 +48,9 @@ final class Venue {
   static final long MIDDLE = 1_000_000;
 
   /** The exchange remembers this many ids of an account, so no client sends more requests. */
-  static final int MAX_REQUESTS = 40_000;
+  static final int MAX_REQUESTS = 28_000;
 
-  private static final int MAX_OPEN_ORDERS = 4096;
+  private static final int MAX_OPEN_ORDERS = 2048;
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private final ExchangeCommands commands = new ExchangeCommands();
