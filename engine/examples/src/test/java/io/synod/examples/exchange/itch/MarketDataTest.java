@@ -199,7 +199,7 @@ class MarketDataTest {
     final String[] arguments = {
       "market-data",
       "--nodes=" + cluster.endpoint(1),
-      "--cluster=" + cluster.node(1).settings().get("cluster.id"),
+      "--cluster=" + cluster.clusterId(),
       "--to=239.20.30.42:" + group.socket().getLocalPort(),
       "--interface=" + network.getName(),
       "--ttl=0",
