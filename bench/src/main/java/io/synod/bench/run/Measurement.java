@@ -21,6 +21,8 @@ import java.util.function.Supplier;
  */
 public record Measurement(
     Idle idle, long warmUpMs, long measuredMs, LongSupplier remoteCompilingNs) {
+  private static final long REPLY_TIMEOUT_S = 60;
+
   /** Creates a measurement of a system that runs only on this host. */
   public Measurement(final Idle idle, final long warmUpMs, final long measuredMs) {
     this(idle, warmUpMs, measuredMs, () -> 0);
@@ -59,7 +61,13 @@ public record Measurement(
       run.restartMeasurement();
       pauseMeter.take();
       final T before = meter.get();
+      final long replied = run.generator().replied();
       TimeUnit.MILLISECONDS.sleep(measuredMs);
+      // A pause or an election can outlast a short measurement, which would then be empty.
+      run.await(
+          "a reply",
+          REPLY_TIMEOUT_S,
+          () -> run.generator().replied() > replied || run.generator().isDone());
       final T after = meter.get();
       return new Result<>(
           run.finish(name), before, after, StealTime.now().shareSince(steal), pauseMeter.take());

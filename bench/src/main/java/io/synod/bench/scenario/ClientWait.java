@@ -1,5 +1,6 @@
 package io.synod.bench.scenario;
 
+import io.synod.bench.cluster.Await;
 import io.synod.bench.cluster.LoopbackCluster;
 import io.synod.bench.compare.RunningSystem;
 import io.synod.bench.load.Connection;
@@ -68,6 +69,20 @@ final class ClientWait {
     return leader;
   }
 
+  /** Returns the leader's id. If none is known, this polls the connection, which must be idle. */
+  static int pollForLeader(final Connection connection) throws InterruptedException {
+    Await.until(
+        "a leader",
+        TIMEOUT_S,
+        () -> {
+          if (connection.leaderId() == Connection.NO_LEADER) {
+            IdlePoller.pollAll(connection, 1);
+          }
+          return connection.leaderId() != Connection.NO_LEADER;
+        });
+    return connection.leaderId();
+  }
+
   /** Waits until all nodes have caught up, then pauses randomly to avoid the heartbeat's rhythm. */
   void settle() throws InterruptedException {
     for (int id = 1; id <= nodes; id++) {
@@ -77,9 +92,14 @@ final class ClientWait {
     TimeUnit.MILLISECONDS.sleep(MIN_PAUSE_MS + random.nextInt(MIN_PAUSE_MS));
   }
 
+  /** Waits until the client is connected to a leader, and returns the leader's id. */
+  int leader() throws InterruptedException {
+    return awaitLeader(connection, load);
+  }
+
   /** Starts a measurement, and returns the id of the leader. */
   int begin() throws InterruptedException {
-    final int leader = awaitLeader(connection, load);
+    final int leader = leader();
     load.generator().resetLongestGap();
     TimeUnit.MILLISECONDS.sleep(GAP_RESET_MS);
     beganNs = System.nanoTime();
@@ -116,10 +136,13 @@ final class ClientWait {
     return transferTo(AdminSource.ANY);
   }
 
-  /** Like {@link #transfer}, but to a given follower. */
+  /** Like {@link #transfer}, but to a given node. The wait is 0 if that node already leads. */
   long transferTo(final int successor) throws InterruptedException {
     for (int attempt = 1; ; attempt++) {
       final int leader = begin();
+      if (leader == successor) {
+        return 0;
+      }
       try {
         AdminClient.PLAIN.transferLeadership(cluster.endpoint(leader), successor);
         return awaitNewLeader(leader);

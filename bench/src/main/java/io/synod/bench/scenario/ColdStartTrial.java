@@ -155,8 +155,7 @@ public final class ColdStartTrial implements Callable<Integer> {
       final Period steady = record(load, pauses, plan.seconds() / 2);
       final Long elections = cluster == null ? null : electionsWon(cluster);
 
-      load.await("a leader", READY_TIMEOUT_S, () -> system.connection().leaderId() > 0);
-      final int leader = system.connection().leaderId();
+      final int leader = ClientWait.awaitLeader(system.connection(), load);
       system.kill(leader);
       final Period failedOver = record(load, pauses, plan.seconds());
 

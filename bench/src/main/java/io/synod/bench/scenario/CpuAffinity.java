@@ -12,6 +12,9 @@ final class CpuAffinity {
   static final String SECOND = "1";
   static final String BOTH = "0-1";
 
+  /** {@code taskset} fails if a thread exits while it runs. */
+  private static final int ATTEMPTS = 3;
+
   private CpuAffinity() {}
 
   /** Returns true if this process may run on cores 0 and 1, and on no others. */
@@ -23,7 +26,11 @@ final class CpuAffinity {
 
   /** Pins all threads of a process. Returns false if {@code taskset} is missing or fails. */
   static boolean pin(final long pid, final String cores) throws InterruptedException {
-    return SystemTool.run("taskset", "-a", "-p", "-c", cores, Long.toString(pid));
+    boolean isPinned = false;
+    for (int i = 0; i < ATTEMPTS && !isPinned; i++) {
+      isPinned = SystemTool.run("taskset", "-a", "-p", "-c", cores, Long.toString(pid));
+    }
+    return isPinned;
   }
 
   /** Pins the threads that have the given name, and fails if there is none. */

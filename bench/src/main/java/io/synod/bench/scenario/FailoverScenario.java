@@ -175,7 +175,7 @@ public final class FailoverScenario implements Scenario {
     waitsMs.put(name, new ArrayList<>());
     for (int i = 0; i < count; i++) {
       wait.settle();
-      if (restarted != Connection.NO_LEADER && restarted != system.connection().leaderId()) {
+      if (restarted != Connection.NO_LEADER && restarted != wait.leader()) {
         wait.transferTo(restarted);
         wait.settle();
       }
@@ -197,7 +197,7 @@ public final class FailoverScenario implements Scenario {
   private long killAndRecordPhases() throws IOException, InterruptedException {
     final long waitNs = kill();
     final NodeStatus newLeader =
-        NodeStatus.of(AdminClient.PLAIN, system.cluster().endpoint(system.connection().leaderId()));
+        NodeStatus.of(AdminClient.PLAIN, system.cluster().endpoint(wait.leader()));
     long startNs = wait.beganNs();
     for (final Phase phase : PHASES) {
       final long endNs = Math.max(startNs, newLeader.metric(phase.end()));

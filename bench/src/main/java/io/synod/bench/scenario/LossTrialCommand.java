@@ -127,7 +127,7 @@ public final class LossTrialCommand implements Callable<Integer> {
       final List<Series> all = new ArrayList<>(List.of(series(trial.system().toString())));
       if (trial.system() == SystemUnderTest.SYNOD) {
         // Otherwise the second follower hides nearly every loss between the nodes.
-        system.kill(system.connection().leaderId() % LoopbackCluster.NODES + 1);
+        system.kill(ClientWait.pollForLeader(system.connection()) % LoopbackCluster.NODES + 1);
         // The JVMs compile again, in bursts that are too far apart to detect their end.
         measure(schedule.lossPerMillion(), 0, schedule.warmUpMs() / 3);
         all.add(series(trial.system() + ", one follower down"));

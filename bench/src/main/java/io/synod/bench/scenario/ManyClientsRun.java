@@ -148,7 +148,7 @@ final class ManyClientsRun {
 
   /** Connecting takes long, so the loads are not interleaved. */
   private void measureLoads() throws InterruptedException {
-    measure(Load.BUSY, running.connection(), WINDOW, plan.measuredMs());
+    measure(Load.BUSY, leader(), running.connection(), WINDOW, plan.measuredMs());
     try (Sessions few = open(plan.few())) {
       await("connected", few);
       measureActive(Load.FEW_PIPELINED, few, WINDOW, plan.warmUpMs() / 2);
@@ -157,12 +157,12 @@ final class ManyClientsRun {
     try (Sessions many = open(plan.many())) {
       connectWait = await("connected", many);
       try (IdlePoller poller = new IdlePoller(many.all(), many.count(), IDLE_POLL_MS)) {
-        measure(Load.IDLE, running.connection(), WINDOW, plan.warmUpMs() / 2);
+        measure(Load.IDLE, leader(), running.connection(), WINDOW, plan.warmUpMs() / 2);
         poller.checkFailure();
       }
       measureActive(Load.MANY, many, many.count(), plan.warmUpMs() / 4);
       if (system == SystemUnderTest.SYNOD) {
-        killedId = running.connection().leaderId();
+        killedId = leader();
         running.kill(killedId);
         failoverWait = await("reached the next leader", many);
       }
@@ -225,16 +225,24 @@ final class ManyClientsRun {
   private void measureActive(
       final Load load, final Sessions active, final int window, final long warmUpMs)
       throws InterruptedException {
+    final int leader = leader();
     try (IdlePoller poller = new IdlePoller(running.connection(), 1, IDLE_POLL_MS)) {
-      measure(load, active.all(), window, warmUpMs);
+      measure(load, leader, active.all(), window, warmUpMs);
       poller.checkFailure();
     }
   }
 
+  private int leader() throws InterruptedException {
+    return ClientWait.pollForLeader(running.connection());
+  }
+
   private void measure(
-      final Load load, final Connection connection, final int window, final long warmUpMs)
+      final Load load,
+      final int leader,
+      final Connection connection,
+      final int window,
+      final long warmUpMs)
       throws InterruptedException {
-    final int leader = running.connection().leaderId();
     for (int round = 0; round < plan.rounds(); round++) {
       final Measurement.Result<Long> result =
           new Measurement(Idle.YIELD, round == 0 ? warmUpMs : SETTLE_MS, plan.measuredMs())

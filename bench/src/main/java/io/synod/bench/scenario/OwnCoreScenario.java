@@ -90,7 +90,7 @@ public final class OwnCoreScenario implements Scenario {
       new Measurement(Idle.YIELD, warmUpMs, 1).run("warm-up", client, COMMAND_LENGTH, 1);
       measureLoads(cluster, client, SHARED + ", %s, " + strategy);
       try {
-        reserveCore(cluster, client.leaderId());
+        reserveCore(cluster, ClientWait.pollForLeader(client));
         measureLoads(cluster, client, OWN_CORE + ", %s, " + strategy);
       } finally {
         CpuAffinity.pin(ProcessHandle.current().pid(), describe(cores));
@@ -117,7 +117,7 @@ public final class OwnCoreScenario implements Scenario {
       throws InterruptedException {
     for (final Pacing pacing : List.of(Pacing.closed(1), Pacing.open(LOW_RATE))) {
       final String name = nameFormat.replace("%s", pacing.isOpen() ? "1,000/s" : "1 in flight");
-      final int leader = client.leaderId();
+      final int leader = ClientWait.pollForLeader(client);
       final Measurement.Result<Boolean> result =
           new Measurement(Idle.YIELD, Math.min(warmUpMs, SETTLE_MS), measuredMs)
               .run(

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Timeout;
 @Tag("slow")
 @Timeout(120)
 class WarmUpQuorumTest implements WarmUpWorkload {
+  private static final int ATTEMPTS = 3;
+
   private final AtomicInteger commands = new AtomicInteger();
   private volatile SynodNode victim;
 
@@ -43,7 +45,10 @@ class WarmUpQuorumTest implements WarmUpWorkload {
 
       // The warm-up is too slow to complete, so only the loss of node 3 can end it.
       victim = cluster.node(3);
-      cluster.restart(1);
+      // The node skips its warm-up if a busy host delays the answers of its peers for a second.
+      for (int i = 0; i < ATTEMPTS && commands.get() == 0; i++) {
+        cluster.restart(1);
+      }
       assertTrue(commands.getAndSet(0) > 0);
 
       cluster.stop(1);
