@@ -98,6 +98,7 @@
 
     <!-- A JUnit tag expression. Tests tagged "slow" run with -Pslow, or with the others with -Pall. -->
     <test.tier>!slow</test.tier>
+    <test.jvm.flags>${jvm.flags.base} ${jvm.flags.newer} -Xmx2g -XX:+UseParallelGC -XX:MetaspaceSize=128m -Daeron.dir.delete.on.start=true</test.jvm.flags>
     <!-- JUnit interrupts a test that times out. If the test ignores that, its JVM is killed after this time. -->
     <test.jvm.timeout.seconds>3000</test.jvm.timeout.seconds>
   </properties>
@@ -509,7 +510,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${jvm.flags.base} ${jvm.flags.newer} -Xmx2g -XX:+UseParallelGC -XX:MetaspaceSize=128m -Daeron.dir.delete.on.start=true</argLine>
+            <argLine>${test.jvm.flags}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <groups>${test.tier}</groups>
             <forkedProcessTimeoutInSeconds>${test.jvm.timeout.seconds}</forkedProcessTimeoutInSeconds>

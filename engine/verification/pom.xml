@@ -103,6 +103,33 @@
     </dependency>
   </dependencies>
 
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <configuration>
+              <excludedGroups>mutants</excludedGroups>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- Each mutant has its own copy of the classes, and runs too briefly for the optimising compiler. -->
+            <id>mutants</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <groups>(${test.tier}) &amp; mutants</groups>
+              <argLine>${test.jvm.flags} -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</argLine>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+
   <profiles>
     <profile>
       <!-- Mutation testing with the simulator as the only test: "mvn -B verify -Ppit -DskipTests". -->

@@ -30,10 +30,7 @@ class ModelCheckerTest {
     return given.isEmpty()
         ? Stream.of(
             "2,0,1,0,WHOLE",
-            "1,1,1,0,WHOLE",
-            "1,1,0,1,WHOLE",
             "1,0,1,0,SYNC_APART",
-            "1,1,0,0,SYNC_APART",
             "1,0,0,0,FINE",
             "1,0,1,0,WHOLE,REMOVE_LEADER",
             "2,0,0,0,WHOLE,SHRINK",
@@ -45,15 +42,21 @@ class ModelCheckerTest {
   @ParameterizedTest
   @MethodSource("sizes")
   void shouldSatisfyEveryInvariantInEveryState(final String size) {
+    explore(size);
+  }
+
+  private static ModelChecker explore(final String size) {
     final Bounds bounds = bounds(size);
     final long startNs = System.nanoTime();
-    final Result result = new ModelChecker(bounds).run();
+    final ModelChecker checker = new ModelChecker(bounds);
+    final Result result = checker.run();
     final double seconds = (System.nanoTime() - startNs) / 1e9;
     System.out.printf("exploration %s: %s in %.1f s%n", size, result, seconds);
     assertNull(result.violation(), () -> String.valueOf(result.violation()));
     assertTrue(result.complete());
     assertTrue(result.instances() >= bounds.proposals() + 1, result.toString());
     assertTrue(bounds.change() == ChangeModel.NONE || result.instances() >= 3, result.toString());
+    return checker;
   }
 
   /**
@@ -63,8 +66,7 @@ class ModelCheckerTest {
   @ParameterizedTest
   @MethodSource("walkedSizes")
   void shouldBehaveIdenticallyIfDigestsAreEqual(final String size) {
-    final ModelChecker exploration = new ModelChecker(bounds(size));
-    assertTrue(exploration.run().complete());
+    final ModelChecker exploration = explore(size);
     final SplittableRandom random = new SplittableRandom(1);
     int steps = 0;
     for (final NodeStates states : exploration.nodes()) {
@@ -86,6 +88,7 @@ class ModelCheckerTest {
     assertTrue(steps > WALKS, "the random walks changed too few states: steps=" + steps);
   }
 
+  /** These bounds are checked like the others before the walks begin. */
   private static Stream<String> walkedSizes() {
     return Stream.of(
         "2,0,0,0,WHOLE",

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.TestFactory;
 
 /** Mutants that waste bandwidth during catch-up. Only runs with a limited link can find them. */
 @Tag("slow")
+@Tag("mutants")
 class CatchUpMutantsTest {
   static final List<Mutant> ALL =
       List.of(

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.TestFactory;
 
 /** Requires simulations with true and false crash hints to catch each mutant of their rules. */
 @Tag("slow")
+@Tag("mutants")
 class CrashHintMutantsTest {
   static final List<Mutant> ALL =
       List.of(

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Mutants whose trigger is too rare in the default mix, so a scripted run provides it. */
 @Tag("slow")
+@Tag("mutants")
 class DirectedMutantsTest {
   static final Mutant REJECTS_IGNORED =
       mutant("rejects ignored in the next ballot", "the next ballot exceeds a rejected one")

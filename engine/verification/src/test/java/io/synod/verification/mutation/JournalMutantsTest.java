@@ -26,6 +26,7 @@ import org.junit.jupiter.api.TestFactory;
  * files within a fixed number of seeds. The table and the seeds are written to {@code target}.
  */
 @Tag("slow")
+@Tag("mutants")
 class JournalMutantsTest {
   private static final int SEEDS = Integer.getInteger("synod.test.journalMutantSeeds", 600);
   private static final int SEEDS_WITHOUT_MUTANT = 10;

@@ -32,7 +32,7 @@ final class KnownSeeds {
   /** Returns the kept seeds that fail even without a mutant. Such a seed would prove nothing. */
   static List<Long> failingWithoutMutant(final Collection<Mutant> mutants, final String runClass) {
     final SeedRunner unchanged = new SeedRunner(runClass, KnownSeeds.class.getClassLoader());
-    return mutants.stream()
+    return mutants.parallelStream()
         .map(KnownSeeds::of)
         .distinct()
         .filter(seed -> seed > 0 && unchanged.violation(seed) != null)

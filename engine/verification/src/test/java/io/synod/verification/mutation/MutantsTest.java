@@ -27,6 +27,7 @@ import org.junit.jupiter.api.TestFactory;
  * seeds are written to {@code target}.
  */
 @Tag("slow")
+@Tag("mutants")
 class MutantsTest {
   private static final int SEEDS = Integer.getInteger("synod.test.mutantSeeds", 2000);
   private static final int SEEDS_WITHOUT_MUTANT = 50;

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.TestFactory;
  * ReconfigurationMutants}. The table and the seeds are written to {@code target}.
  */
 @Tag("slow")
+@Tag("mutants")
 class ReconfigurationMutantsTest {
   private static final int SEEDS = Integer.getInteger("synod.test.mutantSeeds", 2000);
   private static final String IN_MEMORY = ReconfigurationRun.class.getName();

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.TestFactory;
  * Requires simulations in which clients cannot reach the leader to catch each mutant of the relay.
  */
 @Tag("slow")
+@Tag("mutants")
 class RelayMutantsTest {
   static final List<Mutant> ALL =
       List.of(

@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.verification.tla.Tlc.Outcome;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,7 +34,12 @@ class SpecificationTest {
           "stale votes", change("ThreeBallots", "Shrink", 2, "3", "", 2, ""),
           "rounds only", change("OrderedByRound", "Shrink", 3, "3", "1, 3", 2, ""));
 
-  @TempDir private Path directory;
+  private Tlc tlc;
+
+  @BeforeEach
+  void copySpecification(@TempDir final Path directory) throws IOException {
+    tlc = new Tlc(directory, DEADLINE_SECONDS);
+  }
 
   @ParameterizedTest
   @CsvSource({
@@ -50,6 +57,7 @@ class SpecificationTest {
       final String frail,
       final String learners)
       throws Exception {
+    tlc.expectLongRuns();
     final Outcome outcome =
         check("FromALeader", ballots, instances, crashes, frail, learners, "none", INVARIANTS);
     assertTrue(outcome.complete(), outcome::output);
@@ -178,6 +186,6 @@ class SpecificationTest {
         CHECK_DEADLOCK FALSE
         """
             .formatted(start, broken, constants, invariants);
-    return new Tlc(directory, DEADLINE_SECONDS).check("SynodModel", "model", configuration);
+    return tlc.check("SynodModel", "model", configuration);
   }
 }

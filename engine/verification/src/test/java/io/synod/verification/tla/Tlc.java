@@ -28,6 +28,7 @@ final class Tlc {
 
   private final Path directory;
   private final long deadlineSeconds;
+  private boolean isLong;
 
   /**
    * Copies the specifications into a working directory. A run is killed after {@code
@@ -73,6 +74,11 @@ final class Tlc {
     }
   }
 
+  /** Enables the optimising compiler, which only costs time in a run of a few seconds. */
+  void expectLongRuns() {
+    isLong = true;
+  }
+
   /** Adds a generated module to the working directory. */
   void add(final String module, final String text) throws IOException {
     Files.writeString(directory.resolve(module + ".tla"), text);
@@ -89,7 +95,7 @@ final class Tlc {
     command.addAll(
         List.of(
             "-XX:+UseParallelGC",
-            "-XX:TieredStopAtLevel=1",
+            "-XX:TieredStopAtLevel=" + (isLong ? 4 : 1),
             "-Xmx1g",
             "-Djava.io.tmpdir=" + scratch));
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), TLC.class.getName()));
