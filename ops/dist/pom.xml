@@ -23,12 +23,12 @@
       <artifactId>synod-cli</artifactId>
     </dependency>
     <dependency>
-      <!-- Goes to examples/, not to lib/. It needs no library that the command lacks. -->
+      <!-- Goes to examples/, not to lib/. So do the libraries of its FIX gateway. -->
       <groupId>io.synod</groupId>
       <artifactId>synod-examples</artifactId>
       <exclusions>
         <exclusion>
-          <groupId>*</groupId>
+          <groupId>io.synod</groupId>
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>

@@ -74,6 +74,8 @@
       <useProjectArtifact>false</useProjectArtifact>
       <excludes>
         <exclude>io.synod:synod-examples</exclude>
+        <exclude>org.quickfixj:*</exclude>
+        <exclude>org.apache.mina:*</exclude>
       </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
@@ -85,6 +87,16 @@
         <include>io.synod:synod-examples</include>
       </includes>
       <outputFileNameMapping>synod-examples.jar</outputFileNameMapping>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </dependencySet>
+    <dependencySet>
+      <outputDirectory>examples</outputDirectory>
+      <useProjectArtifact>false</useProjectArtifact>
+      <includes>
+        <include>org.quickfixj:*</include>
+        <include>org.apache.mina:*</include>
+      </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </dependencySet>

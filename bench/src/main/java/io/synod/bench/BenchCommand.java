@@ -14,6 +14,7 @@ import io.synod.bench.scenario.CatchUpScenario;
 import io.synod.bench.scenario.ColdStartCommand;
 import io.synod.bench.scenario.CommitScenario;
 import io.synod.bench.scenario.FailoverScenario;
+import io.synod.bench.scenario.FixScenario;
 import io.synod.bench.scenario.FollowerScenario;
 import io.synod.bench.scenario.FootprintScenario;
 import io.synod.bench.scenario.LossScenario;
@@ -197,6 +198,10 @@ public final class BenchCommand implements Callable<Integer> {
             "reads",
             "Linearizable reads and lease reads against reads through the log",
             new ReadScenario(port, quick ? 1 : 5)),
+        new NamedScenario(
+            "fix",
+            "Latency from an order to its execution report, through FIX and the native client",
+            new FixScenario(port, quick ? 1 : 5, quick ? 500 : 27_000, quick ? 300 : 1_500)),
         new NamedScenario(
             "failover",
             "Client wait after the leader is killed, freezes, is stopped or transfers leadership",

@@ -28,11 +28,12 @@ class ArchiveTest {
   void shouldHaveALicenceForExactlyTheLibrariesThatItShips() throws IOException {
     final Set<String> shipped;
     try (Stream<Path> lib = Files.list(HOME.resolve("lib"));
+        Stream<Path> examples = Files.list(HOME.resolve("examples"));
         Stream<Path> bench = Files.list(HOME.resolve("bench"))) {
       shipped =
-          Stream.concat(lib, bench)
+          Stream.concat(lib, Stream.concat(examples, bench))
               .map(file -> file.getFileName().toString())
-              .filter(name -> name.endsWith(".jar"))
+              .filter(name -> name.endsWith(".jar") && !name.equals("synod-examples.jar"))
               .map(name -> name.replaceFirst("-\\d.*", ""))
               .collect(Collectors.toCollection(TreeSet::new));
     }
@@ -71,6 +72,28 @@ class ArchiveTest {
     assertFalse(shell.run("ls '" + HOME + "/lib'").matches("(?s).*(bench|xchart|commonmark).*"));
     assertTrue(shell.run(synod + "bench").contains("  agent "));
     assertTrue(shell.run(2, synod + "bench codec").contains("in a source checkout"));
+  }
+
+  @Test
+  void shouldRunTheFixGatewayWithLibrariesThatNodesDoNotLoad() throws Exception {
+    final Shell shell = new Shell(directory);
+    shell.export("SYNOD_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+    final Shell.Job gateway =
+        shell.start(
+            "exec '"
+                + HOME
+                + "/bin/synod' exchange gateway --nodes 127.0.0.1:9 --store s --port 0");
+    try {
+      final long deadline = System.nanoTime() + 60_000_000_000L;
+      while (!gateway.output().contains("SenderCompID=CLIENT")) {
+        assertTrue(gateway.process().isAlive() && System.nanoTime() < deadline, gateway.output());
+        Thread.sleep(20);
+      }
+    } finally {
+      gateway.process().destroy();
+    }
+    gateway.awaitExit();
+    assertFalse(shell.run("ls '" + HOME + "/lib'").matches("(?s).*(quickfix|mina-).*"));
   }
 
   @Test

@@ -62,7 +62,10 @@ final class FixSession implements Log {
       }
       LOG.info("{} logged on", id.getTargetCompID());
     }
-    store.markHandled(sequence);
+    // A SequenceReset does not use up its own sequence number.
+    if (!type.equals(MsgType.SEQUENCE_RESET)) {
+      store.markHandled(sequence);
+    }
   }
 
   /** A request that is resent has the same request id, so the exchange applies it only once. */

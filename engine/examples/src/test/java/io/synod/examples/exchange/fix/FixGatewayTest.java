@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -130,6 +131,7 @@ class FixGatewayTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldRejectMalformedMessagesAsTheStandardPrescribes() throws Exception {
     final String name = venue.open(64);
     final String order = "11=a 60=NOW " + BUY;
@@ -173,6 +175,24 @@ class FixGatewayTest {
   }
 
   @Test
+  @Tag("slow")
+  void shouldLimitTheMessagesThatWaitBehindAGap() throws Exception {
+    final String name = venue.open(64);
+    try (FixGateway gateway = start(name);
+        RawClient client = new RawClient(gateway, name, 1).logOn("")) {
+      client.expect("35=A");
+      client.next = 1_000_000;
+      client.send("0", "");
+      client.expect("35=2 7=2");
+      for (int i = 0; i < ConnectionGuard.MAX_AHEAD; i++) {
+        client.send("0", "");
+      }
+      assertTrue(client.expect("35=5").getString(58).contains("sequence gap"));
+    }
+  }
+
+  @Test
+  @Tag("slow")
   void shouldNotLetAnUnauthenticatedClientChangeASession() throws Exception {
     final String name = venue.open(64);
     final String other = venue.open(64);

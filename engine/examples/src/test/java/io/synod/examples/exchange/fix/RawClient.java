@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
 import java.net.SocketException;
-import java.time.LocalDateTime;
+import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
@@ -19,7 +19,8 @@ import quickfix.Message;
 
 /** A FIX client on a plain socket, which can send anything. It validates what it receives. */
 final class RawClient implements AutoCloseable {
-  private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyyMMdd-HH:mm:ss");
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("yyyyMMdd-HH:mm:ss.SSS");
   private static final DataDictionary DICTIONARY = dictionary();
 
   private final Socket socket;
@@ -38,6 +39,10 @@ final class RawClient implements AutoCloseable {
     input = new BufferedInputStream(socket.getInputStream());
   }
 
+  static String time(final Instant time) {
+    return TIME.format(time.atOffset(ZoneOffset.UTC));
+  }
+
   /** Sends a Logon with the right password and further fields. */
   RawClient logOn(final String fields) throws IOException {
     send("A", "98=0 108=30 554=" + Venue.PASSWORD + " " + fields);
@@ -49,7 +54,7 @@ final class RawClient implements AutoCloseable {
     final String body =
         ("35=" + type + " 34=" + next++ + " 49=" + name + " 56=SYNOD 52=NOW " + fields)
             .strip()
-            .replace("NOW", TIME.format(LocalDateTime.now(ZoneOffset.UTC)))
+            .replace("NOW", time(Instant.now()))
             .replace(' ', '\001');
     final String text = "8=FIX.4.4\0019=" + (body.length() + 1) + "\001" + body + "\001";
     return text + String.format(Locale.ROOT, "10=%03d\001", text.chars().sum() % 256);

@@ -1,0 +1,266 @@
+package io.synod.examples.exchange.fix;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.synod.examples.exchange.cli.ExchangeCommand;
+import io.synod.examples.exchange.codec.Side;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+import quickfix.field.MsgType;
+
+/** Fails the leader, the cluster, the gateway, its store and the client's connection. */
+@Tag("slow")
+@Timeout(180)
+class FixRecoveryTest {
+  private static final String BUY = " 55=ACME 54=1 40=2 38=1 44=60 59=1";
+  private static final String RESENT = "43=Y 122=20000101-00:00:00 ";
+
+  @TempDir private static Path directory;
+  private static Venue venue;
+
+  /** Runs {@code synod exchange} in a child process, which exits with its parent. */
+  static final class Child {
+    public static void main(final String[] arguments) {
+      final var unused =
+          ProcessHandle.current().parent().orElseThrow().onExit().thenRun(() -> System.exit(1));
+      System.exit(new CommandLine(new ExchangeCommand()).execute(arguments));
+    }
+
+    private Child() {}
+  }
+
+  @BeforeAll
+  static void startVenue() throws IOException {
+    venue = new Venue(3, directory);
+  }
+
+  @AfterAll
+  static void stopVenue() {
+    venue.close();
+  }
+
+  /** The small report limit also makes orders hit the backlog, which the gateway must retry. */
+  @Test
+  void shouldSurviveAFailoverWithoutALogout() throws Exception {
+    final String name = venue.open(1);
+    try (FixGateway gateway = start(name, Map.of(GatewaySettings.CLUSTER_TIMEOUT, "60"));
+        Trader trader = new Trader(gateway.clientSettings())) {
+      final int leader = venue.cluster.awaitLeader();
+      trader.send("D", "11=1" + BUY);
+      trader.expect("11=1 17=1 150=0");
+      for (int i = 2; i <= 20; i++) {
+        trader.send("D", "11=" + i + BUY);
+      }
+      venue.cluster.isolate(leader);
+      try {
+        // The gateway cannot queue all of these, so it has to suspend and resume reading.
+        trader.send("D", "11=21" + BUY);
+        for (int i = 0; i < 2000; i++) {
+          trader.session().generateHeartbeat();
+        }
+        trader.send("D", "11=22" + BUY);
+        for (int i = 2; i <= 22; i++) {
+          trader.expect("11=" + i + " 17=" + i + " 150=0");
+        }
+      } finally {
+        venue.cluster.reconnect(leader);
+      }
+      assertEquals(0, trader.logouts.get());
+      assertEquals(22, venue.state(name).openOrders());
+    }
+  }
+
+  /** An order that is entered twice would get a second report, with the next ExecID. */
+  @Test
+  void shouldResumeAfterTheGatewayIsKilledUnderLoad() throws Exception {
+    final String name = venue.open(64);
+    final Path log = directory.resolve("gateway.log");
+    Process gateway = spawn(name, 0, log);
+    try {
+      final String printed = Files.readString(log);
+      final int port = Integer.parseInt(printed.replaceAll("(?s).*Port=(\\d+).*", "$1"));
+      try (Trader trader = new Trader(printed)) {
+        int sent = 0;
+        for (int kill = 1; kill <= 3; kill++) {
+          for (int i = 0; i < 100; i++) {
+            trader.send("D", "11=" + ++sent + BUY);
+          }
+          final int target = sent - 90;
+          Trader.await(() -> trader.received.size() >= target);
+          gateway.destroyForcibly().waitFor();
+          gateway = spawn(name, port, log);
+        }
+        for (int i = 1; i <= sent; i++) {
+          trader.expect("11=" + i + " 17=" + i + " 150=0");
+        }
+        trader.send("H", "11=1 55=ACME 54=1");
+        trader.expect("150=I");
+        assertEquals(sent, venue.state(name).lastSequence());
+      }
+    } finally {
+      gateway.destroy();
+      gateway.waitFor();
+    }
+  }
+
+  @Test
+  void shouldNotRepeatAnOrderThatWasCommittedJustBeforeACrash() throws Exception {
+    final String name = venue.open(64);
+    try (FixGateway gateway = start(name, Map.of());
+        RawClient client = new RawClient(gateway, name, 1).logOn("")) {
+      client.expect("35=A 34=1");
+      client.send("D", "11=a 60=NOW" + BUY);
+      client.expect("34=2 11=a 17=1");
+      logOut(client);
+    }
+    // The gateway committed message 4, and died before it stored anything.
+    venue.order(name, "b", Side.BUY, 1L << 32 | 4);
+    try (FixGateway gateway = start(name, Map.of());
+        RawClient client = new RawClient(gateway, name, 5).logOn("")) {
+      client.expect("35=A 34=4");
+      final Set<String> types = new HashSet<>();
+      for (int i = 0; i < 2; i++) {
+        types.add(client.expect("49=SYNOD").getHeader().getString(MsgType.FIELD));
+      }
+      assertEquals(Set.of("2", "8"), types);
+      client.next = 4;
+      client.send("D", RESENT + "11=b 60=NOW" + BUY);
+      client.next = 6;
+      client.send("2", "7=2 16=2");
+      client.expect("34=2 43=Y 11=a 17=1");
+      client.send("D", "11=c 60=NOW" + BUY);
+      client.expect("11=c 17=3 150=0");
+      venue.order(name, "d", Side.BUY, 1L << 32 | 100);
+      client.expect("11=d 17=4");
+      client.send("D", "11=e 60=NOW" + BUY);
+      assertTrue(client.expect("35=5").getString(58).contains("has used this request id"));
+    }
+  }
+
+  @Test
+  void shouldDeliverReportsFromWhileLoggedOutEvenAfterAReset() throws Exception {
+    final String name = venue.open(64);
+    final Map<String, String> options =
+        Map.of("CancelOnDisconnect", "Y", "SelfTradePrevention", "CANCEL_INCOMING");
+    try (FixGateway gateway = start(name, options)) {
+      try (RawClient client = new RawClient(gateway, name, 1).logOn("")) {
+        client.expect("35=A");
+        client.send("D", "11=a 60=NOW 55=ACME 54=1 40=2 38=1 44=140");
+        client.expect("11=a 17=1 150=0");
+        client.send("D", "11=b 60=NOW 55=ACME 54=2 40=2 38=1 44=140");
+        client.expect("11=b 17=2 150=0");
+        client.expect("11=b 17=3 150=4 58=SELF_TRADE");
+      }
+      Trader.await(() -> venue.state(name).openOrders() == 0);
+      try (RawClient client = new RawClient(gateway, name, 1).logOn("141=Y")) {
+        client.expect("35=A 34=1 141=Y");
+        client.expect("34=2 11=a 17=4 150=4 58=DISCONNECTED");
+        final Instant soon = Instant.now().plusSeconds(1);
+        client.send("D", "11=c 60=NOW" + BUY.replace("59=1", "59=6 126=" + RawClient.time(soon)));
+        // A slow host may be too late to enter the order.
+        if (client.expect("11=c 17=5").getChar(150) == '0') {
+          client.expect("11=c 17=6 150=C 39=C");
+        }
+      }
+    }
+  }
+
+  @Test
+  void shouldDemandAResetIfTheStoreIsLost() throws Exception {
+    final String name = venue.open(64);
+    venue.order(name, "a", Side.BUY, 1L << 32 | 2);
+    try (FixGateway gateway = start(name, Map.of())) {
+      try (RawClient client = new RawClient(gateway, name, 3).logOn("")) {
+        assertTrue(client.expect("35=5").getString(58).contains("ResetSeqNumFlag=Y"));
+        client.expectClosed();
+      }
+      try (RawClient client = new RawClient(gateway, name, 1).logOn("141=Y")) {
+        client.expect("35=A");
+        client.expect("11=a 17=1");
+        client.send("D", "11=b 60=NOW" + BUY);
+        client.expect("11=b 17=2 150=0");
+      }
+    }
+  }
+
+  @Test
+  void shouldLogOutDuringAnOutageAndEnterTheResentOrderOnce() throws Exception {
+    final String name = venue.open(64);
+    try (FixGateway gateway = start(name, Map.of(GatewaySettings.CLUSTER_TIMEOUT, "2"));
+        Trader trader = new Trader(gateway.clientSettings())) {
+      venue.cluster.nodeIds().forEach(venue.cluster::isolate);
+      try {
+        final int logouts = trader.logouts.get();
+        trader.send("D", "11=a" + BUY);
+        Trader.await(() -> trader.logouts.get() > logouts);
+      } finally {
+        venue.cluster.nodeIds().forEach(venue.cluster::reconnect);
+      }
+      trader.expect("11=a 17=1 150=0");
+      trader.send("D", "11=b" + BUY);
+      trader.expect("11=b 17=2 150=0");
+    }
+  }
+
+  private static void logOut(final RawClient client) throws Exception {
+    client.send("5", "");
+    client.expect("35=5");
+    client.expectClosed();
+  }
+
+  private static FixGateway start(final String name, final Map<String, String> options)
+      throws IOException {
+    final GatewaySettings settings = new GatewaySettings().set(GatewaySettings.PORT, 0);
+    settings
+        .set(GatewaySettings.SYNC, "N")
+        .session(name, venue.session(name))
+        .session(name, options);
+    return FixGateway.start(settings, directory.resolve("store-" + name), venue::context);
+  }
+
+  /** Starts the gateway's command, and waits until it has printed the client's settings. */
+  private static Process spawn(final String name, final int port, final Path log) throws Exception {
+    final StringBuilder sessions = new StringBuilder("[session]\nTargetCompID=" + name + "\n");
+    venue.session(name).forEach((key, value) -> sessions.append(key + "=" + value + "\n"));
+    final List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+        .filter(flag -> flag.startsWith("--"))
+        .forEach(command::add);
+    command.addAll(List.of("-XX:TieredStopAtLevel=1", "-Xmx256m"));
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), Child.class.getName()));
+    command.addAll(List.of("gateway", "--port=" + port, "--set=FileStoreSync=N"));
+    command.add("--sessions=" + venue.privateFile("sessions", sessions.toString()));
+    command.add("--store=" + directory.resolve("store-" + name));
+    command.add("--key=" + directory.resolve("key"));
+    command.add("--cluster=" + venue.cluster.clusterId());
+    venue.cluster.nodeIds().forEach(id -> command.add("--nodes=" + venue.cluster.endpoint(id)));
+    final Path errors = directory.resolve("gateway.err");
+    final Process process =
+        new ProcessBuilder(command)
+            .redirectOutput(log.toFile())
+            .redirectError(errors.toFile())
+            .start();
+    while (!Files.readString(log).contains("LogonTag")) {
+      assertTrue(process.isAlive(), Files.readString(errors));
+      Thread.sleep(10);
+    }
+    return process;
+  }
+}
