@@ -1,0 +1,54 @@
+package io.synod.examples.exchange.model;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** An account of the {@link NaiveExchange}. It keeps no totals of its open orders. */
+final class NaiveAccount {
+  final String name;
+  final Map<Long, Long> positions = new HashMap<>();
+
+  /** Every report so far, including the acknowledged ones. */
+  final List<byte[]> reports = new ArrayList<>();
+
+  /** The ids that are no longer in use, oldest first. An id that was changed maps to null. */
+  final Map<String, NaiveOrder> pastIds = new LinkedHashMap<>();
+
+  long maxOrderQuantity;
+  long maxPosition;
+  long maxNotional;
+  int maxOpenOrders;
+  int maxReports;
+  int rememberedIds;
+  long acknowledged;
+  long lastRequestId;
+  long throttledUntilNs;
+  Long subscriber;
+
+  NaiveAccount(final String name) {
+    this.name = name;
+  }
+
+  boolean isBacklogged() {
+    return reports.size() - acknowledged >= maxReports;
+  }
+
+  /** Makes room for a new id. */
+  void forgetOldestId() {
+    if (pastIds.size() > rememberedIds) {
+      pastIds.remove(pastIds.keySet().iterator().next());
+    }
+  }
+
+  /** Copies as much as matching needs. */
+  NaiveAccount copy() {
+    final NaiveAccount copy = new NaiveAccount(name);
+    copy.reports.addAll(reports);
+    copy.acknowledged = acknowledged;
+    copy.maxReports = maxReports;
+    return copy;
+  }
+}

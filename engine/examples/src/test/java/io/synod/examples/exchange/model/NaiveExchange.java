@@ -1,0 +1,446 @@
+package io.synod.examples.exchange.model;
+
+import io.synod.examples.exchange.codec.AcknowledgeDecoder;
+import io.synod.examples.exchange.codec.CancelOrderDecoder;
+import io.synod.examples.exchange.codec.DefineAccountDecoder;
+import io.synod.examples.exchange.codec.DefineInstrumentDecoder;
+import io.synod.examples.exchange.codec.ExecType;
+import io.synod.examples.exchange.codec.Flag;
+import io.synod.examples.exchange.codec.MassCancelDecoder;
+import io.synod.examples.exchange.codec.MessageHeaderDecoder;
+import io.synod.examples.exchange.codec.MessageHeaderEncoder;
+import io.synod.examples.exchange.codec.NewOrderDecoder;
+import io.synod.examples.exchange.codec.OrderStatus;
+import io.synod.examples.exchange.codec.OrderType;
+import io.synod.examples.exchange.codec.Reason;
+import io.synod.examples.exchange.codec.ReplaceOrderDecoder;
+import io.synod.examples.exchange.codec.ResultEncoder;
+import io.synod.examples.exchange.codec.SetHaltedDecoder;
+import io.synod.examples.exchange.codec.Side;
+import io.synod.examples.exchange.codec.TimeInForce;
+import io.synod.examples.exchange.model.NaiveMarket.Listing;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * A slow and plain implementation of the commands in exchange.xml. It shares only the generated
+ * codecs with the engine, and recomputes every total from the open orders with exact arithmetic.
+ */
+final class NaiveExchange {
+  /** The model does not account for memory. Tests use counts far below this one, or above it. */
+  static final int TOO_MANY = 1_000_000;
+
+  private static final int BODY = MessageHeaderDecoder.ENCODED_LENGTH;
+  private static final Map<Integer, Integer> BLOCK_LENGTHS =
+      Map.of(1, 85, 2, 88, 3, 104, 4, 17, 5, 0, 6, 8, 11, 64, 12, 40, 13, 9);
+
+  final NaiveMarket market = new NaiveMarket();
+  private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+  private NaiveOrder accepted;
+
+  /** Applies a command, and returns its reply. */
+  byte[] command(final String principal, final long session, final byte[] bytes) {
+    final NaiveAccount account = market.accounts.get(principal);
+    accepted = new NaiveOrder();
+    final Reason reason = dispatch(principal, account, session, new UnsafeBuffer(bytes));
+    market.reasons.add(reason);
+    return result(reason, accepted, account == null ? 0 : account.reports.size());
+  }
+
+  void openSession(final long session) {
+    market.pushes.put(session, new ArrayList<>());
+  }
+
+  void closeSession(final long session) {
+    market.pushes.remove(session);
+    cancelAll(order -> Long.valueOf(session).equals(order.cancelWithSession), Reason.DISCONNECTED);
+  }
+
+  /** Moves the clock. If it jumps, the orders expire at the new time instead of their own. */
+  void moveTime(final long toNs, final boolean isJump) {
+    market.select(order -> order.isGoodTillDate() && order.expireTimeNs <= toNs).stream()
+        .sorted(Comparator.comparingLong(order -> order.expireTimeNs))
+        .forEachOrdered(
+            order -> {
+              market.nowNs = isJump ? toNs : order.expireTimeNs;
+              market.close(order, OrderStatus.EXPIRED);
+              market.report(order, ExecType.EXPIRED, Reason.NONE, order.id, "");
+            });
+    market.nowNs = toNs;
+  }
+
+  /** Returns the open or remembered order whose latest id is the given one, or null. */
+  NaiveOrder find(final NaiveAccount account, final String id) {
+    for (final NaiveOrder order : market.open) {
+      if (order.id.equals(id) && order.owner.equals(account.name)) {
+        return order;
+      }
+    }
+    return account.pastIds.get(id);
+  }
+
+  static byte[] result(final Reason reason, final NaiveOrder order, final long lastSequence) {
+    final byte[] bytes = new byte[BODY + ResultEncoder.BLOCK_LENGTH];
+    new ResultEncoder()
+        .wrapAndApplyHeader(new UnsafeBuffer(bytes), 0, new MessageHeaderEncoder())
+        .orderId(order.orderId)
+        .filledQuantity(order.filled)
+        .leavesQuantity(order.leaves())
+        .lastSequence(lastSequence)
+        .reason(reason);
+    return bytes;
+  }
+
+  static boolean isOperator(final String principal) {
+    return principal.isEmpty() || principal.equals("operator");
+  }
+
+  private Reason dispatch(
+      final String principal,
+      final NaiveAccount account,
+      final long session,
+      final UnsafeBuffer in) {
+    if (in.capacity() < BODY
+        || header.wrap(in, 0).schemaId() != 7006
+        || header.version() != 1
+        || header.blockLength() != BLOCK_LENGTHS.getOrDefault(header.templateId(), -1)
+        || in.capacity() != BODY + header.blockLength()) {
+      return Reason.MALFORMED;
+    }
+    if (header.templateId() > 10 ? !isOperator(principal) : account == null) {
+      return header.templateId() > 10 ? Reason.NOT_AUTHORISED : Reason.UNKNOWN_ACCOUNT;
+    }
+    return switch (header.templateId()) {
+      case 1 -> newOrder(account, session, new NewOrderDecoder().wrapAndApplyHeader(in, 0, header));
+      case 2 -> cancel(account, new CancelOrderDecoder().wrapAndApplyHeader(in, 0, header));
+      case 3 -> replace(account, new ReplaceOrderDecoder().wrapAndApplyHeader(in, 0, header));
+      case 4 -> massCancel(account, new MassCancelDecoder().wrapAndApplyHeader(in, 0, header));
+      case 5 -> {
+        account.subscriber = session;
+        yield Reason.NONE;
+      }
+      case 6 -> acknowledge(account, new AcknowledgeDecoder().wrapAndApplyHeader(in, 0, header));
+      case 11 -> define(new DefineAccountDecoder().wrapAndApplyHeader(in, 0, header));
+      case 12 -> list(new DefineInstrumentDecoder().wrapAndApplyHeader(in, 0, header));
+      default -> halt(new SetHaltedDecoder().wrapAndApplyHeader(in, 0, header));
+    };
+  }
+
+  private Reason newOrder(
+      final NaiveAccount account, final long session, final NewOrderDecoder in) {
+    if (in.sideRaw() > 1
+        || in.orderTypeRaw() > 2
+        || in.timeInForceRaw() > 3
+        || in.selfTradePreventionRaw() > 3
+        || in.cancelOnDisconnectRaw() > 1) {
+      return Reason.MALFORMED;
+    }
+    final Reason ignored = takeRequestId(account, in.requestId(), account.isBacklogged());
+    if (ignored != Reason.NONE) {
+      return ignored;
+    }
+    final NaiveOrder order = new NaiveOrder();
+    order.owner = account.name;
+    order.id = in.clientOrderId();
+    order.symbol = in.symbol();
+    order.price = in.price();
+    order.quantity = in.quantity();
+    order.expireTimeNs = in.expireTimeNs();
+    order.side = in.side();
+    order.type = in.orderType();
+    order.timeInForce = in.timeInForce();
+    order.prevention = in.selfTradePrevention();
+    order.cancelWithSession = in.cancelOnDisconnect() == Flag.YES ? session : null;
+    final Reason reason = checkNew(account, order);
+    if (reason != Reason.NONE) {
+      market.report(order, ExecType.REJECTED, reason, order.id, "");
+      return reason;
+    }
+    if (order.type == OrderType.MARKET) {
+      final Listing listing = market.listings.get(order.symbol);
+      order.price = order.side == Side.BUY ? listing.high() : listing.low();
+    }
+    account.forgetOldestId();
+    market.enter(order);
+    accepted = order;
+    return Reason.NONE;
+  }
+
+  private Reason checkNew(final NaiveAccount account, final NaiveOrder order) {
+    final Listing listing = market.listings.get(order.symbol);
+    if (order.id.isEmpty()) {
+      return Reason.MISSING_CLIENT_ORDER_ID;
+    } else if (isTaken(account, order.id)) {
+      return Reason.DUPLICATE_CLIENT_ORDER_ID;
+    } else if (listing == null) {
+      return Reason.UNKNOWN_SYMBOL;
+    } else if ((order.type == OrderType.POST_ONLY && order.isImmediate())
+        || (order.isGoodTillDate() && order.expireTimeNs <= market.nowNs)) {
+      return Reason.INVALID_TIME_IN_FORCE;
+    }
+    final long price = order.type == OrderType.MARKET ? listing.high() : order.price;
+    final Reason reason = checkTerms(order, price, order.quantity);
+    if (reason != Reason.NONE) {
+      return reason;
+    } else if (order.timeInForce == TimeInForce.FOK && market.nowNs < account.throttledUntilNs) {
+      return Reason.THROTTLED;
+    } else if (!order.isImmediate()
+        && market.select(each -> each.owner.equals(account.name)).size() >= account.maxOpenOrders) {
+      return Reason.OPEN_ORDER_LIMIT;
+    }
+    return checkRisk(account, order, price, order.quantity);
+  }
+
+  private Reason checkTerms(final NaiveOrder order, final long price, final long quantity) {
+    final Listing listing = market.listings.get(order.symbol);
+    if (listing.isHalted()) {
+      return Reason.HALTED;
+    } else if (quantity <= order.filled
+        || quantity > 1_000_000_000
+        || quantity % listing.lot() != 0) {
+      return Reason.INVALID_QUANTITY;
+    } else if (price < listing.low() || price > listing.high()) {
+      return Reason.PRICE_BAND;
+    } else if (price % listing.tick() != 0) {
+      return Reason.INVALID_PRICE;
+    }
+    final boolean wouldTrade =
+        order.type == OrderType.POST_ONLY && market.counterparty(order, price) != null;
+    return wouldTrade ? Reason.WOULD_TRADE : Reason.NONE;
+  }
+
+  /** Rejects new terms of an order if they raise a total, and leave it above its limit. */
+  private Reason checkRisk(
+      final NaiveAccount account, final NaiveOrder order, final long price, final long quantity) {
+    final long leaves = quantity - order.filled;
+    final BigInteger value = NaiveMarket.product(price, leaves);
+    BigInteger notional = value;
+    BigInteger position =
+        NaiveMarket.product(order.sign(), account.positions.getOrDefault(order.symbol, 0L))
+            .add(BigInteger.valueOf(leaves));
+    for (final NaiveOrder other : market.open) {
+      if (other != order && other.owner.equals(account.name)) {
+        notional = notional.add(NaiveMarket.product(other.price, other.leaves()));
+        if (other.symbol == order.symbol && other.side == order.side) {
+          position = position.add(BigInteger.valueOf(other.leaves()));
+        }
+      }
+    }
+    if (leaves > order.leaves() && quantity > account.maxOrderQuantity) {
+      return Reason.ORDER_QUANTITY_LIMIT;
+    } else if (leaves > order.leaves() && isAbove(position, account.maxPosition)) {
+      return Reason.POSITION_LIMIT;
+    }
+    final boolean grows = value.compareTo(NaiveMarket.product(order.price, order.leaves())) > 0;
+    return grows && isAbove(notional, account.maxNotional) ? Reason.NOTIONAL_LIMIT : Reason.NONE;
+  }
+
+  private Reason cancel(final NaiveAccount account, final CancelOrderDecoder in) {
+    final String origId = in.origClientOrderId();
+    final String id = in.clientOrderId().isEmpty() ? origId : in.clientOrderId();
+    final Reason reason = checkIds(account, id, origId);
+    final Reason ignored =
+        takeRequestId(account, in.requestId(), reason != Reason.NONE && account.isBacklogged());
+    if (ignored != Reason.NONE) {
+      return ignored;
+    } else if (reason != Reason.NONE) {
+      return reject(account, ExecType.CANCEL_REJECTED, reason, id, origId);
+    }
+    accepted = rename(account, id, origId);
+    market.close(accepted, OrderStatus.CANCELLED);
+    market.report(accepted, ExecType.CANCELLED, Reason.NONE, id, origId);
+    return Reason.NONE;
+  }
+
+  private Reason replace(final NaiveAccount account, final ReplaceOrderDecoder in) {
+    final Reason ignored = takeRequestId(account, in.requestId(), account.isBacklogged());
+    if (ignored != Reason.NONE) {
+      return ignored;
+    }
+    final String origId = in.origClientOrderId();
+    final String id = in.clientOrderId().isEmpty() ? origId : in.clientOrderId();
+    Reason reason = checkIds(account, id, origId);
+    if (reason == Reason.NONE) {
+      reason = checkTerms(find(account, origId), in.price(), in.quantity());
+    }
+    if (reason == Reason.NONE) {
+      reason = checkRisk(account, find(account, origId), in.price(), in.quantity());
+    }
+    if (reason != Reason.NONE) {
+      return reject(account, ExecType.REPLACE_REJECTED, reason, id, origId);
+    }
+    accepted = rename(account, id, origId);
+    market.replace(accepted, in.price(), in.quantity(), origId);
+    return Reason.NONE;
+  }
+
+  private Reason checkIds(final NaiveAccount account, final String id, final String origId) {
+    final NaiveOrder order = find(account, origId);
+    if (order == null) {
+      return Reason.UNKNOWN_ORDER;
+    } else if (!order.isOpen()) {
+      return Reason.ORDER_CLOSED;
+    }
+    return !id.equals(origId) && isTaken(account, id)
+        ? Reason.DUPLICATE_CLIENT_ORDER_ID
+        : Reason.NONE;
+  }
+
+  private boolean isTaken(final NaiveAccount account, final String id) {
+    return account.pastIds.containsKey(id) || find(account, id) != null;
+  }
+
+  private NaiveOrder rename(final NaiveAccount account, final String id, final String origId) {
+    final NaiveOrder order = find(account, origId);
+    if (!id.equals(origId)) {
+      account.forgetOldestId();
+      account.pastIds.put(origId, null);
+      order.id = id;
+    }
+    return order;
+  }
+
+  private Reason reject(
+      final NaiveAccount account,
+      final ExecType type,
+      final Reason reason,
+      final String id,
+      final String origId) {
+    final NaiveOrder known = find(account, origId);
+    final NaiveOrder order = known == null ? new NaiveOrder() : known;
+    order.owner = account.name;
+    market.report(order, type, reason, id, origId);
+    return reason;
+  }
+
+  private Reason massCancel(final NaiveAccount account, final MassCancelDecoder in) {
+    if (in.sideRaw() > 1 && in.sideRaw() != 255) {
+      return Reason.MALFORMED;
+    }
+    final Reason ignored = takeRequestId(account, in.requestId(), false);
+    if (ignored != Reason.NONE) {
+      return ignored;
+    } else if (in.symbol() != 0 && !market.listings.containsKey(in.symbol())) {
+      return Reason.UNKNOWN_SYMBOL;
+    }
+    cancelAll(
+        order ->
+            order.owner.equals(account.name)
+                && (in.symbol() == 0 || in.symbol() == order.symbol)
+                && (in.sideRaw() == 255 || in.side() == order.side),
+        Reason.NONE);
+    return Reason.NONE;
+  }
+
+  private void cancelAll(final Predicate<NaiveOrder> filter, final Reason reason) {
+    for (final long symbol : market.listings.keySet()) {
+      for (final Side side : List.of(Side.BUY, Side.SELL)) {
+        market
+            .select(filter.and(order -> order.symbol == symbol && order.side == side))
+            .forEach(order -> market.cancel(order, reason));
+      }
+    }
+  }
+
+  private Reason define(final DefineAccountDecoder in) {
+    final int count = Math.max(in.maxOpenOrders(), in.maxReports());
+    if (Math.min(in.maxOrderQuantity(), Math.min(in.maxPosition(), in.maxNotional())) < 0
+        || in.maxOpenOrders() < 0
+        || in.maxReports() < 1
+        || count > 1_048_576) {
+      return Reason.INVALID_ARGUMENT;
+    } else if (count >= TOO_MANY) {
+      return Reason.NO_CAPACITY;
+    }
+    final NaiveAccount account = market.accounts.computeIfAbsent(in.name(), NaiveAccount::new);
+    account.maxOrderQuantity = in.maxOrderQuantity();
+    account.maxPosition = in.maxPosition();
+    account.maxNotional = in.maxNotional();
+    account.maxOpenOrders = in.maxOpenOrders();
+    account.maxReports = in.maxReports();
+    account.rememberedIds = Math.max(account.rememberedIds, in.maxReports());
+    return Reason.NONE;
+  }
+
+  private Reason list(final DefineInstrumentDecoder in) {
+    final long symbol = in.symbol();
+    final long tick = in.tickSize();
+    final long low = in.lowPrice();
+    final long high = in.highPrice();
+    final Listing old = market.listings.get(symbol);
+    if (!NaiveMarket.stock(symbol).matches("[!-~]+ *")
+        || Math.min(tick, Math.min(in.lotSize(), low)) < 1
+        || in.lotSize() > 1_000_000_000
+        || high < low
+        || high > 2_000_000_000
+        || low % tick + high % tick != 0
+        || (high - low) / tick >= 1_048_576
+        || (old != null && (old.tick() != tick || old.lot() != in.lotSize()))) {
+      return Reason.INVALID_ARGUMENT;
+    } else if ((high - low) / tick >= TOO_MANY) {
+      return Reason.NO_CAPACITY;
+    }
+    if (market.listings.isEmpty()) {
+      market.itch('S', 0, "O");
+    }
+    market.listings.put(
+        symbol, new Listing(tick, in.lotSize(), low, high, old != null && old.isHalted()));
+    if (old == null) {
+      final String stock = NaiveMarket.stock(symbol);
+      market.itch(
+          'R', symbol, stock, " ", " ", (int) in.lotSize(), "Y", "C", "Z ", "P", "    ", 0, "N");
+      market.itch('H', symbol, stock, "T", " ", "    ");
+    }
+    for (final Side side : List.of(Side.BUY, Side.SELL)) {
+      market.book(symbol, side).stream()
+          .filter(order -> order.price < low || order.price > high)
+          .forEachOrdered(order -> market.cancel(order, Reason.PRICE_BAND));
+    }
+    return Reason.NONE;
+  }
+
+  private Reason halt(final SetHaltedDecoder in) {
+    final Listing old = market.listings.get(in.symbol());
+    if (in.haltedRaw() > 1) {
+      return Reason.MALFORMED;
+    } else if (old == null) {
+      return Reason.UNKNOWN_SYMBOL;
+    }
+    final boolean isHalted = in.halted() == Flag.YES;
+    market.listings.put(
+        in.symbol(), new Listing(old.tick(), old.lot(), old.low(), old.high(), isHalted));
+    market.itch(
+        'H', in.symbol(), NaiveMarket.stock(in.symbol()), isHalted ? "H" : "T", " ", "    ");
+    return Reason.NONE;
+  }
+
+  private static Reason acknowledge(final NaiveAccount account, final AcknowledgeDecoder in) {
+    final long sequence = in.sequence() == Long.MAX_VALUE ? account.reports.size() : in.sequence();
+    if (sequence > account.reports.size()) {
+      return Reason.INVALID_ARGUMENT;
+    }
+    account.acknowledged = Math.max(account.acknowledged, sequence);
+    return Reason.NONE;
+  }
+
+  private static Reason takeRequestId(
+      final NaiveAccount account, final long requestId, final boolean isBacklogged) {
+    if (requestId != 0 && requestId <= account.lastRequestId) {
+      return Reason.DUPLICATE_REQUEST;
+    } else if (isBacklogged) {
+      return Reason.REPORT_BACKLOG;
+    } else if (requestId != 0) {
+      account.lastRequestId = requestId;
+    }
+    return Reason.NONE;
+  }
+
+  private static boolean isAbove(final BigInteger value, final long limit) {
+    return value.compareTo(BigInteger.valueOf(limit)) > 0;
+  }
+}
