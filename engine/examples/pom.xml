@@ -80,7 +80,6 @@
         <artifactId>exec-maven-plugin</artifactId>
         <configuration>
           <arguments>
-            <argument>${project.basedir}/src/main/resources/sbe/orderbook.xml</argument>
             <argument>${project.basedir}/src/main/resources/sbe/exchange.xml</argument>
           </arguments>
         </configuration>

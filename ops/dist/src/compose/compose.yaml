@@ -1,4 +1,4 @@
-# Three nodes of the example order book on one host, with the small profile.
+# Three nodes of the example exchange on one host, with the small profile.
 # See engine/doc/operations/containers.md, which also creates the files in ./secrets.
 #
 #   docker compose up -d
@@ -14,7 +14,7 @@ x-settings: &settings
   SYNOD_ADMIN_TOKEN_FILE: /run/secrets/admin-token
   # Delete these two lines if your image has its own state machine.
   SYNOD_CLASS_PATH: /opt/synod/examples/synod-examples.jar
-  SYNOD_APPLICATION_NAME: orderbook
+  SYNOD_APPLICATION_NAME: exchange
 
 x-container: &container
   image: ${IMAGE:-synod:0.1.0-SNAPSHOT}

@@ -1,7 +1,7 @@
-# The example order book with the small profile, for a test cluster with a single host.
+# The example exchange with the small profile, for a test cluster with a single host.
 settings:
   profile: small
-  application.name: orderbook
+  application.name: exchange
 env:
   - name: SYNOD_CLASS_PATH
     value: /opt/synod/examples/synod-examples.jar

@@ -102,7 +102,7 @@ class OperatorTest {
     return shell;
   }
 
-  /** The order book answers an empty command with a rejection, after it has been committed. */
+  /** The exchange answers an empty command with a rejection, after it has been committed. */
   private static void sendCommand(final Path client) throws Exception {
     final Properties cluster = new Properties();
     try (Reader reader = Files.newBufferedReader(client.resolve("cluster.properties"))) {

@@ -65,8 +65,7 @@ class ExactlyOnceTest {
   @Test
   void shouldApplyEveryOrderOnceAndReplyInOrderWhenLeadersAreKilled() {
     try (LoopbackCluster cluster =
-            LoopbackCluster.processes(
-                directory, CommandRun.freePort(), Map.of(), List.of("--application=exchange"));
+            LoopbackCluster.processes(directory, CommandRun.freePort(), Map.of(), List.of());
         SynodClient client = connect(cluster)) {
       commands.defineAccount("", Venue.LIMITS);
       offer(client);

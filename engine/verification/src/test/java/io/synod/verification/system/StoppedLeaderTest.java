@@ -66,8 +66,7 @@ class StoppedLeaderTest implements ConnectionListener {
   void shouldNeverReturnAStaleResultAfterTheLeaderIsPaused() throws Exception {
     final Map<String, String> settings = Map.of("lease.ms", "200");
     try (LoopbackCluster cluster =
-            LoopbackCluster.processes(
-                directory, CommandRun.freePort(), settings, List.of("--application=exchange"));
+            LoopbackCluster.processes(directory, CommandRun.freePort(), settings, List.of());
         SynodClient writer = SynodClient.connect(context(cluster).connectionListener(this))) {
       write(writer, null);
       for (int round = 0; round < ROUNDS; round++) {
@@ -105,8 +104,7 @@ class StoppedLeaderTest implements ConnectionListener {
     // Longer than the pauses of a loaded machine, but shorter than the follower's pause.
     final Map<String, String> settings = Map.of("election.timeout.ms", "1000");
     try (LoopbackCluster cluster =
-            LoopbackCluster.processes(
-                directory, CommandRun.freePort(), settings, List.of("--application=exchange"));
+            LoopbackCluster.processes(directory, CommandRun.freePort(), settings, List.of());
         SynodClient writer =
             SynodClient.connect(context(cluster).leaderTimeoutMs(1000).connectionListener(this))) {
       write(writer, null);

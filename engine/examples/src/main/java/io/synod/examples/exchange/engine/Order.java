@@ -9,8 +9,10 @@ import io.synod.examples.exchange.protocol.ClientOrderId;
 
 /** An open or recently closed order. The object is reused after its id has been forgotten. */
 public final class Order {
-  /** An upper bound of the heap that an order takes with its id and its index entries. */
-  static final int HEAP_BYTES = 256;
+  /**
+   * An upper bound of an order's heap with its id and index entries, if references take 8 bytes.
+   */
+  static final int HEAP_BYTES = 288;
 
   /** The value of {@link #sessionId} if the order outlives the session that entered it. */
   static final long NO_SESSION = 0;

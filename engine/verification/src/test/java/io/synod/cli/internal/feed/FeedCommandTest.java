@@ -59,7 +59,7 @@ class FeedCommandTest {
       }
       final List<String> kinds =
           events.stream().map(event -> event.get("event").getAsString()).distinct().toList();
-      assertTrue(kinds.containsAll(List.of("Trade", "TopOfBook")), kinds::toString);
+      assertTrue(kinds.containsAll(List.of("AddOrder", "OrderExecuted")), kinds::toString);
       assertTrue(live.join().err().contains("number 1 to " + MANY + ", lost 0"));
 
       final CommandRun text = CommandRun.of("feed", nodes, "--from=3", "--limit=2");

@@ -96,7 +96,7 @@ public final class InitCommand implements Callable<Integer> {
       description = "Adds a setting to every node's file. May be repeated.")
   private Map<String, String> settings = new LinkedHashMap<>();
 
-  @Option(names = "--example", description = "Configure the nodes to run the example order book.")
+  @Option(names = "--example", description = "Configure the nodes to run the example exchange.")
   private boolean isExample;
 
   @Option(
@@ -158,7 +158,7 @@ public final class InitCommand implements Callable<Integer> {
     if (isExample) {
       Arguments.check(
           spec,
-          settings.put(NodeSettings.APPLICATION_NAME.name(), "orderbook") == null,
+          settings.put(NodeSettings.APPLICATION_NAME.name(), "exchange") == null,
           "--example sets application.name: give only one of them");
     }
   }

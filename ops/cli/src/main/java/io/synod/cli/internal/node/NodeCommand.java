@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
       "A new node of a running cluster needs no CONFIG, but --join, --address and --data-dir."
           + " The same command line restarts it.",
       "Without --application, it runs the application that application.name names, or"
-          + " the only one on --class-path. A source checkout defaults to the order book.",
+          + " the only one on --class-path. A source checkout defaults to the exchange.",
       "conf/node.properties in the release archive (ops/node.properties in a checkout) describes"
           + " every setting."
     })
