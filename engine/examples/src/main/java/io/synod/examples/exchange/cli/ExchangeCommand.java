@@ -29,7 +29,8 @@ import picocli.CommandLine.TypeConversionException;
     subcommands = {GatewayCommand.class, MarketDataCommand.class},
     description = "Operate the example exchange and run its gateways.")
 public final class ExchangeCommand {
-  private final ExchangeCommands commands = new ExchangeCommands();
+  // Every synod command creates this object, even without the JVM flags that Agrona's buffers need.
+  // The methods therefore create their own ExchangeCommands.
   private final MessageHeaderDecoder header = new MessageHeaderDecoder();
 
   @Spec private CommandSpec spec;
@@ -42,6 +43,7 @@ public final class ExchangeCommand {
           final String name,
       @Mixin final LimitOptions limits,
       @Mixin final RequestOptions request) {
+    final ExchangeCommands commands = new ExchangeCommands();
     commands.defineAccount(name, limits.toLimits());
     request.call(
         commands,
@@ -56,6 +58,7 @@ public final class ExchangeCommand {
       @Parameters(paramLabel = "SYMBOL", description = "Up to 8 characters.") final String symbol,
       @Mixin final TermOptions terms,
       @Mixin final RequestOptions request) {
+    final ExchangeCommands commands = new ExchangeCommands();
     commands.defineInstrument(
         new InstrumentSpec(Symbols.pack(symbol), terms.tick, terms.lot, terms.low, terms.high));
     request.call(
@@ -70,6 +73,7 @@ public final class ExchangeCommand {
   void halt(
       @Parameters(paramLabel = "SYMBOL", description = "The instrument.") final String symbol,
       @Mixin final RequestOptions request) {
+    final ExchangeCommands commands = new ExchangeCommands();
     commands.setHalted(Symbols.pack(symbol), true);
     request.call(commands, "");
     print("halted %s", symbol);
@@ -79,6 +83,7 @@ public final class ExchangeCommand {
   void resume(
       @Parameters(paramLabel = "SYMBOL", description = "The instrument.") final String symbol,
       @Mixin final RequestOptions request) {
+    final ExchangeCommands commands = new ExchangeCommands();
     commands.setHalted(Symbols.pack(symbol), false);
     request.call(commands, "");
     print("resumed %s", symbol);
@@ -86,6 +91,7 @@ public final class ExchangeCommand {
 
   @Command(description = "Show the listed instruments.")
   void instruments(@Mixin final RequestOptions request) {
+    final ExchangeCommands commands = new ExchangeCommands();
     commands.instrumentsQuery();
     final DirectBuffer reply = request.query(commands, "");
     final String row = "%-8s %10s %8s %12s %12s  %s";
@@ -113,6 +119,7 @@ public final class ExchangeCommand {
               description = "The number of levels per side (default: ${DEFAULT-VALUE}).")
           final int levels,
       @Mixin final RequestOptions request) {
+    final ExchangeCommands commands = new ExchangeCommands();
     commands.depthQuery(Symbols.pack(symbol), levels);
     final DirectBuffer reply =
         request.query(commands, "--levels must be from 1 to " + Messages.MAX_DEPTH);
@@ -132,6 +139,7 @@ public final class ExchangeCommand {
               description = "The account (default: your own). Only the operator may name another.")
           final String name,
       @Mixin final RequestOptions request) {
+    final ExchangeCommands commands = new ExchangeCommands();
     commands.accountQuery(name);
     final AccountStateDecoder state =
         new AccountStateDecoder().wrapAndApplyHeader(request.query(commands, ""), 0, header);
