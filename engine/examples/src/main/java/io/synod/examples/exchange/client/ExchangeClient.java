@@ -2,6 +2,8 @@ package io.synod.examples.exchange.client;
 
 import io.synod.api.ReadConsistency;
 import io.synod.client.ClientContext;
+import io.synod.client.QueryListener;
+import io.synod.client.ReplyListener;
 import io.synod.client.SynodClient;
 import io.synod.examples.exchange.codec.ExecutionReportDecoder;
 import io.synod.examples.exchange.codec.MessageHeaderDecoder;
@@ -46,6 +48,9 @@ public final class ExchangeClient implements AutoCloseable {
   /** The highest sequence that is known to exist. */
   private long latest;
 
+  /** The sequence of the latest report that the listener has received, even if it then threw. */
+  private long delivered;
+
   private long acknowledged;
   private long acknowledgementSent;
   private long heardNs = System.nanoTime() - SILENCE_NS;
@@ -61,11 +66,12 @@ public final class ExchangeClient implements AutoCloseable {
       final ClientContext context, final long from, final ExchangeListener listener) {
     this.listener = listener;
     next = from;
+    delivered = Math.max(0, from - 1);
     client =
         SynodClient.connect(
             context
-                .replyListener(this::onReply)
-                .queryListener(this::onQueryResult)
+                .replyListener(new Replies())
+                .queryListener(new Results())
                 .pushListener(this::onPush));
   }
 
@@ -103,8 +109,14 @@ public final class ExchangeClient implements AutoCloseable {
    * Allows the exchange to discard the reports through a sequence that has been delivered. A later
    * poll sends the acknowledgement. An account that does not acknowledge its reports stops trading
    * at its limit {@code maxReports}.
+   *
+   * @throws IllegalArgumentException if the report has not been delivered, and would be lost.
    */
   public void acknowledge(final long sequence) {
+    if (sequence > delivered) {
+      throw new IllegalArgumentException(
+          "report " + sequence + " has not been delivered: acknowledge at most " + delivered);
+    }
     acknowledged = Math.max(acknowledged, sequence);
   }
 
@@ -147,36 +159,12 @@ public final class ExchangeClient implements AutoCloseable {
     }
   }
 
-  private void onReply(
-      final long sequence,
-      final long instance,
-      final DirectBuffer buffer,
-      final int offset,
-      final int length) {
-    result.wrapAndApplyHeader(buffer, offset, header);
-    latest = Math.max(latest, result.lastSequence());
-    if (sequence == ownCommand) {
-      ownCommand = NONE;
-    } else {
-      listener.onResult(sequence, result);
-    }
-  }
-
   private void onPush(
       final long instance, final DirectBuffer buffer, final int offset, final int length) {
     deliver(buffer, offset);
   }
 
-  private void onQueryResult(
-      final long number,
-      final long instance,
-      final DirectBuffer buffer,
-      final int offset,
-      final int length) {
-    if (number != ownQuery) {
-      listener.onQueryResult(number, buffer, offset, length);
-      return;
-    }
+  private void onReports(final DirectBuffer buffer, final int offset) {
     ownQuery = NONE;
     heardNs = System.nanoTime();
     if (header.wrap(buffer, offset).templateId() != ReportsDecoder.TEMPLATE_ID) {
@@ -218,9 +206,69 @@ public final class ExchangeClient implements AutoCloseable {
     final long sequence = report.wrapAndApplyHeader(buffer, offset, header).sequence();
     latest = Math.max(latest, sequence);
     if (sequence == next) {
+      delivered = sequence;
       listener.onReport(report);
       next++;
       heardNs = System.nanoTime();
+    }
+  }
+
+  private final class Replies implements ReplyListener {
+    @Override
+    public void onReply(
+        final long sequence,
+        final long instance,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length) {
+      result.wrapAndApplyHeader(buffer, offset, header);
+      latest = Math.max(latest, result.lastSequence());
+      if (sequence == ownCommand) {
+        ownCommand = NONE;
+      } else {
+        listener.onResult(sequence, result);
+      }
+    }
+
+    @Override
+    public void onRejected(final long sequence, final String reason) {
+      if (sequence == ownCommand) {
+        ownCommand = NONE;
+        isSubscribed = false;
+        acknowledgementSent = 0;
+      }
+      ReplyListener.super.onRejected(sequence, reason);
+    }
+
+    @Override
+    public void onReplyEvicted(final long sequence) {
+      if (sequence == ownCommand) {
+        ownCommand = NONE;
+      } else {
+        ReplyListener.super.onReplyEvicted(sequence);
+      }
+    }
+  }
+
+  private final class Results implements QueryListener {
+    @Override
+    public void onResult(
+        final long number,
+        final long instance,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length) {
+      if (number == ownQuery) {
+        onReports(buffer, offset);
+      } else {
+        listener.onQueryResult(number, buffer, offset, length);
+      }
+    }
+
+    @Override
+    public void onRejected(final long number, final String reason) {
+      ownQuery = number == ownQuery ? NONE : ownQuery;
+      QueryListener.super.onRejected(number, reason);
     }
   }
 }

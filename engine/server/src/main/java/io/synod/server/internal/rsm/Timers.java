@@ -10,7 +10,6 @@ import io.synod.codec.internal.snapshot.TimerTableEncoder;
 import java.util.Arrays;
 import org.agrona.BitUtil;
 import org.agrona.collections.Hashing;
-import org.agrona.collections.Long2LongHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -27,15 +26,20 @@ public final class Timers {
   private static final long BYTES_PER_TIMER = 80;
 
   private final UnsafeBuffer block = new UnsafeBuffer(new byte[TimerEncoder.BLOCK_LENGTH]);
-  private Long2LongHashMap slotById =
-      new Long2LongHashMap(MIN_CAPACITY, Hashing.DEFAULT_LOAD_FACTOR, NONE);
 
-  /** This array and the next three are indexed by slot. */
+  /**
+   * The first slot of each chain of the hash table of ids. A client may influence which timers
+   * exist. With linear probing, it could build a cluster that slows down every other timer.
+   */
+  private int[] buckets = emptyBuckets(MIN_CAPACITY);
+
+  /** This array and the next four are indexed by slot. */
   private long[] ids = new long[MIN_CAPACITY];
 
   private long[] deadlinesNs = new long[MIN_CAPACITY];
   private long[] intervalsNs = new long[MIN_CAPACITY];
   private int[] heapIndexes = new int[MIN_CAPACITY];
+  private int[] nextInChain = new int[MIN_CAPACITY];
 
   /** All slots: the first {@code size} are in use and form the heap, and the rest are free. */
   private int[] heap = freeSlots(MIN_CAPACITY);
@@ -64,12 +68,12 @@ public final class Timers {
   }
 
   boolean isSet(final long id) {
-    return slotById.containsKey(id);
+    return slotOf(id) != NONE;
   }
 
   /** Sets a timer, replacing any timer with the same id. Returns false if the table is full. */
   boolean schedule(final long id, final long deadlineNs, final long intervalNs) {
-    int slot = (int) slotById.get(id);
+    int slot = slotOf(id);
     if (slot == NONE) {
       if (size == EventContext.MAX_TIMERS) {
         return false;
@@ -80,7 +84,7 @@ public final class Timers {
       slot = heap[size];
       heapIndexes[slot] = size;
       ids[slot] = id;
-      slotById.put(id, slot);
+      link(slot);
       size++;
     } else {
       hash -= hashOf(slot);
@@ -93,7 +97,7 @@ public final class Timers {
   }
 
   void cancel(final long id) {
-    final int slot = size == 0 ? NONE : (int) slotById.get(id);
+    final int slot = size == 0 ? NONE : slotOf(id);
     if (slot != NONE) {
       remove(slot);
     }
@@ -133,7 +137,7 @@ public final class Timers {
     output.write(block, 0, TimerTableEncoder.BLOCK_LENGTH);
     final TimerEncoder encoder = new TimerEncoder();
     for (final long id : sorted) {
-      final int slot = (int) slotById.get(id);
+      final int slot = slotOf(id);
       encoder
           .wrap(block, 0)
           .timerId(id)
@@ -158,7 +162,7 @@ public final class Timers {
     for (int i = 0; i < count; i++) {
       input.read(block, 0, TimerDecoder.BLOCK_LENGTH);
       decoder.wrap(block, 0, TimerDecoder.BLOCK_LENGTH, TimerDecoder.SCHEMA_VERSION);
-      require(slotById.get(decoder.timerId()) == NONE, "timerId", decoder.timerId());
+      require(slotOf(decoder.timerId()) == NONE, "timerId", decoder.timerId());
       require(isInterval(decoder.intervalNs()), "intervalNs", decoder.intervalNs());
       schedule(decoder.timerId(), decoder.deadlineNs(), decoder.intervalNs());
     }
@@ -166,7 +170,8 @@ public final class Timers {
 
   /** Takes over the contents of another table, which must not be used afterwards. */
   void replaceBy(final Timers other) {
-    slotById = other.slotById;
+    buckets = other.buckets;
+    nextInChain = other.nextInChain;
     ids = other.ids;
     deadlinesNs = other.deadlinesNs;
     intervalsNs = other.intervalsNs;
@@ -184,7 +189,7 @@ public final class Timers {
   private void remove(final int slot) {
     final int index = heapIndexes[slot];
     hash -= hashOf(slot);
-    slotById.remove(ids[slot]);
+    unlink(slot);
     size--;
     swap(index, size);
     sift(index);
@@ -246,6 +251,48 @@ public final class Timers {
     final int[] wider = freeSlots(capacity);
     System.arraycopy(heap, 0, wider, 0, heap.length);
     heap = wider;
+    buckets = emptyBuckets(capacity);
+    nextInChain = new int[capacity];
+    for (int i = 0; i < size; i++) {
+      link(heap[i]);
+    }
+  }
+
+  private int slotOf(final long id) {
+    int slot = buckets[bucketOf(id)];
+    while (slot != NONE && ids[slot] != id) {
+      slot = nextInChain[slot];
+    }
+    return slot;
+  }
+
+  private void link(final int slot) {
+    final int bucket = bucketOf(ids[slot]);
+    nextInChain[slot] = buckets[bucket];
+    buckets[bucket] = slot;
+  }
+
+  private void unlink(final int slot) {
+    final int bucket = bucketOf(ids[slot]);
+    if (buckets[bucket] == slot) {
+      buckets[bucket] = nextInChain[slot];
+      return;
+    }
+    int before = buckets[bucket];
+    while (nextInChain[before] != slot) {
+      before = nextInChain[before];
+    }
+    nextInChain[before] = nextInChain[slot];
+  }
+
+  private int bucketOf(final long id) {
+    return Hashing.hash(id, buckets.length - 1);
+  }
+
+  private static int[] emptyBuckets(final int count) {
+    final int[] empty = new int[count];
+    Arrays.fill(empty, NONE);
+    return empty;
   }
 
   private static int parent(final int index) {

@@ -16,6 +16,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
+import org.agrona.collections.Hashing;
 import org.junit.jupiter.api.Test;
 
 class TimersTest {
@@ -147,6 +149,38 @@ class TimersTest {
         timers.fire(i);
       }
     }
+  }
+
+  /**
+   * A client that influences which timers exist can keep those whose hashes are adjacent. In a
+   * table with linear probing, they would form one cluster that slows down all other timers.
+   */
+  @Test
+  void shouldNotSlowDownIfTheHashesOfIdsAreAdjacent() {
+    final int count = 4096;
+    final long[] adjacent =
+        LongStream.range(0, Long.MAX_VALUE)
+            .filter(id -> Hashing.evenHash(id, 4 * count - 1) < count)
+            .limit(count)
+            .toArray();
+    long ordinaryNs = Long.MAX_VALUE;
+    long chosenNs = Long.MAX_VALUE;
+    for (int attempt = 0; attempt < 5; attempt++) {
+      ordinaryNs = Math.min(ordinaryNs, costOfOtherTimersNs(LongStream.range(0, count).toArray()));
+      chosenNs = Math.min(chosenNs, costOfOtherTimersNs(adjacent));
+    }
+    assertTrue(chosenNs < 5 * ordinaryNs, "chosen=" + chosenNs + " ordinary=" + ordinaryNs);
+  }
+
+  private static long costOfOtherTimersNs(final long[] ids) {
+    final Timers table = new Timers();
+    Arrays.stream(ids).forEach(id -> table.schedule(id, 1, 0));
+    final long startNs = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+    for (long id = -20_000; id < 0; id++) {
+      table.schedule(id, 2, 0);
+      table.cancel(id);
+    }
+    return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - startNs;
   }
 
   private static void remove(

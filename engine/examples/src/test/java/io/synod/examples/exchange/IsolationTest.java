@@ -1,0 +1,131 @@
+package io.synod.examples.exchange;
+
+import static io.synod.examples.exchange.Trader.id;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.synod.examples.exchange.codec.NewOrderEncoder;
+import io.synod.examples.exchange.codec.Reason;
+import io.synod.examples.exchange.codec.TimeInForce;
+import io.synod.examples.exchange.protocol.AccountLimits;
+import io.synod.examples.exchange.protocol.ClientOrderId;
+import io.synod.server.NodeContext;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+/** Tests that one account can neither use up the capacity of others nor slow them down. */
+class IsolationTest {
+  private static final int IDS = 4_096;
+
+  /** Random hashes exceed this length of a chain with a probability below 1e-12. */
+  private static final int MAX_CHAIN = 16;
+
+  @Test
+  void shouldServeAnAccountAfterAllOthersHaveUsedUpTheirCapacity() {
+    final Venue venue = new Venue(1 << 20, new NodeContext());
+    final Consumer<NewOrderEncoder> timed =
+        order -> order.timeInForce(TimeInForce.GTD).expireTimeNs(Long.MAX_VALUE);
+    final AccountLimits limits = AccountLimits.ofCapacity(200, 201);
+    final Trader victim = venue.open("victim", limits);
+    int hogs = 0;
+    while (venue.define("hog" + hogs, limits) == Reason.NONE) {
+      final Trader hog = venue.connect("hog" + hogs++);
+      for (int i = 0; i < 200; i++) {
+        hog.buy("h" + i, 1, 1 + i, timed);
+      }
+      assertEquals(Reason.OPEN_ORDER_LIMIT, hog.buy("more", 1, 1));
+      assertEquals(Reason.REPORT_BACKLOG, hog.buy("more", 1, 1));
+    }
+    assertEquals(Reason.NO_CAPACITY, venue.operator.result().reason());
+    assertTrue(hogs >= 2, "hogs=" + hogs);
+
+    for (int i = 0; i < 200; i++) {
+      assertEquals(Reason.NONE, victim.buy("v" + i, 1, 201 + i, timed));
+    }
+    assertEquals(200 * (hogs + 1), venue.harness.timerCount());
+  }
+
+  @Test
+  void shouldThrottleOnlyTheAccountWhoseFillOrKillWalksTheBookInVain() {
+    final Venue venue = new Venue();
+    final Consumer<NewOrderEncoder> fillOrKill = order -> order.timeInForce(TimeInForce.FOK);
+    final Trader maker = venue.open("maker", AccountLimits.ofCapacity(300, 1_000));
+    final Trader walker = venue.open("walker");
+    IntStream.range(0, 300).forEach(i -> maker.sell("m" + i, 1, 100));
+
+    assertEquals(Reason.NONE, walker.buy("a", 301, 100, fillOrKill));
+    assertEquals(Reason.THROTTLED, walker.buy("b", 301, 100, fillOrKill));
+    assertEquals(Reason.NONE, walker.buy("b", 1, 100));
+    assertEquals(Reason.NONE, venue.open("other").buy("c", 1, 100, fillOrKill));
+
+    venue.harness.advanceTime(Duration.ofMillis(1));
+    assertEquals(Reason.NONE, walker.buy("d", 1, 100, fillOrKill));
+  }
+
+  /** Each family collides under a common hash function that has no key. */
+  @Test
+  void shouldSpreadPatternedIds() {
+    final long inverseOfGoldenRatio = 0xF1DE_83E1_9937_733DL;
+    assertSpread(i -> new ClientOrderId().set(i));
+    assertSpread(i -> words(i * inverseOfGoldenRatio, 0));
+    assertSpread(i -> words((long) i << 32 | i, 0));
+    assertSpread(i -> words((long) i << 52, 0));
+    assertSpread(i -> words(i, i));
+    assertSpread(i -> words(i, -i));
+    assertSpread(i -> words(i, -31L * i));
+    assertSpread(i -> id(Integer.toBinaryString(i | IDS).replace("0", "Aa").replace("1", "BB")));
+  }
+
+  /** An attacker can run the same code, and search for ids that collide there. */
+  @Test
+  void shouldSpreadIdsThatCollideInAnotherProcess() throws Exception {
+    final URL[] classes = {
+      ClientOrderId.class.getProtectionDomain().getCodeSource().getLocation(),
+      DirectBuffer.class.getProtectionDomain().getCodeSource().getLocation()
+    };
+    final List<ClientOrderId> colliding = new ArrayList<>();
+    try (URLClassLoader loader =
+        new URLClassLoader(classes, ClassLoader.getPlatformClassLoader())) {
+      final Object foreign =
+          loader.loadClass(ClientOrderId.class.getName()).getConstructor().newInstance();
+      final Method set = foreign.getClass().getMethod("set", long.class);
+      for (long number = 0; colliding.size() < 2 * MAX_CHAIN; number++) {
+        if ((set.invoke(foreign, number).hashCode() & (2 * IDS - 1)) == 0) {
+          colliding.add(new ClientOrderId().set(number));
+        }
+      }
+    }
+
+    assertSpread(colliding);
+  }
+
+  private static void assertSpread(final IntFunction<ClientOrderId> family) {
+    assertSpread(IntStream.range(0, IDS).mapToObj(family).toList());
+  }
+
+  /** Counts the chains in a table like that of an account with {@link #IDS} orders. */
+  private static void assertSpread(final List<ClientOrderId> ids) {
+    final int[] chains = new int[2 * IDS];
+    ids.forEach(id -> chains[id.hashCode() & (chains.length - 1)]++);
+    final int longest = Arrays.stream(chains).max().orElseThrow();
+    assertTrue(longest <= MAX_CHAIN, "longest=" + longest);
+  }
+
+  private static ClientOrderId words(final long first, final long last) {
+    final UnsafeBuffer bytes = new UnsafeBuffer(new byte[ClientOrderId.LENGTH]);
+    bytes.putLong(0, first);
+    bytes.putLong(ClientOrderId.LENGTH - Long.BYTES, last);
+    return new ClientOrderId().read(bytes, 0);
+  }
+}
