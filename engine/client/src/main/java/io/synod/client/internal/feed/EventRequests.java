@@ -256,13 +256,13 @@ public final class EventRequests {
 
   private Answer read(final HttpResponse<byte[]> response) {
     final String name = "node " + node.endpoint;
+    if (response.statusCode() == NOT_FOUND) {
+      return new Answer(
+          0, NO_EVENTS, "", name + " stores no events; set feed.max.bytes on the nodes", true);
+    }
     if (response.statusCode() != OK) {
       return new Answer(
-          0,
-          NO_EVENTS,
-          "",
-          name + " stores no events; set feed.max.bytes on the nodes",
-          response.statusCode() == NOT_FOUND);
+          0, NO_EVENTS, "", name + " is not ready: HTTP status " + response.statusCode(), false);
     }
     if (response.body() == TOO_LONG) {
       return new Answer(
