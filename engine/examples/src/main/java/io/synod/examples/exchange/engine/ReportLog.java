@@ -15,6 +15,9 @@ final class ReportLog {
   private long firstSequence = 1;
   private long lastSequence;
 
+  /** The slot of the first report. An empty log starts again at slot 0, which is in the cache. */
+  private int firstSlot;
+
   /** A running hash of every report that the account has ever had. */
   private long digest;
 
@@ -22,11 +25,12 @@ final class ReportLog {
   void reserve(final int reports) {
     final UnsafeBuffer larger = new UnsafeBuffer(new byte[reports * Messages.REPORT_LENGTH]);
     for (long sequence = firstSequence; sequence <= lastSequence; sequence++) {
-      final int offset = (int) (sequence % reports) * Messages.REPORT_LENGTH;
+      final int offset = (int) (sequence - firstSequence) * Messages.REPORT_LENGTH;
       larger.putBytes(offset, ring, offset(sequence), Messages.REPORT_LENGTH);
     }
     ring = larger;
     capacity = reports;
+    firstSlot = 0;
   }
 
   /** Sets the state from a snapshot. The caller then fills in the reports. */
@@ -58,7 +62,8 @@ final class ReportLog {
 
   /** Returns the position of a report in {@link #buffer()}. */
   int offset(final long sequence) {
-    return (int) (sequence % capacity) * Messages.REPORT_LENGTH;
+    final int slot = firstSlot + (int) (sequence - firstSequence);
+    return (slot < capacity ? slot : slot - capacity) * Messages.REPORT_LENGTH;
   }
 
   /** Returns the offset at which the caller encodes the next report before it commits it. */
@@ -79,6 +84,9 @@ final class ReportLog {
 
   /** Discards the reports up to and including a sequence, which is at most the last one. */
   void acknowledge(final long sequence) {
-    firstSequence = Math.max(firstSequence, sequence + 1);
+    if (sequence >= firstSequence) {
+      firstSlot = sequence == lastSequence ? 0 : offset(sequence + 1) / Messages.REPORT_LENGTH;
+      firstSequence = sequence + 1;
+    }
   }
 }
