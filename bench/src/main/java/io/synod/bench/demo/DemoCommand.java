@@ -35,15 +35,15 @@ import picocli.CommandLine.Spec;
 /**
  * Runs {@code synod demo}. It starts three node processes, warms them up with an order flow, and
  * measures first one command in flight and then the load that the options describe. It ends with a
- * short report and compares the state hashes of the nodes. With {@code --console}, it runs a {@link
- * LiveDemo} instead.
+ * short report and compares the state hashes of the nodes. With {@code --console} or {@code --fix},
+ * it runs a {@link LiveDemo} instead.
  */
 @Command(
     name = "demo",
     description =
         "Starts a replicated exchange of three nodes on loopback, on which a maker and a taker trade. Reports the latency of one command in flight and the throughput under load, and checks that all nodes reach the same state.")
 public final class DemoCommand implements Callable<Integer> {
-  private static final int MAX_PORT = 0xFFFF - LoopbackCluster.NODES * LoopbackCluster.PORT_STRIDE;
+  private static final int MAX_PORT = 0xFFFE - LoopbackCluster.NODES * LoopbackCluster.PORT_STRIDE;
   private static final Path TEMPORARY = Path.of(System.getProperty("java.io.tmpdir"));
   private static final Duration DURATION = Duration.ofSeconds(3);
   private static final Pacing SINGLE = Pacing.closed(1);
@@ -72,9 +72,16 @@ public final class DemoCommand implements Callable<Integer> {
   private boolean console;
 
   @Option(
+      names = "--fix",
+      description =
+          "Like --console, and also open a FIX gateway at port N + 301 and print the settings for a FIX client.")
+  private boolean fix;
+
+  @Option(
       names = "--set",
       paramLabel = "NAME=VALUE",
-      description = "With --console: a setting of the nodes, such as idle.strategy=back-off.")
+      description =
+          "With --console or --fix: a setting of the nodes, such as idle.strategy=back-off.")
   private List<String> settings = new ArrayList<>();
 
   @Option(
@@ -95,16 +102,18 @@ public final class DemoCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     Arguments.checkRange(spec, "--port", port, 1024, MAX_PORT);
+    console |= fix;
     for (final String option : NOT_WITH_CONSOLE) {
       if (console && spec.commandLine().getParseResult().hasMatchedOption(option)) {
         throw new ParameterException(
-            spec.commandLine(), option + " cannot be combined with --console");
+            spec.commandLine(),
+            option + " cannot be combined with " + (fix ? "--fix" : "--console"));
       }
     }
     if (console) {
       options.defaultRate(CONSOLE_RATE);
     } else if (!settings.isEmpty()) {
-      throw new ParameterException(spec.commandLine(), "--set needs --console");
+      throw new ParameterException(spec.commandLine(), "--set needs --console or --fix");
     }
     options.pacing();
     options.defaultDuration(DURATION);
@@ -130,7 +139,7 @@ public final class DemoCommand implements Callable<Integer> {
     final PrintWriter out = spec.commandLine().getOut();
     out.println("Host: " + HostInfo.summary());
     if (console) {
-      new LiveDemo(options, settings, out).run(source, directory, port);
+      new LiveDemo(options, settings, fix, out).run(source, directory, port);
       return 0;
     }
     final DemoAccounts accounts = new DemoAccounts(directory);

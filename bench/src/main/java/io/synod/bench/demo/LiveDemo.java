@@ -7,6 +7,7 @@ import io.synod.bench.load.LoadRun;
 import io.synod.bench.run.FlowRun;
 import io.synod.bench.run.LoadOptions;
 import io.synod.cli.internal.Termination;
+import io.synod.client.internal.protocol.Endpoint;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -16,11 +17,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
  * Runs {@code synod demo --console}: three ordinary nodes under a steady order flow, until the
  * process is stopped. The order book and the button that kills the leader are served by this
- * process, so the nodes contain no code of the demo.
+ * process, so the nodes contain no code of the demo. The gateway of {@code --fix} also runs in this
+ * process.
  */
 final class LiveDemo {
   private static final long POLL_MS = 10;
@@ -28,15 +31,28 @@ final class LiveDemo {
   /** Regular snapshots keep the journal small, however long the demo runs. */
   private static final String SNAPSHOT_INTERVAL_MS = "60000";
 
+  private static final String FEED_BYTES = "64MiB";
+
+  /** This many commands put orders on both sides of the busiest book. */
+  private static final int OPENING_COMMANDS = 200;
+
+  private static final long OPENING_TIMEOUT_S = 300;
+
   private final LoadOptions options;
+  private final boolean hasFix;
   private final List<String> nodeOptions;
   private final PrintWriter out;
 
   /** Creates a demo whose nodes get additional settings of the form {@code name=value}. */
-  LiveDemo(final LoadOptions options, final List<String> settings, final PrintWriter out) {
+  LiveDemo(
+      final LoadOptions options,
+      final List<String> settings,
+      final boolean hasFix,
+      final PrintWriter out) {
     nodeOptions = new ArrayList<>(options.nodeOptions());
     settings.forEach(setting -> nodeOptions.add("--set=" + setting));
     this.options = options;
+    this.hasFix = hasFix;
     this.out = out;
   }
 
@@ -50,6 +66,9 @@ final class LiveDemo {
     final Map<String, String> settings = new HashMap<>(accounts.nodeSettings());
     settings.put("admin.token.file", tokenFile.toString());
     settings.put("snapshot.interval.ms", SNAPSHOT_INTERVAL_MS);
+    if (hasFix) {
+      settings.put("feed.max.bytes", FEED_BYTES);
+    }
     final int consolePort = port + LoopbackCluster.NODES * LoopbackCluster.PORT_STRIDE;
     out.println("Starting three node processes on loopback; data and logs in " + directory);
     try (DemoServer server = new DemoServer(consolePort, Files.readString(tokenFile).strip());
@@ -58,10 +77,15 @@ final class LiveDemo {
         FlowRun flow = accounts.connect(cluster, options, out)) {
       out.println(
           "Node " + flow.awaitLeader(cluster::checkAlive) + " leads; " + options.describe());
-      accounts.define(cluster, options.flow(), Map.of());
+      accounts.define(
+          cluster,
+          options.flow(),
+          hasFix ? Map.of(DemoAccounts.TRADER, DemoGateway.LIMITS) : Map.of());
       flow.clearAccounts();
       final long symbol = options.flow().instruments().get(0).symbol();
       try (BookView book = new BookView(accounts.client(cluster, DemoAccounts.TAKER), symbol);
+          DemoGateway gateway =
+              hasFix ? new DemoGateway(cluster, accounts, directory, consolePort + 1) : null;
           LoadRun load = flow.start(source, Idle.BACK_OFF)) {
         final Failover failover =
             new Failover(cluster, flow.connection(), load.generator(), out::println);
@@ -70,6 +94,18 @@ final class LiveDemo {
         server.start(
             () -> Map.of("nodes", nodes, "book", book.view(), "failover", failover.view()),
             failover::request);
+        if (gateway != null) {
+          load.await(
+              "the opening orders",
+              OPENING_TIMEOUT_S,
+              () -> load.generator().replied() >= OPENING_COMMANDS);
+          gateway.describe(options.flow().instruments(), out);
+          out.printf(
+              "ITCH market data:%n  synod exchange market-data --nodes=%s --to=127.0.0.1:31000%n",
+              cluster.endpoints().stream()
+                  .map(Endpoint::toString)
+                  .collect(Collectors.joining(",")));
+        }
         out.printf("%nConsole: %s%n%nPress Ctrl-C to stop.%n", server.address());
         out.flush();
         while (!Termination.isInProgress()) {
