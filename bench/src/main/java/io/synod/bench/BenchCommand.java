@@ -6,6 +6,7 @@ import io.synod.bench.flow.RestingOrders;
 import io.synod.bench.jmh.DiffCommand;
 import io.synod.bench.jmh.JmhCommand;
 import io.synod.bench.jmh.JmhSuite;
+import io.synod.bench.jmh.MatchingScenario;
 import io.synod.bench.load.Pacing;
 import io.synod.bench.run.Scenario;
 import io.synod.bench.run.ScenarioOptions;
@@ -194,6 +195,10 @@ public final class BenchCommand implements Callable<Integer> {
             "own-core",
             "Commit latency while the leader spins on a core of its own",
             new OwnCoreScenario(port, quick ? 1 : 3, quick ? 1_000 : 15_000, quick ? 500 : 2_000)),
+        new NamedScenario(
+            "matching",
+            "The exchange's matching with risk checks against exchange-core",
+            new MatchingScenario(quick)),
         new NamedScenario(
             "reads",
             "Linearizable reads and lease reads against reads through the log",

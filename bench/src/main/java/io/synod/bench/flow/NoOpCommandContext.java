@@ -16,6 +16,12 @@ public class NoOpCommandContext implements CommandContext {
 
   private long sequence;
   private byte reason;
+  private String principal = "";
+
+  /** Sets the sender of the following commands, which is the empty principal at first. */
+  public void principal(final String sender) {
+    principal = sender;
+  }
 
   /** Returns the reason in the last reply. */
   public Reason reason() {
@@ -44,7 +50,7 @@ public class NoOpCommandContext implements CommandContext {
 
   @Override
   public String principal() {
-    return "";
+    return principal;
   }
 
   @Override

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 /** Generates orders that never trade, for benchmarks that need large books of a constant size. */
 public final class RestingOrders extends OrderFlow {
   /** The largest number of orders, which nearly fills the heap that the exchange has by default. */
-  public static final int MAX_COUNT = 128_000;
+  public static final int MAX_COUNT = 100_000;
 
   private static final int SYMBOLS = 100;
   private static final int LEVELS = 50;

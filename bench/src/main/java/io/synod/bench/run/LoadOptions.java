@@ -37,7 +37,7 @@ public final class LoadOptions {
   private static final int ORDERS_PER_SYMBOL = 512;
 
   /** Many books get fewer orders each, so that the account fits into the exchange's heap. */
-  private static final int MAX_ORDERS = 1 << 15;
+  private static final int MAX_ORDERS = 1 << 14;
 
   private static final int MAX_SYMBOLS = Exchange.MAX_INSTRUMENTS;
   private static final int MAX_SESSIONS = 1000;

@@ -8,6 +8,7 @@ import io.synod.examples.exchange.codec.MessageHeaderDecoder;
 import io.synod.examples.exchange.codec.Reason;
 import io.synod.examples.exchange.engine.Book;
 import io.synod.examples.exchange.engine.ExchangeMachine;
+import io.synod.examples.exchange.protocol.AccountLimits;
 import io.synod.examples.exchange.protocol.Messages;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -24,7 +25,6 @@ final class FlowDriver extends NoOpCommandContext {
   private final ExecutionReportDecoder report = new ExecutionReportDecoder();
   private final MutableDirectBuffer command =
       new UnsafeBuffer(new byte[Messages.MAX_REQUEST_LENGTH]);
-  private String principal = "";
 
   FlowDriver(final OrderFlow flow) {
     this.flow = flow;
@@ -33,11 +33,11 @@ final class FlowDriver extends NoOpCommandContext {
       apply(command, definitions.next(command, 0));
     }
     final ExchangeCommands commands = new ExchangeCommands();
-    commands.defineAccount("taker", flow.limits());
+    commands.defineAccount("taker", AccountLimits.ofCapacity(0, OrderFlow.MAX_REPORTS));
     apply(commands.buffer(), commands.length());
     commands.subscribe();
     apply(commands.buffer(), commands.length());
-    principal = "taker";
+    principal("taker");
     apply(commands.buffer(), commands.length());
   }
 
@@ -48,7 +48,7 @@ final class FlowDriver extends NoOpCommandContext {
       if (length == 0) {
         return i;
       }
-      principal = flow.isTaker() ? "taker" : "";
+      principal(flow.isTaker() ? "taker" : "");
       apply(command, length);
     }
     return commands;
@@ -69,11 +69,6 @@ final class FlowDriver extends NoOpCommandContext {
 
   Book book(final int symbol) {
     return machine.exchange().instruments().get(symbol).book();
-  }
-
-  @Override
-  public String principal() {
-    return principal;
   }
 
   @Override

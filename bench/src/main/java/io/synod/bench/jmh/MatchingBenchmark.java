@@ -1,0 +1,72 @@
+package io.synod.bench.jmh;
+
+import io.synod.bench.flow.NoOpCommandContext;
+import io.synod.examples.exchange.codec.Reason;
+import io.synod.examples.exchange.engine.ExchangeMachine;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.openjdk.jmh.annotations.Benchmark;
+import org.openjdk.jmh.annotations.BenchmarkMode;
+import org.openjdk.jmh.annotations.Mode;
+import org.openjdk.jmh.annotations.OutputTimeUnit;
+import org.openjdk.jmh.annotations.Param;
+import org.openjdk.jmh.annotations.Scope;
+import org.openjdk.jmh.annotations.Setup;
+import org.openjdk.jmh.annotations.State;
+
+/**
+ * Measures the whole state machine of the exchange on an {@link OrderMix}: decoding, risk checks,
+ * matching, execution reports, market data and the reply. {@link MatchingScenario} compares it with
+ * exchange-core.
+ */
+@State(Scope.Thread)
+@BenchmarkMode(Mode.AverageTime)
+@OutputTimeUnit(TimeUnit.NANOSECONDS)
+public class MatchingBenchmark extends ForkedBenchmark {
+  private final ExchangeMachine machine = new ExchangeMachine(ExchangeMachine.DEFAULT_HEAP_BYTES);
+  private final NoOpCommandContext context = new NoOpCommandContext();
+
+  @Param private OrderMix.Shares mix;
+
+  private UnsafeBuffer log;
+  private int[] offsets;
+  private String[] principals;
+  private boolean[] isAcknowledgement;
+  private int next;
+
+  /** Defines the instruments and the accounts, and lays out the commands one after another. */
+  @Setup
+  public void open() {
+    final OrderMix recorded = new OrderMix(mix);
+    for (final OrderMix.Step step : recorded.definitions()) {
+      context.principal(step.principal());
+      machine.onCommand(context, new UnsafeBuffer(step.command()), 0, step.command().length);
+    }
+    final List<OrderMix.Step> steps = recorded.steps();
+    log = new UnsafeBuffer(new byte[steps.stream().mapToInt(step -> step.command().length).sum()]);
+    offsets = new int[steps.size() + 1];
+    principals = new String[steps.size()];
+    isAcknowledgement = new boolean[steps.size()];
+    for (int i = 0; i < steps.size(); i++) {
+      final OrderMix.Step step = steps.get(i);
+      log.putBytes(offsets[i], step.command());
+      offsets[i + 1] = offsets[i] + step.command().length;
+      principals[i] = step.principal();
+      isAcknowledgement[i] = step.isAcknowledgement();
+    }
+  }
+
+  /** Applies one trading command, and the acknowledgements of reports that follow it. */
+  @Benchmark
+  public void exchange() {
+    do {
+      context.principal(principals[next]);
+      machine.onCommand(context, log, offsets[next], offsets[next + 1] - offsets[next]);
+      if (context.reason() != Reason.NONE) {
+        throw new IllegalStateException("command " + next + " is rejected: " + context.reason());
+      }
+      next = next + 1 == principals.length ? 0 : next + 1;
+    } while (isAcknowledgement[next]);
+  }
+}

@@ -1,0 +1,263 @@
+package io.synod.bench.jmh;
+
+import io.synod.bench.flow.NoOpCommandContext;
+import io.synod.examples.exchange.client.ExchangeCommands;
+import io.synod.examples.exchange.codec.ExecType;
+import io.synod.examples.exchange.codec.ExecutionReportDecoder;
+import io.synod.examples.exchange.codec.Flag;
+import io.synod.examples.exchange.codec.MessageHeaderDecoder;
+import io.synod.examples.exchange.codec.Reason;
+import io.synod.examples.exchange.codec.Side;
+import io.synod.examples.exchange.codec.TimeInForce;
+import io.synod.examples.exchange.engine.ExchangeMachine;
+import io.synod.examples.exchange.protocol.AccountLimits;
+import io.synod.examples.exchange.protocol.ClientOrderId;
+import io.synod.examples.exchange.protocol.InstrumentSpec;
+import io.synod.examples.exchange.protocol.Messages;
+import io.synod.examples.exchange.protocol.Symbols;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.Long2ObjectHashMap;
+
+/**
+ * Records commands that the exchange and exchange-core both support, together with their trades.
+ * The same mix always gives the same recording. It ends with empty books, so it can be repeated.
+ */
+public final class OrderMix {
+  /** The shares of the commands in percent. The remainder changes the price of a resting order. */
+  public enum Shares {
+    /** The shares of exchange-core's own benchmarks. */
+    MOVES(9, 3, 6),
+    /** Resembles an exchange feed, in which nearly every order is added and later cancelled. */
+    ADDS(48, 1, 46);
+
+    private final int adds;
+    private final int takes;
+    private final int cancels;
+
+    Shares(final int adds, final int takes, final int cancels) {
+      this.adds = adds;
+      this.takes = takes;
+      this.cancels = cancels;
+    }
+  }
+
+  /** An encoded command. An acknowledgement has no counterpart in exchange-core. */
+  record Step(String principal, byte[] command, boolean isAcknowledgement) {}
+
+  private record Order(long id, int account, int symbol, Side side, long price, long quantity) {}
+
+  private static final int ACCOUNTS = 100;
+  private static final int SYMBOLS = 4;
+  private static final int RESTING_ORDERS = 4000;
+  private static final int COMMANDS = 1 << 18;
+  private static final int REPORTS_PER_ACKNOWLEDGEMENT = 32;
+  private static final long MID = 10_000;
+  private static final int REACH = 400;
+  private static final AccountLimits LIMITS = new AccountLimits(1000, 1L << 40, 1L << 40, 128, 128);
+  private static final List<String> PRINCIPALS =
+      IntStream.range(0, ACCOUNTS).mapToObj(i -> "account" + i).toList();
+
+  private final List<Step> definitions = new ArrayList<>();
+  private final List<Step> steps = new ArrayList<>();
+  private final List<String> lines = new ArrayList<>();
+  private final ExchangeMachine machine = new ExchangeMachine(ExchangeMachine.DEFAULT_HEAP_BYTES);
+  private final Recorder recorder = new Recorder();
+  private final ExchangeCommands commands = new ExchangeCommands();
+  private final ClientOrderId id = new ClientOrderId();
+  private final SplittableRandom random = new SplittableRandom(1);
+  private final Long2ObjectHashMap<Order> open = new Long2ObjectHashMap<>();
+  private final int[] unacknowledged = new int[ACCOUNTS];
+
+  /** The ids of the open orders, and of closed ones that have not been picked since. */
+  private final List<Long> candidates = new ArrayList<>();
+
+  private long lastId;
+  private int commandCount;
+
+  OrderMix(final Shares shares) {
+    define();
+    // An account remembers its latest client order ids. Each half makes it forget those of the
+    // other.
+    recordUntil(shares, COMMANDS / 2);
+    recordUntil(shares, COMMANDS);
+  }
+
+  private void recordUntil(final Shares shares, final int count) {
+    while (open.size() < RESTING_ORDERS) {
+      add(TimeInForce.GTC);
+    }
+    while (commandCount < count) {
+      final int share = random.nextInt(100) - shares.takes;
+      if (share < 0) {
+        add(TimeInForce.IOC);
+      } else if (share >= shares.adds + shares.cancels) {
+        move(pick());
+      } else if (open.size() < RESTING_ORDERS + (share < shares.adds ? 100 : -100)) {
+        add(TimeInForce.GTC);
+      } else {
+        cancel(pick());
+      }
+    }
+    while (!open.isEmpty()) {
+      cancel(pick());
+    }
+    IntStream.range(0, ACCOUNTS).forEach(this::acknowledge);
+  }
+
+  /** Returns the commands that prepare a new exchange. */
+  List<Step> definitions() {
+    return definitions;
+  }
+
+  List<Step> steps() {
+    return steps;
+  }
+
+  int commandCount() {
+    return commandCount;
+  }
+
+  long tradeCount() {
+    return machine.exchange().tradeCount();
+  }
+
+  /**
+   * Writes a line "GTC|IOC|MOVE|CANCEL id account symbol BUY|SELL price quantity" for each command,
+   * followed by a line "TRADE restingId price quantity" for each of its trades.
+   */
+  void write(final Path file) throws IOException {
+    Files.write(file, lines);
+  }
+
+  private void define() {
+    for (int symbol = 0; symbol < SYMBOLS; symbol++) {
+      commands.defineInstrument(new InstrumentSpec(packed(symbol), 1, 1, MID / 2, 2 * MID));
+      definitions.add(apply(ExchangeMachine.OPERATOR, false));
+    }
+    for (final String principal : PRINCIPALS) {
+      commands.defineAccount(principal, LIMITS);
+      definitions.add(apply(ExchangeMachine.OPERATOR, false));
+      commands.subscribe();
+      definitions.add(apply(principal, false));
+    }
+  }
+
+  /** No command is rejected, so the exchange's order ids equal the client order ids. */
+  private void add(final TimeInForce timeInForce) {
+    final Side side = random.nextBoolean() ? Side.BUY : Side.SELL;
+    final long price = timeInForce == TimeInForce.GTC ? price(side) : away(side, -REACH);
+    final int account = random.nextInt(ACCOUNTS);
+    final int symbol = random.nextInt(SYMBOLS);
+    final Order order = new Order(++lastId, account, symbol, side, price, 1 + random.nextInt(100));
+    commands
+        .newOrder(id.set(order.id), packed(symbol), side, price, order.quantity)
+        .timeInForce(timeInForce);
+    candidates.add(order.id);
+    record(timeInForce.name(), order);
+  }
+
+  /** The price always changes, because only exchange-core would requeue an unchanged order. */
+  private void move(final Order old) {
+    long price = old.price;
+    while (price == old.price) {
+      price = price(old.side);
+    }
+    commands.replace(id.set(old.id), id, price, old.quantity);
+    record("MOVE", new Order(old.id, old.account, old.symbol, old.side, price, old.quantity));
+  }
+
+  private void cancel(final Order order) {
+    commands.cancel(id.set(order.id), id);
+    record("CANCEL", order);
+  }
+
+  private Order pick() {
+    while (true) {
+      final int index = random.nextInt(candidates.size());
+      final Order order = open.get(candidates.get(index).longValue());
+      if (order != null) {
+        return order;
+      }
+      candidates.set(index, candidates.get(candidates.size() - 1));
+      candidates.remove(candidates.size() - 1);
+    }
+  }
+
+  /** Most prices are close to the mid price, and a few are beyond it and may trade. */
+  private long price(final Side side) {
+    return away(side, Math.min(random.nextInt(REACH), random.nextInt(REACH)) - 4);
+  }
+
+  private static long away(final Side side, final int ticks) {
+    return side == Side.BUY ? MID - ticks : MID + ticks;
+  }
+
+  private static long packed(final int symbol) {
+    return Symbols.pack("MIX" + symbol);
+  }
+
+  private void record(final String kind, final Order order) {
+    lines.add(
+        kind
+            + " "
+            + order.id
+            + " "
+            + order.account
+            + " "
+            + order.symbol
+            + " "
+            + order.side
+            + " "
+            + order.price
+            + " "
+            + order.quantity);
+    commandCount++;
+    open.put(order.id, order);
+    steps.add(apply(PRINCIPALS.get(order.account), false));
+    for (int account = 0; account < ACCOUNTS; account++) {
+      if (unacknowledged[account] >= REPORTS_PER_ACKNOWLEDGEMENT) {
+        acknowledge(account);
+      }
+    }
+  }
+
+  private void acknowledge(final int account) {
+    unacknowledged[account] = 0;
+    commands.acknowledge(Messages.ALL_REPORTS);
+    steps.add(apply(PRINCIPALS.get(account), true));
+  }
+
+  private Step apply(final String principal, final boolean isAcknowledgement) {
+    recorder.principal(principal);
+    machine.onCommand(recorder, commands.buffer(), 0, commands.length());
+    if (recorder.reason() != Reason.NONE) {
+      throw new IllegalStateException("the exchange rejects the mix: " + recorder.reason());
+    }
+    return new Step(principal, commands.toBytes(), isAcknowledgement);
+  }
+
+  private final class Recorder extends NoOpCommandContext {
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final ExecutionReportDecoder report = new ExecutionReportDecoder();
+
+    @Override
+    public void push(
+        final long sessionId, final DirectBuffer buffer, final int offset, final int length) {
+      final long orderId = report.wrapAndApplyHeader(buffer, offset, header).orderId();
+      unacknowledged[open.get(orderId).account]++;
+      if (report.leavesQuantity() == 0) {
+        open.remove(orderId);
+      }
+      if (report.execType() == ExecType.TRADE && report.aggressor() == Flag.NO) {
+        lines.add("TRADE " + orderId + " " + report.lastPrice() + " " + report.lastQuantity());
+      }
+    }
+  }
+}
