@@ -72,7 +72,9 @@ final class Injector {
       case STEP_CLOCK -> forEach(ids, id -> testbed.host(id).clock().setOffset(0));
       case DROP, DROP_SOME, DROP_LONG -> filter(List.of(), "");
       case FAIL_SENDS -> route("del", disruption.links());
-      case FORGE_CRASH -> forEach(ids, id -> testbed.host(id).run("nft delete table ip hints"));
+      case FORGE_CRASH ->
+          forEach(
+              ids, id -> testbed.host(id).run("nft 'add table ip hints; delete table ip hints'"));
     }
   }
 

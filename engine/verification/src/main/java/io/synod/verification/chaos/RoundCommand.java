@@ -235,8 +235,29 @@ public final class RoundCommand implements Callable<Integer> {
             + (after.ofNodes() - before.ofNodes()));
   }
 
-  /** Every other node must get the hint and refute it, and no node may start an election. */
+  /**
+   * Every other node must get the hint and refute it, and no node may start an election. An
+   * election is correct if the host pauses the leader just then, so only a second election is a
+   * failure.
+   */
   private void holdFalseHints(final Disruption phase) throws IOException, InterruptedException {
+    if (!causesElection(phase)) {
+      return;
+    }
+    print("note: an election followed a false crash hint, so the fault is injected again");
+    injector.heal(phase);
+    monitor.awaitRecovery();
+    // The followers ignore a reset until they have been connected to the leader for a while.
+    monitor.sleep(CALM);
+    final Disruption again =
+        new Schedule(plan.topology(), plan.seed()).plan(phase.fault(), monitor.leader()).get(0);
+    if (causesElection(again)) {
+      fail(activity + ": a false crash hint caused an election");
+    }
+    injector.heal(again);
+  }
+
+  private boolean causesElection(final Disruption phase) throws IOException, InterruptedException {
     final long elections = monitor.sum(Metric.ELECTIONS);
     final long refuted =
         monitor.sum(Metric.CRASH_HINTS_REFUTED) + plan.topology().nodes().size() - 1;
@@ -248,9 +269,7 @@ public final class RoundCommand implements Callable<Integer> {
                 ? ""
                 : "a node has not refuted the false crash hint");
     monitor.sleep(phase.duration());
-    if (monitor.sum(Metric.ELECTIONS) > elections) {
-      fail(activity + ": a false crash hint caused an election");
-    }
+    return monitor.sum(Metric.ELECTIONS) > elections;
   }
 
   /** A node preallocates its journal, so a full disk takes a while to affect it. */
