@@ -150,7 +150,9 @@ final class SimulatedConnector implements Connector, ClientNetwork.Receiver {
 
   @Override
   public long queryName(final long number) {
-    return queryNames.get(number);
+    // A node may answer a query of the session's previous owner, which the client then ignores.
+    final Integer name = queryNames.get(number);
+    return name == null ? number : name;
   }
 
   private void deliver(final ClientNetwork.Parcel parcel) {
