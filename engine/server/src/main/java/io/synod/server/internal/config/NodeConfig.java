@@ -813,6 +813,10 @@ public final class NodeConfig {
     return getInt(NodeSettings.SESSION_LIMIT);
   }
 
+  public int sessionLimitPerPrincipal() {
+    return getInt(NodeSettings.SESSION_LIMIT_PER_PRINCIPAL);
+  }
+
   public int sessionWindow() {
     return getInt(NodeSettings.SESSION_WINDOW);
   }

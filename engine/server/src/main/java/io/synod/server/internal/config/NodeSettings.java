@@ -589,6 +589,18 @@ public final class NodeSettings {
               "The maximum number of client sessions. The same number of read-only clients may"
                   + " connect in addition."));
 
+  public static final Setting<Long> SESSION_LIMIT_PER_PRINCIPAL =
+      add(
+          number(
+              "session.limit.per.principal",
+              "sessions",
+              0L,
+              0,
+              1 << 16,
+              "The maximum number of sessions of one principal, or 0 for no such limit. It keeps"
+                  + " one authenticated client from using up session.limit. The leader's value"
+                  + " applies to new sessions."));
+
   public static final Setting<Long> SESSION_WINDOW =
       add(
           number(

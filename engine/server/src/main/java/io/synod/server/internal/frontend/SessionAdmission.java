@@ -10,6 +10,7 @@ import io.synod.server.internal.rsm.SessionTable;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.agrona.collections.MutableInteger;
 import org.agrona.concurrent.NanoClock;
 
 /**
@@ -265,10 +266,40 @@ final class SessionAdmission implements SessionListener {
     if (connection.claimedSessionId() == 0
         && connections.admittedCount() >= config.sessionLimit()) {
       reject(connection, RejectCode.SESSION_LIMIT);
+    } else if (connection.claimedSessionId() == 0 && isPrincipalAtLimit(connection)) {
+      connection.reject(
+          RejectCode.SESSION_LIMIT,
+          "this principal has session.limit.per.principal="
+              + config.sessionLimitPerPrincipal()
+              + " sessions; close some, or raise the limit");
     } else {
       connection.startProposing();
       propose(connection);
     }
+  }
+
+  /** Counts the open and the proposed sessions of the other clients with the same principal. */
+  private boolean isPrincipalAtLimit(final ClientConnection connection) {
+    if (config.sessionLimitPerPrincipal() == 0) {
+      return false;
+    }
+    final String principal = connection.principal();
+    final MutableInteger count = new MutableInteger();
+    sessions.forEach(
+        session -> {
+          if (session.principal().equals(principal) && !isOfClient(session, connection)) {
+            count.increment();
+          }
+        });
+    for (final ClientConnection other : connections.all()) {
+      if (other != connection
+          && (other.state() == State.PROPOSING || other.state() == State.PROPOSED)
+          && other.claimedSessionId() == 0
+          && other.principal().equals(principal)) {
+        count.increment();
+      }
+    }
+    return count.get() >= config.sessionLimitPerPrincipal();
   }
 
   private void admit(
