@@ -3,14 +3,17 @@ package io.synod.examples.quickstart;
 import io.synod.client.ClientContext;
 import io.synod.examples.exchange.client.ExchangeClient;
 import io.synod.examples.exchange.client.ExchangeCommands;
+import io.synod.examples.exchange.client.ExchangeListener;
 import io.synod.examples.exchange.codec.ExecutionReportDecoder;
+import io.synod.examples.exchange.codec.Reason;
+import io.synod.examples.exchange.codec.ResultDecoder;
 import io.synod.examples.exchange.codec.Side;
 import io.synod.examples.exchange.codec.TimeInForce;
 import io.synod.examples.exchange.protocol.ClientOrderId;
 import io.synod.examples.exchange.protocol.Symbols;
 
 /** Trades on the exchange with its native client. */
-public final class TradingExample implements AutoCloseable {
+public final class TradingExample implements ExchangeListener, AutoCloseable {
   private final ExchangeCommands commands = new ExchangeCommands();
   private final ExchangeClient client;
   private String awaitedId = "";
@@ -18,7 +21,7 @@ public final class TradingExample implements AutoCloseable {
 
   /** The context has the credentials of the account. */
   public TradingExample(ClientContext context) {
-    client = ExchangeClient.connect(context, ExchangeClient.OLDEST, this::onReport);
+    client = ExchangeClient.connect(context, ExchangeClient.OLDEST, this);
   }
 
   /** Sends an immediate-or-cancel order, and returns the number of shares that it bought. */
@@ -36,12 +39,22 @@ public final class TradingExample implements AutoCloseable {
     return filled;
   }
 
-  private void onReport(ExecutionReportDecoder report) {
+  @Override
+  public void onReport(ExecutionReportDecoder report) {
     if (report.clientOrderId().equals(awaitedId) && report.leavesQuantity() == 0) {
       filled = report.filledQuantity();
       awaitedId = "";
     }
     client.acknowledge(report.sequence());
+  }
+
+  /** An order that is rejected because of a backlog has no report. */
+  @Override
+  public void onResult(long sequence, ResultDecoder result) {
+    if (result.reason() == Reason.REPORT_BACKLOG) {
+      filled = 0;
+      awaitedId = "";
+    }
   }
 
   @Override

@@ -35,6 +35,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
@@ -57,6 +58,7 @@ class ExchangeClientTest {
   private final AtomicBoolean refusesQuery = new AtomicBoolean();
   @TempDir private Path directory;
   private LocalCluster cluster;
+  private int sessionsPerPrincipal;
 
   @AfterEach
   void close() {
@@ -152,6 +154,76 @@ class ExchangeClientTest {
     await(() -> maker.reports.size() == 2);
   }
 
+  /** Without an acknowledgement, an account with a backlog would never get another report. */
+  @Test
+  void shouldAcknowledgeTheReportsThatWereProcessedBeforeARestart() throws IOException {
+    start(1);
+    enterOrders("maker", 2);
+
+    final Account restarted = connect("maker", 3);
+
+    await(() -> oldestRetained(restarted) == 3);
+    assertEquals(List.of(), restarted.reports);
+  }
+
+  @Test
+  void shouldRepeatAReportIfTheListenerAcknowledgesItAndThenThrows() throws IOException {
+    start(1);
+    enterOrders("maker", 1);
+    final Account maker = connect("maker", 1);
+    maker.beforeStoring = () -> maker.client.acknowledge(1);
+    maker.failAt = 1;
+
+    // The retries give a wrong acknowledgement enough time to take effect.
+    for (int i = 0; i < 10; i++) {
+      assertThrows(ArithmeticException.class, () -> await(() -> false));
+    }
+    maker.failAt = 0;
+
+    await(() -> oldestRetained(maker) == 2);
+    assertConsecutive(maker.reports, 1, "m");
+  }
+
+  @Test
+  void shouldDeliverNothingAfterTheListenerHasClosedTheClient() throws IOException {
+    start(1);
+    enterOrders("maker", 3);
+    final Account maker = connect("maker", 1);
+    maker.beforeStoring = maker.client::close;
+
+    await(() -> !maker.reports.isEmpty());
+
+    assertConsecutive(maker.reports, 1, "m");
+  }
+
+  @Test
+  void shouldKeepOneAccountFromUsingUpTheSessions() throws IOException {
+    sessionsPerPrincipal = 2;
+    start(1);
+    final List<Account> hogs = Stream.generate(() -> connect("taker", 1)).limit(3).toList();
+    final Predicate<Account> isRefused =
+        hog -> hog.client.synod().connectionProblem().contains("session.limit.per.principal=2");
+    final Predicate<Account> isConnected = account -> account.client.synod().isConnected();
+    await(() -> hogs.stream().allMatch(isConnected.or(isRefused)));
+    final Account maker = connect("maker", 1);
+    await(() -> isConnected.test(maker));
+
+    final List<Account> admitted = hogs.stream().filter(isConnected).toList();
+    assertEquals(2, admitted.size());
+    polled.remove(admitted.get(0));
+    admitted.get(0).client.close();
+    await(() -> polled.stream().allMatch(isConnected));
+  }
+
+  private void enterOrders(final String name, final int count) {
+    try (SynodClient client = SynodClient.connect(context(name))) {
+      for (int i = 0; i < count; i++) {
+        final String id = "m" + i;
+        call(client, c -> c.newOrder(id(id), ACME, Side.SELL, 100, 1));
+      }
+    }
+  }
+
   private void start(final int nodes) throws IOException {
     final Path clients = directory.resolve("clients");
     Files.write(
@@ -167,6 +239,7 @@ class ExchangeClientTest {
             node ->
                 node.set("clients.file", clients.toString())
                     .set("session.timeout.ms", 600_000)
+                    .set("session.limit.per.principal", sessionsPerPrincipal)
                     .set("reply.buffer.length", 256 * 1024)
                     .authoriser(
                         (operation, principal, buffer, offset, length) -> refusal(operation)));
@@ -264,11 +337,13 @@ class ExchangeClientTest {
     private final List<Report> reports = new ArrayList<>();
     private ExchangeClient client;
     private boolean acknowledges = true;
+    private Runnable beforeStoring = () -> {};
     private long failAt;
     private int offered;
 
     @Override
     public void onReport(final ExecutionReportDecoder report) {
+      beforeStoring.run();
       if (report.sequence() == failAt) {
         throw new ArithmeticException("the application cannot store this report");
       }

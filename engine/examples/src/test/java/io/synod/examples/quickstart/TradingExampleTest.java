@@ -38,6 +38,15 @@ class TradingExampleTest {
         assertEquals(2, trader.buy("second", "ACME", 50, 5));
         assertEquals(0, trader.buy("rejected", "OTHER", 50, 5));
       }
+
+      // An order that is rejected because of a backlog has no report.
+      commands.newOrder(ClientOrderId.of("unacknowledged"), ACME, Side.SELL, 50, 7);
+      call(seller);
+      commands.defineAccount("", AccountLimits.ofCapacity(10, 1));
+      call(seller);
+      try (TradingExample trader = new TradingExample(cluster.clientContext())) {
+        assertEquals(0, trader.buy("refused", "ACME", 50, 5));
+      }
     }
   }
 

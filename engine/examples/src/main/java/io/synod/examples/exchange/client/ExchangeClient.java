@@ -26,7 +26,10 @@ import org.agrona.DirectBuffer;
  * <p>An account must have only one such client at a time. Other sessions may enter its orders.
  */
 public final class ExchangeClient implements AutoCloseable {
-  /** Pass this to {@link #connect} to start with the oldest unacknowledged report. */
+  /**
+   * Pass this to {@link #connect} to start with the oldest unacknowledged report, which a previous
+   * client may already have delivered.
+   */
   public static final long OLDEST = 0;
 
   /** Nothing reveals the loss of the latest push, so the client checks after this much silence. */
@@ -55,6 +58,7 @@ public final class ExchangeClient implements AutoCloseable {
   private long acknowledgementSent;
   private long heardNs = System.nanoTime() - SILENCE_NS;
   private boolean isSubscribed;
+  private boolean isClosed;
 
   /** The sequence of this class's own command in flight, or {@link #NONE}. */
   private long ownCommand = NONE;
@@ -67,6 +71,8 @@ public final class ExchangeClient implements AutoCloseable {
     this.listener = listener;
     next = from;
     delivered = Math.max(0, from - 1);
+    // The previous process may have stopped before it could acknowledge its last reports.
+    acknowledged = delivered;
     client =
         SynodClient.connect(
             context
@@ -79,8 +85,10 @@ public final class ExchangeClient implements AutoCloseable {
    * Creates a client, which connects while it is polled.
    *
    * @param context has the credentials of the account. Its reply, query and push listeners are
-   *     replaced.
-   * @param from the sequence of the first report to deliver, from 1, or {@link #OLDEST}.
+   *     replaced. It must not use {@link ClientContext#resumeFrom}, because this class sends
+   *     commands of its own.
+   * @param from the sequence of the first report to deliver, from 1, or {@link #OLDEST}. The client
+   *     acknowledges all earlier reports.
    */
   public static ExchangeClient connect(
       final ClientContext context, final long from, final ExchangeListener listener) {
@@ -129,6 +137,9 @@ public final class ExchangeClient implements AutoCloseable {
    */
   public int poll() {
     final int work = client.poll();
+    if (isClosed) {
+      return work;
+    }
     if (ownCommand == NONE) {
       subscribeOrAcknowledge();
     }
@@ -140,22 +151,28 @@ public final class ExchangeClient implements AutoCloseable {
     return work;
   }
 
-  /** Ends the session, which cancels its cancel-on-disconnect orders. */
+  /**
+   * Ends the session, which cancels its cancel-on-disconnect orders. The latest acknowledgement may
+   * be lost. If the listener calls this method, it is not called again.
+   */
   @Override
   public void close() {
+    isClosed = true;
     client.close();
   }
 
   /** Only one acknowledgement is in flight at a time, so each covers many reports under load. */
   private void subscribeOrAcknowledge() {
+    // If the listener has thrown, its report must be retained even if it was acknowledged.
+    final long through = Math.min(acknowledged, next - 1);
     if (!isSubscribed) {
       commands.subscribe();
       ownCommand = Math.max(NONE, offer(commands));
       isSubscribed = ownCommand != NONE;
-    } else if (acknowledged > acknowledgementSent) {
-      commands.acknowledge(acknowledged);
+    } else if (through > acknowledgementSent) {
+      commands.acknowledge(through);
       ownCommand = Math.max(NONE, offer(commands));
-      acknowledgementSent = ownCommand == NONE ? acknowledgementSent : acknowledged;
+      acknowledgementSent = ownCommand == NONE ? acknowledgementSent : through;
     }
   }
 
@@ -176,7 +193,7 @@ public final class ExchangeClient implements AutoCloseable {
     next = next == OLDEST ? reports.firstSequence() : next;
     checkRetained();
     latest = Math.max(latest, reports.lastSequence());
-    for (int i = 0; i < reports.count(); i++) {
+    for (int i = 0; i < reports.count() && !isClosed; i++) {
       deliver(buffer, reports.limit() + i * Messages.REPORT_LENGTH);
     }
   }

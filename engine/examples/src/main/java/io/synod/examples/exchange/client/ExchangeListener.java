@@ -16,7 +16,11 @@ public interface ExchangeListener {
    */
   void onReport(ExecutionReportDecoder report);
 
-  /** Called with the result of a command. The sequence is the one that {@code offer} returned. */
+  /**
+   * Called with the result of a command. The sequence is the one that {@code offer} returned. A
+   * command has no report if it is rejected as {@code MALFORMED}, {@code UNKNOWN_ACCOUNT}, {@code
+   * DUPLICATE_REQUEST} or {@code REPORT_BACKLOG}.
+   */
   default void onResult(final long sequence, final ResultDecoder result) {}
 
   /** Called with the result of a query. The number is the one that {@code offerQuery} returned. */

@@ -159,7 +159,7 @@ public final class Account {
     return added > 0 && used > limit - added;
   }
 
-  /** An order that cannot rest is open briefly, even if the account has its maximum number. */
+  /** Counts one extra order, because an order that cannot rest is exempt from maxOpenOrders. */
   private static int logCapacity(final int orders, final int reports) {
     return reports + 2 * (orders + 1);
   }

@@ -17,8 +17,9 @@ public final class Exchange {
   final List<Instrument> instruments = new ArrayList<>();
 
   /**
-   * The accounts of the sessions that have entered cancel-on-disconnect orders. This index may have
-   * entries for sessions whose orders are gone, so it is rebuilt from the orders after a snapshot.
+   * The accounts of the sessions that have entered cancel-on-disconnect orders. Loading a snapshot
+   * rebuilds this index from the open orders. Replicas may therefore differ in the entries of
+   * sessions without open orders, which have no effect.
    */
   final Long2ObjectHashMap<Account> accountsBySession = new Long2ObjectHashMap<>();
 

@@ -16,7 +16,7 @@ import io.synod.examples.exchange.protocol.ClientOrderId;
  */
 final class Matcher {
   /** A fill-or-kill order that fails after it has examined more orders than this is throttled. */
-  private static final int FREE_FOK_STEPS = 256;
+  private static final int MAX_UNTHROTTLED_STEPS = 256;
 
   /** The length of the throttle for each order examined, about a hundred times its cost. */
   private static final long THROTTLE_NS_PER_STEP = 1_000;
@@ -56,12 +56,12 @@ final class Matcher {
       context.schedule(timerId(order), expireTimeNs);
     }
     reporter.report(context, owner(order), order, ExecType.NEW, Reason.NONE);
-    final Reason killed =
+    final Reason killReason =
         order.timeInForce == TimeInForce.FOK ? checkFillOrKill(context, order) : Reason.NONE;
-    if (killed == Reason.NONE) {
+    if (killReason == Reason.NONE) {
       match(context, order);
     } else {
-      cancel(context, order, killed);
+      cancel(context, order, killReason);
     }
   }
 
@@ -225,7 +225,7 @@ final class Matcher {
         break;
       }
     }
-    if (steps > FREE_FOK_STEPS) {
+    if (steps > MAX_UNTHROTTLED_STEPS) {
       account.throttledUntilNs = context.clusterTimeNs() + steps * THROTTLE_NS_PER_STEP;
     }
     return reason;

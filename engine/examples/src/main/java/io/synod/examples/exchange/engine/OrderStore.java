@@ -56,7 +56,7 @@ final class OrderStore {
     return order == null || order.status == OrderStatus.REJECTED ? null : order;
   }
 
-  /** Returns a cleared order with an id that the store does not contain yet. */
+  /** Returns a cleared order with the given id. It reuses the oldest order of a full history. */
   Order create(final ClientOrderId id) {
     if (history.size() <= historyLength) {
       return append(id);
