@@ -49,7 +49,10 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
     // The journal and the feed report Chronicle's failures themselves, with a remedy. Chronicle
     // would also log on the node's thread.
     context.getLogger("net.openhft").setLevel(Level.OFF);
-    // The audit log of admin requests does not depend on the level.
+    // QuickFIX/J's decoder logs garbled input from anybody, including the passwords in it.
+    context.getLogger("quickfix.mina.message").setLevel(Level.OFF);
+    // The audit logs of admin requests and of an application do not depend on the level.
+    context.getLogger("io.synod.audit").setLevel(Level.INFO);
     context.getLogger("io.synod.admin").setLevel(Level.INFO);
   }
 }

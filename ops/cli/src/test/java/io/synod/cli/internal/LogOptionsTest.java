@@ -51,6 +51,13 @@ class LogOptionsTest {
         "--log-level=x is invalid: use one of info, debug, warn, error", refusal("--log-level=x"));
   }
 
+  @Test
+  void shouldKeepTheAuditLogAtEveryLevel() {
+    final LoggerContext context = new LoggerContext();
+    LogConfigurator.apply(context, Level.ERROR, false);
+    assertTrue(context.getLogger("io.synod.audit").isInfoEnabled());
+  }
+
   private static String refusal(final String option) {
     final Host host = CommandLine.populateCommand(new Host(), option);
     final Map<String, String> environment =
@@ -70,6 +77,7 @@ class LogOptionsTest {
       LogConfigurator.apply(context, Level.WARN, isJson);
       context.getLogger("test").info("below the level");
       context.getLogger("org.eclipse.jetty.http").warn("a malformed request");
+      context.getLogger("quickfix.mina.message.FIXMessageDecoder").error("554=password");
       context.getLogger("test").warn("a \"b\"\nc", new IllegalStateException("cause"));
     } finally {
       System.setErr(original);

@@ -42,6 +42,7 @@ final class ConnectionGuard extends IoFilterAdapter {
   /** Limits both the distance and the number of the messages that wait for a gap to be filled. */
   static final int MAX_AHEAD = 4096;
 
+  private static final int BODY_LENGTH_PREFIX = '\001' << 16 | '9' << 8 | '=';
   private static final String TOO_LONG =
       "a message is longer than " + MAX_MESSAGE_LENGTH + " bytes";
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionGuard.class);
@@ -52,6 +53,12 @@ final class ConnectionGuard extends IoFilterAdapter {
 
   /** The number of bytes that have arrived since the last complete message. */
   private int undecodedBytes;
+
+  /** The last three bytes that have arrived. */
+  private int recentBytes;
+
+  /** The value so far of the BodyLength that is arriving, or -1 in any other field. */
+  private int bodyLength = -1;
 
   private int farAhead;
 
@@ -76,10 +83,14 @@ final class ConnectionGuard extends IoFilterAdapter {
   @Override
   public void messageReceived(
       final NextFilter next, final IoSession connection, final Object message) {
-    if (connection.isClosing()) {
+    if (connection.isClosing() || isAbandoned(connection)) {
       return;
     }
     if (message instanceof IoBuffer bytes) {
+      if (declaresTooLongMessage(bytes)) {
+        close(connection, TOO_LONG);
+        return;
+      }
       undecodedBytes += bytes.remaining();
       next.messageReceived(connection, bytes);
       if (undecodedBytes > MAX_MESSAGE_LENGTH) {
@@ -92,6 +103,9 @@ final class ConnectionGuard extends IoFilterAdapter {
         close(connection, TOO_LONG);
       } else if (session == null && !isAuthentic(text)) {
         close(connection, "the first message is not a Logon with a valid CompID and Password");
+      } else if (session != null && MessageUtils.isLogon(text)) {
+        // A report could be sent between QuickFIX/J's reset and its response, and be lost.
+        close(connection, "a Logon must be the first message: reconnect to reset the session");
       } else if (session != null && isFarAhead(text, session) && ++farAhead > MAX_AHEAD) {
         close(connection, "too many messages follow a sequence gap: answer the ResendRequest");
       } else {
@@ -113,15 +127,52 @@ final class ConnectionGuard extends IoFilterAdapter {
     next.messageSent(connection, request);
   }
 
-  /** QuickFIX/J would apply the end of an old connection to the session's next connection. */
+  @Override
+  public void exceptionCaught(
+      final NextFilter next, final IoSession connection, final Throwable cause) {
+    if (isAbandoned(connection)) {
+      connection.closeNow();
+    } else {
+      next.exceptionCaught(connection, cause);
+    }
+  }
+
   @Override
   public void sessionClosed(final NextFilter next, final IoSession connection) {
-    final Session session = session(connection);
-    final String address = Objects.toString(connection.getRemoteAddress(), null);
-    if (session != null && !Objects.equals(address, session.getRemoteAddress())) {
+    if (isAbandoned(connection)) {
       connection.removeAttribute(SessionConnector.QF_SESSION);
     }
     next.sessionClosed(connection);
+  }
+
+  /**
+   * A connection that its session has left stays open until its output has been read. QuickFIX/J
+   * would apply its messages, its errors and its end to the session's next connection.
+   */
+  private static boolean isAbandoned(final IoSession connection) {
+    final Session session = session(connection);
+    final String address = Objects.toString(connection.getRemoteAddress(), null);
+    return session != null && !Objects.equals(address, session.getRemoteAddress());
+  }
+
+  /**
+   * A BodyLength that overflows can send QuickFIX/J's decoder into an endless loop, on a thread
+   * that serves other connections. The decoder skips a non-digit at the end of a read, so only the
+   * delimiter ends the value here.
+   */
+  private boolean declaresTooLongMessage(final IoBuffer bytes) {
+    for (int i = bytes.position(); i < bytes.limit() && bodyLength <= MAX_MESSAGE_LENGTH; i++) {
+      final int character = bytes.getUnsigned(i);
+      recentBytes = (recentBytes << Byte.SIZE | character) & 0xFF_FFFF;
+      if (recentBytes == BODY_LENGTH_PREFIX) {
+        bodyLength = 0;
+      } else if (character == '\001') {
+        bodyLength = -1;
+      } else if (bodyLength >= 0 && character >= '0' && character <= '9') {
+        bodyLength = 10 * bodyLength + character - '0';
+      }
+    }
+    return bodyLength > MAX_MESSAGE_LENGTH;
   }
 
   private static boolean isFarAhead(final String text, final Session session) {
@@ -159,15 +210,16 @@ final class ConnectionGuard extends IoFilterAdapter {
   }
 
   private static void close(final IoSession connection, final String reason) {
-    if (connection.isClosing()) {
+    if (connection.isClosing() || isAbandoned(connection)) {
       return;
     }
     final Session session = session(connection);
     if (session == null) {
       LOG.warn("Closing the connection from {}: {}", connection.getRemoteAddress(), reason);
+      // Unlike closeOnFlush, this also stops further guesses that have already been read.
+      connection.closeNow();
     } else {
       ExchangeLink.logOut(session, reason);
     }
-    connection.closeOnFlush();
   }
 }

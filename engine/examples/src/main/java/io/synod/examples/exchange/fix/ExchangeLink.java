@@ -59,6 +59,7 @@ final class ExchangeLink {
     this.session = session;
     this.store = store;
     this.timeout = timeout;
+    store.checkIntact();
     client = ExchangeClient.connect(context, ExchangeClient.OLDEST, this::onReport);
     try {
       checkStore(isFirstMessage);
@@ -101,8 +102,15 @@ final class ExchangeLink {
   void send(final Outbound message) {
     checkRunning();
     session.send(message);
-    if (!store.isIntact()) {
-      throw new IllegalStateException("the gateway cannot write its message store");
+    store.checkIntact();
+  }
+
+  /** Refuses every further Logon that does not reset the session. */
+  synchronized void demandReset() {
+    try {
+      store.begin(SessionStore.NO_EPOCH, store.lastReport());
+    } catch (final IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

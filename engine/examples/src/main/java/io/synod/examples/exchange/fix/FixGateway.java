@@ -123,12 +123,12 @@ public final class FixGateway implements AutoCloseable {
     if (lock.tryLock() == null) {
       throw new IOException("another gateway is using " + directory);
     }
-    final Set<String> secretFiles = new HashSet<>();
+    final Set<String> accounts = new HashSet<>();
     for (final Iterator<SessionID> ids = settings.sectionIterator(); ids.hasNext(); ) {
       final SessionID id = ids.next();
       final SessionOptions options = SessionOptions.of(settings, id);
-      if (!secretFiles.add(options.secretFile()) || sessions.containsKey(id.getTargetCompID())) {
-        throw new ConfigError("each session needs its own TargetCompID and SecretFile");
+      if (!accounts.add(options.account()) || sessions.containsKey(id.getTargetCompID())) {
+        throw new ConfigError("each session needs its own TargetCompID and its own account");
       }
       sessions.put(id.getTargetCompID(), new FixSession(id, options, directory, cluster));
     }

@@ -25,6 +25,9 @@ import quickfix.field.MsgType;
 final class FixSession implements Log {
   private static final Logger LOG = LoggerFactory.getLogger(FixSession.class);
 
+  /** The {@code synod} command prints this log at every level. */
+  private static final Logger AUDIT = LoggerFactory.getLogger("io.synod.audit");
+
   final SessionID id;
   final SessionOptions options;
   final SessionStore store;
@@ -52,15 +55,15 @@ final class FixSession implements Log {
       closeLink();
     }
     if (type.equals(MsgType.LOGON)) {
+      final Session session = Session.lookupSession(id);
       try {
         final ClientContext context = cluster.get().credentials(options.credentials());
-        final Session session = Session.lookupSession(id);
         link = new ExchangeLink(session, store, context, options.clusterTimeout(), sequence == 1);
         requests = new Requests(options, link);
       } catch (final IOException | RuntimeException e) {
         throw new RejectLogon(e.getMessage());
       }
-      LOG.info("{} logged on", id.getTargetCompID());
+      AUDIT.info("{} logged on from {}", id.getTargetCompID(), session.getRemoteAddress());
     }
     // A SequenceReset does not use up its own sequence number.
     if (!type.equals(MsgType.SEQUENCE_RESET)) {
@@ -93,7 +96,7 @@ final class FixSession implements Log {
     if (link != null) {
       link.stop();
     }
-    LOG.info("{} logged out", id.getTargetCompID());
+    AUDIT.info("{} logged out", id.getTargetCompID());
   }
 
   void closeLink() {

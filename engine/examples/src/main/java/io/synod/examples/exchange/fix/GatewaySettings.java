@@ -83,6 +83,9 @@ public final class GatewaySettings {
       settings = new SessionSettings(new ByteArrayInputStream((DEFAULTS + text).getBytes(UTF_8)));
     } catch (final ConfigError e) {
       throw new IllegalArgumentException("invalid FIX settings: " + e.getMessage(), e);
+    } catch (final RuntimeException e) {
+      throw new IllegalArgumentException(
+          "invalid FIX settings: each line must be [default], [session] or KEY=VALUE", e);
     }
   }
 

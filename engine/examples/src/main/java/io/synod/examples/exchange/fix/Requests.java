@@ -173,6 +173,8 @@ final class Requests {
     final Message.Header header = request.getHeader();
     if (reason == Reason.DUPLICATE_REQUEST
         && !(header.isSetField(PossDupFlag.FIELD) && header.getBoolean(PossDupFlag.FIELD))) {
+      // Otherwise the client would resend the request, which would then be dropped silently.
+      link.demandReset();
       throw new IllegalStateException(
           "the account has used this request id: use one gateway for an account, and log on with"
               + " ResetSeqNumFlag=Y");

@@ -4,13 +4,14 @@ import io.synod.client.Credentials;
 import io.synod.client.SharedSecret;
 import io.synod.examples.exchange.codec.Flag;
 import io.synod.examples.exchange.codec.SelfTradePrevention;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.LocalTime;
+import java.util.Map;
 import java.util.Properties;
 import quickfix.ConfigError;
-import quickfix.FieldConvertError;
 import quickfix.FixVersions;
 import quickfix.SessionID;
 import quickfix.SessionSettings;
@@ -19,11 +20,11 @@ import quickfix.SessionSettings;
  * The validated {@link GatewaySettings} of one session.
  *
  * @param password is empty if the client needs none.
- * @param secretFile is empty for the account with the empty name.
+ * @param account is the name in the secret file, or empty if there is no such file.
  */
 record SessionOptions(
     String password,
-    String secretFile,
+    String account,
     Credentials credentials,
     SelfTradePrevention selfTradePrevention,
     Flag cancelOnDisconnect,
@@ -31,34 +32,72 @@ record SessionOptions(
     Duration clusterTimeout,
     boolean isSynced) {
 
+  /** The gateway's guarantees depend on these defaults of QuickFIX/J. */
+  private static final Map<String, String> FIXED =
+      Map.of(
+          "PersistMessages", "Y",
+          "ValidateSequenceNumbers", "Y",
+          "UseDataDictionary", "Y",
+          "ValidateIncomingMessage", "Y",
+          "RejectInvalidMessage", "Y",
+          "RejectMessageOnUnhandledException", "N",
+          "ForceResendWhenCorruptedStore", "N",
+          "ResetOnDisconnect", "N",
+          "ResetOnError", "N");
+
   static SessionOptions of(final SessionSettings settings, final SessionID id) throws ConfigError {
     final String name = id.getTargetCompID();
     final Properties values = settings.getSessionProperties(id, true);
     final String password = values.getProperty(GatewaySettings.PASSWORD, "");
     final String secret = values.getProperty(GatewaySettings.SECRET_FILE, "");
-    final String prevention = values.getProperty(GatewaySettings.SELF_TRADE_PREVENTION);
     try {
       require(name.matches("[\\w.-]{1,32}"), "TargetCompID must be 1 to 32 of A-Z a-z 0-9 _ . -");
       require(id.getBeginString().equals(FixVersions.BEGINSTRING_FIX44), "only FIX.4.4 works");
       require(
-          secret.isEmpty() || !password.isEmpty(), "a session with a SecretFile needs a Password");
+          id.getSenderCompID().equals(values.getProperty(SessionSettings.SENDERCOMPID)),
+          "set SenderCompID in the sessions file, in or above the session");
       require(
-          prevention.matches("NONE|CANCEL_(RESTING|INCOMING|BOTH)"),
-          "SelfTradePrevention must be NONE, CANCEL_RESTING, CANCEL_INCOMING or CANCEL_BOTH");
-      final long timeout = settings.getLong(id, GatewaySettings.CLUSTER_TIMEOUT);
-      require(timeout > 0, "ClusterTimeout must be at least 1 second");
+          secret.isEmpty() || !password.isEmpty(), "a session with a SecretFile needs a Password");
+      FIXED.forEach(
+          (key, value) ->
+              require(values.getProperty(key, value).equals(value), key + " must be " + value));
+      final Credentials credentials =
+          secret.isEmpty() ? Credentials.NONE : SharedSecret.load(Path.of(secret));
+      final String prevention =
+          value(
+              values,
+              GatewaySettings.SELF_TRADE_PREVENTION,
+              "NONE|CANCEL_(RESTING|INCOMING|BOTH)",
+              "NONE, CANCEL_RESTING, CANCEL_INCOMING or CANCEL_BOTH");
+      final String dayEnd =
+          value(values, GatewaySettings.DAY_END, "([01]\\d|2[0-3])(:[0-5]\\d){1,2}", "HH:MM:SS");
+      final String timeout =
+          value(values, GatewaySettings.CLUSTER_TIMEOUT, "[1-9]\\d{0,5}", "1 to 999999 seconds");
       return new SessionOptions(
           password,
-          secret,
-          secret.isEmpty() ? Credentials.NONE : SharedSecret.load(Path.of(secret)),
+          secret.isEmpty()
+              ? ""
+              : Files.readString(Path.of(secret)).replaceAll("(?m)[=#].*|\\s", ""),
+          credentials,
           SelfTradePrevention.valueOf(prevention),
-          settings.getBool(id, GatewaySettings.CANCEL_ON_DISCONNECT) ? Flag.YES : Flag.NO,
-          LocalTime.parse(values.getProperty(GatewaySettings.DAY_END)),
-          Duration.ofSeconds(timeout),
-          settings.getBool(id, GatewaySettings.SYNC));
-    } catch (final IllegalArgumentException | DateTimeException | FieldConvertError e) {
+          isYes(values, GatewaySettings.CANCEL_ON_DISCONNECT) ? Flag.YES : Flag.NO,
+          LocalTime.parse(dayEnd),
+          Duration.ofSeconds(Long.parseLong(timeout)),
+          isYes(values, GatewaySettings.SYNC));
+    } catch (final IllegalArgumentException | IOException e) {
       throw new ConfigError("session " + name + ": " + e.getMessage());
     }
+  }
+
+  private static boolean isYes(final Properties values, final String key) {
+    return value(values, key, "Y|N", "Y or N").equals("Y");
+  }
+
+  private static String value(
+      final Properties values, final String key, final String pattern, final String expected) {
+    final String value = values.getProperty(key);
+    require(value.matches(pattern), key + " must be " + expected + ", but is '" + value + "'");
+    return value;
   }
 
   private static void require(final boolean condition, final String problem) {

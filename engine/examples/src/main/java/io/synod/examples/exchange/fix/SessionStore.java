@@ -9,7 +9,6 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +30,7 @@ import quickfix.MessageStore;
  * FileStore} spreads them over four files. After a failed write, all further writes fail.
  */
 final class SessionStore implements MessageStore, Closeable {
-  /** The epoch of a store that is new or has been reset. */
+  /** The epoch of a store that is new, has been reset, or needs a reset. */
   static final int NO_EPOCH = 0;
 
   private static final Logger LOG = LoggerFactory.getLogger(SessionStore.class);
@@ -74,7 +73,7 @@ final class SessionStore implements MessageStore, Closeable {
       end += record.limit();
     }
     if (end < file.size()) {
-      LOG.warn("{}: discarding {} bytes from a torn or corrupt record on", path, file.size() - end);
+      LOG.warn("{}: discarding a torn or corrupt tail of {} bytes", path, file.size() - end);
       file.truncate(end);
     }
   }
@@ -110,18 +109,28 @@ final class SessionStore implements MessageStore, Closeable {
   @Override
   public synchronized boolean set(final int sequence, final String message) throws IOException {
     final long position = end;
+    final long storedReport = lastReport;
     nextSender = sequence + 1;
     lastReport = Math.max(lastReport, stagedReport);
     handled = Math.max(handled, stagedAnswer);
     stagedReport = stagedAnswer = 0;
-    append(message, isSynced);
+    try {
+      append(message, isSynced);
+    } catch (final IOException e) {
+      // The link acknowledges every report up to lastReport.
+      lastReport = storedReport;
+      throw e;
+    }
     positions.put(sequence, position);
     return true;
   }
 
-  /** Returns true unless a write has failed. QuickFIX/J only logs such a failure. */
-  synchronized boolean isIntact() {
-    return file.isOpen();
+  /** Throws if a write has failed. QuickFIX/J only logs such a failure. */
+  synchronized void checkIntact() {
+    if (!file.isOpen()) {
+      throw new IllegalStateException(
+          "the gateway cannot write its message store: check its disk, and restart it");
+    }
   }
 
   @Override
@@ -176,9 +185,7 @@ final class SessionStore implements MessageStore, Closeable {
   /** Replaces the file atomically. Only the last report survives. */
   @Override
   public synchronized void reset() throws IOException {
-    if (!isIntact()) {
-      throw new ClosedChannelException();
-    }
+    checkIntact();
     final Path next = path.resolveSibling(path.getFileName() + ".new");
     file.close();
     file = FileChannel.open(next, CREATE, TRUNCATE_EXISTING, READ, WRITE);

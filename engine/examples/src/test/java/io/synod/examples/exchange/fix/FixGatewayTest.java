@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import quickfix.Message;
+import quickfix.Session;
+import quickfix.SessionID;
 
 /** Sends every supported message through QuickFIX/J, and malformed ones through a socket. */
 @Timeout(120)
@@ -225,12 +227,93 @@ class FixGatewayTest {
   }
 
   @Test
+  @Tag("slow")
+  void shouldCloseAConnectionWhoseBodyLengthOverflows() throws Exception {
+    try (FixGateway gateway = start("t19");
+        RawClient client = new RawClient(gateway, "nobody", 1)) {
+      // As an int, this length is -26, which leads the decoder back to the same header.
+      client.write("x".repeat(40) + "8=FIX.4.4\0019=4294967270\001xxxxxxxx");
+      client.expectClosed();
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldAcceptOnlyOneLogonOnAConnection() throws Exception {
+    final String name = venue.open(64);
+    try (FixGateway gateway = start(name)) {
+      try (RawClient client = new RawClient(gateway, name, 1).logOn("")) {
+        client.expect("35=A 34=1");
+        client.next = 1;
+        client.logOn("141=Y").expect("35=5 34=2");
+        client.expectClosed();
+      }
+      try (RawClient client = new RawClient(gateway, name, 0)) {
+        final String guess = "98=0 108=30 141=Y 554=";
+        client.write(client.encode("A", guess + "x") + client.encode("A", guess + Venue.PASSWORD));
+        client.expectClosed();
+      }
+      try (RawClient client = new RawClient(gateway, name, 2).logOn("")) {
+        client.expect("35=A 34=3");
+      }
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldNotLetAnAbandonedConnectionEndTheNextOne() throws Exception {
+    final String name = venue.open(64);
+    final GatewaySettings settings =
+        settings(name).set("MaxScheduledWriteRequests", 100).set("SocketSendBufferSize", 4096);
+    try (FixGateway gateway = start(name, settings);
+        RawClient slow = new RawClient(gateway, name, 1).logOn("")) {
+      slow.expect("35=A");
+      final Session session = Session.lookupSession(new SessionID("FIX.4.4", "SYNOD", name));
+      while (session.hasResponder()) {
+        slow.send("1", "112=" + "x".repeat(3000));
+        Trader.await(() -> session.getExpectedTargetNum() == slow.next);
+      }
+      try (RawClient client = new RawClient(gateway, name, 1).logOn("141=Y")) {
+        client.expect("35=A");
+        slow.send("5", "");
+        slow.disconnect();
+        for (int i = 0; i < 100; i++) {
+          client.send("1", "112=" + i);
+          client.expect("35=0 112=" + i);
+        }
+      }
+    }
+  }
+
+  @Test
+  void shouldNameTheSettingThatIsWrong() throws IOException {
+    final Map<String, String> values =
+        Map.of(
+            "PersistMessages", "N",
+            "RejectMessageOnUnhandledException", "Y",
+            "DayEnd", "5pm",
+            "ClusterTimeout", "10s",
+            "CancelOnDisconnect", "yes",
+            "SenderCompID", "LATE");
+    values.forEach((key, value) -> assertRefused(settings("t19").set(key, value), key));
+    final Path copy = venue.privateFile("copy", Files.readString(directory.resolve("t19")));
+    assertRefused(
+        settings("t19").session("twin", Map.of("SecretFile", copy.toString(), "Password", "x")),
+        "own account");
+    final Path file = venue.privateFile("malformed", "[session]\nTargetCompID ann\n");
+    assertThrows(IllegalArgumentException.class, () -> GatewaySettings.load(file));
+  }
+
+  private static void assertRefused(final GatewaySettings settings, final String text) {
+    final String message =
+        assertThrows(IllegalArgumentException.class, () -> start("t19", settings).close(), text)
+            .getMessage();
+    assertTrue(message.contains(text), message);
+  }
+
+  @Test
   void shouldRefuseSettingsThatLeaveAnAccountUnprotected() throws IOException {
-    final GatewaySettings settings = settings("t19").session("t19", Map.of("Password", ""));
-    assertTrue(
-        assertThrows(IllegalArgumentException.class, () -> start("t19", settings))
-            .getMessage()
-            .contains("needs a Password"));
+    assertRefused(settings("t19").session("t19", Map.of("Password", "")), "needs a Password");
     final Path file = Files.writeString(directory.resolve("readable"), "");
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
     assertThrows(IllegalArgumentException.class, () -> GatewaySettings.load(file));

@@ -150,6 +150,11 @@ class FixRecoveryTest {
       client.expect("11=d 17=4");
       client.send("D", "11=e 60=NOW" + BUY);
       assertTrue(client.expect("35=5").getString(58).contains("has used this request id"));
+      client.expectClosed();
+      // If the session resumed, the resent order would be dropped as a duplicate.
+      try (RawClient again = new RawClient(gateway, name, client.next).logOn("")) {
+        assertTrue(again.expect("35=5").getString(58).contains("ResetSeqNumFlag=Y"));
+      }
     }
   }
 

@@ -88,9 +88,13 @@ final class RawClient implements AutoCloseable {
     }
   }
 
+  void disconnect() throws IOException {
+    socket.close();
+  }
+
   @Override
   public void close() throws IOException {
-    socket.close();
+    disconnect();
   }
 
   private static DataDictionary dictionary() {

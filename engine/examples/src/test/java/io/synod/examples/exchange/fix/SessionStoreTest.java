@@ -1,6 +1,7 @@
 package io.synod.examples.exchange.fix;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.synod.examples.exchange.codec.ExecutionReportDecoder;
 import io.synod.examples.exchange.codec.ExecutionReportEncoder;
@@ -87,6 +88,16 @@ class SessionStoreTest {
       assertEquals(1, store.getNextSenderMsgSeqNum());
       assertEquals(1, store.getNextTargetMsgSeqNum());
     }
+  }
+
+  @Test
+  void shouldNotCountAReportWhoseWriteHasFailed() throws IOException {
+    final SessionStore store = new SessionStore(directory.resolve("store"), false);
+    store.begin(1, 6);
+    store.close();
+    store.stage(report(7));
+    assertThrows(IOException.class, () -> store.set(1, "report 7"));
+    assertEquals(6, store.lastReport());
   }
 
   private static int nextTargetAfterCrash(final Path file) throws IOException {
