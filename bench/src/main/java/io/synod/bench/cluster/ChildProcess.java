@@ -20,6 +20,8 @@ import java.util.concurrent.TimeUnit;
  * closes, so it cannot outlive its parent.
  */
 public final class ChildProcess implements AutoCloseable {
+  private static final int EXIT_CODE_OF_SIGKILL = 128 + 9;
+
   private static final long GRACE_S = 10;
   private static final int TAIL_LINES = 3;
 
@@ -113,6 +115,11 @@ public final class ChildProcess implements AutoCloseable {
       throw new UserException(
           name + " ended with exit code " + process.exitValue() + ": " + lastLines());
     }
+  }
+
+  /** Returns true if SIGKILL has ended the child. */
+  boolean wasKilled() {
+    return !process.isAlive() && process.exitValue() == EXIT_CODE_OF_SIGKILL;
   }
 
   /** Blocks until the child exits, and throws a {@link UserException} after the timeout. */

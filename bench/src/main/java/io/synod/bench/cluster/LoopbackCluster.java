@@ -203,6 +203,11 @@ public final class LoopbackCluster implements AutoCloseable {
     processes.values().forEach(ChildProcess::checkAlive);
   }
 
+  /** Returns the ids of the node processes that SIGKILL has ended and that have not restarted. */
+  public List<Integer> killedNodes() {
+    return processes.keySet().stream().filter(id -> processes.get(id).wasKilled()).toList();
+  }
+
   /** Returns true if the servers found the data of an earlier run. */
   public boolean isRestarted() {
     return isRestarted;

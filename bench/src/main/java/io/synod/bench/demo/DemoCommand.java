@@ -14,6 +14,7 @@ import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.Arguments;
 import io.synod.cli.internal.CompilerThreads;
 import io.synod.cli.internal.Termination;
+import io.synod.cli.internal.UserException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -130,6 +131,9 @@ public final class DemoCommand implements Callable<Integer> {
                 source,
                 directory.path(),
                 TEMPORARY.resolve("synod-report-" + System.getProperty("user.name")));
+          } catch (final UserException e) {
+            spec.commandLine().getOut().println("The logs are deleted; --data DIR keeps them.");
+            throw e;
           }
         });
   }

@@ -26,6 +26,7 @@ final class DemoGateway implements AutoCloseable {
   private static final String COMP_ID = "TRADER";
 
   private final String password = DemoAccounts.newSecret();
+  private final Path secret;
   private final FixGateway gateway;
 
   /** Starts the gateway, which keeps its files in a directory. */
@@ -35,7 +36,7 @@ final class DemoGateway implements AutoCloseable {
       final Path directory,
       final int port)
       throws IOException {
-    final Path secret = directory.resolve("trader.secret");
+    secret = directory.resolve("trader.secret");
     DemoAccounts.createPrivate(
         secret, DemoAccounts.TRADER + "=" + accounts.secret(DemoAccounts.TRADER) + "\n");
     final GatewaySettings settings =
@@ -78,6 +79,20 @@ final class DemoGateway implements AutoCloseable {
         "Example order, which buys 100 shares at the market (add 60=TransactTime):%n"
             + "  35=D|11=order-1|55=%s|54=1|38=100|40=1|59=3%n",
         Symbols.unpack(first.symbol()));
+  }
+
+  /** Prints commands that show the market, in a form that can be pasted into a shell. */
+  void describeCommands(final LoopbackCluster cluster, final long symbol, final PrintWriter out) {
+    final String command =
+        (System.getProperty("synod.project") == null ? "synod" : "./ops/synod") + " exchange";
+    final String nodes =
+        cluster.endpoints().stream()
+            .map(Object::toString)
+            .collect(Collectors.joining(",", "--nodes=", ""));
+    out.println("Your positions, a book, and the ITCH market data:");
+    out.printf("  %s positions %s --secret=%s%n", command, nodes, secret);
+    out.printf("  %s depth %s %s --secret=%s%n", command, Symbols.unpack(symbol), nodes, secret);
+    out.printf("  %s market-data %s --to=127.0.0.1:31000%n", command, nodes);
   }
 
   @Override

@@ -69,7 +69,7 @@ final class Failover {
     final long nowNs = System.nanoTime();
     switch (phase) {
       case IDLE -> {
-        cluster.checkAlive();
+        supervise();
         if (isRequested.get() && leader != SynodConnection.NO_LEADER) {
           killed = leader;
           successor = 0;
@@ -86,7 +86,7 @@ final class Failover {
         }
       }
       case RESTARTING -> {
-        cluster.checkAlive();
+        supervise();
         if (nowNs - dueNs >= 0) {
           dueNs = nowNs + TimeUnit.MILLISECONDS.toNanos(READY_POLL_MS);
           if (isReady(killed)) {
@@ -96,6 +96,15 @@ final class Failover {
         }
       }
     }
+  }
+
+  /** Restarts the nodes that the user has killed by hand. Any other exit ends the demo. */
+  private void supervise() {
+    for (final int id : cluster.killedNodes()) {
+      print.accept("Node " + id + " was killed; restarting it");
+      cluster.start(id);
+    }
+    cluster.checkAlive();
   }
 
   /** Only a reply that arrives after the client has found the successor ends the client's wait. */

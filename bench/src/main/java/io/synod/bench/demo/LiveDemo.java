@@ -7,7 +7,6 @@ import io.synod.bench.load.LoadRun;
 import io.synod.bench.run.FlowRun;
 import io.synod.bench.run.LoadOptions;
 import io.synod.cli.internal.Termination;
-import io.synod.client.internal.protocol.Endpoint;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -17,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 
 /**
  * Runs {@code synod demo --console}: three ordinary nodes under a steady order flow, until the
@@ -100,11 +98,7 @@ final class LiveDemo {
               OPENING_TIMEOUT_S,
               () -> load.generator().replied() >= OPENING_COMMANDS);
           gateway.describe(options.flow().instruments(), out);
-          out.printf(
-              "ITCH market data:%n  synod exchange market-data --nodes=%s --to=127.0.0.1:31000%n",
-              cluster.endpoints().stream()
-                  .map(Endpoint::toString)
-                  .collect(Collectors.joining(",")));
+          gateway.describeCommands(cluster, symbol, out);
         }
         out.printf("%nConsole: %s%n%nPress Ctrl-C to stop.%n", server.address());
         out.flush();

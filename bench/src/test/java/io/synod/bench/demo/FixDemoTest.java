@@ -67,8 +67,17 @@ class FixDemoTest {
             demo.checkAlive();
             return read(log).contains("Press Ctrl-C");
           });
+      ProcessHandle.of(demo.pid())
+          .orElseThrow()
+          .children()
+          .findFirst()
+          .orElseThrow()
+          .destroyForcibly();
+      Await.until("the restart", TIMEOUT_S, () -> read(log).contains("was killed; restarting it"));
       trade(find("(?s)\\[default].*?(?=\nSymbols:)", log), find("35=D\\S+", log));
 
+      final CommandRun positions = CommandRun.of(find("exchange positions .*", log).split(" ", -1));
+      assertTrue(positions.out().contains("SYN0"), positions.out() + positions.err());
       final CommandRun feed =
           CommandRun.of("feed", find("--nodes=\\S+", log), "--from=1", "--limit=1");
       assertEquals(0, feed.exitCode(), feed.err());

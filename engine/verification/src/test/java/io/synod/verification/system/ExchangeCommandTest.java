@@ -43,6 +43,7 @@ class ExchangeCommandTest {
             node -> node.set("clients.file", clients.toString()))) {
       cluster = started;
       assertRun(1, "use the secret of the client operator", ann, "account ann");
+      assertRun(1, "check --client", privateFile("wrong", ANN + "0"), "positions");
       assertRun(1, "UNKNOWN_ACCOUNT", ann, "positions");
       assertRun(0, "defined account 'ann'", operator, "account ann --max-notional 5000.5");
       assertRun(1, "NO_CAPACITY", operator, "account bob --max-open-orders 1000000");

@@ -18,6 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** Runs a {@link Publisher} and a {@link RequestServer} until the process is stopped. */
@@ -148,9 +149,10 @@ final class MarketDataCommand implements Callable<Integer> {
     Runtime.getRuntime().addShutdownHook(new Thread(hook));
   }
 
-  private static InetSocketAddress parse(final String text) {
+  private InetSocketAddress parse(final String text) {
     if (!text.matches(".+:[1-9][0-9]{0,4}")) {
-      throw new IllegalArgumentException(text + " is not an address such as 239.1.1.1:31000");
+      throw new ParameterException(
+          spec.commandLine(), text + " is not an address such as 239.1.1.1:31000");
     }
     final int colon = text.lastIndexOf(':');
     final InetSocketAddress address =

@@ -13,6 +13,7 @@ import io.synod.examples.exchange.engine.ExchangeMachine;
 import io.synod.examples.exchange.protocol.Messages;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.Function;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import picocli.CommandLine.Mixin;
@@ -37,20 +38,36 @@ final class RequestOptions {
    * @throws IllegalStateException if the exchange rejects the command.
    */
   void call(final ExchangeCommands command, final String rules) {
-    try (SynodClient client = SynodClient.connect(context())) {
-      check(client.call(command.buffer(), 0, command.length(), TIMEOUT), rules);
-    }
+    send(context(), rules, client -> client.call(command.buffer(), 0, command.length(), TIMEOUT));
   }
 
   /** Sends a query as {@link #call} sends a command, and returns a copy of its result. */
   DirectBuffer query(final ExchangeCommands query, final String rules) {
-    try (SynodClient client = SynodClient.connect(context().readOnly(true))) {
-      final DirectBuffer result =
-          client.query(query.buffer(), 0, query.length(), ReadConsistency.LINEARIZABLE, TIMEOUT);
-      check(result, rules);
-      final byte[] copy = new byte[result.capacity()];
-      result.getBytes(0, copy);
-      return new UnsafeBuffer(copy);
+    return send(
+        context().readOnly(true),
+        rules,
+        client ->
+            client.query(query.buffer(), 0, query.length(), ReadConsistency.LINEARIZABLE, TIMEOUT));
+  }
+
+  private static DirectBuffer send(
+      final ClientContext context,
+      final String rules,
+      final Function<SynodClient, DirectBuffer> request) {
+    try (SynodClient client = SynodClient.connect(context)) {
+      try {
+        final DirectBuffer result = request.apply(client);
+        check(result, rules);
+        final byte[] copy = new byte[result.capacity()];
+        result.getBytes(0, copy);
+        return new UnsafeBuffer(copy);
+      } catch (final RuntimeException e) {
+        if (client.isPermanentlyRejected()) {
+          throw new IllegalStateException(
+              client.connectionProblem() + "; check --client, or --cluster and --secret", e);
+        }
+        throw e;
+      }
     }
   }
 

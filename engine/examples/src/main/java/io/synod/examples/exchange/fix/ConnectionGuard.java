@@ -102,7 +102,7 @@ final class ConnectionGuard extends IoFilterAdapter {
       if (text.length() > MAX_MESSAGE_LENGTH) {
         close(connection, TOO_LONG);
       } else if (session == null && !isAuthentic(text)) {
-        close(connection, "the first message is not a Logon with a valid CompID and Password");
+        close(connection, refusal(text));
       } else if (session != null && MessageUtils.isLogon(text)) {
         // A report could be sent between QuickFIX/J's reset and its response, and be lost.
         close(connection, "a Logon must be the first message: reconnect to reset the session");
@@ -203,6 +203,14 @@ final class ConnectionGuard extends IoFilterAdapter {
     } catch (final InvalidMessage | FieldNotFound | RuntimeException e) {
       return false;
     }
+  }
+
+  /** Names only a configured CompID, because a stranger's text must not reach the log. */
+  private String refusal(final String text) {
+    final String compId = MessageUtils.getStringField(text, SenderCompID.FIELD);
+    return sessions.containsKey(compId)
+        ? "the first message of " + compId + " is not a Logon with its Password and TargetCompID"
+        : "no session is configured for the SenderCompID of the first message";
   }
 
   private static Session session(final IoSession connection) {

@@ -10,11 +10,12 @@ import java.net.InetSocketAddress;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.agrona.CloseHelper;
 import quickfix.ApplicationAdapter;
@@ -42,7 +43,8 @@ public final class FixGateway implements AutoCloseable {
   /** The gateway stops reading from a client that has this many requests waiting. */
   private static final int MAX_QUEUED_REQUESTS = 1024;
 
-  private final Map<String, FixSession> sessions = new LinkedHashMap<>();
+  private final Map<String, FixSession> sessions =
+      new TreeMap<>(Comparator.nullsFirst(Comparator.<String>naturalOrder()));
   private FileChannel lock;
   private ThreadedSocketAcceptor acceptor;
 

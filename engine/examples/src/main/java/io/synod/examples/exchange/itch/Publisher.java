@@ -62,7 +62,7 @@ public final class Publisher implements AutoCloseable {
         send();
       } else if (System.nanoTime() - sentNs >= 3 * HEARTBEAT_NS) {
         // The missing heartbeats tell subscribers that this stream is stale.
-        warnings.warn(feed.connectionProblem());
+        warnings.warn(feed.connectionProblem() + "; this warning repeats until a node answers");
       }
     }
     return work;
