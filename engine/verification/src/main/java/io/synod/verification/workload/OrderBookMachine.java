@@ -22,7 +22,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * pushes every outcome with a trade to all sessions, and publishes trades and changed quotes.
  *
  * <p>The schedule of a simulation depends on the bytes of the messages, the snapshots and the state
- * hash. A change to any of them invalidates the trace hashes and the recorded seeds of the mutants.
+ * hash, and on how a snapshot is split into writes. A change to any of them invalidates the trace
+ * hashes and the recorded seeds of the mutants.
  */
 @SuppressWarnings("ByteBufferBackingArray") // BookCommand.allocate returns a whole array.
 public final class OrderBookMachine implements StateMachine {
@@ -79,18 +80,18 @@ public final class OrderBookMachine implements StateMachine {
 
   @Override
   public void saveSnapshot(final SnapshotOutput output) {
-    final int orders = orderCount();
-    final ByteBuffer out =
-        BookCommand.allocate(31, 40, books.size() * BOOK_LENGTH + orders * ORDER_LENGTH);
-    out.putInt(limits.symbols).putInt(limits.orders).putInt(limits.levels).putInt(orders);
-    out.putLong(commandCount).putLong(rejectedCount).putLong(malformedCount);
+    final ByteBuffer head = BookCommand.allocate(31, 40, 0);
+    head.putInt(limits.symbols).putInt(limits.orders).putInt(limits.levels).putInt(orderCount());
+    write(output, head.putLong(commandCount).putLong(rejectedCount).putLong(malformedCount));
     for (final Book book : books) {
-      out.putLong(book.tradeCount).putInt(book.bids.size()).putInt(book.asks.size());
+      final ByteBuffer counts = allocate(BOOK_LENGTH).putLong(book.tradeCount);
+      write(output, counts.putInt(book.bids.size()).putInt(book.asks.size()));
       for (final List<Order> side : List.of(book.bids, book.asks)) {
+        final ByteBuffer out = allocate(side.size() * ORDER_LENGTH);
         side.forEach(each -> out.putLong(each.id()).putLong(each.price()).putLong(each.quantity()));
+        write(output, out);
       }
     }
-    output.write(new UnsafeBuffer(out.array()), 0, out.capacity());
   }
 
   @Override
@@ -251,6 +252,14 @@ public final class OrderBookMachine implements StateMachine {
     final byte[] bytes = new byte[length];
     buffer.getBytes(offset, bytes);
     return BookCommand.decode(bytes);
+  }
+
+  private static ByteBuffer allocate(final int length) {
+    return ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
+  }
+
+  private static void write(final SnapshotOutput output, final ByteBuffer bytes) {
+    output.write(new UnsafeBuffer(bytes.array()), 0, bytes.capacity());
   }
 
   private static ByteBuffer read(final SnapshotInput input, final int length) {

@@ -27,7 +27,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The exchange as a replicated state machine. It decodes the messages of {@code exchange.xml},
- * checks who may send them, and replies to every command with a {@code Result}. Invalid input is
+ * checks the sender's role, and replies to every command with a {@code Result}. Invalid input is
  * rejected in the reply, and never throws.
  *
  * <p>A session trades for the account that has the name of its principal. The principal {@value

@@ -205,7 +205,7 @@ final class ConnectionGuard extends IoFilterAdapter {
     }
   }
 
-  /** Names only a configured CompID, because a stranger's text must not reach the log. */
+  /** Names only a configured CompID, because unauthenticated text must not be logged. */
   private String refusal(final String text) {
     final String compId = MessageUtils.getStringField(text, SenderCompID.FIELD);
     return sessions.containsKey(compId)
