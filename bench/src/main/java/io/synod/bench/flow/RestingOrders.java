@@ -6,7 +6,6 @@ import io.synod.examples.exchange.protocol.AccountLimits;
 import io.synod.examples.exchange.protocol.InstrumentSpec;
 import io.synod.examples.exchange.protocol.Symbols;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
 /** Generates orders that never trade, for benchmarks that need large books of a constant size. */
@@ -27,17 +26,13 @@ public final class RestingOrders extends OrderFlow {
           .toList();
 
   private final int count;
-  private final boolean isChurn;
-  private final SplittableRandom random;
   private int added;
 
-  private RestingOrders(final int count, final boolean isChurn) {
+  private RestingOrders(final int count) {
     if (count < 1 || count > MAX_COUNT) {
       throw new IllegalArgumentException("count=" + count + " is not between 1 and " + MAX_COUNT);
     }
     this.count = count;
-    this.isChurn = isChurn;
-    random = new SplittableRandom(count);
   }
 
   /**
@@ -45,16 +40,7 @@ public final class RestingOrders extends OrderFlow {
    * per side.
    */
   public static OrderFlow fill(final int count) {
-    return new RestingOrders(count, false);
-  }
-
-  /**
-   * Returns an endless, deterministic flow that moves random orders to other prices on their side.
-   *
-   * @param count the number of orders that {@link #fill} created.
-   */
-  public static OrderFlow churn(final int count) {
-    return new RestingOrders(count, true);
+    return new RestingOrders(count);
   }
 
   @Override
@@ -69,11 +55,6 @@ public final class RestingOrders extends OrderFlow {
 
   @Override
   boolean encodeNext() {
-    if (isChurn) {
-      final int orderId = 1 + random.nextInt(count);
-      replace(orderId, price(orderId, random.nextInt(LEVELS)), 1 + random.nextInt(MAX_QUANTITY));
-      return true;
-    }
     if (added == count) {
       return false;
     }

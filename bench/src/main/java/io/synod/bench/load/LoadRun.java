@@ -2,7 +2,6 @@ package io.synod.bench.load;
 
 import io.synod.bench.cluster.Await;
 import io.synod.bench.report.LatencyReport;
-import io.synod.cli.internal.Progress;
 import io.synod.cli.internal.UserException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -16,7 +15,6 @@ public final class LoadRun implements AutoCloseable {
   private static final long SWAP_POLL_NS = TimeUnit.MICROSECONDS.toNanos(20);
   private static final long FIRST_REPLY_TIMEOUT_S = 60;
   private static final long DRAIN_TIMEOUT_S = 30;
-  private static final long SEND_ALL_TIMEOUT_S = 900;
 
   private final LoadGenerator generator;
   private final Pacing pacing;
@@ -59,22 +57,6 @@ public final class LoadRun implements AutoCloseable {
     final LoadRun run = new LoadRun(connection, source, pacing, idle);
     AgentRunner.startOnThread(run.runner);
     return run;
-  }
-
-  /** Sends a finite source of about {@code count} commands, and waits for all replies. */
-  public static void sendAll(
-      final Connection connection, final CommandSource source, final long count, final int window)
-      throws InterruptedException {
-    try (LoadRun run = start(connection, source, Pacing.closed(window), Idle.YIELD);
-        Progress progress = Progress.ofSteps("commands", count)) {
-      run.await(
-          "all replies",
-          SEND_ALL_TIMEOUT_S,
-          () -> {
-            progress.to(Math.min(count, run.generator.replied()));
-            return run.generator.isDone();
-          });
-    }
   }
 
   public LoadGenerator generator() {

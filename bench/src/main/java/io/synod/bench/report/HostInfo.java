@@ -63,7 +63,7 @@ public final class HostInfo {
   }
 
   /** Reads the number after a key in a file below {@code /proc}; 0 if there is no such line. */
-  public static long procValue(final String file, final String key) {
+  private static long procValue(final String file, final String key) {
     try {
       return Files.readAllLines(Path.of("/proc", file)).stream()
           .filter(line -> line.startsWith(key))

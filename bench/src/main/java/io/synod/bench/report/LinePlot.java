@@ -36,11 +36,6 @@ public final class LinePlot {
     return new LinePlot(title, xAxis, yAxis, true);
   }
 
-  /** Creates a plot with a linear y-axis that starts at 0. */
-  public static LinePlot ofCounts(final String title, final String xAxis, final String yAxis) {
-    return new LinePlot(title, xAxis, yAxis, false);
-  }
-
   /** Draws each point as a dot without lines. The x values must be whole numbers. */
   public LinePlot withDots() {
     hasDots = true;
