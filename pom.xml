@@ -147,6 +147,11 @@
       </dependency>
       <dependency>
         <groupId>io.synod</groupId>
+        <artifactId>synod-simulator</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.synod</groupId>
         <artifactId>synod-examples</artifactId>
         <version>${project.version}</version>
       </dependency>

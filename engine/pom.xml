@@ -19,6 +19,7 @@
     <module>server</module>
     <module>admin</module>
     <module>testkit</module>
+    <module>simulator</module>
     <module>examples</module>
     <module>verification</module>
   </modules>

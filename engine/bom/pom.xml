@@ -45,6 +45,11 @@
       </dependency>
       <dependency>
         <groupId>io.synod</groupId>
+        <artifactId>synod-simulator</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.synod</groupId>
         <artifactId>synod-cli</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -57,6 +57,11 @@
     </dependency>
     <dependency>
       <groupId>io.synod</groupId>
+      <artifactId>synod-simulator</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.synod</groupId>
       <artifactId>synod-client</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>

@@ -8,7 +8,7 @@
   </parent>
   <artifactId>synod-testkit</artifactId>
   <name>Synod test kit</name>
-  <description>Tests a state machine in a harness, on a local cluster and in a deterministic simulation.</description>
+  <description>Tests a state machine in a harness and on a local cluster.</description>
 
   <properties>
     <module.name>io.synod.testkit</module.name>
@@ -43,18 +43,4 @@
       <artifactId>junit-jupiter</artifactId>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>test-fixtures</id>
-            <phase>package</phase>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -22,6 +22,10 @@
     </dependency>
     <dependency>
       <groupId>io.synod</groupId>
+      <artifactId>synod-simulator</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.synod</groupId>
       <artifactId>synod-examples</artifactId>
     </dependency>
     <dependency>
@@ -55,7 +59,7 @@
     </dependency>
     <dependency>
       <groupId>io.synod</groupId>
-      <artifactId>synod-testkit</artifactId>
+      <artifactId>synod-simulator</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

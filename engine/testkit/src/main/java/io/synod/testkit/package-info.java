@@ -1,6 +1,5 @@
 /**
- * Tests a state machine at three levels: {@link StateMachineHarness} drives it without a cluster,
- * {@link LocalCluster} runs it on real nodes in one JVM, and {@link Simulation} runs it in
- * simulated clusters with injected faults.
+ * Tests a state machine: {@link StateMachineHarness} drives it without a cluster, and {@link
+ * LocalCluster} runs it on real nodes in one JVM.
  */
 package io.synod.testkit;

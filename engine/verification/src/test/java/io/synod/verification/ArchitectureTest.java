@@ -50,7 +50,8 @@ class ArchitectureTest {
     "io.synod.server..",
     "io.synod.admin..",
     "io.synod.console..",
-    "io.synod.testkit.."
+    "io.synod.testkit..",
+    "io.synod.simulator.."
   };
 
   private static final JavaClasses CLASSES = MainCode.CLASSES;
@@ -109,14 +110,14 @@ class ArchitectureTest {
   void shouldCheckHistoriesWithoutTheEngine() {
     classes()
         .that()
-        .resideInAPackage("io.synod.testkit.internal.history..")
+        .resideInAPackage("io.synod.simulator.internal.history..")
         .should()
         .onlyDependOnClassesThat(
             resideInAnyPackage(
                     "java..",
                     "org.agrona..",
                     "io.synod.api..",
-                    "io.synod.testkit.internal.history..")
+                    "io.synod.simulator.internal.history..")
                 .or(equivalentTo(SnapshotBytes.class)))
         .check(CLASSES);
   }

@@ -27,7 +27,8 @@ import org.junit.jupiter.api.Test;
 class PublicApiTest {
   private static final Path LISTING = MainCode.PROJECT.resolve("engine/doc/reference/api.txt");
   private static final Pattern LIBRARY =
-      Pattern.compile("io[.]synod[.](admin|api|codec|paxos|client|server|testkit)([.].*)?");
+      Pattern.compile(
+          "io[.]synod[.](admin|api|codec|paxos|client|server|simulator|testkit)([.].*)?");
   private static final int MAX_TOP_LEVEL_TYPES = 61;
 
   private static final List<Class<?>> TYPES =

@@ -12,7 +12,7 @@ import io.synod.examples.exchange.protocol.AccountLimits;
 import io.synod.examples.exchange.protocol.ClientOrderId;
 import io.synod.examples.exchange.protocol.Messages;
 import io.synod.server.NodeContext;
-import io.synod.testkit.Simulation;
+import io.synod.simulator.Simulation;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.function.Supplier;

@@ -1,6 +1,6 @@
 package io.synod.examples.quickstart;
 
-import io.synod.testkit.Simulation;
+import io.synod.simulator.Simulation;
 
 /** Runs the auction in simulated clusters with random faults. */
 public final class AuctionSimulation {

@@ -1,6 +1,6 @@
 package com.example.ledger;
 
-import io.synod.testkit.Simulation;
+import io.synod.simulator.Simulation;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

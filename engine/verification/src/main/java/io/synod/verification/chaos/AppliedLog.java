@@ -2,7 +2,7 @@ package io.synod.verification.chaos;
 
 import io.synod.api.CommandContext;
 import io.synod.cli.internal.UserException;
-import io.synod.testkit.internal.history.AppliedCommand;
+import io.synod.simulator.internal.history.AppliedCommand;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.synod.verification.chaos;
 
-import io.synod.testkit.internal.history.History;
+import io.synod.simulator.internal.history.History;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

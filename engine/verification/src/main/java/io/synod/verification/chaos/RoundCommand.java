@@ -5,7 +5,7 @@ import io.synod.cli.internal.UserException;
 import io.synod.server.common.Membership;
 import io.synod.server.common.Membership.Role;
 import io.synod.server.internal.metrics.Metric;
-import io.synod.testkit.internal.history.Operation;
+import io.synod.simulator.internal.history.Operation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

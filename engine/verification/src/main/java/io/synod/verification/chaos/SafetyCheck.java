@@ -1,10 +1,10 @@
 package io.synod.verification.chaos;
 
 import io.synod.cli.internal.UserException;
-import io.synod.testkit.internal.history.History;
-import io.synod.testkit.internal.history.LinearizabilitySearch;
-import io.synod.testkit.internal.history.LogOrderCheck;
-import io.synod.testkit.internal.history.SearchResult;
+import io.synod.simulator.internal.history.History;
+import io.synod.simulator.internal.history.LinearizabilitySearch;
+import io.synod.simulator.internal.history.LogOrderCheck;
+import io.synod.simulator.internal.history.SearchResult;
 import io.synod.verification.workload.KeyValueMachine;
 import io.synod.verification.workload.KeyValueModel;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.synod.verification.chaos;
 
 import io.synod.bench.report.FaultPlot;
-import io.synod.testkit.internal.history.Operation;
+import io.synod.simulator.internal.history.Operation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

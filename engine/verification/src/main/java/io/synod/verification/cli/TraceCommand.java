@@ -2,7 +2,7 @@ package io.synod.verification.cli;
 
 import io.synod.cli.internal.FileProblem;
 import io.synod.cli.internal.UserException;
-import io.synod.testkit.internal.simulation.SequenceDiagram.Format;
+import io.synod.simulator.internal.report.SequenceDiagram.Format;
 import io.synod.verification.scenario.Scenario;
 import java.io.IOException;
 import java.io.PrintWriter;

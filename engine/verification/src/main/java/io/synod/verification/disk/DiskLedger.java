@@ -2,10 +2,10 @@ package io.synod.verification.disk;
 
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.VoteStore;
-import io.synod.testkit.SimulationFailure;
-import io.synod.testkit.internal.simulation.SeededRandom;
-import io.synod.testkit.internal.simulation.SimulatedStore;
-import io.synod.testkit.internal.simulation.SimulatedStore.Kind;
+import io.synod.simulator.SimulationFailure;
+import io.synod.simulator.internal.cluster.SimulatedStore;
+import io.synod.simulator.internal.cluster.SimulatedStore.Kind;
+import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.verification.disk.SegmentRecords.Found;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -4,7 +4,7 @@ import io.synod.codec.internal.journal.LearnedEncoder;
 import io.synod.codec.internal.journal.MessageHeaderEncoder;
 import io.synod.codec.internal.journal.RecordEncoder;
 import io.synod.paxos.internal.Ballot;
-import io.synod.testkit.CommandSource;
+import io.synod.simulator.CommandSource;
 import java.util.random.RandomGenerator;
 import java.util.zip.CRC32C;
 import org.agrona.concurrent.UnsafeBuffer;

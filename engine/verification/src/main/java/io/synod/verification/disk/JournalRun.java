@@ -1,11 +1,11 @@
 package io.synod.verification.disk;
 
-import io.synod.testkit.SimulationFailure;
-import io.synod.testkit.SimulationResult;
-import io.synod.testkit.internal.simulation.Fault;
-import io.synod.testkit.internal.simulation.SeededRandom;
-import io.synod.testkit.internal.simulation.SimulationPlan;
-import io.synod.testkit.internal.simulation.SimulationRun;
+import io.synod.simulator.SimulationFailure;
+import io.synod.simulator.SimulationResult;
+import io.synod.simulator.internal.plan.Fault;
+import io.synod.simulator.internal.plan.SeededRandom;
+import io.synod.simulator.internal.plan.SimulationPlan;
+import io.synod.simulator.internal.run.SimulationRun;
 import io.synod.verification.workload.StandardWorkload;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,8 +1,8 @@
 package io.synod.verification.disk;
 
 import io.synod.paxos.internal.Configuration;
-import io.synod.testkit.internal.simulation.SimulatedStore;
-import io.synod.testkit.internal.simulation.SimulatedStore.Kind;
+import io.synod.simulator.internal.cluster.SimulatedStore;
+import io.synod.simulator.internal.cluster.SimulatedStore.Kind;
 
 /** Forwards events to an observer that can be set later. */
 final class ObserverRelay implements SimulatedStore.Observer {

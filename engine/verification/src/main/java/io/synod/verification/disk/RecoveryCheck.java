@@ -5,7 +5,7 @@ import io.synod.paxos.internal.ValueView;
 import io.synod.paxos.internal.VoteRanges;
 import io.synod.paxos.internal.VoteStore;
 import io.synod.server.internal.journal.Journal;
-import io.synod.testkit.SimulationFailure;
+import io.synod.simulator.SimulationFailure;
 import io.synod.verification.disk.DiskLedger.Entry;
 import java.util.HashMap;
 import java.util.List;

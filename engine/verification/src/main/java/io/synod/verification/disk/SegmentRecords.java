@@ -5,7 +5,7 @@ import io.synod.codec.internal.journal.MessageHeaderDecoder;
 import io.synod.codec.internal.journal.PromiseDecoder;
 import io.synod.codec.internal.journal.RecordDecoder;
 import io.synod.codec.internal.journal.VoteDecoder;
-import io.synod.testkit.internal.simulation.SimulatedStore.Kind;
+import io.synod.simulator.internal.cluster.SimulatedStore.Kind;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

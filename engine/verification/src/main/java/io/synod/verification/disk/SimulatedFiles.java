@@ -1,6 +1,6 @@
 package io.synod.verification.disk;
 
-import io.synod.testkit.internal.simulation.SeededRandom;
+import io.synod.simulator.internal.plan.SeededRandom;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

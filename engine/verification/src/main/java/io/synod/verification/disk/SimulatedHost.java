@@ -2,8 +2,8 @@ package io.synod.verification.disk;
 
 import io.synod.server.internal.journal.Disk;
 import io.synod.server.internal.runtime.Worker;
-import io.synod.testkit.internal.simulation.CrashSignal;
-import io.synod.testkit.internal.simulation.SeededRandom;
+import io.synod.simulator.internal.cluster.CrashSignal;
+import io.synod.simulator.internal.plan.SeededRandom;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,9 +1,9 @@
 package io.synod.verification.disk;
 
 import io.synod.server.internal.snapshot.SnapshotManager;
-import io.synod.testkit.SimulationFailure;
-import io.synod.testkit.internal.simulation.SeededRandom;
-import io.synod.testkit.internal.simulation.SimulatedDisk;
+import io.synod.simulator.SimulationFailure;
+import io.synod.simulator.internal.cluster.SimulatedDisk;
+import io.synod.simulator.internal.plan.SeededRandom;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

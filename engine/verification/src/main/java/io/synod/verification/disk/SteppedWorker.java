@@ -1,8 +1,8 @@
 package io.synod.verification.disk;
 
 import io.synod.server.internal.runtime.Worker;
-import io.synod.testkit.SimulationFailure;
-import io.synod.testkit.internal.simulation.SeededRandom;
+import io.synod.simulator.SimulationFailure;
+import io.synod.simulator.internal.plan.SeededRandom;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.Semaphore;

@@ -1,6 +1,6 @@
 package io.synod.verification.modelcheck;
 
-import io.synod.testkit.internal.simulation.Message;
+import io.synod.simulator.internal.cluster.Message;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

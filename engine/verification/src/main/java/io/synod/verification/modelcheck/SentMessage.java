@@ -1,7 +1,7 @@
 package io.synod.verification.modelcheck;
 
 import io.synod.server.internal.wire.PeerOutput;
-import io.synod.testkit.internal.simulation.Message;
+import io.synod.simulator.internal.cluster.Message;
 
 /** A message that a node has sent. It may arrive any number of times, or never. */
 record SentMessage(int from, long incarnation, int to, Message message) {

@@ -1,6 +1,6 @@
 package io.synod.verification.modelcheck;
 
-import io.synod.testkit.internal.simulation.SequenceDiagram;
+import io.synod.simulator.internal.report.SequenceDiagram;
 import java.util.ArrayList;
 import java.util.List;
 

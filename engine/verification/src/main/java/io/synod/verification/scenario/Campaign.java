@@ -1,9 +1,9 @@
 package io.synod.verification.scenario;
 
-import io.synod.testkit.SimulationFailure;
-import io.synod.testkit.SimulationResult;
-import io.synod.testkit.internal.simulation.SeededRandom;
-import io.synod.testkit.internal.simulation.SimulationRun;
+import io.synod.simulator.SimulationFailure;
+import io.synod.simulator.SimulationResult;
+import io.synod.simulator.internal.plan.SeededRandom;
+import io.synod.simulator.internal.run.SimulationRun;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.ArrayList;

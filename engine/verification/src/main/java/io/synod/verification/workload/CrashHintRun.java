@@ -1,9 +1,9 @@
 package io.synod.verification.workload;
 
-import io.synod.testkit.SimulationResult;
-import io.synod.testkit.internal.simulation.Fault;
-import io.synod.testkit.internal.simulation.SimulationPlan;
-import io.synod.testkit.internal.simulation.SimulationRun;
+import io.synod.simulator.SimulationResult;
+import io.synod.simulator.internal.plan.Fault;
+import io.synod.simulator.internal.plan.SimulationPlan;
+import io.synod.simulator.internal.run.SimulationRun;
 
 /** The simulation of one seed with crash hints, as {@code simulate --crash-hints} runs it. */
 public final class CrashHintRun {

@@ -1,8 +1,8 @@
 package io.synod.verification.workload;
 
-import io.synod.testkit.SimulationFailure;
-import io.synod.testkit.SimulationResult;
-import io.synod.testkit.internal.simulation.SimulationRun;
+import io.synod.simulator.SimulationFailure;
+import io.synod.simulator.SimulationResult;
+import io.synod.simulator.internal.run.SimulationRun;
 
 /** The simulation of one seed, with a standard workload and disks in memory. */
 public final class InMemoryRun {

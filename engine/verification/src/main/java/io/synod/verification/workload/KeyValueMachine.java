@@ -5,7 +5,7 @@ import io.synod.api.QueryContext;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
-import io.synod.testkit.internal.history.Text;
+import io.synod.simulator.internal.history.Text;
 import java.util.TreeMap;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -1,8 +1,8 @@
 package io.synod.verification.workload;
 
-import io.synod.testkit.internal.history.Model;
-import io.synod.testkit.internal.history.Operation;
-import io.synod.testkit.internal.history.Text;
+import io.synod.simulator.internal.history.Model;
+import io.synod.simulator.internal.history.Operation;
+import io.synod.simulator.internal.history.Text;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.synod.verification.workload;
 
-import io.synod.testkit.internal.history.Model;
-import io.synod.testkit.internal.history.Operation;
-import io.synod.testkit.internal.history.StateMachineModel;
+import io.synod.simulator.internal.history.Model;
+import io.synod.simulator.internal.history.Operation;
+import io.synod.simulator.internal.history.StateMachineModel;
 import io.synod.verification.workload.OrderBookMachine.Limits;
 import java.util.HashMap;
 import java.util.HexFormat;

@@ -1,7 +1,7 @@
 package io.synod.verification.workload;
 
-import io.synod.testkit.SimulationResult;
-import io.synod.testkit.internal.simulation.SimulationRun;
+import io.synod.simulator.SimulationResult;
+import io.synod.simulator.internal.run.SimulationRun;
 
 /** The simulation of one seed in which the configuration changes, with disks in memory. */
 public final class ReconfigurationRun {

@@ -1,6 +1,6 @@
 package io.synod.verification.workload;
 
-import io.synod.testkit.CommandSource;
+import io.synod.simulator.CommandSource;
 import java.nio.charset.StandardCharsets;
 import java.util.random.RandomGenerator;
 

@@ -1,8 +1,8 @@
 package io.synod.verification.workload;
 
-import io.synod.testkit.SimulationResult;
-import io.synod.testkit.internal.simulation.Fault;
-import io.synod.testkit.internal.simulation.SimulationRun;
+import io.synod.simulator.SimulationResult;
+import io.synod.simulator.internal.plan.Fault;
+import io.synod.simulator.internal.run.SimulationRun;
 
 /** The simulation of one seed in which clients cannot reach the leader, with fixed members. */
 public final class RelayRun {

@@ -1,11 +1,11 @@
 package io.synod.verification.workload;
 
 import io.synod.api.StateMachine;
-import io.synod.testkit.CommandSource;
-import io.synod.testkit.internal.history.LinearizabilitySearch;
-import io.synod.testkit.internal.simulation.SeededRandom;
-import io.synod.testkit.internal.simulation.SimulationPlan;
-import io.synod.testkit.internal.simulation.Workload;
+import io.synod.simulator.CommandSource;
+import io.synod.simulator.internal.history.LinearizabilitySearch;
+import io.synod.simulator.internal.plan.SeededRandom;
+import io.synod.simulator.internal.plan.SimulationPlan;
+import io.synod.simulator.internal.plan.Workload;
 import io.synod.verification.workload.OrderBookMachine.Limits;
 import java.nio.charset.StandardCharsets;
 

@@ -2,7 +2,7 @@ package io.synod.verification.cli;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.testkit.internal.simulation.SimulationRun;
+import io.synod.simulator.internal.run.SimulationRun;
 import io.synod.verification.scenario.Campaign;
 import io.synod.verification.workload.InMemoryRun;
 import java.io.PrintWriter;

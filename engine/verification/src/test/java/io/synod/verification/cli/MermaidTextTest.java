@@ -3,7 +3,7 @@ package io.synod.verification.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.testkit.internal.simulation.SequenceDiagram.Format;
+import io.synod.simulator.internal.report.SequenceDiagram.Format;
 import io.synod.verification.scenario.Scenario;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

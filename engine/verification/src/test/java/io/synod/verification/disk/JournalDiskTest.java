@@ -6,7 +6,7 @@ import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.VoteRanges;
 import io.synod.paxos.internal.VoteStore;
-import io.synod.testkit.internal.simulation.SeededRandom;
+import io.synod.simulator.internal.plan.SeededRandom;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;

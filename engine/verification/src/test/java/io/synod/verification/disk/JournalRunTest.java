@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.testkit.SimulationResult;
-import io.synod.testkit.internal.simulation.SimulationRun;
+import io.synod.simulator.SimulationResult;
+import io.synod.simulator.internal.run.SimulationRun;
 import io.synod.verification.scenario.Campaign;
 import java.io.IOException;
 import java.io.InputStream;

@@ -11,7 +11,7 @@ import io.synod.paxos.internal.Quorums;
 import io.synod.paxos.internal.Replica;
 import io.synod.paxos.internal.VoteRanges;
 import io.synod.paxos.internal.VoteStore;
-import io.synod.testkit.internal.simulation.SequenceDiagram;
+import io.synod.simulator.internal.report.SequenceDiagram;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.List;

@@ -4,7 +4,7 @@ import static io.synod.verification.mutation.Mutant.mutant;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import io.synod.testkit.internal.simulation.CatchUpRun;
+import io.synod.simulator.internal.run.CatchUpRun;
 import java.util.List;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;

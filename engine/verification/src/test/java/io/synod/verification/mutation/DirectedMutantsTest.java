@@ -87,7 +87,7 @@ class DirectedMutantsTest {
                       "variationNs = 0;"),
               "shouldBackOffAndAdaptOnASlowLink"));
 
-  private static final String TAIL_LOSS_TEST = "io.synod.testkit.internal.simulation.TailLossTest";
+  private static final String TAIL_LOSS_TEST = "io.synod.simulator.internal.run.TailLossTest";
   private static final String SEAL_TEST = "io.synod.paxos.internal.SealTest";
 
   @TempDir private Path temp;

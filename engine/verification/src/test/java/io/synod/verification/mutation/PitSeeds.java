@@ -2,7 +2,7 @@ package io.synod.verification.mutation;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.testkit.internal.simulation.SimulationRun;
+import io.synod.simulator.internal.run.SimulationRun;
 import io.synod.verification.workload.StandardWorkload;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -4,8 +4,8 @@ import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Replica;
 import io.synod.paxos.internal.ReplicaSettings;
-import io.synod.testkit.SimulationFailure;
-import io.synod.testkit.internal.simulation.SimulatedCluster;
+import io.synod.simulator.SimulationFailure;
+import io.synod.simulator.internal.cluster.SimulatedCluster;
 
 /**
  * An acceptor has promised a very high ballot to a candidate that then died. Another candidate must

@@ -2,7 +2,7 @@ package io.synod.verification.scenario;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.synod.testkit.internal.simulation.SequenceDiagram.Format;
+import io.synod.simulator.internal.report.SequenceDiagram.Format;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.ConfigurationCodec;
 import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.VoteRanges;
-import io.synod.testkit.internal.simulation.Message;
+import io.synod.simulator.internal.cluster.Message;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.Configuration;
-import io.synod.testkit.internal.simulation.Message;
+import io.synod.simulator.internal.cluster.Message;
 import io.synod.verification.tla.Tlc.Outcome;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.synod.verification.tla;
 
 import io.synod.paxos.internal.Configuration;
-import io.synod.testkit.internal.simulation.Message;
+import io.synod.simulator.internal.cluster.Message;
 import java.util.List;
 
 /**

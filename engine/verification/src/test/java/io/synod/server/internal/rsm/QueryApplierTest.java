@@ -14,7 +14,7 @@ import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.LeaseTerms;
 import io.synod.paxos.internal.Replica;
 import io.synod.paxos.internal.ReplicaSettings;
-import io.synod.testkit.internal.simulation.SimulatedCluster;
+import io.synod.simulator.internal.cluster.SimulatedCluster;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;

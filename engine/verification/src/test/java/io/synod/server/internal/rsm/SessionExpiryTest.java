@@ -7,7 +7,7 @@ import io.synod.examples.echo.EchoMachine;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.LeaseTerms;
 import io.synod.paxos.internal.ReplicaSettings;
-import io.synod.testkit.internal.simulation.SimulatedCluster;
+import io.synod.simulator.internal.cluster.SimulatedCluster;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -1,0 +1,209 @@
+package io.synod.simulator.internal.check;
+
+import io.synod.codec.internal.log.BatchDecoder;
+import io.synod.codec.internal.log.EntryDecoder;
+import io.synod.codec.internal.log.EntryKind;
+import io.synod.codec.internal.log.MessageHeaderDecoder;
+import io.synod.codec.internal.log.OriginDecoder;
+import io.synod.codec.internal.log.SessionEventDecoder;
+import io.synod.codec.internal.log.SessionOpenDecoder;
+import io.synod.server.internal.rsm.ReplyCache;
+import io.synod.simulator.internal.cluster.ConfigurationHistory;
+import io.synod.simulator.internal.history.AppliedEvent;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * An independent model of the session rules. It parses each chosen value once, in order, using only
+ * the SBE schema, and derives the commands and session events that every node must execute.
+ */
+final class SessionModel {
+  /** A command to execute, or a session event, which has no sequence and no bytes. */
+  record Due(AppliedEvent.Kind event, long session, long sequence, byte[] command) {
+    private static Due of(final AppliedEvent.Kind event, final long session) {
+      return new Due(event, session, 0, null);
+    }
+  }
+
+  private static final int ENTRIES_OFFSET =
+      MessageHeaderDecoder.ENCODED_LENGTH + BatchDecoder.BLOCK_LENGTH;
+  private static final int INDEX_BITS = 14;
+  private static final int ALIGNMENT_MASK = 7;
+
+  /** The identity of a command in the log. */
+  private record Name(long session, long sequence) {}
+
+  /** The reason why a command was rejected, and the instance that records it. */
+  private record Rejection(long instance, String reason) {}
+
+  private static final class Session {
+    private final long clientId;
+    private final long nonce;
+    private final long timeoutNs;
+    private long lastActiveNs;
+    private long appliedThrough;
+    private long epoch;
+
+    Session(final SessionOpenDecoder open) {
+      clientId = open.clientId();
+      nonce = open.nonce();
+      timeoutNs = open.timeoutNs();
+    }
+  }
+
+  private final Map<Long, Session> sessions = new HashMap<>();
+  private final Map<Long, String> principals = new HashMap<>();
+  private final Map<Name, Rejection> rejections = new HashMap<>();
+  private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
+  private final BatchDecoder batch = new BatchDecoder();
+  private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+  private final EntryDecoder entry = new EntryDecoder();
+  private final OriginDecoder origin = new OriginDecoder();
+  private final SessionOpenDecoder open = new SessionOpenDecoder();
+  private final SessionEventDecoder mark = new SessionEventDecoder();
+  private long timeNs;
+  private long replyCacheBytes = ReplyCache.DEFAULT_LIMIT;
+  private long sessionId;
+  private long sequence;
+  private long epoch;
+
+  /** Returns cluster time as of the last value. */
+  long timeNs() {
+    return timeNs;
+  }
+
+  /** The limit on cached replies as of the last value. */
+  long replyCacheBytes() {
+    return replyCacheBytes;
+  }
+
+  /** Returns the length of the reason for a command's rejection. */
+  int refusalLength(final long session, final long number) {
+    return rejections.get(new Name(session, number)).reason.length();
+  }
+
+  /** Whether a session was opened and has not ended. */
+  boolean lives(final long session) {
+    return sessions.containsKey(session);
+  }
+
+  /** Returns the principal of a session, even if it has ended, or null if it never existed. */
+  String principal(final long session) {
+    return principals.get(session);
+  }
+
+  /** Returns true if the log first rejected the command in this instance and for this reason. */
+  boolean isRefused(
+      final long session, final long number, final long instance, final String reason) {
+    return new Rejection(instance, reason).equals(rejections.get(new Name(session, number)));
+  }
+
+  /**
+   * Consumes the next value of the log, and returns the calls that state machines must receive, in
+   * order.
+   */
+  List<Due> next(final long instance, final byte[] value) {
+    final List<Due> due = new ArrayList<>();
+    if (value.length == 0 || ConfigurationHistory.parse(value) != null) {
+      return due;
+    }
+    buffer.wrap(value);
+    batch.wrapAndApplyHeader(buffer, 0, header);
+    timeNs = Math.max(timeNs, batch.clusterTimeNs());
+    int at = ENTRIES_OFFSET;
+    for (int i = 0; i < batch.entryCount(); i++) {
+      entry.wrap(buffer, at, EntryDecoder.BLOCK_LENGTH, EntryDecoder.SCHEMA_VERSION);
+      final int block = at + EntryDecoder.BLOCK_LENGTH;
+      final int end =
+          switch (entry.kind()) {
+            case COMMAND, NEXT_COMMAND, REJECTED_COMMAND -> command(instance, block, value, due);
+            case SESSION_OPEN -> open(instance << INDEX_BITS | i, block, due);
+            case TIME -> block;
+            default -> mark(block, due);
+          };
+      at = (end + ALIGNMENT_MASK) & ~ALIGNMENT_MASK;
+    }
+    return due;
+  }
+
+  private int command(
+      final long instance, final int block, final byte[] value, final List<Due> due) {
+    int payloadAt = block;
+    if (entry.kind() != EntryKind.NEXT_COMMAND) {
+      origin.wrap(buffer, block, OriginDecoder.BLOCK_LENGTH, OriginDecoder.SCHEMA_VERSION);
+      sessionId = origin.sessionId();
+      sequence = origin.sequence();
+      epoch = origin.epoch();
+      payloadAt += OriginDecoder.BLOCK_LENGTH;
+    } else {
+      sequence++;
+    }
+    final int end = payloadAt + entry.payloadLength();
+    final Session session = sessions.get(sessionId);
+    if (session != null && epoch >= session.epoch) {
+      session.lastActiveNs = timeNs;
+      if (sequence == session.appliedThrough + 1) {
+        session.appliedThrough = sequence;
+        final byte[] payload = Arrays.copyOfRange(value, payloadAt, end);
+        if (entry.kind() == EntryKind.REJECTED_COMMAND) {
+          final String reason = new String(payload, StandardCharsets.US_ASCII);
+          rejections.put(new Name(sessionId, sequence), new Rejection(instance, reason));
+        } else {
+          due.add(new Due(null, sessionId, sequence, payload));
+        }
+      }
+    }
+    return end;
+  }
+
+  private int open(final long id, final int block, final List<Due> due) {
+    open.wrap(buffer, block, SessionOpenDecoder.BLOCK_LENGTH, SessionOpenDecoder.SCHEMA_VERSION);
+    replyCacheBytes = open.replyCacheBytes();
+    Session session = null;
+    for (final Session each : sessions.values()) {
+      if (each.clientId == open.clientId() && each.nonce == open.nonce()) {
+        session = each;
+      }
+    }
+    if (session == null && sessions.size() < open.maxSessions()) {
+      session = new Session(open);
+      sessions.put(id, session);
+      principals.put(
+          id,
+          buffer.getStringWithoutLengthUtf8(
+              block + SessionOpenDecoder.BLOCK_LENGTH, entry.payloadLength()));
+      due.add(Due.of(AppliedEvent.Kind.OPENED, id));
+    }
+    if (session != null) {
+      session.lastActiveNs = timeNs;
+    }
+    return block + SessionOpenDecoder.BLOCK_LENGTH + entry.payloadLength();
+  }
+
+  private int mark(final int block, final List<Due> due) {
+    mark.wrap(buffer, block, SessionEventDecoder.BLOCK_LENGTH, SessionEventDecoder.SCHEMA_VERSION);
+    final Session session = sessions.get(mark.sessionId());
+    if (session != null) {
+      if (entry.kind() == EntryKind.SESSION_KEEP_ALIVE) {
+        session.lastActiveNs = timeNs;
+        session.epoch = Math.max(session.epoch, mark.epoch());
+      } else if (entry.kind() == EntryKind.SESSION_CLOSE
+          ? mark.epoch() == 0 || mark.epoch() >= session.epoch
+          : timeNs - session.lastActiveNs >= session.timeoutNs) {
+        sessions.remove(mark.sessionId());
+        due.add(
+            Due.of(
+                entry.kind() == EntryKind.SESSION_CLOSE
+                    ? AppliedEvent.Kind.CLOSED
+                    : AppliedEvent.Kind.EXPIRED,
+                mark.sessionId()));
+      }
+    }
+    return block + SessionEventDecoder.BLOCK_LENGTH;
+  }
+}

@@ -1,0 +1,83 @@
+package io.synod.simulator.internal.check;
+
+import io.synod.simulator.SimulationFailure;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Checks that the snapshots of one instance have the same bytes and the same state hash on every
+ * node, and that loading one restores that state.
+ */
+public final class SnapshotCheck {
+  private final Map<Long, Saved> saved = new HashMap<>();
+  private final Map<Long, byte[]> files = new HashMap<>();
+  private final Map<Hashed, Long> hashes = new HashMap<>();
+
+  /** A file's header holds a state hash, so the files of different releases differ. */
+  private boolean hasMixedReleases;
+
+  /** Called after a node has saved its state. */
+  public void onSaved(
+      final int node, final long instance, final ServiceState state, final byte[] snapshot) {
+    hasMixedReleases |= state.hashVersion() > 1;
+    final Long hash = hashes.putIfAbsent(new Hashed(instance, state.hashVersion()), state.hash());
+    final Saved first = saved.putIfAbsent(instance, new Saved(node, snapshot));
+    if (first != null) {
+      final String where = ": nodes=" + first.node + "," + node + " instance=" + instance;
+      require(hash == null || hash == state.hash(), "state hashes differ" + where);
+      require(Arrays.equals(first.snapshot, snapshot), "snapshots differ" + where);
+    }
+  }
+
+  /**
+   * An intact file must hold the state that the nodes had in memory at that instance, and be
+   * identical on all nodes.
+   */
+  public void onFile(
+      final int node, final long instance, final byte[] snapshot, final byte[] file) {
+    final Saved taken = saved.get(instance);
+    require(
+        taken != null && Arrays.equals(taken.snapshot, snapshot),
+        "a snapshot file holds a state that no node saved: node=" + node + " instance=" + instance);
+    final byte[] first = files.putIfAbsent(instance, file);
+    require(
+        first == null || hasMixedReleases || Arrays.equals(first, file),
+        "files of one snapshot differ: node=" + node + " instance=" + instance);
+  }
+
+  /** Called after a node has loaded its own snapshot or that of another node. */
+  void onRestored(
+      final int node, final long instance, final ServiceState state, final byte[] snapshot) {
+    final Saved taken = saved.get(instance);
+    require(
+        taken != null && Arrays.equals(taken.snapshot, snapshot),
+        "restored a state that no node saved: node=" + node + " instance=" + instance);
+    onReloaded(node, instance, state);
+  }
+
+  /** Checks that a loaded state has the hash of the state that was saved. */
+  public void onReloaded(final int node, final long instance, final ServiceState state) {
+    final Saved taken = saved.get(instance);
+    final Long hash = hashes.putIfAbsent(new Hashed(instance, state.hashVersion()), state.hash());
+    if (hash != null && hash != state.hash()) {
+      throw new SimulationFailure(
+          "loading a snapshot gives a different state: node="
+              + node
+              + " instance="
+              + instance
+              + "; "
+              + ServiceState.difference(taken.snapshot, state.save()));
+    }
+  }
+
+  private static void require(final boolean holds, final String violation) {
+    if (!holds) {
+      throw new SimulationFailure(violation);
+    }
+  }
+
+  private record Saved(int node, byte[] snapshot) {}
+
+  private record Hashed(long instance, int hashVersion) {}
+}

@@ -1,0 +1,108 @@
+package io.synod.simulator.internal.cluster;
+
+import io.synod.paxos.internal.ClockHandler;
+import io.synod.paxos.internal.Replica;
+import io.synod.paxos.internal.ReplicaListener;
+import io.synod.paxos.internal.ReplicaSettings;
+import io.synod.paxos.internal.SnapshotHandler;
+import io.synod.paxos.internal.StateHashHandler;
+import io.synod.paxos.internal.ValueView;
+import io.synod.server.internal.wire.PeerDecoder;
+import io.synod.server.internal.wire.PeerEncoder;
+import io.synod.simulator.internal.plan.SeededRandom;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Runs the bare Paxos core, which proposes single values and applies them to nothing. It serves the
+ * protocol's scenarios and the validation against the TLA+ specification.
+ */
+final class CoreProcess implements NodeProcess, ReplicaListener {
+  private final Queue<byte[]> requests = new ArrayDeque<>();
+  private final SimulatedNode node;
+  private final Replica replica;
+  private final PeerEncoder encoder;
+  private final PeerDecoder decoder;
+  private boolean isReconfigured;
+
+  CoreProcess(final SimulatedNode node, final ReplicaSettings settings, final SeededRandom random) {
+    this.node = node;
+    final PeerEndpoint peers = node.peers();
+    encoder = peers.newEncoder();
+    replica = new Replica(settings, encoder, node.disk(), this, random);
+    decoder =
+        new PeerDecoder(
+            peers.config(),
+            replica,
+            SnapshotHandler.NONE,
+            StateHashHandler.NONE,
+            ClockHandler.NONE,
+            peers);
+  }
+
+  void request(final byte[] value) {
+    requests.add(value);
+  }
+
+  @Override
+  public Replica replica() {
+    return replica;
+  }
+
+  @Override
+  public void start(final long nowNs) {
+    replica.start(nowNs, 0, null);
+    replica.onConfiguration(node.id(), node.stored());
+    onReconfigured();
+    connect();
+  }
+
+  @Override
+  public int doWork(final long nowNs) {
+    node.peers().poll(decoder);
+    node.disk().doWork();
+    int work = node.advanceDisk() + replica.doWork(nowNs);
+    connect();
+    while (!requests.isEmpty() && replica.mayPropose(requests.peek().length)) {
+      final byte[] value = requests.peek();
+      if (replica.propose(new UnsafeBuffer(value), 0, value.length) < 0) {
+        break;
+      }
+      requests.remove();
+      work++;
+    }
+    return work;
+  }
+
+  @Override
+  public void onChosen(final long instance, final long ballot, final ValueView value) {
+    node.onChosen(instance, ballot, value);
+  }
+
+  @Override
+  public void onLeading(final long ballot) {}
+
+  @Override
+  public void onFollowing(final int leader, final long ballot) {
+    requests.clear();
+  }
+
+  @Override
+  public void onReconfigured() {
+    encoder.reconfigure(replica.latestConfiguration());
+    decoder.reconfigure(replica.latestConfiguration());
+    isReconfigured = true;
+  }
+
+  private void connect() {
+    if (isReconfigured) {
+      isReconfigured = false;
+      node.peers()
+          .connect(
+              replica.latestConfiguration().peers().stream()
+                  .filter(peer -> peer.id() != node.id())
+                  .toList());
+    }
+  }
+}

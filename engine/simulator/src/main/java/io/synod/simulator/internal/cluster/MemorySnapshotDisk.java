@@ -1,0 +1,130 @@
+package io.synod.simulator.internal.cluster;
+
+import io.synod.server.internal.snapshot.SnapshotDisk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SeekableByteChannel;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** One directory of snapshot files in memory. It never fails, and a crash loses nothing. */
+final class MemorySnapshotDisk implements SnapshotDisk {
+  private final Map<Path, Content> files = new HashMap<>();
+
+  private static final class Content {
+    private byte[] bytes = {};
+    private int length;
+  }
+
+  @Override
+  public void sync(final Path path) {}
+
+  @Override
+  public SeekableByteChannel open(final Path file, final OpenOption... options) throws IOException {
+    final List<OpenOption> given = List.of(options);
+    if (given.contains(StandardOpenOption.TRUNCATE_EXISTING)
+        || (given.contains(StandardOpenOption.CREATE) && !exists(file))) {
+      files.put(file, new Content());
+    }
+    return new Channel(contentOf(file));
+  }
+
+  @Override
+  public boolean exists(final Path path) {
+    return files.containsKey(path);
+  }
+
+  @Override
+  public void createDirectory(final Path directory) {}
+
+  @Override
+  public List<Path> list(final Path directory) {
+    return List.copyOf(files.keySet());
+  }
+
+  @Override
+  public void move(final Path source, final Path target) throws IOException {
+    files.put(target, contentOf(source));
+    files.remove(source);
+  }
+
+  @Override
+  public void delete(final Path file) {
+    files.remove(file);
+  }
+
+  private Content contentOf(final Path file) throws NoSuchFileException {
+    if (!exists(file)) {
+      throw new NoSuchFileException(file.toString());
+    }
+    return files.get(file);
+  }
+
+  private static final class Channel implements SeekableByteChannel {
+    private final Content content;
+    private int position;
+
+    Channel(final Content content) {
+      this.content = content;
+    }
+
+    @Override
+    public int read(final ByteBuffer target) {
+      if (position >= content.length) {
+        return -1;
+      }
+      final int count = Math.min(target.remaining(), content.length - position);
+      target.put(content.bytes, position, count);
+      position += count;
+      return count;
+    }
+
+    @Override
+    public int write(final ByteBuffer source) {
+      final int count = source.remaining();
+      if (position + count > content.bytes.length) {
+        content.bytes = Arrays.copyOf(content.bytes, 2 * (position + count));
+      }
+      source.get(content.bytes, position, count);
+      position += count;
+      content.length = Math.max(content.length, position);
+      return count;
+    }
+
+    @Override
+    public long position() {
+      return position;
+    }
+
+    @Override
+    public SeekableByteChannel position(final long value) {
+      position = Math.toIntExact(value);
+      return this;
+    }
+
+    @Override
+    public long size() {
+      return content.length;
+    }
+
+    @Override
+    public SeekableByteChannel truncate(final long size) {
+      content.length = (int) Math.min(content.length, size);
+      return this;
+    }
+
+    @Override
+    public boolean isOpen() {
+      return true;
+    }
+
+    @Override
+    public void close() {}
+  }
+}

@@ -1,0 +1,332 @@
+package io.synod.simulator.internal.cluster;
+
+import io.synod.codec.internal.frame.DropReason;
+import io.synod.codec.internal.frame.MessageKeys;
+import io.synod.codec.internal.frame.MessageSigner;
+import io.synod.codec.internal.frame.WireChecksum;
+import io.synod.codec.internal.peer.Durability;
+import io.synod.codec.internal.peer.MessageHeaderDecoder;
+import io.synod.codec.internal.peer.SenderEncoder;
+import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.Member;
+import io.synod.server.internal.metrics.Metric;
+import io.synod.server.internal.metrics.Metrics;
+import io.synod.server.internal.wire.DecoderListener;
+import io.synod.server.internal.wire.MessageKind;
+import io.synod.server.internal.wire.PeerDecoder;
+import io.synod.server.internal.wire.PeerEncoder;
+import io.synod.server.internal.wire.PeerNetwork;
+import io.synod.server.internal.wire.PeerStream;
+import io.synod.server.internal.wire.WireConfig;
+import io.synod.simulator.SimulationFailure;
+import io.synod.simulator.internal.plan.Addresses;
+import io.synod.simulator.internal.plan.SeededRandom;
+import java.nio.ByteOrder;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Connects one incarnation of a node to the simulated network. It also checks the node's decoder,
+ * which must accept every message that arrives as a peer sent it, and no other.
+ */
+public final class PeerEndpoint extends MessageOutput
+    implements PeerNetwork, DecoderListener, SimulatedNetwork.Sender {
+  /** Watches the messages of one incarnation. It must not change the state of the simulation. */
+  public interface Observer {
+    /**
+     * Called after each attempt to send.
+     *
+     * @param to a node id, or {@link io.synod.server.internal.wire.PeerOutput#ALL}.
+     * @param isSent false if the network refused the message.
+     */
+    void onSend(int to, Message message, boolean isSent);
+
+    /** Called before the node handles a valid message. */
+    default void beforeReceive(final Message message) {}
+
+    /** Called after the node has handled a valid message. */
+    void afterReceive(int from, Message message);
+  }
+
+  /** The numbers of a sender start again if a change gives it another disk id. */
+  private record Source(int node, long diskId, PeerStream stream) {}
+
+  private static final int MAX_VALUE_BYTES = 1 << 20;
+  private static final int SIGNATURE_NUMBER_OFFSET = 16;
+  private static final int MAX_STRAY_DISTANCE = 100;
+
+  private final SimulatedNetwork network;
+  private final SimulatedNode node;
+  private final WireConfig config;
+  private final long incarnation;
+  private final MessageSigner signer;
+  private final Queue<SimulatedNetwork.Envelope> inbox = new ArrayDeque<>();
+  private final UnsafeBuffer arrived = new UnsafeBuffer(0, 0);
+
+  /** The highest signature number that has arrived from each source. */
+  private final Map<Source, Long> newestNumbers = new HashMap<>();
+
+  private final long[] dropped = new long[DropReason.COUNT];
+  private Observer[] observers = {};
+  private DropReason dropReason;
+  private boolean hasUnflushed;
+  private boolean isPolling;
+  private List<Member> connected;
+  private int crashHint = NO_HINT;
+
+  /**
+   * Creates an endpoint.
+   *
+   * @param epoch the first part of the signature numbers, which must exceed that of earlier starts.
+   * @param keys null if messages are not signed.
+   */
+  PeerEndpoint(
+      final SimulatedNetwork network,
+      final SimulatedNode node,
+      final long epoch,
+      final MessageKeys keys) {
+    super(keys == null ? 0 : MessageSigner.LENGTH);
+    this.network = network;
+    this.node = node;
+    incarnation = node.incarnation();
+    connected = node.origin().members();
+    config =
+        new WireConfig(
+            Addresses.CLUSTER_ID,
+            node.origin(),
+            node.id(),
+            Durability.REPLICATED,
+            MAX_VALUE_BYTES,
+            keys);
+    signer =
+        keys == null ? null : new MessageSigner(keys, Addresses.CLUSTER_ID, epoch << Integer.SIZE);
+  }
+
+  public WireConfig config() {
+    return config;
+  }
+
+  public MessageSigner signer() {
+    return signer;
+  }
+
+  /** Creates an encoder that sends as this node. */
+  public PeerEncoder newEncoder() {
+    return new PeerEncoder(config, incarnation, signer, this);
+  }
+
+  public void registerMetrics(final Metrics metrics) {
+    for (final DropReason reason : DropReason.values()) {
+      metrics.register(Metric.PEER_MESSAGES_DROPPED, reason, () -> dropped[reason.ordinal()]);
+    }
+  }
+
+  public void observers(final Observer... observers) {
+    this.observers = observers;
+  }
+
+  /** Queues a message for the next {@link #poll}. */
+  void add(final SimulatedNetwork.Envelope envelope) {
+    inbox.add(envelope);
+  }
+
+  @Override
+  public int nodeId() {
+    return config.nodeId();
+  }
+
+  @Override
+  public long incarnation() {
+    return incarnation;
+  }
+
+  @Override
+  public MessageCorruptor.Flawed stray(
+      final int to, final PeerStream stream, final byte[] original, final SeededRandom random) {
+    final UnsafeBuffer copy = new UnsafeBuffer(original.clone());
+    final int offset = config.signatureLength();
+    final SenderEncoder sender =
+        new SenderEncoder().wrap(copy, offset + MessageHeaderDecoder.ENCODED_LENGTH);
+    final int distance = 1 + random.nextInt(MAX_STRAY_DISTANCE);
+    final String flaw;
+    switch (random.nextInt(3)) {
+      case 0 -> {
+        sender.clusterId(Addresses.CLUSTER_ID + distance);
+        flaw = "from another cluster";
+      }
+      case 1 -> {
+        sender.fingerprint(config.fingerprint() + distance);
+        flaw = "from another configuration";
+      }
+      default -> {
+        sender.nodeId(nodeId() + distance);
+        flaw = "from a node that does not own the stream";
+      }
+    }
+    final int length = original.length - offset;
+    new WireChecksum().seal(copy, offset, length, null, 0, 0);
+    if (signer != null) {
+      signer.sign(stream.signedName(nodeId(), to), copy, 0, length, null, 0, 0);
+    }
+    return new MessageCorruptor.Flawed(copy.byteArray(), flaw);
+  }
+
+  @Override
+  protected boolean send(
+      final int to, final PeerStream stream, final Message message, final byte[] bytes) {
+    hasUnflushed = true;
+    final boolean isSent = network.send(this, to, stream, message, bytes);
+    for (final Observer observer : observers) {
+      observer.onSend(to, message, isSent);
+    }
+    return isSent;
+  }
+
+  @Override
+  public int rangesPerPage() {
+    return network.rangesPerPage();
+  }
+
+  @Override
+  public int poll(final PeerDecoder decoder) {
+    int count = 0;
+    isPolling = true;
+    while (!inbox.isEmpty()) {
+      final SimulatedNetwork.Envelope envelope = inbox.remove();
+      final int index = Configuration.indexOf(connected, envelope.from());
+      if (index >= 0) {
+        receive(envelope, connected.get(index).slot(), decoder);
+      }
+      count++;
+    }
+    isPolling = false;
+    return count;
+  }
+
+  @Override
+  public void connect(final List<Member> peers) {
+    if (isPolling
+        || peers.stream().map(Member::slot).distinct().count() < peers.size()
+        || Configuration.indexOf(peers, nodeId()) >= 0) {
+      throw new SimulationFailure(
+          "the network is connected wrongly: node=" + nodeId() + " " + peers);
+    }
+    connected = peers;
+  }
+
+  @Override
+  public List<Member> peers() {
+    return connected;
+  }
+
+  @Override
+  public DecoderListener decoderListener() {
+    return this;
+  }
+
+  /** Messages leave at once. A crash before the flush would be the same as their loss. */
+  @Override
+  public void flush() {
+    hasUnflushed = false;
+  }
+
+  /** Whether a real transport would still hold back a message. */
+  public boolean hasUnflushed() {
+    return hasUnflushed;
+  }
+
+  @Override
+  public int doWork(final long nowNs) {
+    return 0;
+  }
+
+  @Override
+  public boolean isConnected(final int nodeId) {
+    return Configuration.indexOf(connected, nodeId) >= 0 && network.isUp(nodeId);
+  }
+
+  /** Tells the node that a peer's process has died, whether or not it has. */
+  public void hintCrashOf(final int nodeId) {
+    crashHint = nodeId == nodeId() ? NO_HINT : nodeId;
+  }
+
+  @Override
+  public int takeCrashHint() {
+    final int hint = crashHint;
+    crashHint = NO_HINT;
+    return hint;
+  }
+
+  @Override
+  public void onReceived(final MessageKind kind, final int length) {}
+
+  @Override
+  public void onDropped(final int senderIndex, final DropReason reason, final long found) {
+    dropReason = reason;
+    dropped[reason.ordinal()]++;
+  }
+
+  /** The decoder's buffer ends with the message, so that a read beyond it fails. */
+  private void receive(
+      final SimulatedNetwork.Envelope envelope, final int slot, final PeerDecoder decoder) {
+    arrived.wrap(envelope.bytes());
+    final String flaw =
+        !isPeer(envelope.from())
+            ? "from a former peer"
+            : isReplay(envelope) ? "a replay" : envelope.flaw();
+    if (flaw == null) {
+      network.onArrived(envelope);
+      for (final Observer observer : observers) {
+        observer.beforeReceive(envelope.message());
+      }
+    }
+    dropReason = null;
+    decoder.receive(slot, envelope.stream(), arrived, 0, envelope.bytes().length);
+    if ((dropReason == null) == (flaw != null)) {
+      throw new SimulationFailure(
+          (dropReason == null
+                  ? "a message was accepted although it is " + flaw
+                  : "an intact message was dropped: reason=" + dropReason)
+              + ": node="
+              + nodeId()
+              + " from="
+              + envelope.from()
+              + " "
+              + envelope.message());
+    }
+    if (flaw == null) {
+      for (final Observer observer : observers) {
+        observer.afterReceive(envelope.from(), envelope.message());
+      }
+    }
+  }
+
+  /** The links follow a new configuration only after the poll in which the node has learned it. */
+  private boolean isPeer(final int id) {
+    final Configuration latest = node.replica().latestConfiguration();
+    return latest.indexOf(id) >= 0 || Configuration.indexOf(latest.removed(), id) >= 0;
+  }
+
+  /** Whether a signed message is not newer than every earlier valid message of its stream. */
+  private boolean isReplay(final SimulatedNetwork.Envelope envelope) {
+    if (signer == null || envelope.flaw() != null) {
+      return false;
+    }
+    final long number = arrived.getLong(SIGNATURE_NUMBER_OFFSET, ByteOrder.LITTLE_ENDIAN);
+    final List<Member> peers = node.replica().latestConfiguration().peers();
+    final Source key =
+        new Source(
+            envelope.from(),
+            peers.get(Configuration.indexOf(peers, envelope.from())).diskId(),
+            envelope.stream());
+    if (number <= newestNumbers.getOrDefault(key, Long.MIN_VALUE)) {
+      return true;
+    }
+    newestNumbers.put(key, number);
+    return false;
+  }
+}

@@ -1,0 +1,490 @@
+package io.synod.simulator.internal.fault;
+
+import io.synod.paxos.internal.Configuration;
+import io.synod.simulator.internal.client.SimulatedClients;
+import io.synod.simulator.internal.cluster.CrashSignal;
+import io.synod.simulator.internal.cluster.Message;
+import io.synod.simulator.internal.cluster.SimulatedCluster;
+import io.synod.simulator.internal.cluster.SimulatedNetwork;
+import io.synod.simulator.internal.cluster.SimulatedNode;
+import io.synod.simulator.internal.node.GroupProcess;
+import io.synod.simulator.internal.plan.ChangeFeature;
+import io.synod.simulator.internal.plan.Fault;
+import io.synod.simulator.internal.plan.SeededRandom;
+import io.synod.simulator.internal.plan.SimulationPlan;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * Scripts the situations around a configuration change that independent random faults rarely
+ * produce. Most of them come from bugs of other systems. Each script first calms the network, so
+ * that it reaches its situation, and gives up if the cluster does not follow it.
+ */
+final class ChangeNemesis {
+  private static final int MAX_SCRIPTS = 4;
+  private static final int ATTEMPTS_PER_SCRIPT = 4;
+  private static final int TIMEOUTS = 4;
+  private static final int COMMANDS_PER_TURN = 8;
+  private static final int MAX_CAMPAIGNS = 50;
+  private static final List<Fault> SCRIPTS =
+      List.of(
+          Fault.COMPETING_CHANGES,
+          Fault.INTERRUPTED_CHANGE,
+          Fault.ABSENT_MEMBER,
+          Fault.MIGRATION,
+          Fault.RISKY_REQUEST);
+
+  /** What a leader proposes before it is replaced, and which acceptors of its quorum receive it. */
+  private enum Turn {
+    CHANGE_TO_NONE,
+    CHANGE_TO_SOME,
+    CHANGE_TO_ALL,
+    COMMANDS_TO_NONE,
+    LATER_COMMANDS_TO_ALL
+  }
+
+  private static final List<List<Turn>> CONTESTS =
+      List.of(
+          // Three changes of one configuration.
+          List.of(Turn.CHANGE_TO_NONE, Turn.CHANGE_TO_SOME, Turn.CHANGE_TO_SOME),
+          // A higher ballot goes past the change, which is therefore void.
+          List.of(Turn.CHANGE_TO_NONE, Turn.LATER_COMMANDS_TO_ALL),
+          // The change is chosen, and votes of a lower ballot follow it.
+          List.of(Turn.COMMANDS_TO_NONE, Turn.CHANGE_TO_ALL));
+
+  private final SimulationPlan plan;
+  private final SimulatedCluster cluster;
+  private final SimulatedClients clients;
+  private final FaultBudget budget;
+  private final Operator operator;
+  private final SeededRandom random;
+  private int scripts;
+
+  ChangeNemesis(
+      final SimulationPlan plan,
+      final SimulatedCluster cluster,
+      final SimulatedClients clients,
+      final FaultBudget budget,
+      final Operator operator) {
+    this.plan = plan;
+    this.cluster = cluster;
+    this.clients = clients;
+    this.budget = budget;
+    this.operator = operator;
+    random = new SeededRandom(SeededRandom.mix(plan.seed() ^ 0xC4A9));
+  }
+
+  /** Sometimes runs a script, and returns true if it has changed the conditions of the network. */
+  boolean attempt() {
+    final Fault script = any(SCRIPTS);
+    if (!plan.has(script) || scripts == MAX_SCRIPTS || random.nextInt(ATTEMPTS_PER_SCRIPT) != 0) {
+      return false;
+    }
+    scripts++;
+    calm();
+    final SimulatedNode leader = awaitLeader();
+    if (leader != null) {
+      cluster.note("the script " + script + " begins");
+      switch (script) {
+        case COMPETING_CHANGES -> compete(leader);
+        case INTERRUPTED_CHANGE -> {
+          if (plan.fragile() > 0 && random.nextBoolean()) {
+            corrupt(leader);
+          } else {
+            interrupt(leader);
+          }
+        }
+        case ABSENT_MEMBER -> changeInAbsence(leader);
+        case MIGRATION -> migrate(leader);
+        default -> requestRiskily(leader);
+      }
+    }
+    return true;
+  }
+
+  /**
+   * Lets several leaders in turn leave a change or commands on some acceptors. Each is elected by a
+   * bare quorum without its predecessor, so the last one finds votes of several ballots.
+   */
+  private void compete(final SimulatedNode first) {
+    final Configuration base = first.replica().configuration();
+    SimulatedNode leader = first;
+    Set<Integer> side = ids(cluster.members());
+    long lostThrough = 0;
+    final List<Turn> turns = any(CONTESTS);
+    for (int i = 0; i < turns.size(); i++) {
+      leaveVotes(leader, turns.get(i), side, lostThrough);
+      final boolean leavesGap =
+          i + 1 < turns.size() && turns.get(i + 1) == Turn.LATER_COMMANDS_TO_ALL;
+      lostThrough = leavesGap ? leader.replica().tail() : 0;
+      final SimulatedNode previous = leader;
+      final List<SimulatedNode> others =
+          shuffled(
+              cluster.nodes().stream()
+                  .filter(
+                      node ->
+                          node.runs() && node != previous && node.sealedNumber() == base.number())
+                  .toList());
+      if (others.remove(first)) {
+        others.add(random.nextInt(2) % (others.size() + 1), first);
+      }
+      leader =
+          others.stream()
+              .filter(node -> SimulationPlan.serves(node.memberOf(base)))
+              .findFirst()
+              .orElse(null);
+      if (leader == null) {
+        return;
+      }
+      others.add(previous);
+      side = quorumWith(leader, others, base);
+      partition(side, losing(lostThrough));
+      if (!cluster.elect(leader, 2 * plan.electionNs())) {
+        break;
+      }
+    }
+    askEveryNode();
+  }
+
+  /** Makes a leader propose, and hides from the other nodes whether its proposals are chosen. */
+  private void leaveVotes(
+      final SimulatedNode leader,
+      final Turn turn,
+      final Set<Integer> side,
+      final long lostThrough) {
+    final long reached =
+        switch (turn) {
+          case CHANGE_TO_NONE, COMMANDS_TO_NONE -> 0;
+          case CHANGE_TO_SOME -> random.nextLong();
+          case CHANGE_TO_ALL, LATER_COMMANDS_TO_ALL -> -1;
+        };
+    final Runnable hide =
+        () ->
+            partition(
+                side,
+                (from, to, message) ->
+                    from != leader.id()
+                        || (message instanceof Message.Accept accept
+                            && accept.instance() > lostThrough
+                            && (reached >>> to & 1) != 0));
+    if (turn == Turn.COMMANDS_TO_NONE || turn == Turn.LATER_COMMANDS_TO_ALL) {
+      hide.run();
+      for (int i = 0; i < COMMANDS_PER_TURN && leader.runs() && leader.replica().isLeader(); i++) {
+        // No session has this id, so the entry has no effect.
+        cluster.act(leader, () -> GroupProcess.of(leader).group().proposer().expireSession(1));
+      }
+    } else if (leader.runs()) {
+      operator.propose(leader, operator.draw(leader), hide);
+    }
+    cluster.runFor(plan.retryNs());
+  }
+
+  /** Loses the proposals up to an instance, and all pre-votes, so that only the script elects. */
+  private static SimulatedNetwork.Filter losing(final long through) {
+    return (from, to, message) ->
+        !(message instanceof Message.PreVote)
+            && !(message instanceof Message.Accept accept && accept.instance() <= through);
+  }
+
+  /** Stops the leader, or crashes a host, at a random step of a change. */
+  private void interrupt(final SimulatedNode leader) {
+    final int number = leader.sealedNumber();
+    final SimulatedNode victim = random.nextBoolean() ? leader : any(cluster.members());
+    final int kind = random.nextInt(5);
+    final Runnable arm =
+        () -> {
+          if (kind == 0) {
+            cluster.crashAtBoundary(
+                1 + random.nextInt(8 * cluster.members().size()), new CrashSignal());
+          } else if (kind == 1) {
+            muteAfter(leader, random.nextInt(3 * cluster.members().size()));
+          }
+        };
+    if (!operator.propose(leader, operator.draw(leader), arm) || !victim.runs()) {
+      return;
+    }
+    final long instance = leader.replica().tail();
+    if (kind > 1) {
+      final boolean isBefore = random.nextBoolean();
+      cluster.runUntil(
+          () ->
+              !victim.isUp()
+                  || victim.sealedNumber() > number
+                  || (isBefore && victim.replica().tail() >= instance),
+          plan.electionNs());
+      crash(victim, victim.sealedNumber() > number);
+    }
+    cluster.runFor(random.nextLong(3 * plan.electionNs()));
+    askEveryNode();
+  }
+
+  private void muteAfter(final SimulatedNode node, final int messages) {
+    final int[] left = {messages};
+    cluster.network().filter((from, to, message) -> from != node.id() || left[0]-- > 0);
+  }
+
+  /** Corrupts the change on the fragile disk before or after it is chosen. That node may lead. */
+  private void corrupt(final SimulatedNode current) {
+    final SimulatedNode fragile = cluster.node(plan.fragile());
+    final boolean leads =
+        random.nextBoolean()
+            && cluster.member(fragile.id()).isProposer()
+            && cluster.elect(fragile, 2 * plan.electionNs());
+    final SimulatedNode leader = leads ? fragile : current;
+    if (!leader.runs() || !operator.propose(leader, operator.draw(leader), () -> {})) {
+      return;
+    }
+    final long instance = leader.replica().tail();
+    if (cluster.runUntil(
+        () -> fragile.isUp() && fragile.disk().value(instance) != null, plan.retryNs())) {
+      cluster.runFor(random.nextInt(4) == 0 ? plan.retryNs() : 0);
+      if (fragile.isUp() && fragile.disk().value(instance) != null) {
+        fragile.disk().corrupt(instance);
+        cluster.history().note(ChangeFeature.CHANGE_CORRUPTED, true);
+      }
+      if (random.nextInt(3) == 0) {
+        restart(fragile);
+      }
+    }
+    cluster.runFor(random.nextLong(3 * plan.electionNs()));
+  }
+
+  /** Crashes a node's host if the budget allows it, and otherwise its process. */
+  private void crash(final SimulatedNode victim, final boolean hasSealed) {
+    if (victim.isUp()) {
+      if (budget.spare() > 0 && budget.hasServerBeside(Set.of(victim.id()))) {
+        cluster
+            .history()
+            .note(
+                hasSealed
+                    ? ChangeFeature.HOST_CRASHED_AFTER_SEAL
+                    : ChangeFeature.HOST_CRASHED_BEFORE_SEAL,
+                true);
+        cluster.crashHost(victim.id());
+      } else {
+        cluster.crash(victim.id());
+      }
+      cluster.start(victim.id());
+    }
+  }
+
+  /**
+   * Promotes or removes a member that is cut off, and makes further changes while the followers
+   * take snapshots. The member raises its round meanwhile. It returns when the leader stops.
+   */
+  private void changeInAbsence(final SimulatedNode leader) {
+    final SimulatedNode absent = any(cluster.members());
+    if (absent == leader) {
+      return;
+    }
+    partition(Set.of(absent.id()), (from, to, message) -> true);
+    for (int i = random.nextInt(MAX_CAMPAIGNS);
+        i > 0 && absent.runs() && absent.mayCampaign();
+        i--) {
+      cluster.act(absent, () -> absent.replica().campaign());
+    }
+    final Draft draft = operator.draft(leader).promote(absent.id()).remove(absent.id());
+    SimulatedNode next =
+        operator.propose(
+                leader, operator.allows(draft) ? draft : operator.draw(leader), this::takeSnapshots)
+            ? awaitChange(draft.base())
+            : null;
+    for (int i = random.nextInt(3); i > 0 && next != null; i--) {
+      final Configuration base = next.replica().configuration();
+      next =
+          operator.propose(next, operator.draw(next), this::takeSnapshots)
+              ? awaitChange(base)
+              : null;
+    }
+    if (cluster.leader() != null && random.nextBoolean()) {
+      cluster.crash(cluster.leader().id());
+    }
+    partition(Set.of(), (from, to, message) -> true);
+    cluster.runFor(random.nextLong(TIMEOUTS * plan.electionNs()));
+  }
+
+  /** Asks the nodes for snapshots just before, at or just after the change that follows. */
+  private void takeSnapshots() {
+    for (final SimulatedNode node : cluster.members()) {
+      clients.schedule(
+          random.nextLong(2 * SimulationPlan.MILLISECOND),
+          () -> {
+            if (node.isUp()) {
+              final CompletableFuture<Long> unused = GroupProcess.of(node).group().takeSnapshot();
+            }
+          });
+    }
+  }
+
+  /** Adds up to three nodes, and then promotes them and removes old ones in a single change. */
+  private void migrate(final SimulatedNode leader) {
+    final Configuration old = leader.replica().configuration();
+    final Draft addition = operator.draft(leader).add(true);
+    for (int i = random.nextInt(3); i > 0; i--) {
+      addition.add(random.nextInt(4) > 0);
+    }
+    if (!operator.start(leader, addition) || awaitChange(old) == null) {
+      return;
+    }
+    final List<SimulatedNode> joiners =
+        cluster.members().stream().filter(node -> old.indexOf(node.id()) < 0).toList();
+    cluster.runFor(plan.heartbeatNs() + random.nextLong(2 * plan.retryNs()));
+    restart(joiners.isEmpty() || random.nextBoolean() ? leader : any(joiners));
+    calm();
+    final SimulatedNode next = awaitLeader();
+    if (next == null) {
+      return;
+    }
+    final Draft swap = operator.draft(next).phase2(0);
+    joiners.forEach(node -> swap.promote(node.id()));
+    final int kept = random.nextInt(3) == 0 ? old.members().size() : random.nextInt(2);
+    shuffled(old.members()).stream().skip(kept).forEach(member -> swap.remove(member.id()));
+    if (!joiners.isEmpty() && operator.start(next, swap) && awaitChange(swap.base()) != null) {
+      final SimulatedNode promoted = any(joiners);
+      if (plan.has(Fault.WIPED_DISK)) {
+        operator.wipe(promoted.id());
+      } else {
+        cluster.history().note(ChangeFeature.SIGNED_PROMOTED_NODE_RESTARTED, plan.keys() != null);
+        restart(promoted);
+      }
+    }
+  }
+
+  /** Sends requests that the coordinator must reject, or of which it may accept only one. */
+  private void requestRiskily(final SimulatedNode leader) {
+    final Configuration base = leader.replica().configuration();
+    switch (random.nextInt(3)) {
+      case 0 -> {
+        // A partitioned leader is asked to shrink the cluster to itself.
+        partition(Set.of(leader.id()), (from, to, message) -> true);
+        final Draft alone = operator.draft(leader).promote(leader.id());
+        base.members().stream()
+            .filter(member -> member.id() != leader.id())
+            .forEach(member -> alone.remove(member.id()));
+        operator.start(leader, alone);
+      }
+      case 1 -> {
+        // The leader keeps a phase 2 quorum, which may be too small for an election.
+        shuffled(cluster.members()).stream()
+            .filter(node -> node != leader && node.isUp() && node.memberOf(base).isAcceptor())
+            .limit(base.quorums().acceptors() - base.quorums().phase2())
+            .forEach(node -> cluster.crash(node.id()));
+        operator.request(
+            leader,
+            random.nextBoolean() ? operator.draft(leader).add(true) : operator.draw(leader));
+      }
+      default -> {
+        operator.request(leader, operator.draw(leader));
+        operator.request(leader, operator.draw(leader));
+      }
+    }
+    cluster.runFor(3 * plan.electionNs());
+  }
+
+  /** Sends reads to all nodes, some of which may still serve an old configuration. */
+  private void askEveryNode() {
+    for (final SimulatedNode node : cluster.nodes()) {
+      if (clients.readers() != null && node.runs() && node.self().isLearner()) {
+        clients.readers().ask(node.id());
+        cluster.runFor(plan.retryNs());
+      }
+    }
+  }
+
+  private void calm() {
+    cluster
+        .network()
+        .delayNs(10_000, 100_000)
+        .faults(0, 0, 0, 0)
+        .corrupts(0, 0)
+        .clog((from, to, message) -> 0)
+        .filter((from, to, message) -> true);
+    for (final SimulatedNode node : cluster.nodes()) {
+      cluster.pause(node.id(), false);
+      node.disk().refuses(false);
+      if (plan.isDurable()) {
+        node.disk().syncDelayNs(SimulationPlan.MILLISECOND / 20, SimulationPlan.MILLISECOND);
+      }
+      if (!node.isUp() && !budget.lost().contains(node.id())) {
+        cluster.start(node.id());
+      }
+    }
+  }
+
+  /**
+   * Returns the leader of the configuration that follows the given one, or null after a timeout.
+   */
+  private SimulatedNode awaitChange(final Configuration base) {
+    return cluster.runUntil(
+            () -> cluster.configuration().number() > base.number(), TIMEOUTS * plan.electionNs())
+        ? awaitLeader()
+        : null;
+  }
+
+  /**
+   * Returns the leader of the latest configuration once that is settled, or null after a timeout.
+   */
+  private SimulatedNode awaitLeader() {
+    final BooleanSupplier isReady =
+        () -> {
+          final SimulatedNode leader = cluster.leader();
+          return leader != null
+              && leader.runs()
+              && leader.replica().isSettled()
+              && leader.sealedNumber() == cluster.configuration().number();
+        };
+    return cluster.runUntil(isReady, TIMEOUTS * plan.electionNs()) ? cluster.leader() : null;
+  }
+
+  /** Returns a node and just enough acceptors for both quorums, as far as there are that many. */
+  private static Set<Integer> quorumWith(
+      final SimulatedNode node, final List<SimulatedNode> others, final Configuration base) {
+    final int own = node.memberOf(base).isAcceptor() ? 1 : 0;
+    final Set<Integer> side =
+        ids(
+            others.stream()
+                .filter(each -> each != node && each.memberOf(base).isAcceptor())
+                .limit(size(base) - own)
+                .toList());
+    side.add(node.id());
+    return side;
+  }
+
+  private static int size(final Configuration base) {
+    return Math.max(base.quorums().phase1(), base.quorums().phase2());
+  }
+
+  private void partition(final Set<Integer> side, final SimulatedNetwork.Filter within) {
+    cluster
+        .network()
+        .filter(
+            (from, to, message) ->
+                side.contains(from) == side.contains(to) && within.passes(from, to, message));
+  }
+
+  private void restart(final SimulatedNode node) {
+    if (node.isUp()) {
+      cluster.crash(node.id());
+      cluster.start(node.id());
+    }
+  }
+
+  private static Set<Integer> ids(final List<SimulatedNode> nodes) {
+    return nodes.stream().map(SimulatedNode::id).collect(Collectors.toCollection(HashSet::new));
+  }
+
+  private <T> T any(final List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+
+  private <T> List<T> shuffled(final List<T> items) {
+    final List<T> shuffled = new ArrayList<>();
+    items.forEach(item -> shuffled.add(random.nextInt(shuffled.size() + 1), item));
+    return shuffled;
+  }
+}

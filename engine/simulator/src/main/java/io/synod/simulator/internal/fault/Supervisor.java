@@ -1,0 +1,220 @@
+package io.synod.simulator.internal.fault;
+
+import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.Member;
+import io.synod.paxos.internal.Replica;
+import io.synod.server.internal.group.MembershipWatch;
+import io.synod.simulator.SimulationFailure;
+import io.synod.simulator.internal.check.SafetyChecker;
+import io.synod.simulator.internal.client.SimulatedClients;
+import io.synod.simulator.internal.cluster.SimulatedCluster;
+import io.synod.simulator.internal.cluster.SimulatedNode;
+import io.synod.simulator.internal.node.GroupProcess;
+import io.synod.simulator.internal.plan.ChangeFeature;
+import io.synod.simulator.internal.plan.Fault;
+import io.synod.simulator.internal.plan.SeededRandom;
+import io.synod.simulator.internal.plan.SimulationPlan;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Does for the simulated nodes what their hosts do in production. It starts a node that has been
+ * added, ends one that has been removed, restarts one at its new address or with other code, and
+ * stands in for the discovery of the configuration over HTTP.
+ */
+public final class Supervisor {
+
+  /** Discovery is slow, so that it does not hide a fault in the peers' own messages. */
+  private static final int DISCOVERY_TIMEOUTS = 6;
+
+  private final SimulationPlan plan;
+  private final SimulatedCluster cluster;
+  private final SimulatedClients clients;
+  private final SafetyChecker checker;
+  private final Set<Integer> lost;
+  private final SeededRandom random;
+  private final Set<SimulatedNode> joining = new LinkedHashSet<>();
+  private final Map<SimulatedNode, Long> leaderSeenNs = new HashMap<>();
+
+  /** The nodes that stay down or unreachable, or null until the faults stop. */
+  private Set<Integer> dead;
+
+  Supervisor(
+      final SimulationPlan plan,
+      final SimulatedCluster cluster,
+      final SimulatedClients clients,
+      final SafetyChecker checker,
+      final FaultBudget budget) {
+    this.plan = plan;
+    this.cluster = cluster;
+    this.clients = clients;
+    this.checker = checker;
+    lost = budget.lost();
+    random = new SeededRandom(SeededRandom.mix(plan.seed() ^ 0x5C0B));
+    if (plan.has(Fault.RECONFIGURATION)) {
+      clients.schedule(plan.heartbeatNs(), this::tick);
+    }
+  }
+
+  /** Prepares the nodes that a change adds. They start once a running node knows the change. */
+  void onChosen(final Configuration next) {
+    for (final Member member : next.members()) {
+      clients.contexts().bind(member);
+      if (cluster.node(member.id()) == null) {
+        final SimulatedNode node = cluster.join(member.id(), next);
+        node.inService(false);
+        node.release(next.terms().applicationVersion());
+        joining.add(node);
+      }
+    }
+  }
+
+  /** Keeps all nodes running from now on, except the given ones. */
+  void keepRunning(final Set<Integer> except) {
+    dead = except;
+  }
+
+  /** Replaces a node's disk with a blank one, and starts it with its old id and address. */
+  void wipe(final SimulatedNode node) {
+    final Configuration known = newestKnown();
+    if (node.isInService() && known.indexOf(node.id()) >= 0) {
+      if (node.isUp()) {
+        cluster.crash(node.id());
+      }
+      cluster
+          .history()
+          .note(
+              ChangeFeature.VOTER_WIPED,
+              node.memberOf(known).isAcceptor()
+                  && known.member(node.id()).diskId() != Member.BOOTSTRAP_DISK);
+      cluster.join(node.id(), known);
+      cluster.start(node.id());
+    }
+  }
+
+  /** Restarts a node with code that supports the application versions from 1 to the given one. */
+  void install(final SimulatedNode node, final int release) {
+    cluster.history().note(ChangeFeature.CODE_ROLLED_BACK, node.isUp() && release < node.release());
+    node.release(release);
+    restart(node);
+  }
+
+  /**
+   * Returns true if every live member runs as the latest configuration requires, and every live
+   * node that was removed has exited.
+   */
+  public boolean hasConverged() {
+    final Configuration latest = cluster.configuration();
+    for (final SimulatedNode node : cluster.nodes()) {
+      final int index = latest.indexOf(node.id());
+      final boolean isRight =
+          index < 0
+              ? !node.isInService()
+              : node.isUp()
+                  && node.address().equals(latest.members().get(index).address())
+                  && node.replica().configuration().number() == latest.number();
+      if (!isRight && !isDead(node)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void tick() {
+    clients.schedule(plan.heartbeatNs(), this::tick);
+    final Configuration known = newestKnown();
+    for (final SimulatedNode node : cluster.nodes()) {
+      final int index = known.indexOf(node.id());
+      if (index >= 0 && joining.remove(node)) {
+        node.inService(true);
+        if (!isDead(node) && random.nextInt(4) > 0) {
+          cluster.start(node.id());
+        }
+      }
+      if (!node.isInService() || isDead(node)) {
+        continue;
+      }
+      if (index >= 0 && !known.members().get(index).address().equals(node.address())) {
+        cluster.history().note(ChangeFeature.NODE_MOVED, true);
+        node.address(known.members().get(index).address());
+        restart(node);
+      }
+      if (dead != null && !node.isUp()) {
+        cluster.start(node.id());
+      }
+      if (node.runs()) {
+        watch(node);
+      }
+    }
+    if (cluster.configuration().number() > 1) {
+      clients.rescue(id -> cluster.configuration().indexOf(id) >= 0 && !isDead(cluster.node(id)));
+    }
+  }
+
+  private void watch(final SimulatedNode node) {
+    final MembershipWatch watch = GroupProcess.of(node).group().membership();
+    if (watch.isReleased()) {
+      checkReleased(node);
+      // An operator may switch the node off before it has ended by itself.
+      if (watch.mayEnd() || random.nextInt(8) == 0) {
+        cluster.crash(node.id());
+        cluster.note("node " + node.id() + " has been removed and stays down");
+        node.inService(false);
+      }
+    } else if (node.replica().leaderId() != Replica.NO_LEADER || !leaderSeenNs.containsKey(node)) {
+      leaderSeenNs.put(node, cluster.nowNs());
+    } else if (cluster.nowNs() - leaderSeenNs.get(node) > DISCOVERY_TIMEOUTS * plan.electionNs()) {
+      leaderSeenNs.remove(node);
+      final List<SimulatedNode> seeds =
+          cluster.nodes().stream().filter(each -> each.runs() && !isDead(each)).toList();
+      final MembershipWatch.View view =
+          GroupProcess.of(seeds.get(random.nextInt(seeds.size()))).group().membership().view();
+      cluster
+          .history()
+          .note(
+              ChangeFeature.REMOVED_NODE_RETURNED,
+              view.latest().hasRemoved(node.id()) && !watch.view().latest().hasRemoved(node.id()));
+      watch.onDiscovered(view.latest(), view.isSettled());
+    }
+  }
+
+  private void checkReleased(final SimulatedNode node) {
+    final Configuration removal =
+        cluster.history().from(1).stream()
+            .filter(each -> Configuration.indexOf(each.removed(), node.id()) >= 0)
+            .findFirst()
+            .orElse(null);
+    if (removal == null || !checker.isChosen(removal.instance() + 1)) {
+      throw new SimulationFailure(
+          "a node may exit although the cluster still needs it: node=" + node.id());
+    }
+  }
+
+  /** Returns the newest configuration that a live node has sealed, or knows while it runs. */
+  private Configuration newestKnown() {
+    int number = 1;
+    for (final SimulatedNode node : cluster.nodes()) {
+      if (!isDead(node)) {
+        number =
+            Math.max(
+                number,
+                node.isUp() ? node.replica().latestConfiguration().number() : node.sealedNumber());
+      }
+    }
+    return cluster.history().from(number).get(0);
+  }
+
+  private void restart(final SimulatedNode node) {
+    if (node.isUp()) {
+      cluster.crash(node.id());
+      cluster.start(node.id());
+    }
+  }
+
+  private boolean isDead(final SimulatedNode node) {
+    return lost.contains(node.id()) || (dead != null && dead.contains(node.id()));
+  }
+}

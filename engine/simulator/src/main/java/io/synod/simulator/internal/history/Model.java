@@ -1,0 +1,88 @@
+package io.synod.simulator.internal.history;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/**
+ * The sequential specification of an object, against which a history is checked for
+ * linearizability.
+ *
+ * @param <S> the state, which must be immutable, with equality and a hash over its whole content.
+ */
+public interface Model<S> {
+  /** Returns the initial state. */
+  S initial();
+
+  /**
+   * Applies one operation and returns the new state, or null if the object would have replied
+   * differently.
+   *
+   * @param operation the operation. If its outcome is unknown, every reply is valid.
+   * @param isReplyKnown false if the reply must be ignored, because it arrived after the prefix
+   *     that is being checked.
+   */
+  S step(S state, Operation operation, boolean isReplyKnown);
+
+  /**
+   * Returns true if an operation changes no state in which it is applied. A model that cannot tell
+   * returns false, which only slows the search down.
+   *
+   * @param isReplyKnown true to consider only the states in which the object gives the operation's
+   *     reply.
+   */
+  default boolean isRead(final Operation operation, final boolean isReplyKnown) {
+    return false;
+  }
+
+  /**
+   * Guesses whether the operation {@code open}, whose outcome is unknown, caused the reply of a
+   * completed operation. The search tries such operations first.
+   */
+  default boolean mayExplain(final Operation open, final Operation completed) {
+    return false;
+  }
+
+  /**
+   * Returns true if the operation {@code open}, whose outcome is unknown, may affect the operation
+   * directly after it. If it does not in any state, it could equally take effect later or never,
+   * and the search need not try it there. A model that cannot tell returns true, which only slows
+   * the search down.
+   *
+   * @param isReplyKnown true if the reply of {@code next} must match.
+   * @return false if the two cannot occur in this order, or the first makes no difference to the
+   *     second.
+   */
+  default boolean mayMatter(
+      final Operation open, final Operation next, final boolean isReplyKnown) {
+    return true;
+  }
+
+  /**
+   * Splits operations into groups that cannot influence each other's replies. A history is
+   * linearizable if each group is. The argument and each group are in invocation order.
+   */
+  default List<List<Operation>> partition(final List<Operation> operations) {
+    return List.of(operations);
+  }
+
+  /** Returns a one-line description of an operation. */
+  default String describe(final Operation operation) {
+    return operation.toString();
+  }
+
+  /**
+   * Groups operations by a key, which must implement {@code equals} and {@code hashCode}. Each
+   * group keeps the order of the argument.
+   */
+  static List<List<Operation>> byKey(
+      final List<Operation> operations, final Function<Operation, ?> key) {
+    final Map<Object, List<Operation>> groups = new LinkedHashMap<>();
+    for (final Operation operation : operations) {
+      groups.computeIfAbsent(key.apply(operation), unused -> new ArrayList<>()).add(operation);
+    }
+    return List.copyOf(groups.values());
+  }
+}

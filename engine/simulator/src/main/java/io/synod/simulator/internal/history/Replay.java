@@ -1,0 +1,118 @@
+package io.synod.simulator.internal.history;
+
+import io.synod.api.CommandContext;
+import io.synod.api.QueryContext;
+import io.synod.api.SessionCloseReason;
+import io.synod.api.StateMachine;
+import java.util.HashMap;
+import java.util.Map;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Calls a state machine as a node would, and captures its replies. Its newest application version
+ * is active.
+ */
+final class Replay implements CommandContext, QueryContext {
+  private static final byte[] EMPTY = new byte[0];
+
+  private final UnsafeBuffer view = new UnsafeBuffer(EMPTY);
+  private final Map<Long, String> principals = new HashMap<>();
+  private AppliedCommand applied;
+  private String principal = "";
+  private byte[] reply;
+  private int version;
+
+  /** Applies a command and returns the reply, which is empty if the state machine gave none. */
+  byte[] apply(final StateMachine machine, final AppliedCommand command) {
+    version = machine.maxVersion();
+    applied = command;
+    principal = principals.getOrDefault(command.session(), "");
+    reply = null;
+    view.wrap(command.command());
+    machine.onCommand(this, view, 0, command.command().length);
+    return reply == null ? EMPTY : reply;
+  }
+
+  /** Delivers a timer expiry or a session event. */
+  void hear(final StateMachine machine, final AppliedEvent event) {
+    version = machine.maxVersion();
+    applied =
+        new AppliedCommand(event.instance(), event.position(), event.clusterTimeNs(), 0, 0, EMPTY);
+    switch (event.kind()) {
+      case TIMER -> machine.onTimer(this, event.id());
+      case OPENED -> {
+        principals.put(event.id(), event.principal());
+        machine.onSessionOpened(this, event.id(), event.principal());
+      }
+      case CLOSED -> machine.onSessionClosed(this, event.id(), SessionCloseReason.CLOSED);
+      case EXPIRED -> machine.onSessionClosed(this, event.id(), SessionCloseReason.EXPIRED);
+    }
+  }
+
+  /** Runs a query as of an instance and returns the result. */
+  byte[] ask(
+      final StateMachine machine, final String sender, final long instance, final byte[] query) {
+    version = machine.maxVersion();
+    principal = sender;
+    applied = new AppliedCommand(instance, 0, clusterTimeNs(), 0, 0, query);
+    reply = null;
+    view.wrap(query);
+    machine.onQuery(this, view, 0, query.length);
+    return reply == null ? EMPTY : reply;
+  }
+
+  @Override
+  public long instance() {
+    return applied.instance();
+  }
+
+  @Override
+  public int applicationVersion() {
+    return version;
+  }
+
+  @Override
+  public long clusterTimeNs() {
+    return applied == null ? 0 : applied.clusterTimeNs();
+  }
+
+  @Override
+  public long sessionId() {
+    return applied.session();
+  }
+
+  @Override
+  public String principal() {
+    return principal;
+  }
+
+  @Override
+  public long sequence() {
+    return applied.sequence();
+  }
+
+  @Override
+  public void reply(final DirectBuffer buffer, final int offset, final int length) {
+    if (reply != null) {
+      throw new IllegalStateException("the command already has a reply: " + applied);
+    }
+    reply = new byte[length];
+    buffer.getBytes(offset, reply);
+  }
+
+  @Override
+  public boolean schedule(final long timerId, final long deadlineNs, final long intervalNs) {
+    return true;
+  }
+
+  @Override
+  public void cancel(final long timerId) {}
+
+  @Override
+  public void push(
+      final long sessionId, final DirectBuffer buffer, final int offset, final int length) {}
+
+  @Override
+  public void publish(final DirectBuffer buffer, final int offset, final int length) {}
+}

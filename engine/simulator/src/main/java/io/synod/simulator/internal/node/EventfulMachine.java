@@ -1,0 +1,119 @@
+package io.synod.simulator.internal.node;
+
+import io.synod.api.CommandContext;
+import io.synod.api.EventContext;
+import io.synod.api.QueryContext;
+import io.synod.api.SessionCloseReason;
+import io.synod.api.SnapshotInput;
+import io.synod.api.SnapshotOutput;
+import io.synod.api.StateMachine;
+import io.synod.simulator.internal.plan.SeededRandom;
+import io.synod.simulator.internal.plan.SimulationPlan;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Wraps a workload's state machine so that it also schedules and cancels timers, pushes messages
+ * and publishes events. These actions derive from a hash of all calls so far. The hash is part of
+ * the state, so a missing or reordered call shows as divergence.
+ */
+public final class EventfulMachine implements StateMachine {
+  private static final int IDS = 6;
+  private static final long GRID_NS = 10 * SimulationPlan.MILLISECOND;
+  private static final int MAX_STEPS = 32;
+  private static final int MAX_MESSAGE_LENGTH = 32;
+
+  private final StateMachine machine;
+  private final UnsafeBuffer block = new UnsafeBuffer(new byte[MAX_MESSAGE_LENGTH]);
+  private long callHash;
+
+  public EventfulMachine(final StateMachine machine) {
+    this.machine = machine;
+  }
+
+  @Override
+  public void onCommand(
+      final CommandContext context, final DirectBuffer buffer, final int offset, final int length) {
+    onCall(context, 0, context.sessionId(), context.principal());
+    machine.onCommand(context, buffer, offset, length);
+  }
+
+  @Override
+  public void onTimer(final EventContext context, final long timerId) {
+    onCall(context, 1, timerId, "");
+  }
+
+  @Override
+  public void onSessionOpened(
+      final EventContext context, final long sessionId, final String principal) {
+    onCall(context, 2, sessionId, principal);
+  }
+
+  @Override
+  public void onSessionClosed(
+      final EventContext context, final long sessionId, final SessionCloseReason reason) {
+    onCall(context, 3 + reason.ordinal(), sessionId, "");
+  }
+
+  @Override
+  public void onVersionActivated(final EventContext context, final int version) {
+    machine.onVersionActivated(context, version);
+  }
+
+  @Override
+  public void onQuery(
+      final QueryContext context, final DirectBuffer buffer, final int offset, final int length) {
+    machine.onQuery(context, buffer, offset, length);
+  }
+
+  @Override
+  public void saveSnapshot(final SnapshotOutput output) {
+    block.putLong(0, callHash);
+    output.write(block, 0, Long.BYTES);
+    machine.saveSnapshot(output);
+  }
+
+  @Override
+  public void loadSnapshot(final SnapshotInput input) {
+    input.read(block, 0, Long.BYTES);
+    callHash = block.getLong(0);
+    machine.loadSnapshot(input);
+  }
+
+  @Override
+  public int minVersion() {
+    return machine.minVersion();
+  }
+
+  @Override
+  public int maxVersion() {
+    return machine.maxVersion();
+  }
+
+  @Override
+  public long stateHash() {
+    return machine.stateHash() * 31 + callHash;
+  }
+
+  private void onCall(
+      final EventContext context, final int kind, final long id, final String principal) {
+    final long event = SeededRandom.mix(id * 7 + kind) + principal.hashCode();
+    callHash = SeededRandom.mix(callHash * 31 + event + context.clusterTimeNs());
+    final int timer = Math.floorMod(callHash >> 8, IDS);
+    final int steps = 1 + Math.floorMod(callHash >> 16, MAX_STEPS);
+    block.putLong(0, callHash);
+    // Deadlines lie on a grid, so that some timers are due together.
+    final long deadlineNs = (context.clusterTimeNs() / GRID_NS + steps) * GRID_NS;
+    switch (Math.floorMod(callHash, 12)) {
+      case 0, 1, 2 -> context.schedule(timer, deadlineNs);
+      case 3 -> context.schedule(timer, deadlineNs, steps * GRID_NS);
+      case 4, 5 -> context.cancel(timer);
+      case 6 -> context.push(EventContext.ALL_SESSIONS, block, 0, steps);
+      case 7 -> context.push(id, block, 0, steps);
+      case 8 -> context.publish(block, 0, steps);
+      default -> {
+        // The remaining calls cause no action.
+      }
+    }
+  }
+}

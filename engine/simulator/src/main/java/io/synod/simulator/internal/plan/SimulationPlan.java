@@ -1,0 +1,628 @@
+package io.synod.simulator.internal.plan;
+
+import io.synod.codec.internal.frame.MessageKeys;
+import io.synod.paxos.internal.ClusterTerms;
+import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.LeaseTerms;
+import io.synod.paxos.internal.Member;
+import io.synod.paxos.internal.Quorums;
+import io.synod.paxos.internal.ReplicaSettings;
+import io.synod.paxos.internal.Role;
+import io.synod.server.internal.rsm.BatchBuilder;
+import io.synod.server.internal.rsm.ReplyCache;
+import io.synod.server.internal.snapshot.SnapshotSettings;
+import io.synod.simulator.Simulation;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * The parameters of a simulated run, all drawn from its seed: the cluster, its settings, its
+ * clients and the faults. A modified plan is still valid, but gives a different run. All times are
+ * in nanoseconds.
+ *
+ * @param seed the seed of all random choices during the run.
+ * @param workload the state machine and the requests, or null if the caller supplies its own.
+ * @param window the maximum number of instances that a leader has in flight.
+ * @param windowBytes the maximum number of bytes that a leader has in flight.
+ * @param batchLength the length in bytes up to which commands are batched into one value.
+ * @param heartbeatNs the heartbeat interval.
+ * @param electionNs the minimum election timeout.
+ * @param retryNs the interval at which nodes repeat a request.
+ * @param isDurable true if a vote counts only after an fsync (DURABLE). Otherwise it counts at
+ *     once, and a process crash loses nothing (REPLICATED).
+ * @param fragile the id of the acceptor whose disk may be corrupted or lost, or 0 for none.
+ * @param clients the number of clients.
+ * @param clientWindow the maximum number of commands that a client has in flight.
+ * @param commandsPerClient the number of commands that a client sends during the faults.
+ * @param thinkNs the mean time between a client's duty cycles.
+ * @param clientRetryNs the timeout after which a client retries.
+ * @param clientDelayNs the maximum normal delay between a client and a node.
+ * @param checkpointInterval the number of instances between comparisons of the nodes' states.
+ * @param rounds the number of times that the fault conditions change.
+ * @param roundNs the maximum duration of a round.
+ * @param faults the faults that may be injected.
+ * @param length the number of events after which the run stops and its history is checked, or
+ *     {@link #UNLIMITED}.
+ */
+public record SimulationPlan(
+    long seed,
+    Workload workload,
+    Configuration configuration,
+    int window,
+    int windowBytes,
+    int batchLength,
+    long heartbeatNs,
+    long electionNs,
+    long retryNs,
+    boolean isDurable,
+    int fragile,
+    int clients,
+    int clientWindow,
+    int commandsPerClient,
+    long thinkNs,
+    long clientRetryNs,
+    long clientDelayNs,
+    int checkpointInterval,
+    int rounds,
+    long roundNs,
+    Set<Fault> faults,
+    long length) {
+  /** The length of a run that ends by itself. */
+  public static final long UNLIMITED = Long.MAX_VALUE;
+
+  public static final int MAX_CLIENTS = 16;
+  public static final int MAX_COMMAND_LENGTH = 4096;
+  public static final int MAX_REPLY_LENGTH = 64 * 1024;
+  public static final int MAX_QUERY_LENGTH = 256;
+
+  private static final int MAX_SNAPSHOT_INTERVAL = 40;
+  private static final int MIN_SNAPSHOT_PART = 256;
+  private static final int WHOLE_SNAPSHOT = 16 * 1024;
+
+  public static final long MILLISECOND = 1_000_000;
+  public static final long MAX_CLOCK_SKEW_NS = 100 * MILLISECOND;
+
+  private static final int MAX_STATE_HASH_INTERVAL = 16;
+  private static final int SESSION_RETRIES = 6;
+
+  /** The mean number of instances between premature proposals to expire sessions. */
+  private static final int EARLY_EXPIRY_INTERVAL = 50;
+
+  private static final int APPLY_LIMIT = 16;
+
+  /** One in this many runs is long. */
+  private static final int RUNS_PER_LONG_RUN = 128;
+
+  private static final int LONG_RUN_ROUNDS = 12;
+  private static final int LONG_RUN_COMMANDS = 6000;
+  private static final int LONG_RUN_WINDOW = 1 << 10;
+  private static final int LONG_RUN_WINDOW_BYTES = 1 << 17;
+  private static final int LONG_RUN_RARITY = 32;
+  private static final int MIN_BATCH_LENGTH = 64;
+  private static final int MAX_COMMANDS = 70;
+
+  /** The choices for the maximum padding of values, in bytes. Half of the runs use 200. */
+  private static final int[] VALUE_PADDINGS = {200, 200, 200, 1, 1000, 3900};
+
+  /** Returns the principal of a client in a run with authentication. */
+  public static String principal(final int client) {
+    return "client " + client;
+  }
+
+  /** Draws the plan of a seed. */
+  public static SimulationPlan draw(final long seed) {
+    final SeededRandom random = new SeededRandom(SeededRandom.mix(seed ^ 0x5EED));
+    final Configuration drawn = drawConfiguration(random);
+    final boolean isTorn = hasTornTail(seed);
+    final Configuration configuration = isTorn ? Configuration.servers(1, 2, 3, 4, 5) : drawn;
+    final long heartbeatNs = (5 + random.nextInt(26)) * MILLISECOND;
+    final int clients = 1 + random.nextInt(random.nextInt(4) == 0 ? MAX_CLIENTS : 5);
+    final Set<Fault> faults = EnumSet.noneOf(Fault.class);
+    final double share = 0.15 + 0.6 * random.nextDouble();
+    for (final Fault fault : Fault.values()) {
+      if (fault.compareTo(Fault.RECONFIGURATION) < 0 && random.chance(share)) {
+        faults.add(fault);
+      }
+    }
+    final boolean isDurable = random.nextInt(3) > 0;
+    final int fragile = isTorn ? 0 : drawFragile(configuration, random);
+    // Remove the faults that cannot occur in this configuration, so that the plan does not list
+    // them.
+    if (!isDurable) {
+      faults.removeAll(Set.of(Fault.SLOW_SYNC, Fault.FAILED_SYNC));
+    }
+    if (Math.max(configuration.quorums().phase1(), configuration.quorums().phase2())
+        == configuration.quorums().acceptors()) {
+      faults.remove(Fault.CRASH_HOST);
+    }
+    if (fragile == 0) {
+      faults.removeAll(Set.of(Fault.DISK_CORRUPTION, Fault.LOST_DISK));
+    }
+    final boolean isLong = Math.floorMod(SeededRandom.mix(seed * 59), RUNS_PER_LONG_RUN) == 0;
+    final boolean isBusy = hasLaggingSuccessor(seed);
+    final int window = 1 << (isBusy ? 6 + random.nextInt(3) : random.nextInt(9));
+    final int windowBytes =
+        MIN_BATCH_LENGTH << (isBusy ? 8 + random.nextInt(2) : random.nextInt(10));
+    final int batchLength = MIN_BATCH_LENGTH << random.nextInt(isBusy ? 2 : 6);
+    // Long runs use the shortest batches, so that each in-flight command has its own instance.
+    return new SimulationPlan(
+        seed,
+        null,
+        configuration,
+        isLong ? LONG_RUN_WINDOW : window,
+        isLong ? LONG_RUN_WINDOW_BYTES : windowBytes,
+        isLong ? MIN_BATCH_LENGTH : batchLength,
+        heartbeatNs,
+        heartbeatNs * (4 + random.nextInt(7)),
+        (2 + random.nextInt(7)) * MILLISECOND,
+        isDurable,
+        fragile,
+        isLong ? MAX_CLIENTS : isBusy ? Math.max(clients, 5) : clients,
+        isLong ? LONG_RUN_WINDOW / MAX_CLIENTS : 1 + random.nextInt(8),
+        (10 + random.nextInt(MAX_COMMANDS - 10)) + (isLong ? LONG_RUN_COMMANDS / MAX_CLIENTS : 0),
+        (1 + random.nextInt(isLong ? 3 : 20)) * MILLISECOND,
+        (50 + random.nextInt(400)) * MILLISECOND,
+        (1 + random.nextInt(5)) * MILLISECOND,
+        1 + random.nextInt(32),
+        (5 + random.nextInt(25)) * (isLong ? LONG_RUN_ROUNDS : 1),
+        (10 + random.nextInt(290)) * MILLISECOND,
+        faults,
+        UNLIMITED);
+  }
+
+  /**
+   * Returns a copy in which the configuration changes during the run. Each of the faults between
+   * {@link Fault#RECONFIGURATION} and {@link Fault#TAIL_LOSS} is added in half of the runs.
+   */
+  public SimulationPlan withReconfiguration() {
+    final Set<Fault> more = EnumSet.of(Fault.RECONFIGURATION);
+    more.addAll(faults);
+    for (final Fault fault : Fault.values()) {
+      // The name selects the runs, so that a new fault does not change the selection of another.
+      if (fault.compareTo(Fault.RECONFIGURATION) > 0
+          && fault.compareTo(Fault.TAIL_LOSS) < 0
+          && (SeededRandom.mix(seed * 109 + fault.name().hashCode()) & 1) == 0) {
+        more.add(fault);
+      }
+    }
+    return withFaults(more);
+  }
+
+  /** Returns a copy with one more fault. */
+  public SimulationPlan withFault(final Fault fault) {
+    final Set<Fault> more = EnumSet.of(fault);
+    more.addAll(faults);
+    return withFaults(more);
+  }
+
+  /** Returns the settings of a node's replica. */
+  public ReplicaSettings replica(final int id) {
+    return new ReplicaSettings(
+        id,
+        configuration.member(id).isLearner(),
+        origin(),
+        window,
+        windowBytes,
+        heartbeatNs,
+        electionNs,
+        retryNs,
+        APPLY_LIMIT,
+        has(Fault.TAIL_LOSS));
+  }
+
+  /** Returns the first configuration with its addresses and terms. */
+  public Configuration origin() {
+    final List<Member> members =
+        configuration.members().stream()
+            .map(member -> member.withAddress(Addresses.of(member.slot())))
+            .toList();
+    return new Configuration(1, members, configuration.quorums())
+        .withTerms(
+            ClusterTerms.DEFAULT
+                .withLengths(MAX_COMMAND_LENGTH, BatchBuilder.lengthOf(MAX_COMMAND_LENGTH))
+                .withLease(lease())
+                .withApplicationVersion(configuration.terms().applicationVersion()));
+  }
+
+  /** Returns a copy whose cluster starts at an application version. */
+  public SimulationPlan withApplicationVersion(final int version) {
+    return with(
+        seed,
+        workload,
+        configuration.withTerms(configuration.terms().withApplicationVersion(version)),
+        clients,
+        clientWindow,
+        commandsPerClient,
+        rounds,
+        faults);
+  }
+
+  /** Returns the lease terms. A third of the runs use no leases. */
+  public LeaseTerms lease() {
+    final long drawn = SeededRandom.mix(seed * 53);
+    return Math.floorMod(drawn, 3) == 0
+        ? LeaseTerms.NONE
+        : new LeaseTerms(
+            electionNs - Math.floorMod(drawn >>> 8, electionNs / 2),
+            has(Fault.CLOCK_DRIFT) || has(Fault.CLOCK_JUMP) ? LeaseTerms.MAX_DRIFT_PERCENT : 0);
+  }
+
+  /** Returns a copy with another seed for the random choices during the run. */
+  public SimulationPlan withSeed(final long other) {
+    return with(
+        other, workload, configuration, clients, clientWindow, commandsPerClient, rounds, faults);
+  }
+
+  /** Returns a copy with another set of faults. */
+  public SimulationPlan withFaults(final Set<Fault> fewer) {
+    return with(
+        seed, workload, configuration, clients, clientWindow, commandsPerClient, rounds, fewer);
+  }
+
+  /** Returns a copy with another number of rounds. */
+  public SimulationPlan withRounds(final int fewer) {
+    return with(
+        seed, workload, configuration, clients, clientWindow, commandsPerClient, fewer, faults);
+  }
+
+  /** Returns a copy with other numbers of clients, in-flight commands and commands per client. */
+  public SimulationPlan withLoad(
+      final int fewerClients, final int smallerWindow, final int fewerCommands) {
+    return with(
+        seed, workload, configuration, fewerClients, smallerWindow, fewerCommands, rounds, faults);
+  }
+
+  /** Returns a copy with another cluster configuration. */
+  public SimulationPlan withConfiguration(final Configuration smaller) {
+    return with(seed, workload, smaller, clients, clientWindow, commandsPerClient, rounds, faults);
+  }
+
+  /**
+   * Returns a copy that stops after this many events, or that runs to its end if given {@link
+   * #UNLIMITED}.
+   */
+  public SimulationPlan withLength(final long events) {
+    return new SimulationPlan(
+        seed,
+        workload,
+        configuration,
+        window,
+        windowBytes,
+        batchLength,
+        heartbeatNs,
+        electionNs,
+        retryNs,
+        isDurable,
+        fragile,
+        clients,
+        clientWindow,
+        commandsPerClient,
+        thinkNs,
+        clientRetryNs,
+        clientDelayNs,
+        checkpointInterval,
+        rounds,
+        roundNs,
+        faults,
+        events);
+  }
+
+  /** Whether the state machine and the requests come from the caller of {@link Simulation}. */
+  public boolean hasCustomWorkload() {
+    return workload == null;
+  }
+
+  /** Returns a copy with another workload. */
+  public SimulationPlan withWorkload(final Workload other) {
+    return with(
+        seed, other, configuration, clients, clientWindow, commandsPerClient, rounds, faults);
+  }
+
+  /** Limits the number of commands that a client still sends after the faults have stopped. */
+  public static int afterFaults(final int left) {
+    return Math.min(left, MAX_COMMANDS);
+  }
+
+  /** Returns the cluster time without activity after which a session may expire. */
+  public long sessionTimeoutNs() {
+    return SESSION_RETRIES * clientRetryNs;
+  }
+
+  /**
+   * Returns the session limit. It allows a spare session, because that of a crashed client lingers
+   * until it expires.
+   */
+  public int sessionLimit() {
+    return clients + 1;
+  }
+
+  /** In one run of eight, every node has a different limit, small enough to evict replies. */
+  public long replyCacheBytes(final int node) {
+    return hasSmallReplyCache()
+        ? ReplyCache.MIN_LIMIT + Math.floorMod(SeededRandom.mix(seed * 97 + node), 128L * clients)
+        : ReplyCache.DEFAULT_LIMIT;
+  }
+
+  /** Scenarios and other runs without faults never lose a reply. */
+  private boolean hasSmallReplyCache() {
+    return !faults.isEmpty() && (SeededRandom.mix(seed * 89 + 1) & 7) == 0;
+  }
+
+  public boolean has(final Fault fault) {
+    return faults.contains(fault);
+  }
+
+  /**
+   * Returns true if a node replaces its state machine at this checkpoint with one loaded from a
+   * snapshot.
+   */
+  public boolean reloads(final int node, final long instance) {
+    return (SeededRandom.mix(seed * 31 + node * 1009L + instance) & 3) == 0;
+  }
+
+  /**
+   * Returns a node's snapshot triggers and transfer settings. A third of the runs take no automatic
+   * snapshots.
+   */
+  public SnapshotSettings snapshots(final int node) {
+    if (hasLaggingSuccessor(seed)) {
+      // Only some nodes take snapshots, so they compact instances that the others still have in
+      // their logs.
+      final long entries = (SeededRandom.mix(seed * 83 + node) & 1) * rarity();
+      return new SnapshotSettings(
+          Addresses.CLUSTER_ID,
+          configuration,
+          node,
+          0,
+          entries,
+          0,
+          WHOLE_SNAPSHOT,
+          WHOLE_SNAPSHOT,
+          2 * retryNs,
+          0,
+          "");
+    }
+    final SeededRandom drawn = new SeededRandom(SeededRandom.mix(seed * 37));
+    final boolean takesNone = drawn.nextInt(3) == 0;
+    final long entries = takesNone ? 0 : (2 + drawn.nextInt(MAX_SNAPSHOT_INTERVAL)) * rarity();
+    final int trigger = drawn.nextInt(8);
+    // Large values make a large state, which would take too many events to transfer in small
+    // chunks.
+    final int partLength = MIN_SNAPSHOT_PART << (drawn.nextInt(5) + (valuePadding() > 200 ? 4 : 1));
+    return new SnapshotSettings(
+        Addresses.CLUSTER_ID,
+        configuration,
+        node,
+        trigger == 0 ? entries * (256 + valuePadding()) : 0,
+        trigger > 1 ? entries : 0,
+        trigger == 1 ? entries * 20 * MILLISECOND : 0,
+        partLength,
+        partLength >> drawn.nextInt(3),
+        2 * retryNs,
+        0,
+        "");
+  }
+
+  /** The number of snapshots that each node retains. */
+  public int keptSnapshots() {
+    return hasLaggingSuccessor(seed) ? 1 : 1 + (int) (SeededRandom.mix(seed * 41) & 1);
+  }
+
+  /** The server that should lead, in one run of 32; 0 if there is no preference. */
+  public int preferredLeader() {
+    final List<Member> servers = configuration.members().stream().filter(Member::isServer).toList();
+    return seed % 32 != 5 || servers.isEmpty() || faults.isEmpty()
+        ? 0
+        : servers.get(servers.size() - 1).id();
+  }
+
+  /** Returns true if a seed's run includes the {@code LaggingSuccessor} fault. */
+  public static boolean hasLaggingSuccessor(final long seed) {
+    return seed % 32 == 23;
+  }
+
+  /** Returns true if a seed's run ends with the {@code TornTailFault}. */
+  public static boolean hasTornTail(final long seed) {
+    return seed % 32 == 27;
+  }
+
+  /**
+   * Returns the factor by which a long run spaces out expensive work, so that it can get through
+   * thousands of instances.
+   */
+  private long rarity() {
+    return window == LONG_RUN_WINDOW ? LONG_RUN_RARITY : 1;
+  }
+
+  /**
+   * Returns the number of instances between the nodes' own comparisons of state hashes, or 0 for
+   * none.
+   */
+  public int stateHashInterval() {
+    final long drawn = SeededRandom.mix(seed * 43);
+    return (drawn & 1) == 0 ? 0 : 1 + (int) ((drawn >>> 1) % MAX_STATE_HASH_INTERVAL);
+  }
+
+  /** In a third of the runs, nodes may receive several messages before their next duty cycle. */
+  public boolean gathersArrivals() {
+    return Math.floorMod(SeededRandom.mix(seed * 71), 3) == 0;
+  }
+
+  /**
+   * Returns the keys with which messages are signed, or null in the three runs of four without
+   * signatures.
+   */
+  public MessageKeys keys() {
+    return Math.floorMod(SeededRandom.mix(seed * 79), 4) == 0
+        ? new MessageKeys(List.of("0123456789abcdef".repeat(4)))
+        : null;
+  }
+
+  /** In one run of 16, the network does not report losses between clients and nodes. */
+  public boolean hasSilentClientLosses() {
+    return (SeededRandom.mix(seed * 101 + 1) & 15) == 0;
+  }
+
+  /**
+   * Returns the probability that a client's process restarts in a duty cycle. It is high in one run
+   * of four.
+   */
+  public double clientRestartRate() {
+    return (SeededRandom.mix(seed * 107 + 1) & 3) == 0 ? 0.03 : 0.004;
+  }
+
+  /** In one run of four, the clients share their search for the leader. */
+  public boolean hasSharedClientDriver() {
+    return (SeededRandom.mix(seed * 103 + 1) & 3) == 0;
+  }
+
+  /** Returns the maximum number of bytes with which clients pad some of their values. */
+  public int valuePadding() {
+    return VALUE_PADDINGS[Math.floorMod(SeededRandom.mix(seed * 67), VALUE_PADDINGS.length)];
+  }
+
+  /** In a third of the runs, the state machine also uses timers, pushes and events. */
+  public boolean isEventful() {
+    return Math.floorMod(SeededRandom.mix(seed * 61), 3) == 0;
+  }
+
+  /** Whether the nodes apply some calls twice to check determinism, in one run of eight. */
+  public boolean checksDeterminism() {
+    return Math.floorMod(SeededRandom.mix(seed * 97), 8) == 0;
+  }
+
+  /**
+   * Returns true if the leader is to propose the expiry of every session after this instance,
+   * whether or not it is active.
+   */
+  public boolean expiresEarly(final long instance) {
+    return SeededRandom.mix(seed * 47 + instance) % (EARLY_EXPIRY_INTERVAL * rarity()) == 0;
+  }
+
+  @Override
+  public String toString() {
+    return "machine="
+        + (hasCustomWorkload() ? "CUSTOM" : workload)
+        + " members="
+        + configuration.members().size()
+        + " acceptors="
+        + configuration.quorums().acceptors()
+        + " Q1="
+        + configuration.quorums().phase1()
+        + " Q2="
+        + configuration.quorums().phase2()
+        + " window="
+        + window
+        + " windowBytes="
+        + windowBytes
+        + " batch="
+        + batchLength
+        + " durability="
+        + (isDurable ? "DURABLE" : "REPLICATED")
+        + " leaseMs="
+        + lease().durationNs() / MILLISECOND
+        + " fragile="
+        + fragile
+        + " clients="
+        + clients
+        + " inFlightPerClient="
+        + clientWindow
+        + " commandsPerClient="
+        + commandsPerClient
+        + " valuePadding="
+        + valuePadding()
+        + " rounds="
+        + rounds
+        + " faults="
+        + faults
+        + (length == UNLIMITED ? "" : " length=" + length);
+  }
+
+  private SimulationPlan with(
+      final long seed,
+      final Workload workload,
+      final Configuration configuration,
+      final int clients,
+      final int clientWindow,
+      final int commandsPerClient,
+      final int rounds,
+      final Set<Fault> faults) {
+    return new SimulationPlan(
+        seed,
+        workload,
+        configuration,
+        window,
+        windowBytes,
+        batchLength,
+        heartbeatNs,
+        electionNs,
+        retryNs,
+        isDurable,
+        configuration.indexOf(fragile) < 0 ? 0 : fragile,
+        clients,
+        clientWindow,
+        commandsPerClient,
+        thinkNs,
+        clientRetryNs,
+        clientDelayNs,
+        checkpointInterval,
+        rounds,
+        roundNs,
+        faults,
+        length);
+  }
+
+  private static Configuration drawConfiguration(final SeededRandom random) {
+    final int acceptors = random.nextInt(3) == 0 ? 3 : 1 + random.nextInt(7);
+    final boolean apart = random.nextInt(8) == 0;
+    final List<Member> members = new ArrayList<>();
+    for (int i = 0; i < acceptors; i++) {
+      final boolean witness = apart || (i > 0 && random.nextInt(6) == 0);
+      members.add(witness ? new Member(i + 1, Set.of(Role.ACCEPTOR)) : Member.server(i + 1));
+    }
+    if (apart) {
+      members.add(new Member(90, EnumSet.of(Role.PROPOSER, Role.LEARNER)));
+      members.add(new Member(91, EnumSet.of(Role.PROPOSER, Role.LEARNER)));
+    }
+    for (int i = random.nextInt(3); i > 0; i--) {
+      members.add(new Member(99 + i, Set.of(Role.LEARNER)));
+    }
+    Quorums quorums = Quorums.majority(acceptors);
+    if (random.nextInt(3) == 0) {
+      final int phase2 = 1 + random.nextInt(acceptors);
+      quorums = new Quorums(acceptors, acceptors - phase2 + 1, phase2);
+    }
+    return new Configuration(1, members, quorums);
+  }
+
+  /**
+   * Returns an acceptor that the quorums do not need and that is not the only server, or 0 for
+   * none.
+   */
+  private static int drawFragile(final Configuration configuration, final SeededRandom random) {
+    final Quorums quorums = configuration.quorums();
+    final int drawn = draw(configuration, Member::isAcceptor, random);
+    return quorums.phase1() < quorums.acceptors()
+            && quorums.phase2() < quorums.acceptors()
+            && quorums.phase2() > 1
+            && configuration.members().stream()
+                .anyMatch(member -> member.id() != drawn && serves(member))
+            && random.nextBoolean()
+        ? drawn
+        : 0;
+  }
+
+  /** Whether clients may send their commands to a member. */
+  public static boolean serves(final Member member) {
+    return member.isProposer() && member.isLearner();
+  }
+
+  public static int draw(
+      final Configuration configuration, final Predicate<Member> which, final SeededRandom random) {
+    final List<Member> found = configuration.members().stream().filter(which).toList();
+    return found.get(random.nextInt(found.size())).id();
+  }
+}

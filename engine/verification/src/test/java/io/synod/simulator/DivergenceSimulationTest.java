@@ -1,0 +1,70 @@
+package io.synod.simulator;
+
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.synod.paxos.internal.Configuration;
+import io.synod.server.internal.snapshot.SnapshotSettings;
+import io.synod.simulator.internal.plan.SimulationPlan;
+import io.synod.simulator.internal.run.CounterMachine;
+import io.synod.verification.workload.StandardWorkload;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/**
+ * The state of one node silently diverges, and the nodes must detect it without help from the
+ * checkers.
+ */
+class DivergenceSimulationTest {
+  private static final int RUNS = 10;
+  private static final int FIRST_OF_A_NODE = 3;
+
+  /** By this instance, the faulty machine has applied enough commands to diverge. */
+  private static final int LATE = 20;
+
+  /** One instance of this machine diverges, but its replies do not reveal it. */
+  private static final class SilentlyWrong extends CounterMachine {
+    private final boolean isWrong;
+
+    SilentlyWrong(final boolean isWrong) {
+      this.isWrong = isWrong;
+    }
+
+    @Override
+    public long stateHash() {
+      return isWrong && count > 5 ? count + 1 : count;
+    }
+  }
+
+  @Test
+  void shouldDetectTheDivergedNodeBeforeTheCheckersDo() {
+    int runs = 0;
+    for (long seed = 1; runs < RUNS; seed++) {
+      final SimulationPlan plan =
+          StandardWorkload.plan(seed)
+              .withConfiguration(Configuration.servers(1, 2, 3))
+              .withFaults(Set.of());
+      if (plan.stateHashInterval() > 0
+          && plan.stateHashInterval() * 4 < plan.checkpointInterval()
+          && plan.checkpointInterval() > LATE
+          && !takesSnapshots(plan)) {
+        runs++;
+        final AtomicInteger made = new AtomicInteger();
+        final Simulation<SilentlyWrong> simulation =
+            Simulation.of(() -> new SilentlyWrong(made.incrementAndGet() == FIRST_OF_A_NODE))
+                .commands((random, client, sequence) -> new byte[8]);
+        final SimulationFailure failure =
+            assertThrows(SimulationFailure.class, () -> simulation.run(plan));
+        assertTrue(
+            failure.getMessage().contains("the state differs at instance="), () -> "" + failure);
+      }
+    }
+  }
+
+  /** The checkers also compare snapshots, and could find the divergence first. */
+  private static boolean takesSnapshots(final SimulationPlan plan) {
+    final SnapshotSettings settings = plan.snapshots(1);
+    return settings.intervalEntries() + settings.intervalBytes() + settings.intervalNs() > 0;
+  }
+}

@@ -1,0 +1,348 @@
+package io.synod.simulator;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.synod.api.SnapshotInput;
+import io.synod.examples.upgrade.AccountV2;
+import io.synod.simulator.internal.plan.PlanChanges;
+import io.synod.simulator.internal.plan.SimulationPlan;
+import io.synod.simulator.internal.run.CounterMachine;
+import io.synod.verification.workload.BookCommand;
+import io.synod.verification.workload.OrderBookMachine;
+import io.synod.verification.workload.OrderBookMachine.Limits;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests the simulator through its public API, with the order book and with deliberately broken
+ * state machines.
+ */
+class SimulationTest {
+  private static final int SEEDS = 100;
+
+  @Test
+  void shouldFindTheOrderBookSound() {
+    final Simulation<OrderBookMachine> simulation =
+        Simulation.of(() -> new OrderBookMachine(new Limits(2, 500, 100)))
+            .commands(SimulationTest::order)
+            .invariant("never more orders than the limit", machine -> machine.orderCount() <= 500);
+    long replies = 0;
+    for (long seed = 1; seed <= 30; seed++) {
+      replies += simulation.run(seed).replies();
+    }
+    assertTrue(replies > 600, "replies=" + replies);
+  }
+
+  @Test
+  void shouldRunTheNewestVersionOfAStateMachine() {
+    final Supplier<AccountV2> onlyVersion2 =
+        () ->
+            new AccountV2() {
+              @Override
+              public int minVersion() {
+                return 2;
+              }
+            };
+    final Simulation<AccountV2> simulation =
+        Simulation.of(onlyVersion2)
+            .commands(
+                (random, client, sequence) ->
+                    ByteBuffer.allocate(Long.BYTES)
+                        .order(ByteOrder.LITTLE_ENDIAN)
+                        .putLong(sequence)
+                        .array());
+    long replies = 0;
+    for (long seed = 1; seed <= 5; seed++) {
+      replies += simulation.run(seed).replies();
+    }
+    assertTrue(replies > 0);
+  }
+
+  @Test
+  void shouldFindAStateMachineThatReadsTheWallClock() {
+    assertFound(
+        () ->
+            new CounterMachine() {
+              @Override
+              public long step() {
+                return System.nanoTime() & 0xFF;
+              }
+            },
+        "not deterministic");
+  }
+
+  @Test
+  void shouldFindAStateMachineWhoseOrderDiffersFromNodeToNode() {
+    assertFound(
+        () ->
+            new CounterMachine() {
+              private final long salt = System.identityHashCode(this) & 0xFF;
+
+              @Override
+              public long step() {
+                return salt;
+              }
+            },
+        "not deterministic");
+  }
+
+  @Test
+  void shouldFindASnapshotThatRestoresADifferentState() {
+    assertFound(
+        () ->
+            new CounterMachine() {
+              @Override
+              public long saved() {
+                return count & ~1L;
+              }
+            },
+        "saveSnapshot omits state that stateHash() covers");
+  }
+
+  /** Models a map that is not cleared. A node that fetches a snapshot already has a state. */
+  @Test
+  void shouldFindASnapshotThatIsLoadedOnTopOfTheStateBefore() {
+    assertFound(
+        () ->
+            new CounterMachine() {
+              @Override
+              public void loadSnapshot(final SnapshotInput input) {
+                final long before = count;
+                super.loadSnapshot(input);
+                count += before;
+              }
+            },
+        "after loading and saving it again, 8 bytes became 8 bytes that differ from offset");
+  }
+
+  @Test
+  void shouldFindAStateHashThatNeverChanges() {
+    assertFound(
+        () ->
+            new CounterMachine() {
+              @Override
+              public long stateHash() {
+                return 0;
+              }
+            },
+        "stateHash() does not distinguish states");
+  }
+
+  @Test
+  void shouldFindAStateThatBreaksAnInvariantOfTheUser() {
+    final Simulation<CounterMachine> simulation =
+        Simulation.of(CounterMachine::new)
+            .commands((random, client, sequence) -> new byte[1])
+            .invariant("never above 10", machine -> machine.count <= 10);
+    final SimulationFailure failure =
+        assertThrows(SimulationFailure.class, () -> simulation.run(1));
+    assertTrue(failure.getMessage().contains("never above 10"), failure::getMessage);
+  }
+
+  @Test
+  void shouldSayWhereAnInvariantBrokeAndWhatLedToIt() {
+    final String message =
+        failure(
+            Simulation.of(CounterMachine::new)
+                .commands((random, client, sequence) -> "one more".getBytes(US_ASCII))
+                .invariant("never above 10", machine -> machine.count <= 10));
+
+    assertNames(message, "never above 10: node=\\d+ instance=\\d+");
+    assertNames(message, "Client \\d+ .*Node \\d+");
+    assertNames(message, "\\d+/\\d+: \"one more\"");
+    assertNames(message, "Accept\\(b=");
+  }
+
+  @Test
+  void shouldSayAtWhichCommandAStateMachineThrew() {
+    final String message =
+        failure(
+            Simulation.<CounterMachine>of(
+                    () ->
+                        new CounterMachine() {
+                          @Override
+                          public long step() {
+                            return count < 5 ? 1 : 1 / (count - 5);
+                          }
+                        })
+                .commands((random, client, sequence) -> new byte[] {7}));
+
+    assertNames(
+        message,
+        "ArithmeticException.* node=\\d+ instance=\\d+ session=\\d+ sequence=\\d+ \\[0x07\\]");
+  }
+
+  @Test
+  void shouldSayFromWhichInstanceOnTheStatesDiffer() {
+    final AtomicInteger made = new AtomicInteger();
+    final String message =
+        failure(
+            Simulation.<CounterMachine>of(
+                    () -> {
+                      final boolean isWrong = made.incrementAndGet() % 2 == 0;
+                      return new CounterMachine() {
+                        @Override
+                        public long stateHash() {
+                          return isWrong && count > 5 ? count + 1 : count;
+                        }
+                      };
+                    })
+                .commands((random, client, sequence) -> new byte[1]));
+
+    assertNames(message, "nodes \\d+ and \\d+ differ from instance=\\d+ on");
+  }
+
+  @Test
+  void shouldShowCommandsWithTheUsersFormatter() {
+    final String message =
+        failure(
+            Simulation.of(CounterMachine::new)
+                .commands((random, client, sequence) -> new byte[] {7})
+                .formatter(bytes -> bytes.length == 1 ? "ADD " + bytes[0] : "SUM")
+                .invariant("never above 10", machine -> machine.count <= 10));
+
+    assertNames(message, "\\d+/\\d+: ADD 7");
+    assertNames(message, "\\d+/\\d+ -> SUM");
+  }
+
+  @Test
+  void shouldReportANullOrOversizedCommand() {
+    for (final byte[] command : new byte[][] {null, new byte[5000]}) {
+      final String message =
+          failure(
+              Simulation.of(CounterMachine::new).commands((random, client, sequence) -> command));
+      assertNames(
+          message,
+          "^commands\\(…\\) must give from 0 to 4096 bytes, and gave (null|5000): client=\\d+ sequence=1");
+    }
+  }
+
+  @Test
+  void shouldTakeCommandsWithoutBytes() {
+    final SimulationResult result =
+        Simulation.of(CounterMachine::new)
+            .commands((random, client, sequence) -> new byte[0])
+            .run(1);
+    assertTrue(result.replies() > 20, result::toString);
+  }
+
+  @Test
+  void shouldShrinkAFailingRun() {
+    final Simulation<CounterMachine> simulation =
+        Simulation.of(CounterMachine::new)
+            .commands((random, client, sequence) -> new byte[1])
+            .invariant("never above 10", machine -> machine.count <= 10);
+    final String changes = simulation.shrink(7, Duration.ofMinutes(2));
+    final SimulationPlan small = PlanChanges.apply(SimulationPlan.draw(7), changes);
+    assertEquals(0, small.faults().size());
+    assertEquals(1, small.rounds());
+    assertTrue(small.clients() * small.commandsPerClient() <= 20, small::toString);
+    final String message =
+        assertThrows(SimulationFailure.class, () -> simulation.run(7, changes)).getMessage();
+    assertTrue(message.contains("simulation.run(7L, \"" + changes + "\")"), message);
+  }
+
+  @Test
+  void shouldShowDifferingRepliesWithTheUsersFormatter() {
+    final String message =
+        failure(
+            Simulation.<CounterMachine>of(
+                    () ->
+                        new CounterMachine() {
+                          private final long salt = (long) System.identityHashCode(this) << 8 | 7;
+
+                          @Override
+                          public long step() {
+                            return salt;
+                          }
+                        })
+                .commands((random, client, sequence) -> new byte[] {7})
+                .formatter(bytes -> bytes.length == 1 ? "ADD" : "SUM"));
+
+    assertNames(message, "reply differently to .*ADD.*: SUM and SUM");
+  }
+
+  @Test
+  void shouldSuspectTheSnapshotIfRepliesDifferAfterIt() {
+    final Simulation<CounterMachine> simulation =
+        Simulation.<CounterMachine>of(
+                () ->
+                    new CounterMachine() {
+                      @Override
+                      public long saved() {
+                        return 0;
+                      }
+
+                      @Override
+                      public long stateHash() {
+                        return 0;
+                      }
+                    })
+            .commands((random, client, sequence) -> new byte[1]);
+    final SimulationFailure failure =
+        assertThrows(
+            SimulationFailure.class,
+            () -> {
+              for (long seed = 1; seed <= SEEDS; seed++) {
+                simulation.run(seed);
+              }
+            });
+
+    assertNames(failure.getMessage(), "or a snapshot lacks a part of the state: node \\d+");
+  }
+
+  @Test
+  void shouldSayWhatIsMissingWhenThereAreNoCommands() {
+    assertThrows(IllegalStateException.class, () -> Simulation.of(CounterMachine::new).run(1));
+  }
+
+  private static String failure(final Simulation<CounterMachine> simulation) {
+    return assertThrows(SimulationFailure.class, () -> simulation.run(1)).getMessage();
+  }
+
+  private static void assertNames(final String message, final String pattern) {
+    assertTrue(Pattern.compile(pattern).matcher(message).find(), () -> pattern + "\n" + message);
+  }
+
+  private static byte[] order(final RandomGenerator random, final int client, final long sequence) {
+    final int symbol = 1 + random.nextInt(2);
+    final long known = client * 1_000L + 1 + random.nextLong(sequence);
+    return switch (random.nextInt(4)) {
+      case 0 -> BookCommand.cancel(symbol, known);
+      case 1 -> BookCommand.reduce(symbol, known, 1 + random.nextInt(50));
+      default ->
+          BookCommand.newOrder(
+              symbol,
+              client * 1_000L + sequence,
+              random.nextBoolean(),
+              100 + random.nextInt(20),
+              1 + random.nextInt(100),
+              false);
+    };
+  }
+
+  private static void assertFound(
+      final Supplier<? extends CounterMachine> machines, final String words) {
+    final Simulation<CounterMachine> simulation =
+        Simulation.<CounterMachine>of(machines::get)
+            .commands((random, client, sequence) -> new byte[1]);
+    final SimulationFailure failure =
+        assertThrows(
+            SimulationFailure.class,
+            () -> {
+              for (long seed = 1; seed <= SEEDS; seed++) {
+                simulation.run(seed);
+              }
+            });
+    assertTrue(failure.getMessage().contains(words), failure::getMessage);
+  }
+}
