@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.SynodClient;
 import io.synod.server.common.NodeRemovedException;
-import io.synod.server.internal.journal.StoredMembership;
+import io.synod.server.internal.datadir.StoredMembership;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,7 @@
 package io.synod.server;
 
-import io.synod.server.internal.group.ChangeRequest;
-import io.synod.server.internal.group.Edit;
+import io.synod.server.internal.membership.ChangeRequest;
+import io.synod.server.internal.membership.Edit;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -7,7 +7,7 @@ import io.synod.api.Durability;
 import io.synod.client.SynodClient;
 import io.synod.server.common.StateHash;
 import io.synod.server.internal.journal.RecoveryProgress;
-import io.synod.server.internal.journal.UnsafeRecovery;
+import io.synod.server.internal.journal.tools.UnsafeRecovery;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.SynodClient;
 import io.synod.server.common.StateHash;
-import io.synod.server.internal.journal.JournalCorruption;
-import io.synod.server.internal.journal.JournalReader;
-import io.synod.server.internal.journal.JournalRecord;
-import io.synod.server.internal.journal.JournalVisitor;
 import io.synod.server.internal.journal.RecordKind;
+import io.synod.server.internal.journal.tools.JournalCorruption;
+import io.synod.server.internal.journal.tools.JournalReader;
+import io.synod.server.internal.journal.tools.JournalRecord;
+import io.synod.server.internal.journal.tools.JournalVisitor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

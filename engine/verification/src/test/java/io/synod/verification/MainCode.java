@@ -15,6 +15,8 @@ public final class MainCode {
           "io.synod.paxos..",
           "io.synod.client.internal.core..",
           "io.synod.server.internal.group..",
+          "io.synod.server.internal.membership..",
+          "io.synod.server.internal.health..",
           "io.synod.server.internal.frontend..",
           "io.synod.server.internal.rsm..",
           "io.synod.server.internal.wire..");

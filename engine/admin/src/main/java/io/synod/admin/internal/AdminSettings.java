@@ -3,7 +3,7 @@ package io.synod.admin.internal;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
-import io.synod.server.internal.host.EndpointCheck;
+import io.synod.server.internal.startup.EndpointCheck;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

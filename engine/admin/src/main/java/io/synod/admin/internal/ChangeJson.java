@@ -2,8 +2,8 @@ package io.synod.admin.internal;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.synod.server.internal.group.ChangeRequest;
-import io.synod.server.internal.group.Edit;
+import io.synod.server.internal.membership.ChangeRequest;
+import io.synod.server.internal.membership.Edit;
 import java.util.List;
 import java.util.function.Function;
 

@@ -3,8 +3,8 @@ package io.synod.admin.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.synod.server.internal.group.ChangeRequest;
-import io.synod.server.internal.group.Edit;
+import io.synod.server.internal.membership.ChangeRequest;
+import io.synod.server.internal.membership.Edit;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -13,7 +13,7 @@ import io.swagger.v3.parser.OpenAPIV3Parser;
 import io.swagger.v3.parser.core.models.SwaggerParseResult;
 import io.synod.server.NodeInternals;
 import io.synod.server.TestCluster;
-import io.synod.server.internal.group.ChangeRequest;
+import io.synod.server.internal.membership.ChangeRequest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;

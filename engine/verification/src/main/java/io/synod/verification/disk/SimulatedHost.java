@@ -1,6 +1,6 @@
 package io.synod.verification.disk;
 
-import io.synod.server.internal.journal.Disk;
+import io.synod.server.internal.datadir.Disk;
 import io.synod.server.internal.runtime.Worker;
 import io.synod.simulator.internal.cluster.CrashSignal;
 import io.synod.simulator.internal.plan.SeededRandom;

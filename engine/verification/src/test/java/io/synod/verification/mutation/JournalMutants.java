@@ -75,20 +75,21 @@ final class JournalMutants {
               .edit("NodeManifest", "incarnation + 1,", "Math.max(1, incarnation),"),
           mutant("older copy accepted", "a manifest older than its segments is refused")
               .edit(
-                  "DataDirectory",
+                  "JournalDirectory",
                   "if (incarnationOf(incarnation) > previous.incarnation()) {",
                   "if (false) {"),
           mutant("blank disk accepted", "a node that lost its disk does not vote")
-              .edit("DataDirectory", "if (!settings.bootstrap()) {", "if (false) {")
+              .edit("JournalDirectory", "if (!settings.bootstrap()) {", "if (false) {")
               .edit(
-                  "DataDirectory",
+                  "JournalDirectory",
                   "    if (settings.bootstrap()) {\n      checkBootstrap(settings);",
                   "    if (!Files.exists(settings.directory().resolve(NodeManifest.FILE_NAME))) {"),
           mutant("crash of the host not noticed", "a node detects that it may have lost votes")
-              .edit("DataDirectory", "Host.mayHaveRebooted(previous.bootId(), bootId);", "false;"),
+              .edit(
+                  "JournalDirectory", "Host.mayHaveRebooted(previous.bootId(), bootId);", "false;"),
           mutant("lost votes forgotten at a start", "the lost-votes flag survives a restart")
               .edit(
-                  "DataDirectory",
+                  "JournalDirectory",
                   "previous.mayHaveLostVotes()\n                || (hasHost",
                   "(hasHost"),
           mutant("torn tail not truncated", "nothing is appended after a torn tail")

@@ -7,7 +7,7 @@ import io.synod.admin.internal.ChangeJson;
 import io.synod.client.internal.net.HostLookup;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.server.internal.admin.AdminSource;
-import io.synod.server.internal.group.ChangeRequest;
+import io.synod.server.internal.membership.ChangeRequest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;

@@ -2,10 +2,10 @@ package io.synod.server.internal.admin;
 
 import io.synod.server.common.Membership;
 import io.synod.server.common.StateHash;
-import io.synod.server.internal.group.ChangeRequest;
 import io.synod.server.internal.latency.LatencyInterval;
 import io.synod.server.internal.latency.LatencyStats;
 import io.synod.server.internal.latency.Stage;
+import io.synod.server.internal.membership.ChangeRequest;
 import io.synod.server.internal.runtime.NodeEvent;
 import java.nio.file.Path;
 import java.util.List;

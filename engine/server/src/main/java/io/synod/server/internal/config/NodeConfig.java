@@ -837,6 +837,16 @@ public final class NodeConfig {
     return get(NodeSettings.HTTP_PORT);
   }
 
+  /** Returns whether the node has a feed. A witness applies no commands, so it never has one. */
+  public boolean hasFeed() {
+    return feedMaxBytes() > 0 && self().member().isLearner();
+  }
+
+  /** A node does not receive from itself, so the port of its own slot carries the live feed. */
+  public Endpoint feedEndpoint(final Endpoint base) {
+    return ClusterMember.peerEndpoint(base, self().member().slot());
+  }
+
   public long feedMaxBytes() {
     return get(NodeSettings.FEED_MAX_BYTES);
   }

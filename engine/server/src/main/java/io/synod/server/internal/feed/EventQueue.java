@@ -1,10 +1,10 @@
 package io.synod.server.internal.feed;
 
 import io.synod.codec.internal.frame.EventMessage;
-import io.synod.server.internal.journal.Directories;
-import io.synod.server.internal.journal.Disk;
-import io.synod.server.internal.journal.FreeSpaceProbe;
-import io.synod.server.internal.journal.Host;
+import io.synod.server.internal.datadir.Directories;
+import io.synod.server.internal.datadir.Disk;
+import io.synod.server.internal.datadir.FreeSpaceProbe;
+import io.synod.server.internal.datadir.Host;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

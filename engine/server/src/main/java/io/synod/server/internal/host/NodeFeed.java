@@ -13,6 +13,7 @@ import io.synod.server.internal.feed.FeedSettings;
 import io.synod.server.internal.metrics.Metrics;
 import io.synod.server.internal.rsm.EventSink;
 import io.synod.server.internal.runtime.NodeLogger;
+import io.synod.server.internal.startup.EndpointCheck;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -30,17 +31,7 @@ public final class NodeFeed implements AutoCloseable {
   /** Opens the feed if it is enabled. The feed's thread calls {@code isLeader}. */
   NodeFeed(final NodeConfig config, final BooleanSupplier isLeader, final NodeLogger log) {
     this.config = config;
-    feed = isOn(config) ? new EventFeed(settings(config), isLeader, log) : null;
-  }
-
-  /** Returns whether a node has a feed. A witness applies no commands, so it never has one. */
-  static boolean isOn(final NodeConfig config) {
-    return config.feedMaxBytes() > 0 && config.self().member().isLearner();
-  }
-
-  /** A node does not receive from itself, so the port of its own slot carries the live feed. */
-  static Endpoint liveEndpoint(final NodeConfig config, final Endpoint base) {
-    return ClusterMember.peerEndpoint(base, config.self().member().slot());
+    feed = config.hasFeed() ? new EventFeed(settings(config), isLeader, log) : null;
   }
 
   EventSink events() {
@@ -123,7 +114,7 @@ public final class NodeFeed implements AutoCloseable {
     return switch (config.feedChannel()) {
       case NodeSettings.OFF -> "";
       case NodeSettings.AUTO ->
-          "aeron:udp?control-mode=dynamic|control=" + liveEndpoint(config, base);
+          "aeron:udp?control-mode=dynamic|control=" + config.feedEndpoint(base);
       default -> config.feedChannel();
     };
   }

@@ -9,6 +9,8 @@ import io.synod.server.internal.config.WarmUpMode;
 import io.synod.server.internal.runtime.NodeEvent.Kind;
 import io.synod.server.internal.runtime.NodeLogger;
 import io.synod.server.internal.runtime.ThreadWorker;
+import io.synod.server.internal.startup.Discovery;
+import io.synod.server.internal.startup.EndpointCheck;
 import java.io.IOException;
 import java.lang.management.CompilationMXBean;
 import java.lang.management.ManagementFactory;

@@ -1,2 +1,2 @@
-/** Runs a replica group in production: its thread, Aeron, files, start-up checks and shutdown. */
+/** Runs a replica group in production: its thread, Aeron, files, start and shutdown. */
 package io.synod.server.internal.host;

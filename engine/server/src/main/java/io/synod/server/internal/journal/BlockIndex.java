@@ -13,7 +13,7 @@ import org.agrona.collections.Hashing;
  * instances with new ones. A single range would span both, and a lookup of any instance in between
  * would search nearly every block.
  */
-final class BlockIndex {
+public final class BlockIndex {
   /** Length of a block in bytes. */
   static final int BLOCK_LENGTH = 32 * 1024;
 
@@ -38,7 +38,7 @@ final class BlockIndex {
   private long firstRecord;
   private long highestLost;
 
-  BlockIndex(final int segmentLengthBytes) {
+  public BlockIndex(final int segmentLengthBytes) {
     resize((segmentLengthBytes >> BLOCK_SHIFT) + 1);
   }
 

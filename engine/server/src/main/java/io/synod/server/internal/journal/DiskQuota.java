@@ -10,7 +10,7 @@ import io.synod.server.internal.config.NodeSettings;
  * @param recycledSegments the maximum number of segments that are kept for reuse after compaction.
  */
 public record DiskQuota(long reserveBytes, long maxBytes, int recycledSegments) {
-  static final DiskQuota DEFAULT =
+  public static final DiskQuota DEFAULT =
       new DiskQuota(
           NodeSettings.DISK_RESERVE_BYTES.defaultValue(),
           NodeSettings.JOURNAL_MAX_BYTES.defaultValue(),

@@ -9,6 +9,14 @@ import io.synod.codec.internal.journal.VoteEncoder;
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.ValueView;
+import io.synod.server.internal.datadir.Disk;
+import io.synod.server.internal.datadir.Fallocate;
+import io.synod.server.internal.datadir.Host;
+import io.synod.server.internal.datadir.JournalException;
+import io.synod.server.internal.datadir.ManifestMembership;
+import io.synod.server.internal.datadir.NodeManifest;
+import io.synod.server.internal.datadir.SealFile;
+import io.synod.server.internal.datadir.TruncationMark;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
@@ -40,7 +48,7 @@ public final class Journal implements LogStore, AutoCloseable {
   private final JournalSettings settings;
   private final RecoveryProgress progress;
   private final Host host;
-  private final DataDirectory directory;
+  private final JournalDirectory directory;
   private final JournalState state;
   private final SegmentMaps maps;
   private final RecentIndex recent;
@@ -95,7 +103,7 @@ public final class Journal implements LogStore, AutoCloseable {
     maps = new SegmentMaps(this::release);
     recent = new RecentIndex(settings.recentInstances());
     lengths = SegmentLengths.of(settings);
-    directory = DataDirectory.open(settings, host);
+    directory = JournalDirectory.open(settings, host);
   }
 
   @Override
@@ -302,7 +310,7 @@ public final class Journal implements LogStore, AutoCloseable {
   }
 
   /** Lowers the chosen prefix for an unsafe recovery. Later instances count as mere votes again. */
-  void forgetChosen(final long above) {
+  public void forgetChosen(final long above) {
     state.chosenThrough = above;
   }
 
@@ -477,7 +485,14 @@ public final class Journal implements LogStore, AutoCloseable {
           appendMarker(ChosenThroughEncoder.TEMPLATE_ID);
         }
         sync();
-        directory.manifest(directory.manifest().closed(appender.segment().segment(), state));
+        directory.manifest(
+            directory
+                .manifest()
+                .closed(
+                    appender.segment().segment(),
+                    state.nextRecord,
+                    state.highestInstance,
+                    state.promised));
       }
     } finally {
       if (appender != null) {

@@ -9,6 +9,9 @@ import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.VoteRanges;
 import io.synod.paxos.internal.VoteStore;
 import io.synod.server.internal.config.Remedies;
+import io.synod.server.internal.datadir.Fallocate;
+import io.synod.server.internal.datadir.JournalException;
+import io.synod.server.internal.datadir.NodeManifest;
 import io.synod.server.internal.runtime.Worker;
 import java.io.IOException;
 import java.util.List;
@@ -75,7 +78,7 @@ final class JournalRecovery {
    * @throws JournalException if the files belong to another node, contradict each other, or leave
    *     the node's promise unknown.
    */
-  boolean run(final DataDirectory directory, final Worker.Factory workers) throws IOException {
+  boolean run(final JournalDirectory directory, final Worker.Factory workers) throws IOException {
     final NodeManifest manifest = directory.previous();
     truncatedThrough = state.chosenThrough;
     totalBytes = segments.size() * (long) settings.segmentLengthBytes();
@@ -117,7 +120,7 @@ final class JournalRecovery {
    * it must be readable unless compaction deleted it. In that case the truncation mark holds the
    * earlier promises, and the sync watermark holds the later ones.
    */
-  private void checkPromiseIsKnown(final DataDirectory directory) {
+  private void checkPromiseIsKnown(final JournalDirectory directory) {
     if (!directory.isTruncatedAfterManifest() || !directory.synced().isKnown()) {
       throw new JournalException(
           "the newest segment has no readable record, so the node's last promise is"

@@ -5,6 +5,8 @@ import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
+import io.synod.server.internal.datadir.Enrollment;
+import io.synod.server.internal.datadir.StoredMembership;
 import java.nio.file.Path;
 
 /**
@@ -33,9 +35,9 @@ public record JournalSettings(
   public static final int TINY_SEGMENT_LENGTH_BYTES = 8 * 1024;
 
   /** A limit for journals that are opened without a node's settings. It exceeds any batch. */
-  static final int STANDALONE_MAX_VALUE_LENGTH = 4 * 1024 * 1024;
+  public static final int STANDALONE_MAX_VALUE_LENGTH = 4 * 1024 * 1024;
 
-  static final int RECENT_INSTANCES = 1 << 16;
+  public static final int RECENT_INSTANCES = 1 << 16;
 
   /** Derives the settings of a node's journal. */
   public static JournalSettings of(final NodeConfig config) {

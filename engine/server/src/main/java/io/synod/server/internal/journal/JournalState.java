@@ -1,6 +1,7 @@
 package io.synod.server.internal.journal;
 
 import io.synod.paxos.internal.VoteRanges;
+import io.synod.server.internal.datadir.TruncationMark;
 
 /** The mutable summary of all records so far. The header of each new record repeats most of it. */
 final class JournalState {

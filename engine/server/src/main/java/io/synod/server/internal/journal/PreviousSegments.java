@@ -1,5 +1,7 @@
 package io.synod.server.internal.journal;
 
+import io.synod.server.internal.datadir.DataDirectory;
+import io.synod.server.internal.datadir.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,7 +15,7 @@ final class PreviousSegments {
 
   private final Disk disk;
   private final Path home;
-  private final DataDirectory directory;
+  private final JournalDirectory directory;
   private final List<Segment> segments;
 
   /**
@@ -25,7 +27,7 @@ final class PreviousSegments {
   PreviousSegments(
       final Disk disk,
       final Path home,
-      final DataDirectory directory,
+      final JournalDirectory directory,
       final List<Segment> segments) {
     this.disk = disk;
     this.home = home;

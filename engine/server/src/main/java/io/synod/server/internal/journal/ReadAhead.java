@@ -1,5 +1,6 @@
 package io.synod.server.internal.journal;
 
+import io.synod.server.internal.datadir.JournalException;
 import io.synod.server.internal.journal.SegmentScanner.Found;
 import io.synod.server.internal.runtime.Worker;
 import java.util.List;

@@ -4,6 +4,8 @@ import io.synod.codec.internal.journal.MessageHeaderEncoder;
 import io.synod.codec.internal.journal.RecordEncoder;
 import io.synod.codec.internal.journal.SegmentHeaderEncoder;
 import io.synod.codec.internal.journal.VoteEncoder;
+import io.synod.server.internal.datadir.Checksum;
+import io.synod.server.internal.datadir.NodeManifest;
 import io.synod.server.internal.runtime.Worker;
 import java.io.IOException;
 import org.agrona.DirectBuffer;

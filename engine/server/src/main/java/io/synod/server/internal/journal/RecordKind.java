@@ -29,7 +29,7 @@ public enum RecordKind {
     return this == VOTE || this == LEARNED;
   }
 
-  static RecordKind of(final int templateId) {
+  public static RecordKind of(final int templateId) {
     return switch (templateId) {
       case SegmentHeaderDecoder.TEMPLATE_ID -> SEGMENT;
       case PromiseDecoder.TEMPLATE_ID -> PROMISE;

@@ -3,12 +3,14 @@ package io.synod.server.internal.journal;
 import io.synod.codec.internal.journal.MessageHeaderDecoder;
 import io.synod.codec.internal.journal.RecordDecoder;
 import io.synod.codec.internal.journal.SegmentHeaderDecoder;
+import io.synod.server.internal.datadir.Checksum;
+import io.synod.server.internal.datadir.JournalException;
 
 /**
  * A flyweight that validates and decodes a record in a mapped segment. Do not use the header before
  * {@link #tryWrap} has succeeded, or the body before {@link #isBodyIntact()} has.
  */
-final class RecordView {
+public final class RecordView {
   /** The length of the SBE message header, which precedes the {@code Record} composite. */
   static final int MESSAGE_HEADER_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH;
 
@@ -16,7 +18,7 @@ final class RecordView {
   static final int HEADER_LENGTH = MESSAGE_HEADER_LENGTH + RecordDecoder.ENCODED_LENGTH;
 
   /** The body length of a segment header record. */
-  static final int SEGMENT_BODY_LENGTH =
+  public static final int SEGMENT_BODY_LENGTH =
       SegmentHeaderDecoder.BLOCK_LENGTH - RecordDecoder.ENCODED_LENGTH;
 
   /** The number of header bytes that the header checksum covers. */
@@ -37,12 +39,12 @@ final class RecordView {
    * @return false if there is no intact header. The view must then not be used.
    * @throws JournalException if the header is intact but its block length is impossible.
    */
-  boolean tryWrap(final SegmentMemory segment, final int at, final int limit) {
+  public boolean tryWrap(final SegmentMemory segment, final int at, final int limit) {
     return tryWrap(segment, at, limit, false);
   }
 
   /** Like the overload above, but skips the checksums if they have already been verified. */
-  boolean tryWrap(
+  public boolean tryWrap(
       final SegmentMemory segment, final int at, final int limit, final boolean isKnownIntact) {
     if (limit - at < HEADER_LENGTH) {
       return false;
@@ -75,23 +77,23 @@ final class RecordView {
     return true;
   }
 
-  boolean isBodyIntact() {
+  public boolean isBodyIntact() {
     return isTrusted
         || (record.bodyChecksum() == checksum.compute(memory.bytes(), bodyOffset(), bodyLength())
             && record.zeroSectors()
                 == Sectors.countZero(memory.buffer(), bodyOffset(), bodyLength(), bodyOffset()));
   }
 
-  int templateId() {
+  public int templateId() {
     return header.templateId();
   }
 
-  RecordDecoder record() {
+  public RecordDecoder record() {
     return record;
   }
 
   /** Decodes the record as a segment header. Its body must have {@link #SEGMENT_BODY_LENGTH}. */
-  SegmentHeaderDecoder segmentHeader() {
+  public SegmentHeaderDecoder segmentHeader() {
     return new SegmentHeaderDecoder()
         .wrap(
             memory.buffer(),
@@ -100,7 +102,7 @@ final class RecordView {
             header.version());
   }
 
-  int offset() {
+  public int offset() {
     return offset;
   }
 
@@ -108,21 +110,21 @@ final class RecordView {
     return offset + HEADER_LENGTH;
   }
 
-  int bodyLength() {
+  public int bodyLength() {
     return record.bodyLength();
   }
 
   /** Returns the offset of the value, which follows any fields that a later version has added. */
-  int valueOffset() {
+  public int valueOffset() {
     return offset + MESSAGE_HEADER_LENGTH + header.blockLength();
   }
 
-  int valueLength() {
+  public int valueLength() {
     return limit() - valueOffset();
   }
 
   /** Returns the offset at which the record ends, exclusive. */
-  int limit() {
+  public int limit() {
     return bodyOffset() + bodyLength();
   }
 }

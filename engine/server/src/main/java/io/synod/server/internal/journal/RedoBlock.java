@@ -1,5 +1,7 @@
 package io.synod.server.internal.journal;
 
+import io.synod.server.internal.datadir.Checksum;
+import io.synod.server.internal.datadir.JournalException;
 import java.nio.ByteBuffer;
 
 /**

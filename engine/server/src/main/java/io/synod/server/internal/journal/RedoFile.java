@@ -1,5 +1,6 @@
 package io.synod.server.internal.journal;
 
+import io.synod.server.internal.datadir.Host;
 import io.synod.server.internal.runtime.Worker;
 import java.io.EOFException;
 import java.io.IOException;
@@ -14,8 +15,8 @@ import org.agrona.CloseHelper;
  * The fixed-length ring file of the {@link RedoLog}. It is fully written and synced before its
  * first use, so that a synchronous write changes only data and needs no metadata update.
  */
-final class RedoFile implements AutoCloseable {
-  static final String FILE_NAME = "redo";
+public final class RedoFile implements AutoCloseable {
+  public static final String FILE_NAME = "redo";
 
   private static final int MAX_WRITE_LENGTH = 256 * 1024;
 

@@ -1,5 +1,7 @@
 package io.synod.server.internal.journal;
 
+import io.synod.server.internal.datadir.Disk;
+import io.synod.server.internal.datadir.Host;
 import io.synod.server.internal.runtime.Worker;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -1,5 +1,6 @@
 package io.synod.server.internal.journal;
 
+import io.synod.server.internal.datadir.TruncationMark;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -9,7 +9,7 @@ import java.nio.file.Path;
  * @param incarnation the incarnation that wrote the segment.
  * @param salt the salt of its data directory; see {@link SegmentMemory#tag}.
  */
-record Segment(long number, long incarnation, long salt, Path file, BlockIndex index) {
+public record Segment(long number, long incarnation, long salt, Path file, BlockIndex index) {
   /** Returns a copy with an empty index, so that lookups no longer find this segment's records. */
   Segment emptied() {
     return new Segment(number, incarnation, salt, file, new BlockIndex(0));

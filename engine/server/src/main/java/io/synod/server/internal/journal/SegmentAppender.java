@@ -1,5 +1,6 @@
 package io.synod.server.internal.journal;
 
+import io.synod.server.internal.datadir.Directories;
 import io.synod.server.internal.runtime.Worker;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -1,5 +1,7 @@
 package io.synod.server.internal.journal;
 
+import io.synod.server.internal.datadir.DataDirectory;
+import io.synod.server.internal.datadir.JournalException;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
@@ -15,7 +17,7 @@ import net.openhft.chronicle.queue.rollcycles.RollCycleArithmetic;
  * The queue's clock is frozen at the segment number, in seconds since the epoch, because file names
  * have no finer resolution. Segment 1 is therefore {@code 19700101-000001.cq4}.
  */
-final class SegmentCycle implements RollCycle, TimeProvider {
+public final class SegmentCycle implements RollCycle, TimeProvider {
   private static final String FORMAT = "yyyyMMdd-HHmmss";
   private static final DateTimeFormatter NAMES = DateTimeFormatter.ofPattern(FORMAT, Locale.ROOT);
   private static final int MILLIS_PER_SEGMENT = 1000;
@@ -36,7 +38,7 @@ final class SegmentCycle implements RollCycle, TimeProvider {
    *
    * @throws JournalException if the name is not a valid segment name.
    */
-  static long segmentOf(final Path file) {
+  public static long segmentOf(final Path file) {
     final String name = file.getFileName().toString();
     try {
       final String time = name.substring(0, name.lastIndexOf('.'));

@@ -1,5 +1,7 @@
 package io.synod.server.internal.journal;
 
+import io.synod.server.internal.datadir.Directories;
+import io.synod.server.internal.datadir.JournalException;
 import java.io.IOException;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
@@ -12,7 +14,7 @@ import org.agrona.CloseHelper;
  * A small LRU cache of segments that are mapped for reading. It excludes the active segment, which
  * its appender maps.
  */
-final class SegmentMaps implements AutoCloseable {
+public final class SegmentMaps implements AutoCloseable {
   private static final int CAPACITY = 4;
   private static final int MAX_LENGTH = Integer.MAX_VALUE & -4096;
 
@@ -24,12 +26,12 @@ final class SegmentMaps implements AutoCloseable {
   private long uses;
 
   /** Creates a cache that unmaps evicted segments immediately. */
-  SegmentMaps() {
+  public SegmentMaps() {
     this(CloseHelper::quietClose);
   }
 
   /** Creates a cache that passes evicted mappings to {@code closer}, because unmapping is slow. */
-  SegmentMaps(final Consumer<AutoCloseable> closer) {
+  public SegmentMaps(final Consumer<AutoCloseable> closer) {
     this.closer = closer;
   }
 
@@ -39,7 +41,7 @@ final class SegmentMaps implements AutoCloseable {
    *
    * @throws JournalException if the file cannot be mapped.
    */
-  SegmentMemory map(final Segment segment) {
+  public SegmentMemory map(final Segment segment) {
     for (int i = 0; i < CAPACITY; i++) {
       if (numbers[i] == segment.number()) {
         lastUsed[i] = ++uses;

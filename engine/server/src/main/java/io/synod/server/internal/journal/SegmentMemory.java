@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** The mapped bytes of one segment, as an Agrona buffer to decode and a ByteBuffer to checksum. */
-final class SegmentMemory {
+public final class SegmentMemory {
   private static final int POPULATED_AT_ONCE = 1024 * 1024;
 
   private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
@@ -47,7 +47,7 @@ final class SegmentMemory {
     return salt + offset;
   }
 
-  UnsafeBuffer buffer() {
+  public UnsafeBuffer buffer() {
     return buffer;
   }
 
@@ -55,7 +55,7 @@ final class SegmentMemory {
     return bytes;
   }
 
-  int capacity() {
+  public int capacity() {
     return buffer.capacity();
   }
 }

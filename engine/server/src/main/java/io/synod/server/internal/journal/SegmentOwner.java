@@ -12,7 +12,7 @@ import java.nio.file.Path;
  * only to refuse a foreign segment, which would otherwise look like garbage. The offline tools also
  * use it to read a directory that has lost its manifest.
  */
-record SegmentOwner(long clusterId, int nodeId, long salt) {
+public record SegmentOwner(long clusterId, int nodeId, long salt) {
   /** The header follows Chronicle's own metadata, within the first page. */
   private static final int MAX_HEADER_END = 4096;
 
@@ -22,7 +22,7 @@ record SegmentOwner(long clusterId, int nodeId, long salt) {
    *
    * @return the owner, or null if the segment is blank or its header is corrupt.
    */
-  static SegmentOwner read(final Path file) throws IOException {
+  public static SegmentOwner read(final Path file) throws IOException {
     final ByteBuffer bytes = ByteBuffer.allocate(MAX_HEADER_END);
     try (FileChannel channel = FileChannel.open(file)) {
       channel.read(bytes, 0);

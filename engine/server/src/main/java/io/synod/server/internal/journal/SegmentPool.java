@@ -1,5 +1,8 @@
 package io.synod.server.internal.journal;
 
+import io.synod.server.internal.datadir.Directories;
+import io.synod.server.internal.datadir.Disk;
+import io.synod.server.internal.datadir.Fallocate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,8 @@
 package io.synod.server.internal.journal;
 
+import io.synod.server.internal.datadir.Disk;
+import io.synod.server.internal.datadir.Fallocate;
+import io.synod.server.internal.datadir.SyncWatermark;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -22,14 +25,14 @@ final class SegmentRewriter {
    * the manifest's note of the failure. After every unclean shutdown without a reboot, all segments
    * that are not known to be synced are therefore rewritten.
    */
-  static void run(final Disk disk, final List<Segment> segments, final DataDirectory directory)
+  static void run(final Disk disk, final List<Segment> segments, final JournalDirectory directory)
       throws IOException {
     for (final Segment segment : segments.subList(first(segments, directory), segments.size())) {
       run(disk, segment.file());
     }
   }
 
-  private static int first(final List<Segment> segments, final DataDirectory directory) {
+  private static int first(final List<Segment> segments, final JournalDirectory directory) {
     if (directory.previous().mayHaveLostVotes()) {
       return 0;
     }

@@ -8,9 +8,9 @@ import io.synod.codec.internal.journal.RecordDecoder;
  * only hints, and the record's own header decides. A search after corruption runs through the bytes
  * of values, which cannot pass for a header because they lack its secret tag.
  */
-final class SegmentScanner {
+public final class SegmentScanner {
   /** The result of {@link #next()}. */
-  enum Found {
+  public enum Found {
     /** A record with an intact header, which {@link #record()} returns. */
     RECORD,
     /** Unwritten space, or an append that did not complete. */
@@ -36,7 +36,7 @@ final class SegmentScanner {
    * @param from the offset of a frame header.
    * @param to no record that starts at or after this offset is returned.
    */
-  void wrap(final SegmentMemory segment, final int from, final int to) {
+  public void wrap(final SegmentMemory segment, final int from, final int to) {
     memory = segment;
     position = from;
     limit = Math.min(to, segment.capacity());
@@ -44,7 +44,7 @@ final class SegmentScanner {
   }
 
   /** Wraps a whole segment and returns the number of its first record, or -1 if it has none. */
-  long firstRecordNumber(final SegmentMemory segment) {
+  public long firstRecordNumber(final SegmentMemory segment) {
     wrap(segment, 0, segment.capacity());
     return next() == Found.RECORD ? record.record().recordNumber() : -1;
   }
@@ -59,20 +59,20 @@ final class SegmentScanner {
     wrap(segment, offset - WORD_LENGTH, to);
   }
 
-  RecordView record() {
+  public RecordView record() {
     return record;
   }
 
   /** Whether the record's frame was complete, so that it may have been acknowledged. */
-  boolean isCommitted() {
+  public boolean isCommitted() {
     return isCommitted;
   }
 
-  int position() {
+  public int position() {
     return position;
   }
 
-  Found next() {
+  public Found next() {
     while (limit - position > WORD_LENGTH) {
       final int word = memory.buffer().getInt(position);
       if (!FrameHeader.isComplete(word)) {
@@ -97,7 +97,7 @@ final class SegmentScanner {
    *
    * @return false if there is no further record.
    */
-  boolean resync() {
+  public boolean resync() {
     if (limit - position > WORD_LENGTH) {
       final int word = memory.buffer().getInt(position);
       final long frameEnd = position + WORD_LENGTH + (long) FrameHeader.length(word);

@@ -1,6 +1,7 @@
 package io.synod.server.internal.journal;
 
 import io.synod.api.Durability;
+import io.synod.server.internal.datadir.Host;
 import java.io.IOException;
 
 /**
@@ -19,7 +20,7 @@ interface Syncer extends AutoCloseable {
   static Syncer start(
       final Host host,
       final JournalSettings settings,
-      final DataDirectory directory,
+      final JournalDirectory directory,
       final long synced)
       throws IOException {
     final SegmentSyncer segments = new SegmentSyncer(host, directory.openSyncWatermark(), synced);

@@ -1,6 +1,8 @@
 package io.synod.server.internal.journal;
 
 import io.synod.codec.internal.journal.RecordDecoder;
+import io.synod.server.internal.datadir.Disk;
+import io.synod.server.internal.datadir.Fallocate;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -42,7 +44,7 @@ final class TornTail {
    *
    * @param segments the segments, oldest first. Those that are deleted are removed from this list.
    */
-  TornTail(final Disk disk, final List<Segment> segments, final DataDirectory directory) {
+  TornTail(final Disk disk, final List<Segment> segments, final JournalDirectory directory) {
     this.disk = disk;
     this.segments = segments;
     certainSegment = directory.previous().segment();

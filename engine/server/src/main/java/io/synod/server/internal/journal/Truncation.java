@@ -1,5 +1,9 @@
 package io.synod.server.internal.journal;
 
+import io.synod.server.internal.datadir.DataDirectory;
+import io.synod.server.internal.datadir.Disk;
+import io.synod.server.internal.datadir.JournalException;
+import io.synod.server.internal.datadir.TruncationMark;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.synod.server.internal.snapshot;
 
-import io.synod.server.internal.journal.Directories;
+import io.synod.server.internal.datadir.Directories;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.SeekableByteChannel;

@@ -3,7 +3,7 @@ package io.synod.server.internal.snapshot;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.SnapshotSender;
-import io.synod.server.internal.journal.FreeSpaceProbe;
+import io.synod.server.internal.datadir.FreeSpaceProbe;
 import io.synod.server.internal.runtime.Worker;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.codec.internal.frame.EventMessage;
-import io.synod.server.internal.journal.FreeSpaceProbe;
+import io.synod.server.internal.datadir.FreeSpaceProbe;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;

@@ -10,6 +10,7 @@ import io.synod.server.EchoMachine;
 import io.synod.server.TestCluster;
 import io.synod.server.common.SafetyStopException;
 import io.synod.server.common.StateDivergedException;
+import io.synod.server.internal.datadir.SafetyStop;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.snapshot.SnapshotDirectory;
 import io.synod.server.internal.snapshot.SnapshotMetadata;

@@ -9,6 +9,12 @@ import static io.synod.server.internal.journal.Held.vote;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.synod.server.internal.datadir.Disk;
+import io.synod.server.internal.datadir.NodeManifest;
+import io.synod.server.internal.journal.tools.JournalCorruption;
+import io.synod.server.internal.journal.tools.JournalReader;
+import io.synod.server.internal.journal.tools.JournalRecord;
+import io.synod.server.internal.journal.tools.JournalVisitor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;

@@ -1,5 +1,6 @@
 package io.synod.server.internal.journal;
 
+import io.synod.server.internal.datadir.Disk;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;

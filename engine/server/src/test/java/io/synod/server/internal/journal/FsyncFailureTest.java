@@ -12,6 +12,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.api.Durability;
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.VoteStore;
+import io.synod.server.internal.datadir.JournalException;
+import io.synod.server.internal.datadir.NodeManifest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,6 +4,7 @@ import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.ValueView;
 import io.synod.paxos.internal.VoteRanges;
 import io.synod.paxos.internal.VoteStore;
+import io.synod.server.internal.datadir.Disk;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;

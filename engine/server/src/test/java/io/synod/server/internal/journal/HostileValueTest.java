@@ -15,6 +15,11 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.codec.internal.journal.RecordEncoder;
+import io.synod.server.internal.datadir.NodeManifest;
+import io.synod.server.internal.journal.tools.JournalCorruption;
+import io.synod.server.internal.journal.tools.JournalReader;
+import io.synod.server.internal.journal.tools.JournalRecord;
+import io.synod.server.internal.journal.tools.JournalVisitor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

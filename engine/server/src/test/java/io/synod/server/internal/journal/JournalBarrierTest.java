@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.Durability;
 import io.synod.paxos.internal.Ballot;
+import io.synod.server.internal.datadir.DataDirectory;
+import io.synod.server.internal.datadir.Host;
 import io.synod.server.internal.runtime.ThreadWorker;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -19,6 +19,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.codec.internal.journal.RecordEncoder;
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.ValueView;
+import io.synod.server.internal.datadir.JournalException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -14,6 +14,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.Durability;
+import io.synod.server.internal.datadir.Disk;
+import io.synod.server.internal.datadir.FreeSpaceProbe;
+import io.synod.server.internal.datadir.Host;
+import io.synod.server.internal.datadir.JournalException;
+import io.synod.server.internal.datadir.NodeManifest;
+import io.synod.server.internal.journal.tools.UnsafeRecovery;
 import io.synod.server.internal.runtime.ThreadWorker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -312,7 +318,7 @@ class JournalDirectoryTest {
     final Host host =
         new Host(Disk.SYSTEM, ThreadWorker::new, FreeSpaceProbe.SYSTEM, Host.UNKNOWN_BOOT_ID);
 
-    try (DataDirectory opened = DataDirectory.open(settings(directory).build(), host)) {
+    try (JournalDirectory opened = JournalDirectory.open(settings(directory).build(), host)) {
       assertTrue(opened.manifest().mayHaveLostVotes());
       assertTrue(opened.mayHoldUnsyncedMemory());
     }

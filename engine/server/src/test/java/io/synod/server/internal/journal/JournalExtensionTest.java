@@ -7,6 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.codec.internal.journal.MessageHeaderEncoder;
 import io.synod.codec.internal.journal.RecordEncoder;
+import io.synod.server.internal.datadir.Checksum;
+import io.synod.server.internal.datadir.DataDirectory;
+import io.synod.server.internal.datadir.Disk;
+import io.synod.server.internal.datadir.NodeManifest;
+import io.synod.server.internal.datadir.TruncationMark;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,5 +1,12 @@
 package io.synod.server.internal.journal;
 
+import io.synod.server.internal.datadir.DataDirectory;
+import io.synod.server.internal.datadir.Disk;
+import io.synod.server.internal.datadir.NodeManifest;
+import io.synod.server.internal.journal.tools.JournalCorruption;
+import io.synod.server.internal.journal.tools.JournalReader;
+import io.synod.server.internal.journal.tools.JournalRecord;
+import io.synod.server.internal.journal.tools.JournalVisitor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

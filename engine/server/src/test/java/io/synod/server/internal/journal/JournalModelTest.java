@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.ValueView;
 import io.synod.paxos.internal.VoteStore;
+import io.synod.server.internal.datadir.Disk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

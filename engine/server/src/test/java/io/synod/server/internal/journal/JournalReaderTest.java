@@ -15,6 +15,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.server.internal.datadir.JournalException;
+import io.synod.server.internal.datadir.NodeManifest;
+import io.synod.server.internal.journal.tools.JournalCorruption;
+import io.synod.server.internal.journal.tools.JournalReader;
+import io.synod.server.internal.journal.tools.JournalRecord;
+import io.synod.server.internal.journal.tools.JournalVisitor;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -17,6 +17,8 @@ import com.sun.management.ThreadMXBean;
 import io.synod.api.Durability;
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.ValueView;
+import io.synod.server.internal.datadir.JournalException;
+import io.synod.server.internal.datadir.NodeManifest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;

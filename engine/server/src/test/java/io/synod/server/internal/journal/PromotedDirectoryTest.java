@@ -5,6 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.server.internal.datadir.Directories;
+import io.synod.server.internal.datadir.DirectoryLock;
+import io.synod.server.internal.datadir.JournalException;
+import io.synod.server.internal.datadir.NodeManifest;
+import io.synod.server.internal.datadir.PromotedDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

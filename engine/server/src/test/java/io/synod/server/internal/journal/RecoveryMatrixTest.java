@@ -22,6 +22,7 @@ import io.synod.codec.internal.journal.MessageHeaderEncoder;
 import io.synod.codec.internal.journal.RecordDecoder;
 import io.synod.codec.internal.journal.RecordEncoder;
 import io.synod.paxos.internal.Ballot;
+import io.synod.server.internal.datadir.JournalException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -11,6 +11,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import io.synod.api.Durability;
+import io.synod.server.internal.datadir.Checksum;
+import io.synod.server.internal.datadir.Disk;
+import io.synod.server.internal.datadir.FreeSpaceProbe;
+import io.synod.server.internal.datadir.Host;
+import io.synod.server.internal.datadir.JournalException;
+import io.synod.server.internal.datadir.SyncWatermark;
 import io.synod.server.internal.runtime.ThreadWorker;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -57,8 +63,8 @@ class RedoLogTest {
   void shouldReplayAgainIfAStartDiedBeforeSyncing() throws IOException {
     final Path left = crashed();
     new Journal(settings(left).withDurability(Durability.DURABLE).build()).close();
-    try (DataDirectory directory =
-        DataDirectory.open(
+    try (JournalDirectory directory =
+        JournalDirectory.open(
             settings(left).withDurability(Durability.DURABLE).build(),
             new Host(Disk.SYSTEM, ThreadWorker::new, FreeSpaceProbe.SYSTEM, "a third boot"))) {
       RedoRecovery.run(Disk.SYSTEM, left, directory.previous(), directory.segments());

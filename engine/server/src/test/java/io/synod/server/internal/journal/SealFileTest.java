@@ -12,6 +12,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.Configuration;
+import io.synod.server.internal.datadir.JournalException;
+import io.synod.server.internal.datadir.NodeManifest;
+import io.synod.server.internal.datadir.SealFile;
+import io.synod.server.internal.datadir.StoredMembership;
+import io.synod.server.internal.journal.tools.UnsafeRecovery;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package io.synod.server.internal.journal;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.server.internal.datadir.Disk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -13,6 +13,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.api.Durability;
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.VoteStore;
+import io.synod.server.internal.datadir.Host;
+import io.synod.server.internal.journal.tools.JournalReader;
 import io.synod.server.internal.runtime.ThreadWorker;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -3,6 +3,7 @@ package io.synod.server.internal.journal;
 import io.synod.api.Durability;
 import io.synod.paxos.internal.Configuration;
 import io.synod.server.internal.config.NodeSettings;
+import io.synod.server.internal.datadir.Enrollment;
 import java.nio.file.Path;
 
 /** Builds journal settings that need not be valid for a node. Each change returns a copy. */

@@ -16,6 +16,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.Durability;
 import io.synod.paxos.internal.Ballot;
+import io.synod.server.internal.datadir.Disk;
+import io.synod.server.internal.datadir.Host;
+import io.synod.server.internal.datadir.JournalException;
+import io.synod.server.internal.datadir.SyncWatermark;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

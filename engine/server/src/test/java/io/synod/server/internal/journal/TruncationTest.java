@@ -13,6 +13,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.paxos.internal.Ballot;
+import io.synod.server.internal.datadir.JournalException;
+import io.synod.server.internal.datadir.TruncationMark;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

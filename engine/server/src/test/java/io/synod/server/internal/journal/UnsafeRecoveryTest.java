@@ -11,6 +11,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.server.internal.datadir.JournalException;
+import io.synod.server.internal.journal.tools.UnsafeRecovery;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.synod.simulator.internal.fault;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.Replica;
-import io.synod.server.internal.group.MembershipWatch;
+import io.synod.server.internal.membership.MembershipWatch;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.check.SafetyChecker;
 import io.synod.simulator.internal.client.SimulatedClients;

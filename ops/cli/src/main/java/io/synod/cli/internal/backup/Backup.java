@@ -3,7 +3,7 @@ package io.synod.cli.internal.backup;
 import io.synod.cli.internal.FileProblem;
 import io.synod.cli.internal.SnapshotCheck;
 import io.synod.cli.internal.UserException;
-import io.synod.server.internal.journal.Checksum;
+import io.synod.server.internal.datadir.Checksum;
 import io.synod.server.internal.snapshot.SnapshotException;
 import io.synod.server.internal.snapshot.SnapshotMetadata;
 import java.io.IOException;

@@ -12,7 +12,7 @@ import io.synod.cli.internal.Termination;
 import io.synod.cli.internal.UserException;
 import io.synod.cli.internal.status.ClusterFinder;
 import io.synod.client.internal.protocol.Endpoint;
-import io.synod.server.internal.journal.Directories;
+import io.synod.server.internal.datadir.Directories;
 import io.synod.server.internal.snapshot.SnapshotMetadata;
 import io.synod.server.internal.snapshot.SnapshotReader;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.synod.cli.internal.journal;
 
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.ConfigurationCodec;
-import io.synod.server.internal.journal.JournalRecord;
+import io.synod.server.internal.journal.tools.JournalRecord;
 import io.synod.server.internal.rsm.BatchReader;
 import io.synod.server.internal.rsm.EntryHandler;
 import io.synod.server.internal.rsm.MalformedBatchException;

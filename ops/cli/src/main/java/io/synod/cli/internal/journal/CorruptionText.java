@@ -1,7 +1,7 @@
 package io.synod.cli.internal.journal;
 
 import io.synod.cli.internal.Choice;
-import io.synod.server.internal.journal.JournalCorruption;
+import io.synod.server.internal.journal.tools.JournalCorruption;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

@@ -2,9 +2,9 @@ package io.synod.cli.internal.journal;
 
 import io.synod.cli.internal.FileProblem;
 import io.synod.cli.internal.UserException;
-import io.synod.server.internal.journal.JournalException;
-import io.synod.server.internal.journal.JournalReader;
-import io.synod.server.internal.journal.StoredMembership;
+import io.synod.server.internal.datadir.JournalException;
+import io.synod.server.internal.datadir.StoredMembership;
+import io.synod.server.internal.journal.tools.JournalReader;
 import io.synod.server.internal.snapshot.SnapshotDirectory;
 import java.io.IOException;
 import java.nio.file.Files;

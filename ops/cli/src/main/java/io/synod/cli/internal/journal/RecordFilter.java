@@ -1,8 +1,8 @@
 package io.synod.cli.internal.journal;
 
 import io.synod.paxos.internal.Ballot;
-import io.synod.server.internal.journal.JournalRecord;
 import io.synod.server.internal.journal.RecordKind;
+import io.synod.server.internal.journal.tools.JournalRecord;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;

@@ -11,7 +11,7 @@ import io.synod.cli.internal.MessageText;
 import io.synod.cli.internal.Progress;
 import io.synod.cli.internal.SnapshotCheck;
 import io.synod.cli.internal.UserException;
-import io.synod.server.internal.journal.JournalReader;
+import io.synod.server.internal.journal.tools.JournalReader;
 import io.synod.server.internal.rsm.ReplySink;
 import io.synod.server.internal.snapshot.SnapshotException;
 import io.synod.server.internal.snapshot.SnapshotReader;

@@ -2,7 +2,7 @@ package io.synod.cli.internal.journal;
 
 import io.synod.cli.internal.Json;
 import io.synod.cli.internal.Progress;
-import io.synod.server.internal.journal.JournalReader;
+import io.synod.server.internal.journal.tools.JournalReader;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

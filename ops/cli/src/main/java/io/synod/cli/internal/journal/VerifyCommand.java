@@ -2,10 +2,10 @@ package io.synod.cli.internal.journal;
 
 import io.synod.cli.internal.Json;
 import io.synod.cli.internal.Progress;
-import io.synod.server.internal.journal.JournalCorruption;
-import io.synod.server.internal.journal.JournalReader;
-import io.synod.server.internal.journal.JournalRecord;
-import io.synod.server.internal.journal.JournalVisitor;
+import io.synod.server.internal.journal.tools.JournalCorruption;
+import io.synod.server.internal.journal.tools.JournalReader;
+import io.synod.server.internal.journal.tools.JournalRecord;
+import io.synod.server.internal.journal.tools.JournalVisitor;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -8,7 +8,7 @@ import io.synod.cli.internal.status.ClusterFinder;
 import io.synod.cli.internal.status.ClusterView;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.server.common.Membership;
-import io.synod.server.internal.group.ChangeRequest;
+import io.synod.server.internal.membership.ChangeRequest;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.ConnectException;

@@ -4,7 +4,7 @@ import io.synod.cli.internal.Arguments;
 import io.synod.cli.internal.UserException;
 import io.synod.cli.internal.status.ClusterView;
 import io.synod.server.common.Membership;
-import io.synod.server.internal.group.Edit;
+import io.synod.server.internal.membership.Edit;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.synod.cli.internal.members;
 
 import io.synod.cli.internal.Arguments;
 import io.synod.server.common.Membership;
-import io.synod.server.internal.group.Edit;
+import io.synod.server.internal.membership.Edit;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;

@@ -3,7 +3,7 @@ package io.synod.cli.internal.node;
 import io.synod.cli.internal.DurationConverter;
 import io.synod.cli.internal.UserException;
 import io.synod.server.internal.config.NodeConfig;
-import io.synod.server.internal.host.ClusterBootstrap;
+import io.synod.server.internal.startup.ClusterBootstrap;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

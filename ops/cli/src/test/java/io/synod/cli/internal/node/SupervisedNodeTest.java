@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.cli.internal.CommandRun;
 import io.synod.cli.internal.SumMachine;
-import io.synod.server.internal.journal.StoredMembership;
+import io.synod.server.internal.datadir.StoredMembership;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.nio.file.Files;

@@ -13,7 +13,7 @@ import io.synod.server.MembershipChange;
 import io.synod.server.NodeContext;
 import io.synod.server.SynodNode;
 import io.synod.server.common.IdleStrategyType;
-import io.synod.server.internal.journal.StoredMembership;
+import io.synod.server.internal.datadir.StoredMembership;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -11,7 +11,7 @@ import io.synod.cli.internal.CommandRun;
 import io.synod.server.common.Membership;
 import io.synod.server.common.StateHash;
 import io.synod.server.internal.admin.AdminSource;
-import io.synod.server.internal.group.ChangeRequest;
+import io.synod.server.internal.membership.ChangeRequest;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,0 +1,99 @@
+package io.synod.server.internal.datadir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import net.openhft.posix.OpenFlag;
+import net.openhft.posix.PosixAPI;
+
+/**
+ * Allocates, zeroes and frees disk blocks without writing to them, using Linux's {@code fallocate}.
+ * A store to a mapped page for which the disk has no block raises SIGBUS. A file is therefore fully
+ * allocated before it is mapped, which turns a full disk into an ordinary error.
+ */
+public final class Fallocate {
+  // These are Linux's values. The POSIX library lacks some of them and has wrong values for others.
+  private static final int ALLOCATE = 0;
+  private static final int KEEP_SIZE = 1;
+  private static final int PUNCH_HOLE = 2;
+  private static final int ZERO_RANGE = 16;
+  private static final int SEEK_DATA = 3;
+  private static final int SEEK_HOLE = 4;
+
+  private Fallocate() {}
+
+  /**
+   * Allocates the missing blocks in the first {@code length} bytes of an existing file. Unwritten
+   * ranges read as zeros.
+   *
+   * @throws IOException if the disk is full.
+   */
+  public static void allocate(final Path file, final long length) throws IOException {
+    if (!call(file, ALLOCATE, 0, length)) {
+      throw new IOException("the disk is full: file=" + file + " neededBytes=" + length);
+    }
+  }
+
+  /**
+   * Zeroes the first {@code length} bytes of a file by marking its extents as unwritten. No block
+   * is freed or allocated. The change is durable only after an fsync.
+   *
+   * @return false if the file system does not support this.
+   * @throws IOException if the file cannot be opened.
+   */
+  static boolean zero(final Path file, final long length) throws IOException {
+    return call(file, ZERO_RANGE, 0, length);
+  }
+
+  /**
+   * Frees the blocks after the last data of a file that is no longer written. Its content and
+   * length do not change.
+   */
+  public static void releaseUnwritten(final Path file) throws IOException {
+    final long end = endOfData(file);
+    final long length = Files.size(file);
+    if (end < length) {
+      call(file, PUNCH_HOLE | KEEP_SIZE, end, length - end);
+    }
+  }
+
+  /**
+   * Returns the offset at which a sparse file's trailing hole starts, or {@link Long#MAX_VALUE} if
+   * the file system reports no data extent.
+   */
+  public static long endOfData(final Path file) throws IOException {
+    final PosixAPI posix = PosixAPI.posix();
+    final int descriptor = open(file, OpenFlag.O_RDONLY);
+    try {
+      long end = Long.MAX_VALUE;
+      long data = posix.lseek(descriptor, 0, SEEK_DATA);
+      while (data >= 0) {
+        end = posix.lseek(descriptor, data, SEEK_HOLE);
+        data = end < 0 ? -1 : posix.lseek(descriptor, end, SEEK_DATA);
+      }
+      return end < 0 ? Long.MAX_VALUE : end;
+    } finally {
+      posix.close(descriptor);
+    }
+  }
+
+  private static boolean call(final Path file, final int mode, final long offset, final long length)
+      throws IOException {
+    final PosixAPI posix = PosixAPI.posix();
+    final int descriptor = open(file, OpenFlag.O_RDWR);
+    try {
+      return posix.fallocate(descriptor, mode, offset, length) == 0;
+    } finally {
+      posix.close(descriptor);
+    }
+  }
+
+  private static int open(final Path file, final OpenFlag how) throws IOException {
+    final int descriptor = PosixAPI.posix().open(file.toString(), how, 0);
+    if (descriptor < 0) {
+      throw new IOException(
+          "the file cannot be opened: file=" + file + " reason=" + PosixAPI.posix().lastErrorStr());
+    }
+    return descriptor;
+  }
+}

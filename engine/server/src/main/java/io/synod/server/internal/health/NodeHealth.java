@@ -1,0 +1,191 @@
+package io.synod.server.internal.health;
+
+import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.Replica;
+import io.synod.paxos.internal.ReplicaSettings;
+import io.synod.server.common.NodeRole;
+import io.synod.server.internal.journal.LogStore;
+import io.synod.server.internal.rsm.PeerClocks;
+import io.synod.server.internal.runtime.ErrorLog;
+import io.synod.server.internal.runtime.NodeEvent.Kind;
+import io.synod.server.internal.runtime.NodeEvent.Level;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Tracks a node's role, vote recovery, journal corruption, free space, contact with its peers and
+ * readiness, and logs their changes. Any thread may call {@link #role}, {@link #readiness} and
+ * {@link #outOfSpaceReason}.
+ */
+public final class NodeHealth {
+  private final Replica replica;
+  private final LogStore journal;
+  private final int nodeId;
+  private final BooleanSupplier isLoading;
+  private final ErrorLog log;
+  private final PeerContact contact;
+  private final Readiness readiness;
+
+  private volatile NodeRole role = new NodeRole(false, Replica.NO_LEADER);
+  private volatile String outOfSpaceReason = "";
+  private long updatedNs;
+  private boolean isRecovering;
+  private boolean isCorrupt;
+  private boolean isUpstreamDown;
+  private boolean hasCapacity = true;
+
+  public NodeHealth(
+      final ReplicaSettings settings,
+      final Replica replica,
+      final LogStore journal,
+      final BooleanSupplier isLoading,
+      final ErrorLog log) {
+    this.replica = replica;
+    this.journal = journal;
+    this.isLoading = isLoading;
+    this.log = log;
+    nodeId = settings.nodeId();
+    contact = new PeerContact(nodeId, log);
+    readiness = new Readiness(new ReplicaProbe(), contact, settings.electionTimeoutNs(), log);
+  }
+
+  public Readiness readiness() {
+    return readiness;
+  }
+
+  public PeerContact contact() {
+    return contact;
+  }
+
+  /** Returns whether this node leads, and which leader it knows. */
+  public NodeRole role() {
+    return role;
+  }
+
+  /** Returns why the journal will soon refuse votes, or an empty string if it has enough space. */
+  public String outOfSpaceReason() {
+    return outOfSpaceReason;
+  }
+
+  /** Returns 1 if the journal accepted votes at the last update, otherwise 0. */
+  public long hasCapacity() {
+    return hasCapacity ? 1 : 0;
+  }
+
+  public void start(final long nowNs) {
+    updatedNs = nowNs;
+    update(nowNs);
+  }
+
+  public void reconfigure(final Configuration latest) {
+    contact.reconfigure(latest);
+    readiness.reconfigure(latest);
+  }
+
+  /** Reads the current state and logs the changes since the last call. */
+  public void update(final long nowNs) {
+    if (role.isLeader() != replica.isLeader() || role.leaderId() != replica.leaderId()) {
+      role = new NodeRole(replica.isLeader(), replica.leaderId());
+    }
+    logVoteRecovery();
+    logCorruption();
+    logOutOfSpace();
+    logUpstream();
+    // A node hears nobody while it is paused, which says nothing about its peers.
+    final long elapsedNs = Math.min(nowNs - updatedNs, PeerClocks.PROBE_INTERVAL_NS);
+    readiness.onGap(nowNs - updatedNs);
+    updatedNs = nowNs;
+    contact.update(elapsedNs);
+    readiness.update(elapsedNs);
+  }
+
+  /** Describes a corrupt journal for an operator. */
+  public static String describeCorruption(final long firstCorrupt) {
+    return "its journal is corrupt from instance "
+        + firstCorrupt
+        + " on: it applies nothing from there until it has fetched the missing values from its peers; synod journal verify lists each corrupt record";
+  }
+
+  private void logVoteRecovery() {
+    if (replica.isRecoveringVotes() == isRecovering) {
+      return;
+    }
+    isRecovering = replica.isRecoveringVotes();
+    log.onEvent(
+        isRecovering ? Level.WARN : Level.INFO,
+        Kind.RECOVERY,
+        isRecovering
+            ? "does not vote: it may have lost votes, because its host crashed at durability=replicated or its journal lost its end; it votes again after a leader has brought it up to date"
+            : "has recovered its votes and votes again");
+  }
+
+  private void logUpstream() {
+    if (replica.isUpstreamDown() != isUpstreamDown) {
+      isUpstreamDown = replica.isUpstreamDown();
+      log.onWarning(
+          isUpstreamDown
+              ? "fetches from other nodes because its upstream delivers nothing: check that node"
+              : "no longer fetches from other nodes in place of its upstream");
+    }
+  }
+
+  private void logCorruption() {
+    final boolean isCorruptNow = replica.firstFaulty() != Long.MAX_VALUE;
+    if (isCorrupt == isCorruptNow) {
+      return;
+    }
+    isCorrupt = isCorruptNow;
+    log.onWarning(
+        isCorrupt ? describeCorruption(replica.firstFaulty()) : "its journal is repaired");
+  }
+
+  private void logOutOfSpace() {
+    // The value is cached because a failed journal would throw when the metrics are last published.
+    hasCapacity = journal.hasCapacity();
+    final String now = journal.outOfSpaceReason();
+    if (!now.isEmpty() && outOfSpaceReason.isEmpty()) {
+      log.onWarning(
+          "cannot create the next segment of its journal, and stops voting when the current one is full; it resumes by itself after disk space is freed: "
+              + now);
+    } else if (now.isEmpty() && !outOfSpaceReason.isEmpty()) {
+      log.onWarning("has enough disk space for its journal again");
+    }
+    outOfSpaceReason = now;
+  }
+
+  private final class ReplicaProbe implements Readiness.Probe {
+    @Override
+    public int leaderId() {
+      return replica.leaderId();
+    }
+
+    @Override
+    public long knownChosen() {
+      return Math.max(replica.knownChosen(), replica.chosenThrough());
+    }
+
+    @Override
+    public long position() {
+      return replica.applies() ? replica.appliedThrough() : replica.storedThrough();
+    }
+
+    @Override
+    public Readiness.State obstacle() {
+      if (replica.latestConfiguration().hasRemoved(nodeId)) {
+        return Readiness.State.REMOVED;
+      }
+      if (replica.hasForeignDisk()) {
+        return Readiness.State.FOREIGN_DISK;
+      }
+      if (!outOfSpaceReason.isEmpty()) {
+        return Readiness.State.OUT_OF_SPACE;
+      }
+      if (isLoading.getAsBoolean()) {
+        return Readiness.State.LOADING;
+      }
+      if (replica.configuration().indexOf(nodeId) < 0) {
+        return Readiness.State.JOINING;
+      }
+      return isRecovering ? Readiness.State.RECOVERING_VOTES : Readiness.State.READY;
+    }
+  }
+}

@@ -1,0 +1,64 @@
+package io.synod.server.internal.membership;
+
+import static io.synod.server.internal.config.NodeSettings.DURABILITY;
+import static io.synod.server.internal.config.NodeSettings.LEASE_DRIFT_PERCENT;
+import static io.synod.server.internal.config.NodeSettings.LEASE_MS;
+import static io.synod.server.internal.config.NodeSettings.MAX_COMMAND_LENGTH;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import io.synod.codec.internal.peer.Durability;
+import io.synod.paxos.internal.ClusterTerms;
+import io.synod.paxos.internal.LeaseTerms;
+import io.synod.server.internal.config.Capabilities;
+import io.synod.server.internal.config.NodeConfig;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeSet;
+
+/** Converts between {@link ClusterTerms} and the names and values that a settings file uses. */
+final class AgreedSettings {
+  private AgreedSettings() {}
+
+  static Map<String, String> of(final ClusterTerms terms) {
+    return Map.of(
+        LEASE_MS.name(), Long.toString(NANOSECONDS.toMillis(terms.lease().durationNs())),
+        LEASE_DRIFT_PERCENT.name(), Integer.toString(terms.lease().driftPercent()),
+        DURABILITY.name(), terms.durability().name().toLowerCase(Locale.ROOT),
+        MAX_COMMAND_LENGTH.name(), Integer.toString(terms.maxCommandLength()));
+  }
+
+  /**
+   * Returns the terms with one setting changed.
+   *
+   * @throws IllegalArgumentException if the name or the value is invalid.
+   */
+  static ClusterTerms with(final ClusterTerms terms, final String name, final String value) {
+    final NodeConfig.Builder text = NodeConfig.builder().set(name, value);
+    final LeaseTerms lease = terms.lease();
+    if (name.equals(LEASE_MS.name())) {
+      return terms.withLease(
+          new LeaseTerms(MILLISECONDS.toNanos(text.parse(LEASE_MS)), lease.driftPercent()));
+    }
+    if (name.equals(LEASE_DRIFT_PERCENT.name())) {
+      return terms.withLease(
+          new LeaseTerms(lease.durationNs(), text.parse(LEASE_DRIFT_PERCENT).intValue()));
+    }
+    if (name.equals(MAX_COMMAND_LENGTH.name())) {
+      return Capabilities.withMaxCommandLength(terms, text.parse(MAX_COMMAND_LENGTH).intValue());
+    }
+    if (!name.equals(DURABILITY.name())) {
+      throw new IllegalArgumentException(
+          name
+              + " is not one of the agreed settings "
+              + new TreeSet<>(of(terms).keySet())
+              + ": change a local setting in each node's file, and restart one node at a time");
+    }
+    final Durability level = Durability.valueOf(text.parse(DURABILITY).name());
+    if ((level == Durability.MEMORY) != (terms.durability() == Durability.MEMORY)) {
+      throw new IllegalArgumentException(
+          "a cluster cannot change to or from durability=memory: bootstrap another cluster");
+    }
+    return terms.withDurability(level);
+  }
+}

@@ -1,0 +1,76 @@
+package io.synod.server.internal.membership;
+
+import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.Member;
+import io.synod.paxos.internal.Replica;
+import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.wire.PeerNetwork;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Tells the network which nodes to connect to. These are the members of the latest configuration,
+ * and for a while the members that it has removed. A removed member serves the log until the new
+ * configuration is settled, and must then learn that it may exit.
+ */
+public final class PeerSelection {
+  private static final long LINGER_NS = TimeUnit.SECONDS.toNanos(2);
+
+  private final NodeConfig config;
+  private final int nodeId;
+  private final Replica replica;
+  private final PeerNetwork network;
+  private Configuration connected;
+  private boolean isLingering;
+  private long unsettledNs;
+
+  public PeerSelection(final NodeConfig config, final Replica replica, final PeerNetwork network) {
+    this.config = config;
+    nodeId = config.nodeId();
+    this.replica = replica;
+    this.network = network;
+  }
+
+  /** Follows a new latest configuration. This must not be called while the network is polled. */
+  public void doWork(final long nowNs) {
+    final Configuration latest = replica.latestConfiguration();
+    if (connected == null || latest.number() != connected.number()) {
+      connected = latest;
+      isLingering = !latest.removed().isEmpty();
+      unsettledNs = nowNs;
+      connect();
+    }
+  }
+
+  /** Disconnects the removed members once they are no longer needed. */
+  public void doSlowWork(final long nowNs) {
+    if (!replica.isSettled()) {
+      unsettledNs = nowNs;
+    } else if (isLingering && nowNs - unsettledNs >= LINGER_NS) {
+      isLingering = false;
+      connect();
+    }
+  }
+
+  /** Returns a bit mask of the slots of the other members that are not connected. */
+  public int disconnectedSlots() {
+    return replica.latestConfiguration().members().stream()
+        .filter(member -> member.id() != nodeId && !network.isConnected(member.id()))
+        .mapToInt(member -> 1 << member.slot())
+        .sum();
+  }
+
+  private void connect() {
+    final List<String> addresses = connected.members().stream().map(Member::address).toList();
+    // A removed member whose address has a new owner is dead.
+    final Stream<Member> removed =
+        connected.removed().stream()
+            .filter(member -> isLingering && !addresses.contains(member.address()));
+    network.connect(
+        Stream.concat(connected.members().stream(), removed)
+            .filter(member -> member.id() != nodeId)
+            .map(config::located)
+            .toList());
+  }
+}

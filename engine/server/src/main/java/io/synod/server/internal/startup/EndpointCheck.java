@@ -1,0 +1,119 @@
+package io.synod.server.internal.startup;
+
+import io.aeron.CommonContext;
+import io.synod.client.internal.protocol.ClientStreams;
+import io.synod.client.internal.protocol.Endpoint;
+import io.synod.paxos.internal.Member;
+import io.synod.server.common.DriverMode;
+import io.synod.server.internal.config.ClusterMember;
+import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.config.NodeSettings;
+import io.synod.server.internal.runtime.NodeLogger;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.Locale;
+
+/** Tries every UDP port on which a node will listen, so that a port in use is reported at once. */
+public final class EndpointCheck {
+  private static final long DRIVER_TIMEOUT_MS = 5_000;
+
+  private EndpointCheck() {}
+
+  /**
+   * Binds each port and closes it again.
+   *
+   * @throws IllegalStateException naming the first port that cannot be bound.
+   */
+  public static void check(final NodeConfig config, final NodeLogger log) {
+    final Endpoint self = config.bindAddress();
+    final InetAddress host = new InetSocketAddress(self.host(), 0).getAddress();
+    if (!config.bind().reason().isEmpty()) {
+      log.onWarning(
+          String.format(
+                  Locale.ROOT,
+                  "listens on all interfaces (%s) because its advertised host %s; set bind.address to",
+                  self,
+                  config.bind().reason())
+              + " choose the interface");
+    }
+    // An external driver holds a dead node's ports for a while and reuses them when the node
+    // restarts, so they may be in use.
+    if (config.driverMode() != DriverMode.EXTERNAL) {
+      checkUdp(config, host, self);
+      checkUdp(config, host, ClientStreams.responseEndpoint(self));
+      for (final Member member : config.latestConfiguration().members()) {
+        if (member.id() != config.nodeId()) {
+          checkUdp(config, host, ClusterMember.peerEndpoint(self, member.slot()));
+        }
+      }
+    } else {
+      checkDriver(Path.of(config.aeronDirectory()));
+    }
+    if (config.hasFeed()
+        && config.feedChannel().equals(NodeSettings.AUTO)
+        && config.feedAeronDirectory().isEmpty()) {
+      checkUdp(config, host, config.feedEndpoint(self));
+    }
+  }
+
+  /** The local port on which the HTTP server listens. */
+  public static int httpPort(final NodeConfig config) {
+    return config.httpPort().equals(NodeSettings.AUTO)
+        ? config.bindAddress().port()
+        : Integer.parseInt(config.httpPort());
+  }
+
+  /** The advertised HTTP port of a member, assuming that it has the same setting. */
+  public static int httpPort(final NodeConfig config, final ClusterMember member) {
+    return config.httpPort().equals(NodeSettings.AUTO)
+        ? member.endpoint().port()
+        : Integer.parseInt(config.httpPort());
+  }
+
+  private static void checkUdp(
+      final NodeConfig config, final InetAddress host, final Endpoint endpoint) {
+    try (DatagramSocket socket = new DatagramSocket(null)) {
+      socket.setReuseAddress(false);
+      socket.bind(new InetSocketAddress(host, endpoint.port()));
+    } catch (final IOException e) {
+      throw new IllegalStateException(
+          "node "
+              + config.nodeId()
+              + " cannot listen on UDP "
+              + endpoint
+              + ": "
+              + e.getMessage()
+              + (isInUse(e)
+                  ? owner(config, e) + "; the ports come from members"
+                  : "; bind.address must be an address of this host"),
+          e);
+    }
+  }
+
+  /** Runs before the data directory is created, so that the same start can be retried. */
+  private static void checkDriver(final Path directory) {
+    final boolean isActive =
+        CommonContext.isDriverActive(directory.toFile(), DRIVER_TIMEOUT_MS, ignored -> {});
+    if (!isActive) {
+      throw new IllegalStateException(
+          "no media driver is running in aeron.dir="
+              + directory
+              + "; start it first, or set another driver.mode");
+    }
+  }
+
+  private static boolean isInUse(final IOException e) {
+    return String.valueOf(e.getMessage()).contains("in use");
+  }
+
+  private static String owner(final NodeConfig config, final IOException e) {
+    return isInUse(e)
+        ? "; another process holds the port: check whether this node is already running with"
+            + " data.dir="
+            + config.dataDirectory()
+        : "";
+  }
+}

@@ -1,0 +1,283 @@
+package io.synod.server.internal.startup;
+
+import io.synod.client.internal.protocol.Endpoint;
+import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.Member;
+import io.synod.server.common.NodeRemovedException;
+import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.config.NodeIdentity;
+import io.synod.server.internal.config.NodeSettings;
+import io.synod.server.internal.config.Remedies;
+import io.synod.server.internal.datadir.SafetyStop;
+import io.synod.server.internal.datadir.StoredMembership;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Determines a starting node's place in its cluster, before anything is written. A node that has
+ * data reads it from its directory. A joining node waits until the cluster lists its address. Any
+ * other node takes it from the settings of the bootstrap.
+ */
+public final class NodeEntry {
+  /** The longest delay of a bootstrap. It applies only if a member's host drops packets. */
+  private static final long BOOTSTRAP_TIMEOUT_MS = 500;
+
+  private static final long JOIN_TIMEOUT_MS = 1_000;
+  private static final long JOIN_INTERVAL_MS = 200;
+  private static final long REMINDER_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
+
+  private final NodeConfig config;
+  private final Consumer<String> log;
+  private String reported = "";
+  private long reportedNs;
+
+  private NodeEntry(final NodeConfig config, final Consumer<String> log) {
+    this.config = config;
+    this.log = log;
+  }
+
+  /**
+   * Returns the settings with the node's identity and the cluster's agreed settings.
+   *
+   * @param log is told what a joining node is waiting for, in words that follow the node's name.
+   * @throws NodeRemovedException if the directory records the node's removal.
+   * @throws IllegalArgumentException if the settings contradict the cluster.
+   * @throws IllegalStateException if the thread is interrupted, or the node must not bootstrap.
+   */
+  public static NodeConfig resolve(final NodeConfig config, final Consumer<String> log) {
+    SafetyStop.check(config.dataDirectory());
+    if (StoredMembership.exists(config.dataDirectory())) {
+      // The journal refuses a second bootstrap.
+      return config.bootstrap() ? config : restart(config);
+    }
+    try {
+      if (config.isJoining()) {
+        return new NodeEntry(config, log).join();
+      }
+      if (config.bootstrap()) {
+        checkBootstrap(config);
+        return config;
+      }
+      return takesPart(config.self().member()) ? config : rejoin(config);
+    } catch (final InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted while waiting to enter the cluster", e);
+    }
+  }
+
+  /** Tells an operator that a node was removed. The text follows the node's name. */
+  public static String describeRemoval(final NodeConfig config) {
+    return "was removed from cluster "
+        + config.clusterId()
+        + " and no longer runs; nothing in "
+        + config.dataDirectory()
+        + " was deleted. To use this host again, run synod members add, and start it on an empty"
+        + " data directory with synod node --join";
+  }
+
+  private static NodeConfig restart(final NodeConfig config) {
+    final StoredMembership stored = StoredMembership.read(config.dataDirectory());
+    final NodeConfig resolved = stored.applyTo(config);
+    // If the seal does not even list the node as just removed, its removal has long been settled.
+    if (stored.isRemoved() || Configuration.indexOf(stored.latest().peers(), stored.nodeId()) < 0) {
+      throw new NodeRemovedException("node " + resolved.nodeId() + " " + describeRemoval(resolved));
+    }
+    return resolved.supporting(stored.latest());
+  }
+
+  /** Refuses to create a second directory for a node that the other members have already met. */
+  private static void checkBootstrap(final NodeConfig config) throws InterruptedException {
+    final Member self = config.self().member();
+    if (!takesPart(self)) {
+      return;
+    }
+    final Discovery discovery = new Discovery(config);
+    for (final Discovery.Answer answer :
+        discovery.ask(discovery.nodes(null), BOOTSTRAP_TIMEOUT_MS)) {
+      final ConfigurationPage page = answer.page();
+      if (page != null && page.clusterId() == config.clusterId() && hasRun(page, self.id())) {
+        throw new IllegalStateException(
+            "bootstrap=true, but the node at "
+                + answer.node()
+                + " shows that cluster "
+                + config.clusterId()
+                + " has already run with node "
+                + self.id()
+                + ". A node that lost its disk must not vote again under the same id: "
+                + (page.latest().hasRemoved(self.id())
+                    ? "run synod members add, and start the new node with synod node --join"
+                    : Remedies.replace(self.id()))
+                + ". For a new cluster, use another cluster.id");
+      }
+    }
+  }
+
+  /**
+   * Lets a non-voting node start on an empty directory although its settings no longer yield the
+   * cluster's first configuration, as happens after an upgrade of the state machine or a change of
+   * the durability. The node then takes its identity from a member, like a joining node. This must
+   * never precede a bootstrap, whose directory could vote in that first configuration.
+   */
+  private static NodeConfig rejoin(final NodeConfig config) throws InterruptedException {
+    final Discovery discovery = new Discovery(config);
+    final ConfigurationPage page =
+        Discovery.newest(
+                Discovery.pages(discovery.ask(discovery.nodes(null), BOOTSTRAP_TIMEOUT_MS))
+                    .filter(each -> each.clusterId() == config.clusterId())
+                    .filter(each -> each.application().equals(config.applicationName())))
+            .orElse(null);
+    if (page == null || page.isOfCluster(config) || page.latest().indexOf(config.nodeId()) < 0) {
+      return config;
+    }
+    final Member self = page.latest().member(config.nodeId());
+    return self.isLearner() == config.self().member().isLearner()
+        ? enrol(config, page, self)
+        : config;
+  }
+
+  private static NodeConfig enrol(
+      final NodeConfig config, final ConfigurationPage page, final Member self) {
+    return config
+        .withIdentity(new NodeIdentity(page.clusterId(), self, page.origin(), page.latest()))
+        .supporting(page.latest());
+  }
+
+  private static boolean takesPart(final Member member) {
+    return member.isAcceptor() || member.isProposer();
+  }
+
+  /** Returns true if a page shows that a node with this id has taken part in the cluster. */
+  static boolean hasRun(final ConfigurationPage page, final int id) {
+    final Configuration latest = page.latest();
+    return page.heard().contains(id)
+        || (latest.number() > 1 && latest.hasRemoved(id))
+        || (latest.indexOf(id) >= 0 && latest.member(id).diskId() != Member.BOOTSTRAP_DISK);
+  }
+
+  private NodeConfig join() throws InterruptedException {
+    final Discovery discovery = new Discovery(config);
+    ConfigurationPage newest = null;
+    while (true) {
+      // A seed may be out of date, so the members that it names are asked before it is believed.
+      final Set<Endpoint> nodes = discovery.nodes(newest == null ? null : newest.latest());
+      final List<Discovery.Answer> answers = discovery.ask(nodes, JOIN_TIMEOUT_MS);
+      final ConfigurationPage found = newest(answers, newest);
+      if (found == null) {
+        report(
+            "waits for a seed: "
+                + answers.stream()
+                    .map(answer -> answer.node() + ": " + answer.problem())
+                    .collect(Collectors.joining("; ")));
+      } else if (newest == null || found.latest().number() > newest.latest().number()) {
+        newest = found;
+        continue;
+      } else {
+        final Member self = findSelf(newest.latest());
+        if (self != null) {
+          return enrol(config, newest, self);
+        }
+      }
+      Thread.sleep(JOIN_INTERVAL_MS);
+    }
+  }
+
+  /** Returns the newest page of the seeds' cluster, or null if none of its nodes has answered. */
+  private ConfigurationPage newest(
+      final List<Discovery.Answer> answers, final ConfigurationPage earlier) {
+    ConfigurationPage first = earlier;
+    for (final Discovery.Answer answer : answers) {
+      if (answer.page() != null && config.seeds().contains(answer.node())) {
+        first = first == null ? answer.page() : first;
+        checkSeed(answer, first);
+      }
+    }
+    final ConfigurationPage cluster = first;
+    return cluster == null
+        ? null
+        : Discovery.newest(Discovery.pages(answers).filter(page -> isSameCluster(page, cluster)))
+            .orElse(null);
+  }
+
+  private void checkSeed(final Discovery.Answer seed, final ConfigurationPage first) {
+    final ConfigurationPage page = seed.page();
+    final Long clusterId = config.get(NodeSettings.CLUSTER_ID);
+    final String prefix = "the seed " + seed.node();
+    if (clusterId != null && clusterId != page.clusterId()) {
+      throw new IllegalArgumentException(
+          prefix
+              + " belongs to cluster "
+              + page.clusterId()
+              + ", but cluster.id="
+              + clusterId
+              + ": correct join or cluster.id");
+    }
+    if (!page.application().equals(config.applicationName())) {
+      throw new IllegalArgumentException(
+          prefix
+              + " runs application "
+              + page.application()
+              + ", but this node runs "
+              + config.applicationName()
+              + ": run the same application with the same application.name");
+    }
+    if (!isSameCluster(page, first)) {
+      throw new IllegalArgumentException(
+          prefix + " belongs to another cluster than an earlier seed: correct join");
+    }
+  }
+
+  private static boolean isSameCluster(final ConfigurationPage one, final ConfigurationPage other) {
+    return one.clusterId() == other.clusterId() && one.fingerprint() == other.fingerprint();
+  }
+
+  /** Returns the member whose id this node may take, or else reports why it waits. */
+  private Member findSelf(final Configuration latest) {
+    final String address = config.address().toString();
+    final Member self =
+        latest.members().stream()
+            .filter(member -> member.address().equalsIgnoreCase(address))
+            .findFirst()
+            .orElse(null);
+    if (self == null) {
+      report(
+          "waits until the cluster lists its address: run synod members add "
+              + address
+              + ", or synod members replace ID if it takes the place of a node");
+      return null;
+    }
+    if (takesPart(self)) {
+      report(
+          "waits, because its address belongs to node "
+              + self.id()
+              + ", whose promises and votes are not in "
+              + config.dataDirectory()
+              + ": if that node has lost its disk, run synod members replace "
+              + self.id());
+      return null;
+    }
+    final Long nodeId = config.get(NodeSettings.NODE_ID);
+    if (nodeId != null && nodeId != self.id()) {
+      throw new IllegalArgumentException(
+          "the cluster lists "
+              + address
+              + " as node "
+              + self.id()
+              + ", but node.id="
+              + nodeId
+              + ": delete node.id, because a joining node gets its id from the cluster");
+    }
+    return self;
+  }
+
+  private void report(final String text) {
+    final long nowNs = System.nanoTime();
+    if (!text.equals(reported) || nowNs - reportedNs >= REMINDER_INTERVAL_NS) {
+      reported = text;
+      reportedNs = nowNs;
+      log.accept(text);
+    }
+  }
+}

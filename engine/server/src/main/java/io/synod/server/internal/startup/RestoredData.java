@@ -1,0 +1,179 @@
+package io.synod.server.internal.startup;
+
+import io.synod.api.Durability;
+import io.synod.paxos.internal.VoteStore;
+import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.datadir.Directories;
+import io.synod.server.internal.journal.Journal;
+import io.synod.server.internal.journal.JournalSettings;
+import io.synod.server.internal.snapshot.SnapshotDirectory;
+import io.synod.server.internal.snapshot.SnapshotManager;
+import io.synod.server.internal.snapshot.SnapshotMetadata;
+import io.synod.server.internal.snapshot.SnapshotReader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.function.LongConsumer;
+import org.agrona.IoUtil;
+
+/**
+ * Creates the data directory of one node of a new cluster from a snapshot of another cluster. A
+ * single node must never be restored from a copy, because the copy lacks its later promises and
+ * votes. A whole cluster can be restored safely if it gets a new cluster id and all its nodes start
+ * with the same state.
+ *
+ * <p>The result is the directory of a node that has cast no votes. It starts without {@code
+ * bootstrap}, so a node that the operator forgot to restore cannot start with an empty state.
+ */
+public final class RestoredData {
+  private RestoredData() {}
+
+  /**
+   * Creates the directory atomically.
+   *
+   * @param config the node's settings. Its data directory must be absent or empty.
+   * @param snapshot a snapshot of the other cluster.
+   * @param progress receives the total number of bytes read so far. The snapshot is read twice.
+   * @return the metadata of the snapshot that the node starts from.
+   * @throws IllegalArgumentException if a setting is unsuitable. Nothing has been written then.
+   * @throws io.synod.server.internal.snapshot.SnapshotException if the snapshot is corrupt.
+   * @throws UncheckedIOException if the directory cannot be written.
+   */
+  public static SnapshotMetadata create(
+      final NodeConfig config, final Path snapshot, final LongConsumer progress) {
+    if (config.isJoining() || !config.hasIdentity()) {
+      throw new IllegalArgumentException(
+          "a new cluster needs an empty data.dir, and node.id and members instead of join");
+    }
+    final SnapshotMetadata origin = SnapshotReader.verify(snapshot, progress);
+
+    final NodeConfig named =
+        config
+            .withDefaultApplicationName(origin.application())
+            .withDefaultApplicationVersion(origin.applicationVersion());
+    return write(named, origin, snapshot, progress);
+  }
+
+  /**
+   * Creates the directory from a verified snapshot, with settings that need no further defaults.
+   */
+  static SnapshotMetadata write(
+      final NodeConfig config,
+      final SnapshotMetadata origin,
+      final Path snapshot,
+      final LongConsumer progress) {
+    final long[] copied = {snapshot.toFile().length()};
+    final Path directory = config.dataDirectory().toAbsolutePath();
+    final Path part = Directories.staging(directory);
+    check(config, origin, directory);
+    try {
+      IoUtil.delete(part.toFile(), false);
+      createJournal(JournalSettings.of(config, part, true));
+      final SnapshotMetadata head =
+          origin.inNewCluster(config.clusterId(), config.applicationName());
+      try (SnapshotReader reader = SnapshotReader.open(snapshot, origin.clusterId())) {
+        new SnapshotDirectory(
+                part.resolve(SnapshotManager.DIRECTORY),
+                config.clusterId(),
+                config.snapshotRetainCount())
+            .save(
+                head,
+                output ->
+                    reader.copyTo(
+                        (buffer, offset, length) -> {
+                          output.write(buffer, offset, length);
+                          copied[0] += length;
+                          progress.accept(copied[0]);
+                        }),
+                output -> {
+                  reader.beginSessions();
+                  reader.copyTo(output);
+                });
+      }
+      Directories.publish(part, directory, Journal.MANIFEST_FILE_NAME);
+      return head;
+    } catch (final IOException e) {
+      throw new UncheckedIOException(e);
+    } finally {
+      IoUtil.delete(part.toFile(), false);
+    }
+  }
+
+  private static void check(
+      final NodeConfig config, final SnapshotMetadata origin, final Path directory) {
+    if (config.clusterId() == origin.clusterId()) {
+      throw new IllegalArgumentException(
+          "cluster.id="
+              + config.clusterId()
+              + " is the id of the cluster that was backed up, whose nodes and clients would"
+              + " mistake the new cluster for their own: choose another id");
+    }
+    if (!origin.isUsableBy(config.applicationName())) {
+      throw new IllegalArgumentException(
+          String.format(
+              Locale.ROOT,
+              "the backup belongs to application %s, but application.name=%s: set"
+                  + " application.name=%1$s, or restore another backup",
+              origin.application(),
+              config.applicationName()));
+    }
+    if (config.configuration().terms().formatVersion() < origin.formatVersion()) {
+      throw new IllegalArgumentException(
+          "the backup has format version "
+              + origin.formatVersion()
+              + ", so the new cluster cannot start at an older one: remove format.version");
+    }
+    final int version = config.configuration().terms().applicationVersion();
+    if (version != origin.applicationVersion()) {
+      throw new IllegalArgumentException(
+          "the backup has application version "
+              + origin.applicationVersion()
+              + ", but application.version="
+              + version
+              + ": set application.version=0, and activate later versions after the restore");
+    }
+    if (config.durability() == Durability.MEMORY) {
+      throw new IllegalArgumentException(
+          "durability=memory persists nothing, so a backup cannot be restored: use"
+              + " replicated or durable");
+    }
+    if (!isEmpty(directory)) {
+      throw new IllegalArgumentException(
+          "data.dir=" + directory + " is not empty: use a new or empty directory");
+    }
+  }
+
+  private static boolean isEmpty(final Path directory) {
+    if (!Files.exists(directory)) {
+      return true;
+    }
+    if (!Files.isDirectory(directory)) {
+      return false;
+    }
+    try {
+      return Directories.contents(directory).isEmpty();
+    } catch (final IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Creates a cleanly closed journal without votes or promises. */
+  private static void createJournal(final JournalSettings settings) {
+    try (Journal journal = new Journal(settings)) {
+      journal.recover(
+          new VoteStore.Recovery() {
+            @Override
+            public void onRecord(final long instance, final long ballot, final byte state) {
+              throw new IllegalStateException("a new journal holds a vote: instance=" + instance);
+            }
+
+            @Override
+            public void onChosenThrough(final long instance) {
+              // Always 0, because nothing has been chosen.
+            }
+          });
+    }
+  }
+}
