@@ -18,6 +18,8 @@ clusterId: 1
 bootstrap: true
 
 # Any node settings, such as {durability: durable}. A change restarts the pods one by one.
+# For production we recommend {warm.up: auto}. A pod then compiles its code before it votes, and
+# takes up to a minute longer to become ready.
 settings: {}
 
 # Further arguments of synod node, such as [--application, com.example.Ledger].

@@ -36,7 +36,7 @@ public final class ClientWarmUp {
             .set(NodeSettings.WARM_UP_TIMEOUT_MS, timeout.toMillis())
             .build();
     try (NodeLogger log = new NodeLogger()) {
-      WarmUp.run(config, log, () -> false);
+      WarmUp.run(config, log, () -> false, progress -> {});
     }
   }
 }

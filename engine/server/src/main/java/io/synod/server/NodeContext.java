@@ -8,7 +8,6 @@ import io.synod.server.common.DriverMode;
 import io.synod.server.common.IdleStrategyType;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
-import io.synod.server.internal.host.EchoWorkload;
 import io.synod.server.internal.journal.JvmFlags;
 import java.nio.file.Path;
 import java.util.Map;
@@ -256,16 +255,10 @@ public final class NodeContext {
   }
 
   /**
-   * Makes the node warm up the engine before it starts, as {@code synod node} does. The launch then
-   * takes up to {@code warm.up.timeout.ms} longer, and calls {@link System#gc()} once. The setting
-   * {@code warm.up} says when the warm-up is skipped.
+   * Includes a state machine in the warm-up, which otherwise runs only the engine's code. The node
+   * warms up only if the setting {@code warm.up} is {@code auto} or {@code always}.
    */
-  public NodeContext warmUp() {
-    return warmUp(new EchoWorkload());
-  }
-
-  /** Like {@link #warmUp()}, but also warms up the state machine that the workload creates. */
-  public NodeContext warmUp(final WarmUpWorkload workload) {
+  public NodeContext warmUpWorkload(final WarmUpWorkload workload) {
     builder().warmUpWorkload(Objects.requireNonNull(workload, "workload"));
     return this;
   }

@@ -141,11 +141,12 @@ class NodeWarmUpTest {
   }
 
   @Test
-  void shouldNotWarmUpIfItIsOffOrTheStartMustFail() {
+  void shouldNotWarmUpByDefaultOrIfTheStartMustFail() {
     assertThrows(
         RuntimeException.class,
         () -> SynodNode.launch(context(sequence -> {}), echo.createStateMachine()));
-    final NodeContext off = context(sequence -> {}).set("warm.up", "off").bootstrap(true);
+    final String byDefault = new NodeContext().get("warm.up");
+    final NodeContext off = context(sequence -> {}).set("warm.up", byDefault).bootstrap(true);
     SynodNode.launch(off, echo.createStateMachine()).close();
 
     assertEquals(List.of(), machines);
@@ -161,7 +162,7 @@ class NodeWarmUpTest {
         .set("http.port", "off")
         .set("warm.up", "auto")
         .set("warm.up.timeout.ms", "10m")
-        .warmUp(
+        .warmUpWorkload(
             new WarmUpWorkload() {
               @Override
               public StateMachine createStateMachine() {

@@ -60,7 +60,6 @@ class JvmSetupTest {
                 "node.id=1",
                 "members=1=127.0.0.1:27650",
                 "bootstrap=true",
-                "warm.up=off",
                 "data.dir=" + directory.resolve("data")));
     final List<String> command =
         ChildJvm.command(

@@ -50,7 +50,6 @@ final class RunbookHosts implements AutoCloseable {
       """
       data.dir=/var/lib/synod
       idle.strategy=back-off
-      warm.up=off
       election.timeout.ms=500
       session.timeout.ms=60000
       segment.length=8388608

@@ -33,7 +33,7 @@ class WarmUpQuorumTest implements WarmUpWorkload {
             context -> {
               context.set("election.timeout.ms", 400).set("warm.up.timeout.ms", "10m");
               if (victim != null) {
-                context.warmUp(this);
+                context.set("warm.up", "auto").warmUpWorkload(this);
               }
             })) {
       cluster.awaitLeader();

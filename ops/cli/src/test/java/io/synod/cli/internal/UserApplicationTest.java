@@ -315,7 +315,6 @@ class UserApplicationTest {
                 "node.id=" + id,
                 "members=" + members,
                 "segment.length=8388608",
-                "warm.up=off",
                 "data.dir=" + directory.resolve("node-" + id)))
         .toString();
   }

@@ -384,11 +384,11 @@ public final class NodeSettings {
       add(
           choice(
               "warm.up",
-              WarmUpMode.AUTO,
-              "Whether the node runs a temporary cluster before it starts, so that the JIT compiler"
-                  + " has compiled the code of a commit. With auto, synod node warms up, and so does"
-                  + " an embedded node after NodeContext.warmUp(), unless a restarting node finds"
-                  + " that its cluster has no quorum without it. With always, every start warms up."));
+              WarmUpMode.OFF,
+              "Whether the node runs a temporary cluster before it starts, so that its first"
+                  + " commits are as fast as later ones. We recommend auto for production: a start"
+                  + " then takes up to warm.up.timeout.ms longer, unless the cluster has no quorum"
+                  + " without this node. With always, it warms up even then."));
 
   public static final Setting<Long> WARM_UP_TIMEOUT_MS =
       add(

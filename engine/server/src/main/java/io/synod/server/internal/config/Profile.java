@@ -14,7 +14,6 @@ public enum Profile {
   /** For development and small containers, at the cost of latency and throughput. */
   SMALL(
       "idle.strategy=sleep",
-      "warm.up=off",
       "heartbeat.interval.ms=50",
       "election.timeout.ms=500",
       "term.length=1MiB",

@@ -2,9 +2,9 @@ package io.synod.server.internal.config;
 
 /** The values of the setting {@code warm.up}. */
 public enum WarmUpMode {
-  /** Warms up if the node has a workload, for as long as its cluster has a quorum without it. */
+  OFF,
+  /** Warms up for as long as the cluster has a quorum without this node. */
   AUTO,
   /** Warms up even if the cluster is unavailable meanwhile. */
-  ALWAYS,
-  OFF
+  ALWAYS
 }

@@ -14,6 +14,7 @@ import io.synod.server.internal.admin.AdminSource;
 import io.synod.server.internal.admin.Promoter;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
+import io.synod.server.internal.config.WarmUpMode;
 import io.synod.server.internal.datadir.Host;
 import io.synod.server.internal.datadir.StoredMembership;
 import io.synod.server.internal.health.Liveness;
@@ -183,9 +184,8 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   }
 
   private void warmUp() {
-    if (WarmUp.isEnabled(config)) {
-      listen(config, "is warming up");
-      WarmUp.run(config, log, () -> !isRunning);
+    if (config.warmUp() != WarmUpMode.OFF) {
+      WarmUp.run(config, log, () -> !isRunning, progress -> listen(config, progress));
       listen(config, RECOVERING);
     }
   }

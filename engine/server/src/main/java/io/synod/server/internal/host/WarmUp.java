@@ -15,9 +15,11 @@ import java.io.IOException;
 import java.lang.management.CompilationMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Runs a temporary cluster until the JIT compiler has compiled the code of a leader, a follower and
@@ -26,6 +28,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class WarmUp {
   private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final long PROGRESS_INTERVAL_MS = 5_000;
   private static final long QUORUM_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /** The longest time by which silent hosts can delay a node that its cluster needs. */
@@ -37,27 +40,27 @@ public final class WarmUp {
    */
   private static final double IDLE_SHARE = 0.25;
 
+  /** The second pass finds the code that was compiled in the first without the rare branches. */
+  private static final int PASSES = 2;
+
   private static final String NO_QUORUM = "the cluster has no quorum without this node";
 
   private final NodeConfig config;
   private final WarmUpWorkload workload;
   private final NodeLogger log;
+  private final Consumer<String> progress;
   private final long startNs = System.nanoTime();
   private volatile boolean mustStop;
-  private volatile long commands;
+  private volatile int pass = 1;
+  private volatile WarmUpLoad load;
   private volatile Throwable failure;
 
-  private WarmUp(final NodeConfig config, final NodeLogger log) {
+  private WarmUp(final NodeConfig config, final NodeLogger log, final Consumer<String> progress) {
     this.config = config;
+    this.progress = progress;
     this.log = log;
     final boolean hasOwn = config.warmUpWorkload() != null && config.self().member().isLearner();
     workload = hasOwn ? config.warmUpWorkload() : new EchoWorkload();
-  }
-
-  /** Returns true if the settings ask for a warm-up. */
-  static boolean isEnabled(final NodeConfig config) {
-    return config.warmUp() == WarmUpMode.ALWAYS
-        || (config.warmUp() == WarmUpMode.AUTO && config.warmUpWorkload() != null);
   }
 
   /**
@@ -66,10 +69,14 @@ public final class WarmUp {
    *
    * @param config the settings of the real node, with its identity.
    * @param isCancelled returns true if the node is being closed.
+   * @param progress receives each line of progress that is logged.
    */
   public static void run(
-      final NodeConfig config, final NodeLogger log, final BooleanSupplier isCancelled) {
-    new WarmUp(config, log).supervise(isCancelled);
+      final NodeConfig config,
+      final NodeLogger log,
+      final BooleanSupplier isCancelled,
+      final Consumer<String> progress) {
+    new WarmUp(config, log, progress).supervise(isCancelled);
   }
 
   private void supervise(final BooleanSupplier isCancelled) {
@@ -77,10 +84,7 @@ public final class WarmUp {
       log.onInfo(Kind.START, "skips its warm-up, because {}", NO_QUORUM);
       return;
     }
-    log.onInfo(
-        Kind.START,
-        "is warming up for at most {} ms; warm.up=off skips this",
-        config.warmUpTimeoutMs());
+    reportProgress();
     final ThreadWorker worker = new ThreadWorker("synod-warm-up");
     worker.start(this::runRounds);
     final String reason;
@@ -90,6 +94,8 @@ public final class WarmUp {
       mustStop = true;
       worker.join();
     }
+    final long commands = commands();
+    load = null;
     // The cluster's objects have reached the old generation, and hold direct memory. Collecting
     // them later would pause the running node.
     System.gc();
@@ -108,12 +114,17 @@ public final class WarmUp {
   /** Returns why the warm-up ends. */
   private String await(final ThreadWorker worker, final BooleanSupplier isCancelled) {
     long askedNs = System.nanoTime();
+    long reports = 0;
     while (!worker.join(POLL_NS)) {
       if (isCancelled.getAsBoolean() || Thread.currentThread().isInterrupted()) {
         return "the node is stopping";
       }
       if (elapsedMs() >= config.warmUpTimeoutMs()) {
         return "warm.up.timeout.ms has passed";
+      }
+      if (elapsedMs() / PROGRESS_INTERVAL_MS > reports) {
+        reports = elapsedMs() / PROGRESS_INTERVAL_MS;
+        reportProgress();
       }
       if (System.nanoTime() - askedNs >= QUORUM_INTERVAL_NS) {
         if (isNeeded()) {
@@ -123,6 +134,25 @@ public final class WarmUp {
       }
     }
     return "the JIT compiler is idle";
+  }
+
+  private void reportProgress() {
+    final String text =
+        String.format(
+            Locale.ROOT,
+            "is warming up the JIT compiler on a temporary cluster: %d s of at most %d s, pass %d"
+                + " of %d, %d commands; warm.up=off skips this",
+            elapsedMs() / 1_000,
+            (config.warmUpTimeoutMs() + 999) / 1_000,
+            pass,
+            PASSES,
+            commands());
+    log.onInfo(Kind.START, "{}", text);
+    progress.accept(text);
+  }
+
+  private long commands() {
+    return load == null ? 0 : load.replies();
   }
 
   /**
@@ -154,13 +184,10 @@ public final class WarmUp {
   private void runRounds() {
     try (WarmUpCluster cluster = new WarmUpCluster(config, workload::createStateMachine)) {
       cluster.start();
-      try (WarmUpLoad load =
+      try (WarmUpLoad started =
           new WarmUpLoad(cluster, workload, config.maxCommandLength(), () -> mustStop)) {
-        try {
-          runUntilCompiled(load);
-        } finally {
-          commands = load.replies();
-        }
+        load = started;
+        runUntilCompiled();
       }
     } catch (final CancellationException e) {
       // The supervising thread knows the reason.
@@ -169,10 +196,10 @@ public final class WarmUp {
     }
   }
 
-  /** The second pass finds the code that was compiled in the first without the rare branches. */
-  private static void runUntilCompiled(final WarmUpLoad load) {
+  private void runUntilCompiled() {
     load.runFaultRound();
-    for (int pass = 0; pass < 2; pass++) {
+    for (int i = 1; i <= PASSES; i++) {
+      pass = i;
       load.runFaultRound();
       boolean isIdle = false;
       while (!isIdle) {

@@ -43,6 +43,7 @@ final class WarmUpLoad implements AutoCloseable {
 
   private long commands;
   private long replies;
+  private volatile long publishedReplies;
   private long queries;
   private long results;
 
@@ -94,8 +95,9 @@ final class WarmUpLoad implements AutoCloseable {
     idle();
   }
 
+  /** Returns a recent count of the replies. Any thread may call this. */
   long replies() {
-    return replies;
+    return publishedReplies;
   }
 
   @Override
@@ -154,6 +156,7 @@ final class WarmUpLoad implements AutoCloseable {
       cluster.doWork(random.nextInt(WarmUpCluster.NODES));
     }
     if (System.nanoTime() - sleptNs >= WORK_NS) {
+      publishedReplies = replies;
       if (mustStop.getAsBoolean()) {
         throw new CancellationException();
       }

@@ -12,6 +12,7 @@ import static io.synod.server.internal.config.NodeSettings.KEY_FILE;
 import static io.synod.server.internal.config.NodeSettings.MEMBERS;
 import static io.synod.server.internal.config.NodeSettings.MTU;
 import static io.synod.server.internal.config.NodeSettings.NODE_ID;
+import static io.synod.server.internal.config.NodeSettings.WARM_UP;
 
 import io.synod.cli.internal.init.CertificateAuthority.Credential;
 import io.synod.server.internal.config.NodeConfig;
@@ -42,6 +43,14 @@ final class ClusterFiles {
   private static final String PRIVATE_KEY = "tls.key";
   static final String CA_CERTIFICATE = "ca.crt";
   private static final int SECRET_LENGTH = 32;
+
+  private static final String WARM_UP_ADVICE =
+      """
+
+      # Recommended for production: the node compiles its code before it votes, so that its first
+      # commits are as fast as later ones. Each start then takes up to a minute longer.
+      #warm.up=auto
+      """;
 
   private final SecureRandom random = new SecureRandom();
   private final String key = secret();
@@ -109,7 +118,8 @@ final class ClusterFiles {
             + id
             + ". The files that these settings name are in the same directory as this file.\n"
             + "# conf/node.properties in the release archive describes every setting.\n"
-            + lines(settings));
+            + lines(settings)
+            + (settings.containsKey(WARM_UP.name()) ? "" : WARM_UP_ADVICE));
     directory.write(KEY, key + "\n");
     directory.write(CLIENTS, lines(clientSecrets));
     directory.write(ADMIN_TOKEN, adminToken + "\n");

@@ -13,7 +13,6 @@ import io.synod.server.common.NodeRemovedException;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.health.Liveness;
-import io.synod.server.internal.host.EchoWorkload;
 import io.synod.server.internal.host.NodeRunner;
 import io.synod.server.internal.host.Standby;
 import io.synod.server.internal.journal.NativeLibraries;
@@ -107,7 +106,7 @@ public class NodeCommand implements Callable<Integer> {
       final Application application =
           application(loader, builder.get(NodeSettings.APPLICATION_NAME.name()));
       builder.set(NodeSettings.APPLICATION_NAME, application.name());
-      builder.warmUpWorkload(application.warmUpWorkload().orElseGet(EchoWorkload::new));
+      application.warmUpWorkload().ifPresent(builder::warmUpWorkload);
       final SupervisedSettings supervised = isSupervised ? new SupervisedSettings(builder) : null;
       final NodeConfig config =
           isSupervised ? supervised.preliminary() : SettingsOptions.build(builder);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.cli.internal.CommandRun;
 import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.config.WarmUpMode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -111,6 +112,18 @@ class InitCommandTest {
     assertEquals("precious", read(parent, "c"));
     // Not even root can create a directory here.
     assertFails(CommandRun.of("init", "/proc/c", "--hosts=a"), 1, "cannot be created in /proc: ");
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldRecommendTheWarmUpWithoutTurningItOn() throws Exception {
+    assertEquals(0, init("--hosts=a").exitCode());
+    final Path root = parent.resolve("c");
+    assertEquals(WarmUpMode.OFF, load(root, 1).warmUp());
+
+    final Path file = root.resolve("node-1/node.properties");
+    Files.writeString(file, Files.readString(file).replace("#warm.up=", "warm.up="));
+    assertEquals(WarmUpMode.AUTO, load(root, 1).warmUp());
   }
 
   private CommandRun init(final String options) {
