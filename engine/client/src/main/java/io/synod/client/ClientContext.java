@@ -404,8 +404,7 @@ public final class ClientContext {
         token,
         resumeFrom,
         readOnly,
-        relay,
-        true);
+        relay);
   }
 
   TransportConfig transport() {

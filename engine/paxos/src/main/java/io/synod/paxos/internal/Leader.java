@@ -91,8 +91,7 @@ final class Leader {
     ownVotes = new DurableProgress(settings.windowInstances());
     ownIndex = configuration.indexOf(settings.nodeId());
     ownCounts = ownIndex >= 0 && configuration.members().get(ownIndex).isAcceptor();
-    sendsProbes =
-        settings.probesTailLoss() && !(ownCounts && configuration.quorums().phase2() == 1);
+    sendsProbes = !(ownCounts && configuration.quorums().phase2() == 1);
     observers =
         configuration.members().stream()
             .filter(member -> awaitsChosen(configuration, member))

@@ -16,7 +16,6 @@ package io.synod.paxos.internal;
  *     twice the heartbeat interval. Each election draws a timeout of 1 to 1.5 times this value.
  * @param retryIntervalNs the time after which an unanswered request is repeated.
  * @param applyLimit the maximum number of instances applied in one duty cycle.
- * @param probesTailLoss whether a leader sends an early heartbeat if acknowledgements are overdue.
  */
 public record ReplicaSettings(
     int nodeId,
@@ -27,8 +26,7 @@ public record ReplicaSettings(
     long heartbeatIntervalNs,
     long electionTimeoutNs,
     long retryIntervalNs,
-    int applyLimit,
-    boolean probesTailLoss) {
+    int applyLimit) {
   /** The upper bound of {@link #windowInstances}. */
   public static final int MAX_WINDOW_INSTANCES = 1 << 16;
 
@@ -57,7 +55,7 @@ public record ReplicaSettings(
     require(applyLimit >= 1, "applyLimit", applyLimit, "at least 1");
   }
 
-  /** Creates the settings of a member of the configuration, without tail-loss probes. */
+  /** Creates the settings of a member of the configuration. */
   public ReplicaSettings(
       final int nodeId,
       final Configuration configuration,
@@ -76,8 +74,7 @@ public record ReplicaSettings(
         heartbeatIntervalNs,
         electionTimeoutNs,
         retryIntervalNs,
-        applyLimit,
-        false);
+        applyLimit);
   }
 
   /** Returns these settings with another configuration. */
@@ -91,8 +88,7 @@ public record ReplicaSettings(
         heartbeatIntervalNs,
         electionTimeoutNs,
         retryIntervalNs,
-        applyLimit,
-        probesTailLoss);
+        applyLimit);
   }
 
   /** Returns these settings with other lease terms in the configuration. */

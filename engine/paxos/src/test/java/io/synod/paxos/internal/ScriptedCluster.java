@@ -142,8 +142,7 @@ final class ScriptedCluster {
             ReplicaFixture.HEARTBEAT_NS,
             TIMEOUT_NS,
             ReplicaFixture.RETRY_NS,
-            64,
-            false);
+            64);
     node.store.opened();
     node.replica = new Replica(settings, sender(node), node.store, node, new SplittableRandom(id));
     node.isUp = true;

@@ -32,10 +32,10 @@ import org.agrona.DirectBuffer;
  * Hashes a replica to 128 bits by walking its fields with reflection. Replicas with the same digest
  * behave identically from then on.
  *
- * <p>The digest omits counters, the unused probe timer, state that only election timeouts read
- * (none expires here), scratch buffers, the state of inactive roles, whatever follows from the
- * configurations, and state that matters only for corrupt records or upstreams. Everything else is
- * included. A field of an unknown type is an error, so that new state cannot be overlooked.
+ * <p>The digest omits counters, state that only election timeouts and tail-loss probes read
+ * (neither becomes due here), scratch buffers, the state of inactive roles, whatever follows from
+ * the configurations, and state that matters only for corrupt records or upstreams. Everything else
+ * is included. A field of an unknown type is an error, so that new state cannot be overlooked.
  */
 final class CoreDigest {
   private static final List<Class<?>> LEFT_OUT_TYPES =

@@ -25,7 +25,9 @@ final class ExploredNode {
   /** An election timeout that never expires. Explicit campaign steps replace timeouts. */
   private static final long NEVER_NS = 1L << 40;
 
+  /** The length of a tick. A tail-loss probe would take a thousand ticks to become due. */
   private static final long RETRY_NS = 1000;
+
   private static final int WINDOW = 16;
   private static final int MAX_CYCLES = 32;
 

@@ -11,7 +11,6 @@ import java.util.List;
  *
  * @param keys null if messages are not signed.
  * @param resumeToken null to open a new session.
- * @param probesTailLoss whether an overdue reply triggers a keep-alive. Only tests turn this off.
  */
 public record ClientConfig(
     long clusterId,
@@ -27,8 +26,7 @@ public record ClientConfig(
     SessionToken resumeToken,
     long resumeFrom,
     boolean readOnly,
-    boolean relay,
-    boolean probesTailLoss) {
+    boolean relay) {
 
   /** Returns the length in bytes of the longest message that the client sends. */
   public int maxMessageLength() {

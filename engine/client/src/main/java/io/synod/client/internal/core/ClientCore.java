@@ -36,7 +36,6 @@ public final class ClientCore {
   private final CommandStream commands;
   private final QueryStream queries;
   private final PushSequencer pushes;
-  private final boolean probesTailLoss;
   private int leaderId = -1;
   private long duplicateReplies;
   private boolean isClosed;
@@ -63,7 +62,6 @@ public final class ClientCore {
       final RandomGenerator random) {
     this.connector = connector;
     this.clock = clock;
-    probesTailLoss = config.probesTailLoss();
     replies = listeners.replies();
     listener = listeners.connection();
     final boolean isNewSession = config.resumeToken() == null;
@@ -277,7 +275,7 @@ public final class ClientCore {
 
   /** Commands and queries have different round trips. Shared memory loses nothing. */
   private int probe(final long nowNs) {
-    return probesTailLoss && connection.isConnected() && !connection.isLocal()
+    return connection.isConnected() && !connection.isLocal()
         ? commands.probe(nowNs) + queries.probe(nowNs)
         : 0;
   }

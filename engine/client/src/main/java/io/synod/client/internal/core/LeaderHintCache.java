@@ -17,7 +17,6 @@ public final class LeaderHintCache {
 
   private static final int NO_SCOUT = -1;
 
-  private final boolean hasScout;
   private volatile long ballot;
   private int scout = NO_SCOUT;
   private long scoutHeardNs;
@@ -26,15 +25,6 @@ public final class LeaderHintCache {
   private int clients;
   private int routes;
   private long firstRouteNs;
-
-  /**
-   * Creates an empty cache.
-   *
-   * @param hasScout false only in simulations whose seeds must give the same runs as before.
-   */
-  public LeaderHintCache(final boolean hasScout) {
-    this.hasScout = hasScout;
-  }
 
   /** Registers a client and returns its index, from 0. */
   synchronized int join() {
@@ -53,7 +43,7 @@ public final class LeaderHintCache {
 
   /** Returns true if the last client was admitted in a higher ballot. This takes no lock. */
   boolean isSuperseded(final long leaderBallot) {
-    return hasScout && ballot > leaderBallot;
+    return ballot > leaderBallot;
   }
 
   /**
@@ -62,7 +52,7 @@ public final class LeaderHintCache {
    * @param timeoutNs the time without a call after which the scout is replaced.
    */
   synchronized boolean tryScout(final int client, final long nowNs, final long timeoutNs) {
-    if (hasScout && (scout == client || scout == NO_SCOUT || nowNs - scoutHeardNs > timeoutNs)) {
+    if (scout == client || scout == NO_SCOUT || nowNs - scoutHeardNs > timeoutNs) {
       scout = client;
       scoutHeardNs = nowNs;
     }

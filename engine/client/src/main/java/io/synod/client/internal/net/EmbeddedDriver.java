@@ -110,7 +110,7 @@ final class EmbeddedDriver implements AutoCloseable {
   /** Returns the cache of all clients that have the same cluster and endpoints. */
   LeaderHintCache leaderHints(final long clusterId, final List<String> endpoints) {
     return hints.computeIfAbsent(
-        new Cluster(clusterId, Set.copyOf(endpoints)), cluster -> new LeaderHintCache(true));
+        new Cluster(clusterId, Set.copyOf(endpoints)), cluster -> new LeaderHintCache());
   }
 
   DriverGuard guard() {

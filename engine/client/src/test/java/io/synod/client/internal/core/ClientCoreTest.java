@@ -91,7 +91,6 @@ class ClientCoreTest {
         null,
         0,
         false,
-        true,
         true);
   }
 

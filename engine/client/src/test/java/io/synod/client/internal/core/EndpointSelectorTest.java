@@ -16,7 +16,7 @@ class EndpointSelectorTest {
   private static final int CLIENTS = 1000;
   private static final long SUSPICION_NS = 150;
 
-  private final LeaderHintCache search = new LeaderHintCache(true);
+  private final LeaderHintCache search = new LeaderHintCache();
   private final List<EndpointSelector> clients =
       Stream.generate(
               () -> new EndpointSelector(List.of("a", "b", "c"), List.of(), search, SUSPICION_NS))

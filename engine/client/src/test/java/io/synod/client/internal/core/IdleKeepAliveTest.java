@@ -35,10 +35,9 @@ class IdleKeepAliveTest {
           null,
           0,
           false,
-          true,
           true);
 
-  private final LeaderHintCache hints = new LeaderHintCache(true);
+  private final LeaderHintCache hints = new LeaderHintCache();
   private long nowNs;
   private final Client scout = new Client(hints);
   private final Client other = new Client(hints);

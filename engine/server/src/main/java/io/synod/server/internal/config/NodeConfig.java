@@ -562,8 +562,7 @@ public final class NodeConfig {
         TimeUnit.MILLISECONDS.toNanos(heartbeatIntervalMs()),
         TimeUnit.MILLISECONDS.toNanos(electionTimeoutMs()),
         defaults.retryIntervalNs(),
-        defaults.applyLimit(),
-        true);
+        defaults.applyLimit());
   }
 
   /** The length of the longest batch of several commands, whose Accept fits one datagram. */

@@ -6,7 +6,6 @@ import io.synod.client.internal.core.SessionToken;
 import io.synod.codec.internal.frame.CommandEntry;
 import io.synod.simulator.internal.plan.Addresses;
 import io.synod.simulator.internal.plan.ClientFeature;
-import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import java.util.ArrayList;
@@ -272,16 +271,14 @@ public final class SimulatedClient {
             BitUtil.findNextPositivePowerOfTwo(plan.clientWindow()) << random.nextInt(2),
             minBufferLength << random.nextInt(3),
             timeoutNs / 4,
-            // Only runs with crash hints have a scout, on which the idle clients can rely.
-            plan.has(Fault.CRASH_HINTS) ? plan.sessionTimeoutNs() / 3 : 0,
+            plan.sessionTimeoutNs() / 3,
             timeoutNs,
             environment.principals().credentials(number),
             environment.network().keys(),
             token,
             isReplay ? session.firstUnanswered() : 0,
             false,
-            plan.has(Fault.UNREACHABLE_LEADER),
-            plan.has(Fault.TAIL_LOSS));
+            true);
     process = new SessionProcess(environment, number, session, isReplay);
     process.start(config, process, process, hints, clockOffsetNs);
   }

@@ -5,7 +5,6 @@ import io.synod.simulator.CommandSource;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
 import io.synod.simulator.internal.cluster.TraceEvent;
 import io.synod.simulator.internal.plan.ClientFeature;
-import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import java.util.ArrayList;
@@ -66,8 +65,7 @@ public final class SimulatedClients implements SimulatedCluster.EventSource {
             recorder,
             features,
             random);
-    final LeaderHintCache hints =
-        plan.hasSharedClientDriver() ? new LeaderHintCache(plan.has(Fault.CRASH_HINTS)) : null;
+    final LeaderHintCache hints = plan.hasSharedClientDriver() ? new LeaderHintCache() : null;
     for (int i = 0; i < plan.clients(); i++) {
       final SimulatedClient client = new SimulatedClient(environment, i, hints);
       clients.add(client);

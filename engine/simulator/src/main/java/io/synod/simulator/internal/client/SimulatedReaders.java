@@ -9,7 +9,6 @@ import io.synod.simulator.internal.cluster.Scheduler;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
 import io.synod.simulator.internal.cluster.SimulatedNode;
 import io.synod.simulator.internal.plan.Addresses;
-import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import java.util.ArrayList;
@@ -164,15 +163,14 @@ public final class SimulatedReaders {
               8,
               4 * CommandEntry.lengthOf(SimulationPlan.MAX_QUERY_LENGTH),
               Math.min(plan.sessionTimeoutNs() / 4, NODE_TIMEOUT_NS / 2),
-              0,
+              plan.sessionTimeoutNs() / 3,
               NODE_TIMEOUT_NS,
               environment.principals().credentials(client),
               environment.network().keys(),
               null,
               0,
               true,
-              false,
-              plan.has(Fault.TAIL_LOSS));
+              true);
       final ReplyListener noReplies =
           (sequence, instance, buffer, offset, length) -> {
             throw failure("a read-only client gets a reply:");

@@ -191,8 +191,7 @@ public final class SimulatedNode {
         other.heartbeatIntervalNs(),
         other.electionTimeoutNs(),
         other.retryIntervalNs(),
-        other.applyLimit(),
-        other.probesTailLoss());
+        other.applyLimit());
   }
 
   /** Returns the replica of the current incarnation. */

@@ -209,8 +209,7 @@ public record SimulationPlan(
         heartbeatNs,
         electionNs,
         retryNs,
-        APPLY_LIMIT,
-        has(Fault.TAIL_LOSS));
+        APPLY_LIMIT);
   }
 
   /** Returns the first configuration with its addresses and terms. */
