@@ -1,6 +1,5 @@
 package io.synod.bench.jmh;
 
-import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -24,9 +23,6 @@ import org.openjdk.jmh.annotations.TearDown;
 public class ClusterBenchmark extends ForkedBenchmark {
   private static final int BATCH_SIZE = 256;
 
-  @Param("21500")
-  private int port;
-
   /**
    * The second value is 64 times as frequent as the default, because the cost would otherwise be
    * invisible.
@@ -38,9 +34,8 @@ public class ClusterBenchmark extends ForkedBenchmark {
 
   /** Starts the nodes and the client, and waits for a leader. */
   @Setup
-  public void open() throws IOException {
-    cluster =
-        new InvokedCluster(port, Map.of("state.hash.interval", Long.toString(stateHashInterval)));
+  public void open() {
+    cluster = new InvokedCluster(Map.of("state.hash.interval", Long.toString(stateHashInterval)));
   }
 
   @TearDown

@@ -1,16 +1,16 @@
 package io.synod.bench.jmh;
 
 import io.synod.api.ReadConsistency;
-import io.synod.bench.cluster.LoopbackCluster;
-import io.synod.bench.cluster.WorkDirectory;
+import io.synod.cli.internal.ClusterOptions;
 import io.synod.client.SynodClient;
 import io.synod.examples.echo.EchoMachine;
-import io.synod.server.SynodNode;
+import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.host.InProcessCluster;
+import io.synod.server.internal.host.InProcessCluster.Mode;
 import io.synod.server.internal.metrics.Metric;
-import java.io.IOException;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
-import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -18,12 +18,13 @@ import org.agrona.concurrent.UnsafeBuffer;
  * disk, sessions and the echo service.
  */
 public final class InvokedCluster implements AutoCloseable {
+  private static final int NODES = 3;
+  private static final int MTU = ClusterOptions.DEFAULT_MTU;
+  private static final int LOWEST_PORT = 10_000;
   private static final int COMMAND_LENGTH = 64;
 
   private final UnsafeBuffer command = new UnsafeBuffer(new byte[COMMAND_LENGTH]);
-  private final SynodNode[] nodes;
-  private final WorkDirectory directory = new WorkDirectory();
-  private LoopbackCluster cluster;
+  private final InProcessCluster cluster;
   private SynodClient client;
   private long replied;
   private long answered;
@@ -31,31 +32,28 @@ public final class InvokedCluster implements AutoCloseable {
   /**
    * Starts the nodes and the client, and waits for a leader.
    *
-   * @param port the first port of node 1.
    * @param settings overrides for every node.
    */
-  public InvokedCluster(final int port, final Map<String, String> settings) throws IOException {
+  public InvokedCluster(final Map<String, String> settings) {
+    final Path parent = Path.of(System.getProperty("java.io.tmpdir"));
+    cluster =
+        InProcessCluster.temporary(Mode.CALLER_THREAD, parent, "bench", LOWEST_PORT, NODES, NODES);
     try {
-      cluster =
-          LoopbackCluster.embedded(
-              directory.path(),
-              port,
-              LoopbackCluster.NODES,
-              0,
-              settings,
-              context ->
-                  SynodNode.launchOnCallerThread(
-                      context.set("http.port", "off"), new EchoMachine()));
-      nodes = cluster.nodes().toArray(SynodNode[]::new);
+      for (int id = 1; id <= NODES; id++) {
+        final NodeConfig.Builder builder = NodeConfig.builder();
+        builder.set("bootstrap", "true").set("http.port", "off").set("mtu", Integer.toString(MTU));
+        cluster.settings(id).forEach(builder::set);
+        settings.forEach(builder::set);
+        cluster.launch(id, builder.build(), new EchoMachine());
+      }
       client =
-          SynodClient.connect(
+          cluster.connect(
               cluster
-                  .client()
+                  .clientContext(1, 2, 3)
+                  .mtuLength(MTU)
                   .replyListener((sequence, instance, buffer, offset, length) -> replied = sequence)
                   .queryListener((number, instance, buffer, offset, length) -> answered = number));
-      while (!client.isConnected()) {
-        doWork();
-      }
+      cluster.await("a connection", client::isConnected);
       CostProfiler.watch(this::costs);
     } catch (final RuntimeException e) {
       close();
@@ -72,12 +70,12 @@ public final class InvokedCluster implements AutoCloseable {
     for (int i = 0; i < count; i++) {
       last = client.offer(command, 0, COMMAND_LENGTH);
       while (last < 0) {
-        doWork();
+        cluster.doWork();
         last = client.offer(command, 0, COMMAND_LENGTH);
       }
     }
     while (replied < last) {
-      doWork();
+      cluster.doWork();
     }
     return last;
   }
@@ -86,11 +84,11 @@ public final class InvokedCluster implements AutoCloseable {
   public long query(final ReadConsistency kind) {
     long number = client.offerQuery(command, 0, COMMAND_LENGTH, kind);
     while (number < 0) {
-      doWork();
+      cluster.doWork();
       number = client.offerQuery(command, 0, COMMAND_LENGTH, kind);
     }
     while (answered < number) {
-      doWork();
+      cluster.doWork();
     }
     return number;
   }
@@ -103,26 +101,19 @@ public final class InvokedCluster implements AutoCloseable {
       final Map<String, Long> last = costs();
       CostProfiler.watch(() -> last);
     }
-    CloseHelper.quietCloseAll(client, cluster, directory);
+    cluster.close();
   }
 
   /** Sums the costs of all nodes, so that it does not matter which one is the leader. */
   private Map<String, Long> costs() {
     final Map<String, Long> costs = new HashMap<>();
-    for (final SynodNode node : nodes) {
-      final Map<String, Long> metrics = node.metrics();
+    for (int id = 1; id <= NODES; id++) {
+      final Map<String, Long> metrics = cluster.runner(id).metrics();
       costs.merge("accepts", metrics.get(Metric.BATCHES_PROPOSED.key()), Long::sum);
       costs.merge("accepts", metrics.get(Metric.ACCEPTS_RESENT.key()), Long::sum);
       costs.merge("bytes.sent", metrics.get(Metric.PEER_SENT_BYTES.key()), Long::sum);
       costs.merge("bytes.journaled", metrics.get(Metric.JOURNAL_WRITTEN_BYTES.key()), Long::sum);
     }
     return costs;
-  }
-
-  private void doWork() {
-    client.poll();
-    for (final SynodNode node : nodes) {
-      node.doWork();
-    }
   }
 }

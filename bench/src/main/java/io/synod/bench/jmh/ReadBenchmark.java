@@ -1,7 +1,6 @@
 package io.synod.bench.jmh;
 
 import io.synod.api.ReadConsistency;
-import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -22,9 +21,6 @@ import org.openjdk.jmh.annotations.TearDown;
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class ReadBenchmark extends ForkedBenchmark {
-  @Param("21600")
-  private int port;
-
   @Param({"LINEARIZABLE", "LEASE", "STALE"})
   private ReadConsistency kind;
 
@@ -32,8 +28,8 @@ public class ReadBenchmark extends ForkedBenchmark {
 
   /** Starts the nodes and the client, and waits for a leader. */
   @Setup
-  public void open() throws IOException {
-    cluster = new InvokedCluster(port, Map.of("lease.ms", "200"));
+  public void open() {
+    cluster = new InvokedCluster(Map.of("lease.ms", "200"));
     cluster.commands(1);
   }
 

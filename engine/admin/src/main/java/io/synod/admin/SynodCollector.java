@@ -4,8 +4,7 @@ import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.synod.admin.internal.NodeMetrics;
 import io.synod.server.SynodNode;
-import io.synod.server.internal.admin.AdminSource;
-import java.lang.reflect.Field;
+import io.synod.server.internal.host.NodeInternals;
 
 /**
  * Adds the metrics of an embedded node to an application's own Prometheus registry:
@@ -24,22 +23,11 @@ public final class SynodCollector implements MultiCollector {
 
   /** Creates a collector for a node that has been launched. */
   public SynodCollector(final SynodNode node) {
-    metrics = new NodeMetrics(sourceOf(node));
+    metrics = new NodeMetrics(NodeInternals.runner(node));
   }
 
   @Override
   public MetricSnapshots collect() {
     return new MetricSnapshots(metrics.collect());
-  }
-
-  /** Uses reflection so that the histograms and help texts stay out of the node's public API. */
-  private static AdminSource sourceOf(final SynodNode node) {
-    try {
-      final Field runner = SynodNode.class.getDeclaredField("runner");
-      runner.setAccessible(true);
-      return (AdminSource) runner.get(node);
-    } catch (final ReflectiveOperationException e) {
-      throw new IllegalStateException("synod-admin and synod-server must have the same version", e);
-    }
   }
 }

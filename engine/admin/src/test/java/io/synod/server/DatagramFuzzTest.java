@@ -128,7 +128,7 @@ class DatagramFuzzTest {
       for (int i = 0; i < ATTACKS_PER_CYCLE; i++) {
         fuzzer.attack();
       }
-      cluster.drive();
+      cluster.doWork();
       feed.poll();
     }
   }

@@ -526,7 +526,7 @@ class FeedTest {
 
   private void send(final TestCluster cluster, final SynodClient client, final int length) {
     cluster.await("an accepted offer", () -> client.offer(command, 0, length) > 0);
-    cluster.drive();
+    cluster.doWork();
   }
 
   private static int port(final int id) {

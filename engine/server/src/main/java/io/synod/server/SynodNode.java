@@ -8,8 +8,11 @@ import io.synod.server.common.NodeRemovedException;
 import io.synod.server.common.SafetyStopException;
 import io.synod.server.common.StateHash;
 import io.synod.server.internal.admin.AdminSource;
+import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.host.NodeInternals;
 import io.synod.server.internal.host.NodeRunner;
 import io.synod.server.internal.journal.Journal;
+import io.synod.server.internal.membership.ChangeRequest;
 import io.synod.server.internal.metrics.Metric;
 import java.util.List;
 import java.util.Map;
@@ -28,9 +31,13 @@ import java.util.concurrent.CompletableFuture;
  * membership to this class's SLF4J logger, so a slow appender does not delay the node.
  */
 public final class SynodNode implements AutoCloseable {
-  final NodeRunner runner;
+  static {
+    NodeInternals.install(new Access());
+  }
 
-  SynodNode(final NodeRunner runner) {
+  private final NodeRunner runner;
+
+  private SynodNode(final NodeRunner runner) {
     this.runner = runner;
   }
 
@@ -222,7 +229,28 @@ public final class SynodNode implements AutoCloseable {
    */
   @Override
   public void close() {
-
     runner.close();
+  }
+
+  private static final class Access implements NodeInternals.Access {
+    @Override
+    public NodeRunner runner(final SynodNode node) {
+      return node.runner;
+    }
+
+    @Override
+    public SynodNode node(final NodeRunner runner) {
+      return new SynodNode(runner);
+    }
+
+    @Override
+    public NodeConfig config(final NodeContext context) {
+      return context.config();
+    }
+
+    @Override
+    public ChangeRequest request(final MembershipChange change) {
+      return change.request();
+    }
   }
 }

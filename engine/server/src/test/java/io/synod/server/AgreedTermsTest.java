@@ -95,7 +95,7 @@ class AgreedTermsTest implements ReplyListener {
   private int raiseWithoutTellingOneNode() {
     final int leader = cluster.awaitLeader();
     final int lagging = leader % 3 + 1;
-    final SynodNode paused = cluster.pause(lagging);
+    cluster.pause(lagging);
     final CompletableFuture<Membership> change =
         cluster
             .node(leader)
@@ -107,10 +107,10 @@ class AgreedTermsTest implements ReplyListener {
                     .timeout(Duration.ofMinutes(1)));
     while (StoredMembership.read(directory.resolve("node-" + leader)).sealed() == null
         && !change.isDone()) {
-      runFor(5, () -> paused.doWork() >= 0);
-      runFor(20, () -> cluster.drive() >= 0);
+      runFor(5, () -> cluster.runner(lagging).doWork() >= 0);
+      runFor(20, () -> cluster.doWork() >= 0);
     }
-    cluster.resume(lagging, paused);
+    cluster.resume(lagging);
     cluster.stop(lagging);
     assertEquals(FORMAT + 1, result(change).formatVersion());
     return lagging;
@@ -141,7 +141,7 @@ class AgreedTermsTest implements ReplyListener {
 
     highestFormat = FORMAT + 1;
     start(id, false);
-    assertEquals(Durability.DURABLE, NodeInternals.runner(cluster.node(id)).config().durability());
+    assertEquals(Durability.DURABLE, cluster.runner(id).config().durability());
     assertEquals(1, cluster.awaitHashes(1, 2, 3).stream().distinct().count());
   }
 
@@ -172,8 +172,7 @@ class AgreedTermsTest implements ReplyListener {
     // The log still holds the long command, so the buffers must not shrink.
     cluster.stop(1);
     start(1, false);
-    assertEquals(
-        Durability.REPLICATED, NodeInternals.runner(cluster.node(1)).config().durability());
+    assertEquals(Durability.REPLICATED, cluster.runner(1).config().durability());
     send(client, SHORT);
   }
 

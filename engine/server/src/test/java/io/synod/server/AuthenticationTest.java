@@ -157,10 +157,10 @@ class AuthenticationTest {
       final SynodClient client =
           cluster.connect(cluster.clientContext(1, 2).leaderTimeoutMs(600_000));
       cluster.await("a connection", client::isConnected);
-      final SynodNode slow = cluster.pause(1);
+      cluster.pause(1);
       final long before = cluster.metric(2, Metric.CLIENT_REJECTIONS);
       cluster.await("refusals", () -> cluster.metric(2, Metric.CLIENT_REJECTIONS) > before + 2);
-      cluster.resume(1, slow);
+      cluster.resume(1);
 
       assertTrue(client.isConnected());
       assertFalse(client.isPermanentlyRejected());

@@ -36,14 +36,14 @@ class ClientFailoverTest implements ConnectionListener {
     try (TestCluster cluster = TestCluster.ofServers(directory, BASE_PORT, 3)) {
       final SynodClient client = connect(cluster);
       final int old = cluster.leader();
-      final SynodNode paused = cluster.pause(old);
+      cluster.pause(old);
 
       run(cluster, client, 100);
 
       final int next = cluster.leader();
       assertEquals(
           List.of("connected " + old, "from " + old + " to " + next, "connected " + next), events);
-      cluster.resume(old, paused);
+      cluster.resume(old);
       run(cluster, client, 100);
       assertEquals(LongStream.rangeClosed(1, 200).boxed().toList(), replies);
       assertEquals(200, cluster.machine(next).commands());
@@ -65,13 +65,13 @@ class ClientFailoverTest implements ConnectionListener {
       final int leader = cluster.leader();
       final int asked = leader % 3 + 1;
       final long redirects = cluster.metric(asked, Metric.CLIENT_REDIRECTS);
-      final SynodNode paused = cluster.pause(leader);
+      cluster.pause(leader);
       assertTrue(client.offer(command, 0, 16) > 0);
       cluster.await(
           "another node to be asked",
           () -> cluster.metric(asked, Metric.CLIENT_REDIRECTS) > redirects);
 
-      cluster.resume(leader, paused);
+      cluster.resume(leader);
 
       run(cluster, client, 100);
       assertEquals(List.of("connected " + leader), events);
@@ -95,13 +95,13 @@ class ClientFailoverTest implements ConnectionListener {
         cluster.await("a leadership transfer", cluster.node(1).transferLeadership(2)::isDone);
       }
       cluster.await("a leader that never steps down", () -> events.contains("connected 2"));
-      final SynodNode paused = cluster.pause(1);
+      cluster.pause(1);
       assertTrue(client.offer(command, 0, 16) > 0);
 
       cluster.await("the client to give it up", () -> !client.isConnected());
       assertTrue(events.toString().contains("has not replied to command 1"), events::toString);
 
-      cluster.resume(1, paused);
+      cluster.resume(1);
       run(cluster, client, 1);
       assertEquals(List.of(1L, 2L), replies);
       assertEquals(2, cluster.machine(cluster.awaitLeader()).commands());

@@ -52,7 +52,7 @@ class DurabilityTest {
     try (TestCluster cluster = cluster("server", "server", "server")) {
       cluster.startAll(2);
       final SynodNode third =
-          NodeInternals.launchOnCallerThread(
+          TestCluster.launchOnJournal(
               cluster.context(3).bootstrap(true), new EchoMachine(), journals::open);
       try (third) {
         final SynodClient client = cluster.connect(cluster.clientContext(1, 2));

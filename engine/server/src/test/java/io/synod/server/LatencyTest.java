@@ -143,7 +143,7 @@ class LatencyTest {
           && client.offer(command, 0, command.capacity()) > 0) {
         sent++;
       }
-      cluster.drive();
+      cluster.doWork();
     }
     assertEquals(leader, cluster.leader(), "the leader changed");
     return leader;
@@ -157,7 +157,7 @@ class LatencyTest {
   }
 
   private static LatencyStats stats(final TestCluster cluster, final int id) {
-    return NodeInternals.runner(cluster.node(id)).latency(0);
+    return cluster.runner(id).latency(0);
   }
 
   private static Map<Stage, Histogram> stages(final TestCluster cluster, final int id) {

@@ -111,7 +111,7 @@ class LocalClientTest {
         cluster.stop(follower);
         final long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(8);
         while (System.nanoTime() - endNs < 0) {
-          cluster.drive();
+          cluster.doWork();
         }
         send(cluster, client, 10);
       }

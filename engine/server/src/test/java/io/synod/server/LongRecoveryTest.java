@@ -36,8 +36,7 @@ class LongRecoveryTest {
       cluster.startAll(1);
       cluster.awaitLeader();
       cluster.stop(1);
-      NodeInternals.launchOnCallerThread(cluster.context(1), new EchoMachine(), this::longJournal)
-          .close();
+      TestCluster.launchOnJournal(cluster.context(1), new EchoMachine(), this::longJournal).close();
     }
     assertTrue(cycles > 0, "nothing was read");
   }

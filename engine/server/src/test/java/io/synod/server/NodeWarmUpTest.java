@@ -11,6 +11,7 @@ import io.synod.api.WarmUpWorkload;
 import io.synod.client.internal.driver.OwnedDirectory;
 import io.synod.server.common.StateHash;
 import io.synod.server.internal.host.EchoWorkload;
+import io.synod.server.internal.host.NodeInternals;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.runtime.NodeEvent;
 import java.io.IOException;
@@ -179,7 +180,9 @@ class NodeWarmUpTest {
   }
 
   private static String log(final SynodNode node) {
-    return node.runner.events(0).stream().map(NodeEvent::message).collect(Collectors.joining("\n"));
+    return NodeInternals.runner(node).events(0).stream()
+        .map(NodeEvent::message)
+        .collect(Collectors.joining("\n"));
   }
 
   private static Set<Path> temporaryDirectories() throws IOException {

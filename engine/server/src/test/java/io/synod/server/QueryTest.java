@@ -175,8 +175,8 @@ class QueryTest implements QueryListener {
     final int leader = cluster.awaitLeader();
     final int first = leader % 3 + 1;
     final int second = first % 3 + 1;
-    final SynodNode one = cluster.pause(first);
-    final SynodNode other = cluster.pause(second);
+    cluster.pause(first);
+    cluster.pause(second);
     final UnsafeBuffer query = new UnsafeBuffer(new byte[QUERY_LENGTH]);
     int taken = 0;
     while (client.offerQuery(query, 0, QUERY_LENGTH, ReadConsistency.LINEARIZABLE) > 0) {
@@ -185,8 +185,8 @@ class QueryTest implements QueryListener {
     final int all = taken;
     cluster.await(
         "a full node", () -> cluster.metric(leader, Metric.INGRESS_BACK_PRESSURE) > MANY_TIMES);
-    cluster.resume(first, one);
-    cluster.resume(second, other);
+    cluster.resume(first);
+    cluster.resume(second);
     cluster.await("all answers", () -> refusals.size() + answers.size() == all);
     cluster.await("its counter", () -> cluster.metric(leader, Metric.QUERIES_ANSWERED) >= all);
     assertEquals(all, cluster.metric(leader, Metric.QUERIES_ANSWERED));

@@ -32,7 +32,7 @@ class WithoutAdminModuleTest {
 
       final SynodNode node = cluster.start(1, true, new EchoMachine());
       cluster.awaitLeader();
-      assertEquals("off", NodeInternals.runner(node).settings().get("http.port"));
+      assertEquals("off", node.settings().get("http.port"));
     }
   }
 }

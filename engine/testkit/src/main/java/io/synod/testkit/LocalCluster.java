@@ -7,37 +7,26 @@ import io.synod.server.NodeContext;
 import io.synod.server.SynodNode;
 import io.synod.server.common.IdleStrategyType;
 import io.synod.server.common.Membership;
-import io.synod.server.common.MembershipChangeException;
 import io.synod.server.common.StateHash;
 import io.synod.server.internal.config.NodeSettings;
-import io.synod.server.internal.host.NodeRunner;
+import io.synod.server.internal.host.InProcessCluster;
+import io.synod.server.internal.host.InProcessCluster.Mode;
+import io.synod.server.internal.host.NodeInternals;
 import io.synod.server.internal.journal.JvmFlags;
 import io.synod.server.internal.metrics.Metric;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.lang.reflect.Field;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.agrona.CloseHelper;
-import org.agrona.IoUtil;
 
 /**
  * A cluster of real nodes in this JVM, for integration tests. Each node has its own thread, media
@@ -59,25 +48,21 @@ public final class LocalCluster implements AutoCloseable {
   /** The most nodes in a cluster. */
   public static final int MAX_SIZE = 9;
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(60);
-  private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(5);
   private static final int SNAPSHOT_ATTEMPTS = 10;
   private static final long SNAPSHOT_RETRY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
-  private static final int PORTS_PER_NODE = MAX_SIZE + 2;
   private static final int SEGMENT_LENGTH = 8 << 20;
   private static final int TERM_LENGTH = 1 << 20;
 
-  private final String firstMembers;
+  /** Below the ephemeral ports, which the kernel could give away while a node is stopped. */
+  private static final int LOWEST_PORT = 10_000;
+
+  private final InProcessCluster cluster;
   private final int firstSize;
   private final Supplier<? extends StateMachine> machines;
   private final Consumer<NodeContext> settings;
-  private final PortRange ports;
-  private final Path directory;
-  private final Map<Integer, SynodNode> nodes = new TreeMap<>();
   private final Map<Integer, StateMachine> lastMachines = new TreeMap<>();
-  private final Set<Integer> isolated = new HashSet<>();
 
-  /** For each member, the index of its ports within the range. */
+  /** For each member, the place of its ports. A new member reuses the place of a removed one. */
   private final Map<Integer, Integer> places = new TreeMap<>();
 
   private int highestId;
@@ -91,15 +76,11 @@ public final class LocalCluster implements AutoCloseable {
     highestId = size;
     this.machines = machines;
     this.settings = settings;
-    ports = PortRange.reserve();
-    try {
-      directory = Files.createTempDirectory("synod-cluster-");
-    } catch (final IOException e) {
-      ports.close();
-      throw new UncheckedIOException(e);
-    }
-    IntStream.rangeClosed(1, size).forEach(id -> places.put(id, id - 1));
-    firstMembers = ids().mapToObj(id -> id + "=" + endpoint(id)).collect(Collectors.joining(","));
+    final Path parent = Path.of(System.getProperty("java.io.tmpdir"));
+    cluster =
+        InProcessCluster.temporary(
+            Mode.OWN_THREADS, parent, "cluster", LOWEST_PORT, size, MAX_SIZE);
+    IntStream.rangeClosed(1, size).forEach(id -> places.put(id, id));
   }
 
   /** Starts a cluster without further settings. See {@link #start(int, Supplier, Consumer)}. */
@@ -158,15 +139,18 @@ public final class LocalCluster implements AutoCloseable {
    * clients that it creates, preferably before the cluster.
    */
   public ClientContext clientContext() {
-    return new ClientContext()
-        .clusterId(clusterId())
-        .ingressEndpoints(ids().mapToObj(this::endpoint).toArray(String[]::new));
+    return cluster.clientContext(usedPlaces());
+  }
+
+  /** Returns the id, which is unique so that a leaked client of an earlier test cannot connect. */
+  public long clusterId() {
+    return cluster.clusterId();
   }
 
   /** Returns a node's {@code host:port}, for a client that should use only that node. */
   public String endpoint(final int nodeId) {
     checkId(nodeId);
-    return endpointAt(places.get(nodeId));
+    return cluster.endpoint(places.get(nodeId));
   }
 
   /**
@@ -175,12 +159,8 @@ public final class LocalCluster implements AutoCloseable {
    * @throws IllegalStateException if the node is stopped.
    */
   public SynodNode node(final int nodeId) {
-    checkId(nodeId);
-    final SynodNode node = nodes.get(nodeId);
-    if (node == null) {
-      throw new IllegalStateException("node " + nodeId + " is stopped");
-    }
-    return node;
+    checkRunning(nodeId);
+    return NodeInternals.node(cluster.runner(nodeId));
   }
 
   /**
@@ -190,7 +170,7 @@ public final class LocalCluster implements AutoCloseable {
    * @throws AssertionError if that takes more than 60 seconds, or a node has failed.
    */
   public int awaitLeader() {
-    return await("a leader", this::agreedLeader);
+    return cluster.awaitLeader();
   }
 
   /**
@@ -203,7 +183,23 @@ public final class LocalCluster implements AutoCloseable {
    *     failed.
    */
   public StateHash awaitSameState() {
-    return await("the nodes to apply the same instance", this::agreedState);
+    final Map<Integer, StateHash> hashes = new TreeMap<>();
+    final int[] leader = {0};
+    cluster.await(
+        "the nodes to apply the same instance",
+        () -> {
+          // After a restart of all nodes they are level before they have applied their logs.
+          leader[0] = cluster.awaitLeader();
+          hashes.putAll(cluster.stateHashes(cluster.connectedIds()));
+          final long last = cluster.metric(leader[0], Metric.LAST_INSTANCE);
+          return hashes.values().stream().allMatch(hash -> hash.appliedThrough() == last);
+        });
+    final long versions = hashes.values().stream().map(StateHash::hashVersion).distinct().count();
+    if (Set.copyOf(hashes.values()).size() > versions) {
+      throw new AssertionError(
+          "the nodes have different states, so the state machine is not deterministic: " + hashes);
+    }
+    return hashes.get(leader[0]);
   }
 
   /**
@@ -220,12 +216,12 @@ public final class LocalCluster implements AutoCloseable {
     for (int attempt = 1; ; attempt++) {
       try {
         if (awaitLeader() == nodeId && size() > 1) {
-          get(node.transferLeadership());
+          cluster.awaitResult("a transfer", node.transferLeadership());
         }
-        return get(node.takeSnapshot());
-      } catch (final ExecutionException | TimeoutException e) {
-        if (attempt == SNAPSHOT_ATTEMPTS || e instanceof TimeoutException) {
-          throw new AssertionError("node " + nodeId + " took no snapshot" + describe(), e);
+        return cluster.awaitResult("a snapshot", node.takeSnapshot());
+      } catch (final CompletionException e) {
+        if (attempt == SNAPSHOT_ATTEMPTS) {
+          throw new AssertionError("node " + nodeId + " took no snapshot" + cluster.describe(), e);
         }
         LockSupport.parkNanos(SNAPSHOT_RETRY_INTERVAL_NS);
       }
@@ -239,10 +235,8 @@ public final class LocalCluster implements AutoCloseable {
    * @throws IllegalStateException if the node is stopped.
    */
   public void stop(final int nodeId) {
-    final SynodNode node = node(nodeId);
-    nodes.remove(nodeId);
-    isolated.remove(nodeId);
-    node.close();
+    checkRunning(nodeId);
+    cluster.stop(nodeId);
   }
 
   /**
@@ -251,7 +245,7 @@ public final class LocalCluster implements AutoCloseable {
    */
   public void restart(final int nodeId) {
     checkId(nodeId);
-    if (nodes.containsKey(nodeId)) {
+    if (cluster.runner(nodeId) != null) {
       stop(nodeId);
     }
     launch(nodeId, false);
@@ -305,8 +299,8 @@ public final class LocalCluster implements AutoCloseable {
    * @throws IllegalStateException if the node is stopped or uses an external media driver.
    */
   public void isolate(final int nodeId) {
-    runnerOf(node(nodeId)).isolate(true);
-    isolated.add(nodeId);
+    checkRunning(nodeId);
+    cluster.isolate(nodeId, true);
   }
 
   /**
@@ -315,24 +309,15 @@ public final class LocalCluster implements AutoCloseable {
    * @throws IllegalStateException if the node is stopped.
    */
   public void reconnect(final int nodeId) {
-    final SynodNode node = node(nodeId);
-    if (isolated.remove(nodeId)) {
-      runnerOf(node).isolate(false);
-    }
+    checkRunning(nodeId);
+    cluster.isolate(nodeId, false);
   }
 
   /** Stops all nodes and deletes the temporary directory. Further calls have no effect. */
   @Override
   public void close() {
-    if (isClosed) {
-      return;
-    }
     isClosed = true;
-    final List<AutoCloseable> resources = new ArrayList<>(nodes.values());
-    nodes.clear();
-    resources.add(() -> IoUtil.delete(directory.toFile(), false));
-    resources.add(ports);
-    CloseHelper.closeAll(resources);
+    cluster.close();
   }
 
   private void launch(final int nodeId, final boolean bootstrap) {
@@ -340,32 +325,29 @@ public final class LocalCluster implements AutoCloseable {
         new NodeContext()
             .clusterId(clusterId())
             .nodeId(nodeId)
-            .dataDirectory(directory.resolve("node-" + nodeId))
             .bootstrap(bootstrap)
             .idleStrategy(IdleStrategyType.BACK_OFF)
             .set(NodeSettings.SEGMENT_LENGTH.name(), SEGMENT_LENGTH)
             .set(NodeSettings.TERM_LENGTH.name(), TERM_LENGTH);
     if (highestId > firstSize) {
-      context
-          .address(endpoint(nodeId))
-          .join(ids().mapToObj(this::endpoint).collect(Collectors.joining(",")));
+      cluster.joinSettings(nodeId, places.get(nodeId), usedPlaces()).forEach(context::set);
     } else {
-      context.members(firstMembers);
+      cluster.settings(nodeId).forEach(context::set);
     }
     settings.accept(context);
-    nodes.put(nodeId, SynodNode.launch(context, newMachine(nodeId)));
+    cluster.launch(nodeId, NodeInternals.config(context), newMachine(nodeId));
   }
 
   /** Adds an observer on unused ports, and starts it. */
   private int join() {
-    final int place =
-        IntStream.range(0, MAX_SIZE)
-            .filter(each -> !places.containsValue(each))
-            .findFirst()
-            .orElseThrow(
-                () ->
-                    new IllegalStateException("the cluster already has " + MAX_SIZE + " members"));
-    final String address = endpointAt(place);
+    if (size() == MAX_SIZE) {
+      throw new IllegalStateException("the cluster already has " + MAX_SIZE + " members");
+    }
+    int place = 1;
+    while (places.containsValue(place)) {
+      place++;
+    }
+    final String address = cluster.endpoint(place);
     highestId =
         change(new MembershipChange().addObserver(address)).memberAt(address).orElseThrow().id();
     places.put(highestId, place);
@@ -373,43 +355,24 @@ public final class LocalCluster implements AutoCloseable {
     return highestId;
   }
 
-  /** Sends a change to whichever node leads, until it has settled. */
   private Membership change(final MembershipChange change) {
-    final long startNs = System.nanoTime();
-    while (true) {
-      final SynodNode leader =
-          await(
-              "a leader",
-              () ->
-                  connectedIds().stream().map(nodes::get).filter(SynodNode::isLeader).findFirst());
-      try {
-        return get(leader.changeMembership(change));
-      } catch (final ExecutionException | TimeoutException e) {
-        final boolean isInvalid =
-            e.getCause() instanceof MembershipChangeException cause
-                && cause.reason() == MembershipChangeException.Reason.INVALID;
-        if (isInvalid || System.nanoTime() - startNs > TIMEOUT.toNanos()) {
-          throw new AssertionError("the change did not settle: " + e.getMessage() + describe(), e);
-        }
-        LockSupport.parkNanos(POLL_INTERVAL_NS);
-      }
+    try {
+      return cluster.change(NodeInternals.request(change));
+    } catch (final CompletionException e) {
+      throw new AssertionError(
+          "the change did not settle: " + e.getMessage() + cluster.describe(), e);
     }
   }
 
   /** Lets a removed node redirect its clients and end, unless it cannot learn of its removal. */
   private void forget(final int nodeId) {
-    if (connectedIds().contains(nodeId)) {
-      final Future<Void> ended = nodes.get(nodeId).terminationFuture();
-      await("node " + nodeId + " to end", () -> Optional.of(ended).filter(Future::isDone));
+    if (cluster.connectedIds().contains(nodeId)) {
+      cluster.await("node " + nodeId + " to end", node(nodeId).terminationFuture()::isDone);
     }
-    if (nodes.containsKey(nodeId)) {
-      stop(nodeId);
+    if (cluster.runner(nodeId) != null) {
+      cluster.stop(nodeId);
     }
     places.remove(nodeId);
-  }
-
-  private String endpointAt(final int place) {
-    return PortRange.HOST + ":" + (ports.first() + place * PORTS_PER_NODE);
   }
 
   private StateMachine newMachine(final int nodeId) {
@@ -422,113 +385,15 @@ public final class LocalCluster implements AutoCloseable {
     return created;
   }
 
-  /** Returns the id, which is unique so that a leaked client of an earlier test cannot connect. */
-  public long clusterId() {
-    return (long) ports.first() << Integer.SIZE | Integer.toUnsignedLong(directory.hashCode());
+  private int[] usedPlaces() {
+    return places.values().stream().mapToInt(Integer::intValue).toArray();
   }
 
-  private IntStream ids() {
-    return places.keySet().stream().mapToInt(Integer::intValue);
-  }
-
-  private List<Integer> connectedIds() {
-    return nodes.keySet().stream().filter(id -> !isolated.contains(id)).toList();
-  }
-
-  /**
-   * The first node that leads is not enough, because a node that campaigned at the same time may
-   * still depose it with a higher ballot.
-   */
-  private Optional<Integer> agreedLeader() {
-    final List<Integer> ids = connectedIds();
-    return ids.stream()
-        .filter(id -> nodes.get(id).isLeader())
-        .filter(leader -> ids.stream().allMatch(id -> metric(id, Metric.LEADER_ID) == leader))
-        .findFirst();
-  }
-
-  private Optional<StateHash> agreedState() {
-    // After a restart of all nodes they are level before they have applied their logs.
-    final Optional<Integer> leader = agreedLeader();
-    if (leader.isEmpty()) {
-      return Optional.empty();
+  private void checkRunning(final int nodeId) {
+    checkId(nodeId);
+    if (cluster.runner(nodeId) == null) {
+      throw new IllegalStateException("node " + nodeId + " is stopped");
     }
-    final Map<Integer, StateHash> hashes = new TreeMap<>();
-    connectedIds().forEach(id -> hashes.put(id, stateHash(id)));
-    final long last = metric(leader.get(), Metric.LAST_INSTANCE);
-    if (hashes.values().stream().anyMatch(hash -> hash.appliedThrough() != last)) {
-      return Optional.empty();
-    }
-    final long versions = hashes.values().stream().map(StateHash::hashVersion).distinct().count();
-    if (Set.copyOf(hashes.values()).size() > versions) {
-      throw new AssertionError(
-          "the nodes have different states, so the state machine is not deterministic: " + hashes);
-    }
-    return Optional.of(hashes.get(leader.get()));
-  }
-
-  private StateHash stateHash(final int nodeId) {
-    try {
-      return get(nodes.get(nodeId).stateHash());
-    } catch (final ExecutionException | TimeoutException e) {
-      throw new AssertionError("node " + nodeId + " returned no state hash" + describe(), e);
-    }
-  }
-
-  private static <T> T get(final Future<T> future) throws ExecutionException, TimeoutException {
-    try {
-      return future.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-    } catch (final InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new AssertionError("interrupted while waiting for a node", e);
-    }
-  }
-
-  private <T> T await(final String description, final Supplier<Optional<T>> condition) {
-    final long startNs = System.nanoTime();
-    while (true) {
-      if (nodes.values().stream().anyMatch(node -> !node.failure().isEmpty())) {
-        throw new AssertionError("a node has failed" + describe());
-      }
-      final Optional<T> result = condition.get();
-      if (result.isPresent()) {
-        return result.get();
-      }
-      if (Thread.currentThread().isInterrupted()) {
-        throw new AssertionError("interrupted while waiting for " + description + describe());
-      }
-      if (System.nanoTime() - startNs > TIMEOUT.toNanos()) {
-        throw new AssertionError("timed out waiting for " + description + describe());
-      }
-      LockSupport.parkNanos(POLL_INTERVAL_NS);
-    }
-  }
-
-  private String describe() {
-    return ids()
-        .mapToObj(id -> "\n  node " + id + ": " + describe(id))
-        .collect(Collectors.joining());
-  }
-
-  private String describe(final int id) {
-    final SynodNode node = nodes.get(id);
-    if (node == null) {
-      return "stopped";
-    }
-    if (!node.failure().isEmpty()) {
-      return "failed: " + node.failure();
-    }
-    return (isolated.contains(id) ? "isolated" : "running")
-        + " leader="
-        + metric(id, Metric.LEADER_ID)
-        + " applied="
-        + metric(id, Metric.APPLIED_INSTANCE)
-        + " warnings="
-        + node.warnings();
-  }
-
-  private long metric(final int nodeId, final Metric metric) {
-    return nodes.get(nodeId).metric(metric.key(), -1);
   }
 
   private void checkId(final int nodeId) {
@@ -537,17 +402,6 @@ public final class LocalCluster implements AutoCloseable {
     }
     if (!places.containsKey(nodeId)) {
       throw new IllegalArgumentException("nodeId=" + nodeId + " must be one of " + nodeIds());
-    }
-  }
-
-  /** Uses reflection so that fault injection stays out of the node's public API. */
-  private static NodeRunner runnerOf(final SynodNode node) {
-    try {
-      final Field runner = SynodNode.class.getDeclaredField("runner");
-      runner.setAccessible(true);
-      return (NodeRunner) runner.get(node);
-    } catch (final ReflectiveOperationException e) {
-      throw new IllegalStateException("synod-testkit and synod-server must have one version", e);
     }
   }
 }

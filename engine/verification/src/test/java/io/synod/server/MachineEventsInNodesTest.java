@@ -145,7 +145,7 @@ class MachineEventsInNodesTest {
 
       cluster.await("all replies", () -> !client.hasInFlightCommands());
       cluster.await("all pushes to be received or reported as missed", () -> pushes.count() == 601);
-      cluster.drive();
+      cluster.doWork();
       assertEquals(601, pushes.count());
     }
   }

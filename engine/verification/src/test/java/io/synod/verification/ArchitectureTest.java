@@ -193,6 +193,23 @@ class ArchitectureTest {
         .check(CLASSES);
   }
 
+  /**
+   * Other modules reach a node's internals through NodeInternals. The client tunes Aeron's driver
+   * by reflection, but cannot see the server. The verification module is not published.
+   */
+  @Test
+  void shouldNotReachIntoTheServerByReflection() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackages("io.synod.client.internal..", "io.synod.verification..")
+        .should()
+        .callMethodWhere(
+            DescribedPredicate.describe(
+                "the target overrides access checks",
+                call -> call.getName().matches("setAccessible|trySetAccessible|privateLookupIn")))
+        .check(CLASSES);
+  }
+
   /** In Arabic and Persian locales, for example, %d prints other digits. */
   @Test
   void shouldNotDependOnTheDefaultLocale() {

@@ -11,7 +11,6 @@ import com.networknt.schema.JsonSchemaFactory;
 import com.networknt.schema.SpecVersion;
 import io.swagger.v3.parser.OpenAPIV3Parser;
 import io.swagger.v3.parser.core.models.SwaggerParseResult;
-import io.synod.server.NodeInternals;
 import io.synod.server.TestCluster;
 import io.synod.server.internal.membership.ChangeRequest;
 import java.io.IOException;
@@ -118,8 +117,7 @@ class OpenApiTest {
 
   private void checkReads(final int node) throws IOException {
     call(node, 200, "GET /health", "");
-    cluster.await(
-        "readiness", () -> NodeInternals.runner(cluster.node(node)).notReadyReason().isEmpty());
+    cluster.await("readiness", () -> cluster.runner(node).notReadyReason().isEmpty());
     call(node, 200, "GET /ready", "");
     assertFalse(call(node, 200, "GET /v1/events", "").get("events").isEmpty());
     call(node, 200, "GET /metrics", "");
@@ -131,7 +129,7 @@ class OpenApiTest {
     call(node, 200, "GET /v1/state-hash", "");
     assertFalse(call(node, 200, "GET /v1/members", "").get("statuses").isEmpty());
     while (call(node, 200, "GET /v1/latency/recent", "").at("/intervals/0/stages").isEmpty()) {
-      cluster.drive();
+      cluster.doWork();
     }
   }
 

@@ -197,7 +197,7 @@ class WaitingClientTest implements EgressHandler {
     final long deadlineNs = System.nanoTime() + DEADLINE_NS;
     while (!condition.getAsBoolean()) {
       assertTrue(System.nanoTime() - deadlineNs < 0, () -> admittedBy + " " + redirects);
-      cluster.drive();
+      cluster.doWork();
       if (egress != null) {
         driver.invoke();
         streams.forEach(raw -> raw.egress().poll(assembler, 8));

@@ -79,7 +79,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   private final NodeConfig config;
   private final Map<String, String> settings;
   private final NodeAgent agent;
-  private final NodeLogger log = new NodeLogger();
+  private final NodeLogger log;
   private final MembershipWarnings membershipWarnings;
   private final CompletableFuture<Void> started = new CompletableFuture<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -106,7 +106,9 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   private NodeRunner(
       final NodeConfig validated,
       final StateMachine stateMachine,
-      final BiFunction<JournalSettings, RecoveryProgress, Journal> journals) {
+      final BiFunction<JournalSettings, RecoveryProgress, Journal> journals,
+      final NodeLogger log) {
+    this.log = log;
     try {
       final NodeConfig named =
           enter(Promotion.beforeStart(withDefaultsOf(stateMachine, withAvailableHttp(validated))));
@@ -258,7 +260,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
 
   public static NodeRunner launch(
       final NodeConfig config, final StateMachine stateMachine, final BackgroundAgent background) {
-    final NodeRunner node = new NodeRunner(config, stateMachine, Journal::new);
+    final NodeRunner node = new NodeRunner(config, stateMachine, Journal::new, new NodeLogger());
     node.thread = new ThreadWorker("synod-" + node.config.nodeId(), false);
     node.thread.start(node::run);
     try {
@@ -288,7 +290,16 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       final NodeConfig config,
       final StateMachine stateMachine,
       final BiFunction<JournalSettings, RecoveryProgress, Journal> journals) {
-    final NodeRunner node = new NodeRunner(config, stateMachine, journals);
+    return launchOnCallerThread(config, stateMachine, journals, new NodeLogger());
+  }
+
+  /** The node closes the log, even if it cannot start. */
+  static NodeRunner launchOnCallerThread(
+      final NodeConfig config,
+      final StateMachine stateMachine,
+      final BiFunction<JournalSettings, RecoveryProgress, Journal> journals,
+      final NodeLogger log) {
+    final NodeRunner node = new NodeRunner(config, stateMachine, journals, log);
     try {
       node.agent.onStart();
     } catch (final RuntimeException | Error e) {

@@ -182,13 +182,9 @@ public final class WarmUp {
   }
 
   private void runRounds() {
-    try (WarmUpCluster cluster = new WarmUpCluster(config, workload::createStateMachine)) {
-      cluster.start();
-      try (WarmUpLoad started =
-          new WarmUpLoad(cluster, workload, config.maxCommandLength(), () -> mustStop)) {
-        load = started;
-        runUntilCompiled();
-      }
+    try (WarmUpLoad started = new WarmUpLoad(config, workload, () -> mustStop)) {
+      load = started;
+      runUntilCompiled();
     } catch (final CancellationException e) {
       // The supervising thread knows the reason.
     } catch (final IOException | RuntimeException | Error e) {

@@ -3,20 +3,33 @@ package io.synod.server.internal.host;
 import io.synod.api.ReadConsistency;
 import io.synod.api.WarmUpWorkload;
 import io.synod.client.SynodClient;
+import io.synod.server.internal.admin.AdminSource;
+import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.config.NodeSettings;
+import io.synod.server.internal.host.InProcessCluster.Mode;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.SplittableRandom;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Drives a {@link WarmUpCluster} and its client on one thread. Compiled code is discarded when it
- * first takes a branch that it has never taken, so a round covers the situations of a real cluster:
- * single commands, batches, queries, idle periods, a transfer, a failover and a restart.
+ * Drives the temporary cluster of a warm-up and its client on one thread. Compiled code is
+ * discarded when it first takes a branch that it has never taken, so a round covers the situations
+ * of a real cluster: single commands, batches, queries, idle periods, a transfer, a failover and a
+ * restart.
  */
 final class WarmUpLoad implements AutoCloseable {
+  private static final int NODES = 3;
+
+  /** Among the ephemeral ports, because another node on this host may need any other. */
+  private static final int LOWEST_PORT = 50_000;
+
   /** The compilers are the bottleneck, so the load leaves most of its core to them. */
   private static final long WORK_NS = TimeUnit.MILLISECONDS.toNanos(2);
 
@@ -29,7 +42,8 @@ final class WarmUpLoad implements AutoCloseable {
   private static final int QUERY_WINDOW = 4;
   private static final ReadConsistency[] CONSISTENCIES = ReadConsistency.values();
 
-  private final WarmUpCluster cluster;
+  private final WarmUpSettings settings;
+  private final InProcessCluster cluster;
   private final WarmUpWorkload workload;
   private final BooleanSupplier mustStop;
   private final UnsafeBuffer command;
@@ -48,41 +62,52 @@ final class WarmUpLoad implements AutoCloseable {
   private long results;
 
   /**
-   * Connects a client to a started cluster.
+   * Bootstraps the cluster and connects a client. If that fails, nothing stays open.
    *
+   * @param model the settings of the real node.
    * @param mustStop makes a round throw a {@link CancellationException} once it returns true.
    */
-  WarmUpLoad(
-      final WarmUpCluster cluster,
-      final WarmUpWorkload workload,
-      final int maxCommandLength,
-      final BooleanSupplier mustStop) {
-    this.cluster = cluster;
+  WarmUpLoad(final NodeConfig model, final WarmUpWorkload workload, final BooleanSupplier mustStop)
+      throws IOException {
     this.workload = workload;
     this.mustStop = mustStop;
-    command = new UnsafeBuffer(ByteBuffer.allocate(maxCommandLength));
-    query = new UnsafeBuffer(ByteBuffer.allocate(maxCommandLength));
-    client =
-        SynodClient.connect(
-            cluster
-                .clientContext()
-                .maxInFlightCommands(MAX_WINDOW)
-                .replyListener((sequence, instance, buffer, offset, length) -> replies++)
-                .queryListener((number, instance, buffer, offset, length) -> results++));
+    command = new UnsafeBuffer(ByteBuffer.allocate(model.maxCommandLength()));
+    query = new UnsafeBuffer(ByteBuffer.allocate(model.maxCommandLength()));
+    settings = new WarmUpSettings(model);
+    final Path parent = settings.parentDirectory();
+    cluster = InProcessCluster.temporary(Mode.SILENT, parent, "warm-up", LOWEST_PORT, NODES, NODES);
+    try {
+      settings.writeKey(cluster.directory());
+      for (int id = 1; id <= NODES; id++) {
+        launch(id, true);
+      }
+      client =
+          cluster.connect(
+              settings
+                  .client(cluster.clientContext(1, 2, 3), cluster.directory())
+                  .maxInFlightCommands(MAX_WINDOW)
+                  .replyListener((sequence, instance, buffer, offset, length) -> replies++)
+                  .queryListener((number, instance, buffer, offset, length) -> results++));
+    } catch (final IOException | RuntimeException | Error e) {
+      CloseHelper.close(e::addSuppressed, cluster);
+      throw e;
+    }
   }
 
   /** Runs a round with every kind of load, a transfer, a failover and a restart. */
   void runFaultRound() {
     sendCommands(500, 1);
     sendCommands(30_000, MAX_WINDOW);
-    cluster.stopLeader();
+    // Without a transfer, its peers see a crash.
+    final int stopped = Math.max(1, cluster.leader());
+    cluster.stop(stopped);
     sendCommands(5_000, 256);
     sendCommands(500, 1);
-    cluster.restart();
+    launch(stopped, false);
     sendCommands(5_000, 32);
     sendQueries(200);
     idle();
-    cluster.transferLeadership();
+    transferLeadership();
     sendCommands(2_000, 8);
   }
 
@@ -102,7 +127,19 @@ final class WarmUpLoad implements AutoCloseable {
 
   @Override
   public void close() {
-    client.close();
+    cluster.close();
+  }
+
+  private void launch(final int id, final boolean isBootstrap) {
+    final NodeConfig.Builder builder = settings.node(id, cluster.directory());
+    cluster.settings(id).forEach(builder::set);
+    builder.set(NodeSettings.BOOTSTRAP, isBootstrap);
+    cluster.launch(id, builder.build(), workload.createStateMachine());
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // A failed transfer only warms up other code.
+  private void transferLeadership() {
+    cluster.runner(Math.max(1, cluster.leader())).transferLeadership(AdminSource.ANY);
   }
 
   private void sendCommands(final int count, final int window) {
@@ -152,8 +189,11 @@ final class WarmUpLoad implements AutoCloseable {
   /** Runs the nodes in a random order, so that messages arrive in the orders of a real network. */
   private void step() {
     client.poll();
-    for (int i = 0; i <= WarmUpCluster.NODES; i++) {
-      cluster.doWork(random.nextInt(WarmUpCluster.NODES));
+    for (int i = 0; i <= NODES; i++) {
+      final NodeRunner node = cluster.runner(1 + random.nextInt(NODES));
+      if (node != null) {
+        node.doWork();
+      }
     }
     if (System.nanoTime() - sleptNs >= WORK_NS) {
       publishedReplies = replies;

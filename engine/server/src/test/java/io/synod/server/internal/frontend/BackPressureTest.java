@@ -9,8 +9,8 @@ import io.synod.client.ClientContext;
 import io.synod.client.ConnectionListener;
 import io.synod.client.SynodClient;
 import io.synod.server.EchoMachine;
-import io.synod.server.NodeInternals;
 import io.synod.server.TestCluster;
+import io.synod.server.internal.host.NodeInternals;
 import io.synod.server.internal.journal.FailingJournals;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
@@ -93,10 +93,11 @@ class BackPressureTest implements ConnectionListener {
     try (TestCluster cluster =
         new TestCluster(
             directory, BASE_PORT, context -> context.durability(Durability.DURABLE), "server")) {
-      cluster.resume(
+      cluster.add(
           1,
-          NodeInternals.launchOnCallerThread(
-              cluster.context(1).bootstrap(true), machine, disk::open));
+          NodeInternals.runner(
+              TestCluster.launchOnJournal(
+                  cluster.context(1).bootstrap(true), machine, disk::open)));
       final SynodClient client = connect(cluster, cluster.clientContext(1));
       disk.hold(true);
       long accepted = 0;
@@ -104,11 +105,11 @@ class BackPressureTest implements ConnectionListener {
         long next = client.offer(command, 0, LONG);
         while (next > 0) {
           accepted = next;
-          cluster.drive();
+          cluster.doWork();
           next = client.offer(command, 0, LONG);
         }
         assertTrue(next == SynodClient.BACK_PRESSURED || next == SynodClient.WINDOW_FULL);
-        cluster.drive();
+        cluster.doWork();
         assertEquals(List.of(next), pressures);
         assertEquals(0, machine.commands());
       } finally {
@@ -134,10 +135,11 @@ class BackPressureTest implements ConnectionListener {
                     .set("window.instances", WINDOW)
                     .electionTimeoutMs(2_000),
             "server")) {
-      cluster.resume(
+      cluster.add(
           1,
-          NodeInternals.launchOnCallerThread(
-              cluster.context(1).bootstrap(true), new EchoMachine(), disk::open));
+          NodeInternals.runner(
+              TestCluster.launchOnJournal(
+                  cluster.context(1).bootstrap(true), new EchoMachine(), disk::open)));
       final SynodClient client = connect(cluster, cluster.clientContext(1).leaderTimeoutMs(500));
       disk.hold(true);
       try {
@@ -214,10 +216,11 @@ class BackPressureTest implements ConnectionListener {
                     .maxReplyLength(large.capacity())
                     .electionTimeoutMs(10_000),
             "server")) {
-      cluster.resume(
+      cluster.add(
           1,
-          NodeInternals.launchOnCallerThread(
-              cluster.context(1).bootstrap(true), machine, disk::open));
+          NodeInternals.runner(
+              TestCluster.launchOnJournal(
+                  cluster.context(1).bootstrap(true), machine, disk::open)));
       final List<SynodClient> clients = new ArrayList<>();
       for (int i = 0; i < count; i++) {
         final ClientContext context = cluster.clientContext(1).leaderTimeoutMs(10_000);

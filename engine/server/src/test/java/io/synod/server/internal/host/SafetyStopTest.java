@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.api.StateMachineException;
 import io.synod.paxos.internal.SafetyViolationException;
 import io.synod.server.EchoMachine;
-import io.synod.server.NodeInternals;
 import io.synod.server.SynodNode;
 import io.synod.server.TestCluster;
 import io.synod.server.common.SafetyStopException;
@@ -75,7 +74,7 @@ class SafetyStopTest {
     try (TestCluster cluster = new TestCluster(directory, BASE_PORT, "server")) {
       final FailingJournals journals = new FailingJournals();
       final SynodNode node =
-          NodeInternals.launchOnCallerThread(
+          TestCluster.launchOnJournal(
               cluster.context(1).bootstrap(true), new EchoMachine(), journals::open);
       journals.fail();
       assertThrows(JournalException.class, node::close);

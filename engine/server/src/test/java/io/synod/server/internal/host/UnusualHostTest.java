@@ -7,7 +7,6 @@ import io.synod.paxos.internal.SafetyViolationException;
 import io.synod.server.ChildJvm;
 import io.synod.server.EchoMachine;
 import io.synod.server.NodeContext;
-import io.synod.server.NodeInternals;
 import io.synod.server.SynodNode;
 import io.synod.server.TestCluster;
 import io.synod.server.internal.datadir.SafetyStop;
@@ -112,7 +111,7 @@ class UnusualHostTest {
         cluster.await("a session", () -> cluster.metric(1, Metric.SESSIONS) == 1);
         final CompletableFuture<Long> taken = cluster.node(1).takeSnapshot();
         cluster.await("a snapshot", taken::isDone);
-        snapshot = NodeInternals.runner(cluster.node(1)).snapshotFile(taken.join());
+        snapshot = cluster.runner(1).snapshotFile(taken.join());
         restored = cluster.context(1).clusterId(2).dataDirectory(directory.resolve("volume"));
       }
       RestoredData.create(NodeInternals.config(restored), snapshot, bytes -> {});

@@ -1,4 +1,4 @@
-package io.synod.testkit;
+package io.synod.server.internal.host;
 
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -8,20 +8,18 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.agrona.CloseHelper;
 
 /**
- * Consecutive loopback ports that are reserved for one {@link LocalCluster}.
+ * Consecutive loopback ports that are reserved for one {@link InProcessCluster}.
  *
  * <p>A node needs consecutive ports and gets the same ones after a restart, so it cannot bind port
- * 0. The ranges lie below the ephemeral ports, which the kernel could give to another socket while
- * a node is stopped. A listening socket on the last port of a range is the lock that keeps other
- * clusters out, including those of other JVMs.
+ * 0. A listening socket on the last port of a range is the lock that keeps other clusters out,
+ * including those of other JVMs.
  */
 final class PortRange implements AutoCloseable {
   static final String HOST = "127.0.0.1";
 
   /** The number of usable ports in a range. */
-  static final int SIZE = 99;
+  private static final int SIZE = 99;
 
-  private static final int FIRST_PORT = 10_000;
   private static final int RANGES = 100;
 
   private final ServerSocket lock;
@@ -30,28 +28,28 @@ final class PortRange implements AutoCloseable {
     this.lock = lock;
   }
 
-  static PortRange reserve() {
-    return reserve(ThreadLocalRandom.current().nextInt(RANGES));
+  static PortRange reserve(final int lowestPort, final int count) {
+    return reserve(lowestPort, count, ThreadLocalRandom.current().nextInt(RANGES));
   }
 
-  /** Reserves the first free range, starting the search at the given index. */
-  static PortRange reserve(final int start) {
+  /** Reserves a range whose first {@code count} ports are free, searching from an index. */
+  static PortRange reserve(final int lowestPort, final int count, final int start) {
     IOException lastFailure = null;
     for (int i = 0; i < RANGES; i++) {
       try {
-        return open(FIRST_PORT + (start + i) % RANGES * (SIZE + 1));
+        return open(lowestPort + (start + i) % RANGES * (SIZE + 1), count);
       } catch (final IOException e) {
         lastFailure = e;
       }
     }
     throw new IllegalStateException(
-        "no range of free ports was found on " + HOST + " from port " + FIRST_PORT, lastFailure);
+        "no range of free ports was found on " + HOST + " from port " + lowestPort, lastFailure);
   }
 
-  private static PortRange open(final int first) throws IOException {
+  private static PortRange open(final int first, final int count) throws IOException {
     final ServerSocket lock = listen(first + SIZE);
     try {
-      for (int port = first; port < first + SIZE; port++) {
+      for (int port = first; port < first + count; port++) {
         new DatagramSocket(port, address()).close();
         listen(port).close();
       }
