@@ -36,7 +36,6 @@
     <enum name="Durability" encodingType="uint8">
       <validValue name="REPLICATED" description="A quorum has the command in mapped memory">1</validValue>
       <validValue name="DURABLE" description="A quorum has synced the command to disk">2</validValue>
-      <validValue name="MEMORY" description="A quorum has the command in memory that is never synced; for benchmarks only">3</validValue>
     </enum>
     <enum name="RejectCode" encodingType="uint8">
       <validValue name="OTHER_CLUSTER" description="The node belongs to another cluster">1</validValue>

@@ -28,7 +28,6 @@
     <enum name="Durability" encodingType="uint8">
       <validValue name="REPLICATED" description="A vote counts once it is in mapped memory">1</validValue>
       <validValue name="DURABLE" description="A vote counts after an fsync">2</validValue>
-      <validValue name="MEMORY" description="Votes are kept in memory and are never synced">3</validValue>
     </enum>
     <composite name="Sender" description="Identifies the sender">
       <type name="checksum" primitiveType="int32" description="CRC32C of all other bytes of the message; at this offset in every version"/>

@@ -93,7 +93,7 @@ class CommitAllocationTest {
   private long replied;
   private long pushed;
   private long feedBytes;
-  private DriverMode driverMode = DriverMode.SHARED;
+  private DriverMode driverMode = DriverMode.DEDICATED;
   private FutureTask<Void> scraper;
   private volatile boolean isScraping;
   private final AtomicInteger scrapes = new AtomicInteger();
@@ -243,7 +243,7 @@ class CommitAllocationTest {
     }
     runUntil(() -> nodes.stream().anyMatch(SynodNode::isLeader));
     final ClientContext context = clientContext();
-    if (driverMode == DriverMode.SHARED) {
+    if (driverMode == DriverMode.DEDICATED) {
       // A scout's standby links allocate twice a second. This one is never polled again, and the
       // long keep-alive interval keeps the measured client from replacing it.
       client = scout = SynodClient.connect(clientContext());
@@ -263,7 +263,7 @@ class CommitAllocationTest {
     return new ClientContext()
         .clusterId(70)
         .ingressEndpoints("127.0.0.1:22700", "127.0.0.1:22710", "127.0.0.1:22720")
-        .sharedDriver(driverMode == DriverMode.SHARED);
+        .sharedDriver(driverMode == DriverMode.DEDICATED);
   }
 
   private void run(final LongSupplier send, final int count) {

@@ -2,8 +2,8 @@ package io.synod.api;
 
 /**
  * Determines when a node acknowledges a vote. A cluster agrees on a level, and each node runs at
- * that level or a stronger one. At every level except {@link #MEMORY}, a node syncs its promises,
- * its own ballots and its identity to disk.
+ * that level or a stronger one. At both levels, a node syncs its promises, its own ballots and its
+ * identity to disk.
  */
 public enum Durability {
   /**
@@ -12,10 +12,5 @@ public enum Durability {
    */
   REPLICATED,
   /** After the vote is synced to disk. It survives a crash or power loss of the host. */
-  DURABLE,
-  /**
-   * After the vote is in memory, and nothing is ever synced. This level is only for benchmarks: a
-   * node cannot be restarted on its data directory.
-   */
-  MEMORY
+  DURABLE
 }

@@ -262,8 +262,7 @@ class ClusterTest {
         new TestCluster(
             directory,
             BASE_PORT,
-            context ->
-                context.set("window.instances", 1).set("window.bytes", 2048).maxCommandLength(1024),
+            context -> context.set("window.instances", 1).maxCommandLength(1024),
             "server",
             "server",
             "server")) {

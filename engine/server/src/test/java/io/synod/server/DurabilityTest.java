@@ -137,21 +137,6 @@ class DurabilityTest {
     assertEquals(Map.of("connected", durability.name(), "replies", durability.name()), heard);
   }
 
-  @Test
-  void shouldWarnAsLongAsItRunsWhenItRunsInMemoryAlone() {
-    level = Durability.MEMORY;
-    try (TestCluster cluster = cluster("server")) {
-      final SynodNode node = cluster.start(1, true, new EchoMachine());
-      send(cluster, client(cluster));
-      assertEquals(1, node.warnings().size());
-      assertTrue(node.warnings().get(0).contains("NOTHING SURVIVES"), node.warnings()::toString);
-      cluster.stop(1);
-      final JournalException refused =
-          assertThrows(JournalException.class, () -> cluster.start(1, false, new EchoMachine()));
-      assertTrue(refused.getMessage().contains("cannot be started again"), refused::getMessage);
-    }
-  }
-
   private TestCluster cluster(final String... roles) {
     return new TestCluster(directory, BASE_PORT, context -> context.durability(level), roles);
   }

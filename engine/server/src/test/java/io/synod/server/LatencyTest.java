@@ -1,7 +1,6 @@
 package io.synod.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.SynodClient;
@@ -104,15 +103,6 @@ class LatencyTest {
       // message a little later.
       final long silenceUs = next.get().findFirst().orElseThrow().durationUs();
       assertTrue(silenceUs > 400_000, "silenceUs=" + silenceUs);
-    }
-  }
-
-  @Test
-  void shouldTimeNothingWhenItIsSwitchedOff() {
-    try (TestCluster cluster = cluster("latency.tracing.enabled", "false")) {
-      final LatencyStats stats = stats(cluster, run(cluster, 1));
-      assertFalse(stats.isOn());
-      assertEquals(Map.of(), stats.stages());
     }
   }
 

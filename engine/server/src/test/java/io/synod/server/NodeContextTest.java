@@ -49,7 +49,7 @@ class NodeContextTest {
             "data.dir=/tmp/x",
             "durability=durable",
             "idle.strategy=busy-spin",
-            "window.bytes=1000000");
+            "reply.cache.bytes=1000000");
 
     final NodeConfig config = NodeContext.load(file).config();
 
@@ -57,7 +57,7 @@ class NodeContextTest {
     assertEquals(2, config.nodeId());
     assertEquals(Durability.DURABLE, config.durability());
     assertEquals(IdleStrategyType.BUSY_SPIN, config.idleStrategy());
-    assertEquals(1_000_000, config.windowBytes());
+    assertEquals(1_000_000, config.replyCacheBytes());
     assertEquals(1024, config.windowInstances());
     assertEquals(22010, config.self().endpoint().port());
     assertEquals("durable", config.asText().get("durability"));
@@ -71,7 +71,7 @@ class NodeContextTest {
             "node.id=9",
             "node.id=9",
             "members=1=127.0.0.1:22000,1=127.0.0.1:22010,3=nowhere,4=h:1/king",
-            "heartbeat.intervall.ms=5",
+            "snapshot.intervall.ms=5",
             "window.instances=1000",
             "mtu=1401",
             "election.timeout.ms=30",
@@ -88,12 +88,12 @@ class NodeContextTest {
     assertContains(message, "names id 1 twice");
     assertContains(message, "3=nowhere");
     assertContains(message, "unknown role 'king'");
-    assertContains(message, "heartbeat.intervall.ms; did you mean heartbeat.interval.ms?");
+    assertContains(message, "snapshot.intervall.ms; did you mean snapshot.interval.ms?");
     assertContains(message, "window.instances=1000 must be a power of two");
     assertContains(message, "mtu=1401 must be a multiple of 32");
-    assertContains(message, "election.timeout.ms=30 must be at least twice");
+
     assertContains(message, "election.timeout.ms=30 must be at least 100 with idle.strategy=sleep");
-    assertContains(message, "durability=maybe must be one of replicated, durable, memory");
+    assertContains(message, "durability=maybe must be one of replicated, durable");
     assertContains(message, "driver.mode=external needs aeron.dir");
     assertContains(message, "'nonsense' is not of the form name=value");
     assertContains(message, "http.port=off-by-one must be a port");
@@ -178,6 +178,14 @@ class NodeContextTest {
     assertContains(
         problems(valid().set("snapshots.kept", 3)),
         "there is no setting snapshots.kept; it was renamed to snapshot.retain.count");
+    assertContains(
+        problems(valid().set("snapshot.interval.entries", 3)),
+        "there is no setting snapshot.interval.entries; use snapshot.interval.bytes");
+    assertContains(
+        problems(valid().set("durability", "memory")), "must be one of replicated, durable");
+    assertContains(
+        problems(valid().set("driver.mode", "shared")),
+        "must be one of invoker, dedicated, external");
   }
 
   @Test

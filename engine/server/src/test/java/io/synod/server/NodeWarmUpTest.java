@@ -131,7 +131,7 @@ class NodeWarmUpTest {
                 launcher.interrupt();
               }
             });
-    context.set("driver.mode", "shared").bootstrap(true);
+    context.set("driver.mode", "dedicated").bootstrap(true);
 
     assertThrows(
         IllegalStateException.class, () -> SynodNode.launch(context, echo.createStateMachine()));

@@ -65,6 +65,6 @@ class DivergenceSimulationTest {
   /** The checkers also compare snapshots, and could find the divergence first. */
   private static boolean takesSnapshots(final SimulationPlan plan) {
     final SnapshotSettings settings = plan.snapshots(1);
-    return settings.intervalEntries() + settings.intervalBytes() + settings.intervalNs() > 0;
+    return settings.intervalBytes() + settings.intervalNs() > 0;
   }
 }

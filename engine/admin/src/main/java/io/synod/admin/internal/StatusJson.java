@@ -46,7 +46,6 @@ final class StatusJson {
       throws IOException {
     final LatencyStats stats = node.latency(afterEvent);
     json.name("node").value(nodeId(node.settings()));
-    json.name("on").value(stats.isOn());
     json.name("startedMs").value(stats.startedMs());
     json.name("nowMs").value(stats.nowMs());
     json.name("missed").value(stats.missed());

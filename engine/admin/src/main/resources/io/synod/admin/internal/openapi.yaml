@@ -145,7 +145,7 @@ paths:
           schema: {type: integer, format: int64, minimum: 0}
       responses:
         "200":
-          description: The intervals, the oldest first. There are none if latency tracing is off.
+          description: The intervals, the oldest first.
           content:
             application/json:
               schema:
@@ -438,10 +438,9 @@ components:
         message: {type: string}
     Latency:
       type: object
-      required: [node, "on", startedMs, nowMs, missed, stages, events]
+      required: [node, startedMs, nowMs, missed, stages, events]
       properties:
         node: {type: integer}
-        "on": {type: boolean, description: The value of `latency.tracing.enabled`.}
         startedMs: {$ref: "#/components/schemas/TimeMs"}
         nowMs: {$ref: "#/components/schemas/TimeMs"}
         missed:

@@ -74,7 +74,6 @@ record Fixtures(Path directory) {
         .set("durability", "durable")
         .set("http.port", "auto")
         .set("segment.length", 64 << 10)
-        .set("journal.recycled.segments", 0)
         .set("snapshot.retain.count", 1);
   }
 

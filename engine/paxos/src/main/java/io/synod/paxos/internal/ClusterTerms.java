@@ -47,12 +47,9 @@ public record ClusterTerms(
     }
   }
 
-  /**
-   * Returns true if a vote at one level counts under an agreed level. A stronger level does, except
-   * that {@code MEMORY} mixes with no other level.
-   */
+  /** Returns true if a vote at one level counts under an agreed level. A stronger level does. */
   public static boolean satisfies(final Durability level, final Durability agreed) {
-    return level == agreed || (level == Durability.DURABLE && agreed == Durability.REPLICATED);
+    return level == agreed || level == Durability.DURABLE;
   }
 
   public ClusterTerms withLease(final LeaseTerms value) {

@@ -4,8 +4,7 @@ package io.synod.server.common;
 public enum DriverMode {
   /** On the node's thread, as part of its duty cycle. This is the best choice with few cores. */
   INVOKER,
-  /** On one additional thread. */
-  SHARED,
+
   /** On three additional threads: conductor, sender and receiver. This needs spare cores. */
   DEDICATED,
   /**

@@ -64,14 +64,12 @@ final class Testbed {
       idle.strategy=back-off
       warm.up.timeout.ms=5s
       election.timeout.ms=500
-      heartbeat.interval.ms=50
       window.instances=128
       segment.length=1048576
       snapshot.interval.bytes=4194304
       disk.reserve.bytes=4194304
       state.hash.interval=512
       session.window=1024
-      latency.tracing.enabled=false
       """;
 
   private final RoundPlan plan;

@@ -27,9 +27,6 @@ function createRow([stage, label, description], kind) {
 }
 
 function noteOf(cluster, isStale) {
-  if (cluster.leader?.status.settings['latency.tracing.enabled'] === 'false') {
-    return 'latency.tracing.enabled is false';
-  }
   if (!cluster.latency) {
     return cluster.leader ? 'No commits yet' : 'No leader answers';
   }

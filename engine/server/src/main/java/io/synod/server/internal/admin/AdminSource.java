@@ -38,7 +38,7 @@ public interface AdminSource {
    *     later events are returned.
    */
   default LatencyStats latency(final long afterEvent) {
-    return LatencyStats.OFF;
+    return new LatencyStats(0, 0, 0, Map.of(), List.of());
   }
 
   /**

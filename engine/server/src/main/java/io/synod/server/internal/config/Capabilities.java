@@ -65,13 +65,10 @@ public record Capabilities(
   }
 
   private String durabilityShortfall(final ClusterTerms terms) {
-    final boolean isMemory =
-        durability == Durability.MEMORY || terms.durability() == Durability.MEMORY;
     return "runs at durability="
         + name(durability)
-        + (isMemory
-            ? ", which cannot be mixed with " + name(terms.durability()) + ": use one level"
-            : ": restart it with durability=" + name(terms.durability()));
+        + ": restart it with durability="
+        + name(terms.durability());
   }
 
   private static String name(final Durability level) {

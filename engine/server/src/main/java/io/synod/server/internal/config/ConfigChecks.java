@@ -132,12 +132,7 @@ final class ConfigChecks {
   }
 
   private void checkTimeouts() {
-    if (config.electionTimeoutMs() < 2 * config.heartbeatIntervalMs()) {
-      report(
-          "election.timeout.ms=%d must be at least twice heartbeat.interval.ms=%d: one lost"
-              + " heartbeat must not start an election",
-          config.electionTimeoutMs(), config.heartbeatIntervalMs());
-    }
+
     if (config.idleStrategy() == IdleStrategyType.SLEEP
         && config.electionTimeoutMs() < MIN_SLEEPING_ELECTION_TIMEOUT_MS) {
       report(

@@ -558,11 +558,17 @@ public final class NodeConfig {
         self().member().isLearner(),
         configuration(),
         windowInstances(),
-        windowBytes(),
-        TimeUnit.MILLISECONDS.toNanos(heartbeatIntervalMs()),
+        termLength(),
+        heartbeatIntervalNs(),
         TimeUnit.MILLISECONDS.toNanos(electionTimeoutMs()),
         defaults.retryIntervalNs(),
         defaults.applyLimit());
+  }
+
+  /** A few lost heartbeats must not start an election. A small node saves CPU time. */
+  private long heartbeatIntervalNs() {
+    return TimeUnit.MILLISECONDS.toNanos(
+        Math.min(profile() == Profile.SMALL ? 50 : 25, electionTimeoutMs() / 4));
   }
 
   /** The length of the longest batch of several commands, whose Accept fits one datagram. */
@@ -573,7 +579,7 @@ public final class NodeConfig {
             + MessageHeaderEncoder.ENCODED_LENGTH
             + AcceptEncoder.BLOCK_LENGTH
             + AcceptEncoder.valueHeaderLength();
-    return Math.min(mtu() - headerLength, windowBytes());
+    return mtu() - headerLength;
   }
 
   /** The length of the longest value in the log. */
@@ -683,20 +689,12 @@ public final class NodeConfig {
     return getInt(NodeSettings.WINDOW_INSTANCES);
   }
 
-  public int windowBytes() {
-    return getInt(NodeSettings.WINDOW_BYTES);
-  }
-
   public int maxCommandLength() {
     return getInt(NodeSettings.MAX_COMMAND_LENGTH);
   }
 
   public int maxReplyLength() {
     return getInt(NodeSettings.MAX_REPLY_LENGTH);
-  }
-
-  public long heartbeatIntervalMs() {
-    return get(NodeSettings.HEARTBEAT_INTERVAL_MS);
   }
 
   public long electionTimeoutMs() {
@@ -768,10 +766,6 @@ public final class NodeConfig {
     return get(NodeSettings.SNAPSHOT_INTERVAL_BYTES);
   }
 
-  public long snapshotIntervalEntries() {
-    return get(NodeSettings.SNAPSHOT_INTERVAL_ENTRIES);
-  }
-
   public long stateHashInterval() {
     return get(NodeSettings.STATE_HASH_INTERVAL);
   }
@@ -784,8 +778,9 @@ public final class NodeConfig {
     return get(NodeSettings.SNAPSHOT_INTERVAL_MS);
   }
 
+  /** The number of compacted segments to reuse, because freeing disk blocks can stall a disk. */
   public int recycledSegments() {
-    return getInt(NodeSettings.RECYCLED_SEGMENTS);
+    return profile() == Profile.SMALL ? 1 : 2;
   }
 
   public long diskReserveBytes() {
@@ -856,9 +851,5 @@ public final class NodeConfig {
 
   public String feedAeronDirectory() {
     return get(NodeSettings.FEED_AERON_DIR);
-  }
-
-  public boolean latencyTracing() {
-    return get(NodeSettings.LATENCY_TRACING);
   }
 }

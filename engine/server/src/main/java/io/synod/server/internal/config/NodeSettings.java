@@ -38,15 +38,19 @@ public final class NodeSettings {
   /** Every message without a value fits a datagram of this many bytes. */
   public static final int MIN_MTU = 1_024;
 
-  /** The current names of renamed settings, by their former names. */
-  static final Map<String, String> RENAMED =
-      Map.of(
-          "founding", "bootstrap",
-          "segments.spare", "journal.recycled.segments",
-          "snapshots.kept", "snapshot.retain.count",
-          "audit.interval.entries", "state.hash.interval",
-          "check.interval.commands", "determinism.check.interval",
-          "latency.times", "latency.tracing.enabled");
+  /** What to do instead of using a former setting, by its name. */
+  static final Map<String, String> FORMER =
+      Map.ofEntries(
+          Map.entry("founding", "it was renamed to bootstrap"),
+          Map.entry("snapshots.kept", "it was renamed to snapshot.retain.count"),
+          Map.entry("audit.interval.entries", "it was renamed to state.hash.interval"),
+          Map.entry("check.interval.commands", "it was renamed to determinism.check.interval"),
+          Map.entry(
+              "snapshot.interval.entries", "use snapshot.interval.bytes or snapshot.interval.ms"),
+          Map.entry("window.bytes", "term.length limits the bytes in flight"),
+          Map.entry("heartbeat.interval.ms", "it follows from election.timeout.ms"),
+          Map.entry("journal.recycled.segments", "it follows from profile"),
+          Map.entry("latency.tracing.enabled", "tracing is always on"));
 
   private static final long KIB = 1024;
   private static final long MIB = 1024 * KIB;
@@ -219,8 +223,7 @@ public final class NodeSettings {
               "durability",
               Durability.REPLICATED,
               "When a vote is acknowledged: after it is written to the page cache"
-                  + " (replicated) or after fsync (durable). The level memory is only for"
-                  + " benchmarks: nothing survives a restart, not even promises. Bootstrap every"
+                  + " (replicated) or after fsync (durable). Bootstrap every"
                   + " node with the same value, and change it later with synod settings set. A"
                   + " node runs at the agreed level if that is stronger. To raise the level, first"
                   + " restart each node with it."));
@@ -243,16 +246,6 @@ public final class NodeSettings {
               1,
               ReplicaSettings.MAX_WINDOW_INSTANCES,
               "The maximum number of instances in flight, that is, proposed but not yet chosen."));
-
-  public static final Setting<Long> WINDOW_BYTES =
-      add(
-          number(
-              "window.bytes",
-              "bytes",
-              16 * MIB,
-              1,
-              Integer.MAX_VALUE,
-              "The maximum total length of the values in flight."));
 
   public static final Setting<Long> MAX_COMMAND_LENGTH =
       add(
@@ -281,26 +274,17 @@ public final class NodeSettings {
                   + " value below the default slows busy clients down. Raise it by a rolling"
                   + " restart before the state machine needs it."));
 
-  public static final Setting<Long> HEARTBEAT_INTERVAL_MS =
-      add(
-          number(
-              "heartbeat.interval.ms",
-              "milliseconds",
-              25L,
-              1,
-              HOUR_MS,
-              "The maximum time between two messages from the leader to a follower."));
-
   public static final Setting<Long> ELECTION_TIMEOUT_MS =
       add(
           number(
               "election.timeout.ms",
               "milliseconds",
               200L,
-              2,
+              10,
               HOUR_MS,
               "The minimum time without a message from the leader before a node starts an"
-                  + " election. It must be at least twice heartbeat.interval.ms."));
+                  + " election. The leader sends a heartbeat every 25 ms (50 ms with"
+                  + " profile=small), and at least four in this time."));
 
   public static final Setting<Boolean> CRASH_HINTS =
       add(
@@ -405,8 +389,8 @@ public final class NodeSettings {
           choice(
               "driver.mode",
               DriverMode.INVOKER,
-              "Where Aeron's media driver runs: on the node's thread (invoker), on one thread"
-                  + " of its own (shared), on three (dedicated), or in another process (external)."));
+              "Where Aeron's media driver runs: on the node's thread (invoker), on three"
+                  + " threads of its own (dedicated), or in another process (external)."));
 
   public static final Setting<Boolean> DRIVER_TUNING =
       add(
@@ -444,7 +428,7 @@ public final class NodeSettings {
               64 * KIB,
               1024 * MIB,
               "The length of an Aeron term buffer between nodes. It must be more than 8 times"
-                  + " max.command.length."));
+                  + " max.command.length. It also limits the total length of the values in flight."));
 
   public static final Setting<Long> SEGMENT_LENGTH =
       add(
@@ -455,17 +439,6 @@ public final class NodeSettings {
               64 * KIB,
               1024 * MIB,
               "The length of a journal segment file."));
-
-  public static final Setting<Long> RECYCLED_SEGMENTS =
-      add(
-          number(
-              "journal.recycled.segments",
-              "segments",
-              2L,
-              0,
-              64,
-              "The number of segment files that are kept for reuse after log compaction, so"
-                  + " that a node under steady load neither allocates nor frees disk blocks."));
 
   public static final Setting<Long> DISK_RESERVE_BYTES =
       add(
@@ -501,16 +474,6 @@ public final class NodeSettings {
               "The growth of the log that triggers a snapshot, or 0 for no such trigger."
                   + " Nodes with the same value stagger their snapshots. A rolling restart changes"
                   + " it safely."));
-
-  public static final Setting<Long> SNAPSHOT_INTERVAL_ENTRIES =
-      add(
-          number(
-              "snapshot.interval.entries",
-              "instances",
-              0L,
-              0,
-              Long.MAX_VALUE,
-              "The number of log instances that triggers a snapshot, or 0 for no such trigger."));
 
   public static final Setting<Long> SNAPSHOT_INTERVAL_MS =
       add(
@@ -730,14 +693,6 @@ public final class NodeSettings {
               "feed.aeron.dir",
               "The directory of an external media driver for the event feed. If empty, the feed"
                   + " runs a driver of its own."));
-
-  public static final Setting<Boolean> LATENCY_TRACING =
-      add(
-          flag(
-              "latency.tracing.enabled",
-              true,
-              "Whether the node times the stages of every commit and records latency events for"
-                  + " the command synod latency."));
 
   private NodeSettings() {}
 

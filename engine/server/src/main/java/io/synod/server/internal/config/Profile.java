@@ -14,13 +14,10 @@ public enum Profile {
   /** For development and small containers, at the cost of latency and throughput. */
   SMALL(
       "idle.strategy=sleep",
-      "heartbeat.interval.ms=50",
       "election.timeout.ms=500",
       "term.length=1MiB",
       "window.instances=256",
-      "window.bytes=512KiB",
       "segment.length=16MiB",
-      "journal.recycled.segments=1",
       "disk.reserve.bytes=32MiB",
       "snapshot.interval.bytes=32MiB",
       "session.limit=6",

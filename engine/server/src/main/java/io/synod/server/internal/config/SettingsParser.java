@@ -126,8 +126,8 @@ final class SettingsParser {
   }
 
   private static String suggestion(final String unknownName) {
-    if (NodeSettings.RENAMED.containsKey(unknownName)) {
-      return "; it was renamed to " + NodeSettings.RENAMED.get(unknownName);
+    if (NodeSettings.FORMER.containsKey(unknownName)) {
+      return "; " + NodeSettings.FORMER.get(unknownName);
     }
     final String nearest =
         nearest(unknownName, NodeSettings.all().stream().map(Setting::name).toList());

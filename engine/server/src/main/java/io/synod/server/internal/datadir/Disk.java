@@ -46,20 +46,6 @@ public interface Disk {
         }
       };
 
-  /** Never syncs. It is used at {@code durability=memory}, where nothing has to survive. */
-  Disk MEMORY =
-      new Disk() {
-        @Override
-        public void sync(final Path file, final FileChannel channel) {
-          // There is no stable storage to sync to.
-        }
-
-        @Override
-        public void sync(final Path path) {
-          // There is no stable storage to sync to.
-        }
-      };
-
   /**
    * Syncs a file's data and the metadata that is needed to read it back (fdatasync).
    *

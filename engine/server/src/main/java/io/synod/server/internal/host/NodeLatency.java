@@ -67,18 +67,16 @@ final class NodeLatency implements AutoCloseable {
             : HiccupMeter.SLEEP_NS;
     latencyEvents = new LatencyEventLog(nodeId, log);
     times =
-        config.latencyTracing()
-            ? new CommitTimes(
-                nodeId,
-                config.windowInstances(),
-                config.durability() == Durability.DURABLE,
-                SystemNanoClock.INSTANCE)
-            : null;
+        new CommitTimes(
+            nodeId,
+            config.windowInstances(),
+            config.durability() == Durability.DURABLE,
+            SystemNanoClock.INSTANCE);
   }
 
   /** Returns the tracer that the replica group calls at each stage of a commit. */
   CommitTracer tracer() {
-    return times == null ? CommitTracer.UNTIMED : times;
+    return times;
   }
 
   void start(
@@ -88,34 +86,27 @@ final class NodeLatency implements AutoCloseable {
     this.isSnapshotInProgress = isSnapshotInProgress;
     segments = journal.begunSegments();
     leaderlessNs = System.nanoTime();
-    if (times != null) {
-      hiccups = new HiccupMeter(nodeId, hiccupSleepNs, times.histograms(), latencyEvents);
-    }
+    hiccups = new HiccupMeter(nodeId, hiccupSleepNs, times.histograms(), latencyEvents);
   }
 
   /** Records a gap if the previous duty cycle started too long before this one. */
   void onCycle(final long beforeNs, final long nowNs) {
-    if (nowNs - beforeNs >= gapNs && times != null) {
+    if (nowNs - beforeNs >= gapNs) {
       latencyEvents.add(LatencyEvent.Kind.GAP, beforeNs, nowNs - beforeNs, 0);
     }
   }
 
   void doSlowWork(final long nowNs) {
-    if (times != null) {
-      times.flush();
-      checkLeader(nowNs);
-      checkJournal(nowNs);
-      checkStateMachine(nowNs);
-    }
+    times.flush();
+    checkLeader(nowNs);
+    checkJournal(nowNs);
+    checkStateMachine(nowNs);
   }
 
   /** Returns the latencies and the events after the given one. Any thread may call this. */
   LatencyStats stats(final long afterEvent) {
-    if (times == null) {
-      return LatencyStats.OFF;
-    }
+
     return new LatencyStats(
-        true,
         startedMs,
         System.currentTimeMillis(),
         times.missed(),
@@ -125,14 +116,12 @@ final class NodeLatency implements AutoCloseable {
 
   /** See {@link StageHistograms#read}. */
   void read(final BiConsumer<Stage, Histogram> reader) {
-    if (times != null) {
-      times.histograms().read(reader);
-    }
+    times.histograms().read(reader);
   }
 
   /** See {@link StageHistograms#recent}. */
   List<LatencyInterval> recent(final long afterMs) {
-    return times == null ? List.of() : times.histograms().recent(afterMs);
+    return times.histograms().recent(afterMs);
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.synod.server.internal.host;
 
-import io.synod.api.Durability;
 import io.synod.api.StateMachine;
 import io.synod.codec.internal.frame.PrivateFile;
 import io.synod.server.common.BackgroundAgent;
@@ -465,12 +464,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   /** Describes the valid settings and properties of the host that an operator should know about. */
   public static List<String> startupWarnings(final NodeConfig config) {
     final List<String> warnings = new ArrayList<>();
-    if (config.durability() == Durability.MEMORY) {
-      warnings.add(
-          "durability=memory is only for benchmarks: NOTHING SURVIVES a stop of this node, not even"
-              + " its promises, and it cannot be restarted on "
-              + config.dataDirectory());
-    }
+
     if (config.determinismCheckInterval() > 0) {
       warnings.add(
           "determinism.check.interval="

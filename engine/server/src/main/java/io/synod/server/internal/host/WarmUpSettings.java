@@ -1,6 +1,5 @@
 package io.synod.server.internal.host;
 
-import io.synod.api.Durability;
 import io.synod.client.ClientContext;
 import io.synod.client.internal.driver.HostLimits;
 import io.synod.codec.internal.frame.MessageKeys;
@@ -41,11 +40,9 @@ final class WarmUpSettings {
       List.of(
           NodeSettings.MTU,
           NodeSettings.WINDOW_INSTANCES,
-          NodeSettings.WINDOW_BYTES,
           NodeSettings.MAX_COMMAND_LENGTH,
           NodeSettings.DRIVER_TUNING,
-          NodeSettings.CRASH_HINTS,
-          NodeSettings.LATENCY_TRACING);
+          NodeSettings.CRASH_HINTS);
 
   private final NodeConfig model;
   private final long termLength;
@@ -106,14 +103,11 @@ final class WarmUpSettings {
         .set(NodeSettings.AERON_DIR, directory.resolve("aeron-" + id).toString())
         .set(NodeSettings.KEY_FILE, model.keys() == null ? "" : directory.resolve(KEY).toString())
         .set(NodeSettings.HTTP_PORT, NodeSettings.OFF)
-        .set(
-            NodeSettings.DURABILITY,
-            model.durability() == Durability.DURABLE ? Durability.DURABLE : Durability.REPLICATED)
+        .set(NodeSettings.DURABILITY, model.durability())
         // With driver threads, every message would wait for one of them to wake up.
         .set(NodeSettings.DRIVER_MODE, DriverMode.INVOKER)
         .set(NodeSettings.IDLE_STRATEGY.name(), "back-off")
         .set(NodeSettings.ELECTION_TIMEOUT_MS, ELECTION_TIMEOUT_MS)
-        .set(NodeSettings.HEARTBEAT_INTERVAL_MS, ELECTION_TIMEOUT_MS / 5)
         .set(NodeSettings.LEASE_MS, Math.min(model.leaseMs(), ELECTION_TIMEOUT_MS))
         .set(NodeSettings.MAX_REPLY_LENGTH, maxReplyLength)
         .set(

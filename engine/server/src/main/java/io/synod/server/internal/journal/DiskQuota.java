@@ -14,5 +14,5 @@ public record DiskQuota(long reserveBytes, long maxBytes, int recycledSegments) 
       new DiskQuota(
           NodeSettings.DISK_RESERVE_BYTES.defaultValue(),
           NodeSettings.JOURNAL_MAX_BYTES.defaultValue(),
-          NodeSettings.RECYCLED_SEGMENTS.defaultValue().intValue());
+          2);
 }

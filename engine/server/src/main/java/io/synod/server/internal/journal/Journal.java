@@ -84,8 +84,7 @@ public final class Journal implements LogStore, AutoCloseable {
    * @throws JournalException if the directory is refused. The message gives the reason.
    */
   public Journal(final JournalSettings settings, final RecoveryProgress progress) {
-    this(
-        settings, progress, settings.durability() == Durability.MEMORY ? Disk.MEMORY : Disk.SYSTEM);
+    this(settings, progress, Disk.SYSTEM);
   }
 
   Journal(final JournalSettings settings, final RecoveryProgress progress, final Disk disk) {
@@ -197,9 +196,7 @@ public final class Journal implements LogStore, AutoCloseable {
       if (isTorn || directory.isSyncedLost(state.nextRecord)) {
         directory.manifest(directory.manifest().withMayHaveLostVotes(true));
       }
-      if (settings.durability() != Durability.MEMORY) {
-        onDisk(earlier::sync);
-      }
+      onDisk(earlier::sync);
       openAppender();
     } catch (final IOException | RuntimeException | InternalError ex) {
       throw failed("the journal cannot be opened", ex);

@@ -273,7 +273,6 @@ public final class JournalDirectory implements AutoCloseable {
     final Path directory = settings.directory();
     final NodeManifest previous = NodeManifest.read(directory);
     checkOwner(settings, previous);
-    checkMemory(settings, previous);
     checkRestored(directory, previous);
     return previous;
   }
@@ -298,26 +297,6 @@ public final class JournalDirectory implements AutoCloseable {
               directory,
               previous.application(),
               settings.application()));
-    }
-  }
-
-  /** A node that ran at MEMORY must not vote again, because its promises may not have survived. */
-  private static void checkMemory(final JournalSettings settings, final NodeManifest previous) {
-    if (previous.durability() == Durability.MEMORY) {
-      throw new JournalException(
-          "the data directory "
-              + settings.directory()
-              + " belongs to a node that ran at durability=MEMORY; nothing was synced to"
-              + " disk, so it cannot be started again; delete the directory and bootstrap a"
-              + " new cluster");
-    }
-    if (settings.durability() == Durability.MEMORY) {
-      throw new JournalException(
-          "durability=MEMORY is only for new, disposable clusters, but the data directory "
-              + settings.directory()
-              + " holds data of durability="
-              + previous.durability()
-              + "; use an empty directory, or restore the durability setting");
     }
   }
 

@@ -12,7 +12,6 @@ import org.HdrHistogram.Histogram;
  * The latencies that a node has measured since it started. The values are cumulative, so readers do
  * not disturb each other. To get an interval, read twice and subtract.
  *
- * @param isOn whether latency tracing is enabled.
  * @param startedMs the node's start in milliseconds since the Unix epoch.
  * @param nowMs the time of this reading in milliseconds since the Unix epoch.
  * @param missed the number of commits and votes with an untimed stage.
@@ -21,14 +20,11 @@ import org.HdrHistogram.Histogram;
  * @param latencyEvents the events in the order in which they were recorded.
  */
 public record LatencyStats(
-    boolean isOn,
     long startedMs,
     long nowMs,
     long missed,
     Map<Stage, String> stages,
     List<LatencyEvent> latencyEvents) {
-  /** The statistics of a node whose latency tracing is disabled. */
-  public static final LatencyStats OFF = new LatencyStats(false, 0, 0, 0, Map.of(), List.of());
 
   /** Encodes a histogram as Base64 text, in HdrHistogram's compressed format. */
   public static String encode(final Histogram histogram) {

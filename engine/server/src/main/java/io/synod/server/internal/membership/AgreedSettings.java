@@ -54,11 +54,6 @@ final class AgreedSettings {
               + new TreeSet<>(of(terms).keySet())
               + ": change a local setting in each node's file, and restart one node at a time");
     }
-    final Durability level = Durability.valueOf(text.parse(DURABILITY).name());
-    if ((level == Durability.MEMORY) != (terms.durability() == Durability.MEMORY)) {
-      throw new IllegalArgumentException(
-          "a cluster cannot change to or from durability=memory: bootstrap another cluster");
-    }
-    return terms.withDurability(level);
+    return terms.withDurability(Durability.valueOf(text.parse(DURABILITY).name()));
   }
 }

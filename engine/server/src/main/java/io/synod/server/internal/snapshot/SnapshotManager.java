@@ -125,11 +125,9 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     task =
         new SnapshotTask(stateMachine, replica, workers.create("synod-state-" + settings.nodeId()));
     isLearner = replica.applies();
-    schedule =
-        new SnapshotSchedule(
-            settings.intervalBytes(), settings.intervalEntries(), settings.intervalNs(), 1, 0);
+    schedule = new SnapshotSchedule(settings.intervalBytes(), settings.intervalNs(), 1, 0);
     applier.restore(settings.configuration());
-    reschedule(0, 0);
+    reschedule(0);
     worker = workers.create("synod-snapshots-" + settings.nodeId());
     compactor =
         new LogCompactor(
@@ -189,11 +187,11 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
 
   /** Advances the schedule after a value of {@code length} bytes has been applied. */
   public void onApplied(final long instance, final int length) {
-    if (schedule.onApplied(instance, length, applier.clusterTimeNs())) {
+    if (schedule.onApplied(length, applier.clusterTimeNs())) {
       onTurn(instance);
     }
     if (applier.configuration().number() != scheduled.number()) {
-      reschedule(instance, schedule.logBytes());
+      reschedule(schedule.logBytes());
     }
   }
 
@@ -460,17 +458,17 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   private void resumeAfter(final SnapshotMetadata head) {
     applier.restore(head.clusterTimeNs());
     applier.restore(head.configuration(settings.configuration()));
-    reschedule(head.instance(), head.logBytes());
+    reschedule(head.logBytes());
   }
 
   /** Gives one turn to each learner of the applied configuration. Any other node has none. */
-  private void reschedule(final long instance, final long logBytes) {
+  private void reschedule(final long logBytes) {
     scheduled = applier.configuration();
     final List<Member> learners = scheduled.members().stream().filter(Member::isLearner).toList();
     final int index = Configuration.indexOf(learners, settings.nodeId());
     isAlone = learners.size() == 1 && index == 0;
     schedule.divide(Math.max(1, learners.size()), index < 0 ? Integer.MAX_VALUE : index);
-    schedule.start(instance, logBytes, applier.clusterTimeNs());
+    schedule.start(logBytes, applier.clusterTimeNs());
   }
 
   /**
@@ -591,11 +589,10 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   /** Whether a witness, which takes no snapshots itself, should fetch a newer one. */
   private boolean isDue() {
     final long bytes = settings.intervalBytes();
-    final long entries = settings.intervalEntries();
+
     final long ns = settings.intervalNs();
     return (bytes > 0 && compactor.bytesSinceNewest() >= bytes)
-        || (ns > 0 && nowNs - newestNs >= ns)
-        || (entries > 0 && replica.chosenThrough() - newest >= entries);
+        || (ns > 0 && nowNs - newestNs >= ns);
   }
 
   /** Summarizes the directory. Only the thread that currently owns the directory may call this. */

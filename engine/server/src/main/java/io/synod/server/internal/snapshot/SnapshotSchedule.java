@@ -12,16 +12,13 @@ public final class SnapshotSchedule {
   private static final long INSTANCE_OVERHEAD = 128;
 
   private final long intervalBytes;
-  private final long intervalEntries;
   private final long intervalNs;
   private long bytesPerTurn;
-  private long entriesPerTurn;
   private long nsPerTurn;
   private int turns;
   private int ownTurn;
   private long logBytes;
   private long nextBytes;
-  private long nextEntry;
   private long nextNs;
   private boolean hasTime;
   private String trigger = "";
@@ -30,7 +27,6 @@ public final class SnapshotSchedule {
    * Creates a schedule. An interval of 0 never triggers.
    *
    * @param intervalBytes the growth of the log in which each node takes one snapshot.
-   * @param intervalEntries the number of instances in which each node takes one snapshot.
    * @param intervalNs the cluster time in which each node takes one snapshot. After a longer idle
    *     period, only the node whose turn is current takes one.
    * @param turns the number of nodes that take snapshots, at least 1.
@@ -38,16 +34,11 @@ public final class SnapshotSchedule {
    *     turn.
    */
   public SnapshotSchedule(
-      final long intervalBytes,
-      final long intervalEntries,
-      final long intervalNs,
-      final int turns,
-      final int ownTurn) {
+      final long intervalBytes, final long intervalNs, final int turns, final int ownTurn) {
     this.intervalBytes = intervalBytes;
-    this.intervalEntries = intervalEntries;
     this.intervalNs = intervalNs;
     divide(turns, ownTurn);
-    start(0, 0, 0);
+    start(0, 0);
   }
 
   /** Divides the intervals among another number of nodes. Call {@link #start} afterwards. */
@@ -55,7 +46,6 @@ public final class SnapshotSchedule {
     this.turns = turns;
     this.ownTurn = ownTurn;
     bytesPerTurn = perTurn(intervalBytes, turns);
-    entriesPerTurn = perTurn(intervalEntries, turns);
     nsPerTurn = perTurn(intervalNs, turns);
   }
 
@@ -65,10 +55,9 @@ public final class SnapshotSchedule {
    * @param bytes the length of the log through the snapshot's instance.
    * @param clusterTimeNs the snapshot's cluster time, or 0 if the log had no time yet.
    */
-  public void start(final long instance, final long bytes, final long clusterTimeNs) {
+  public void start(final long bytes, final long clusterTimeNs) {
     logBytes = bytes;
     nextBytes = following(bytes, bytesPerTurn);
-    nextEntry = following(instance, entriesPerTurn);
     hasTime = clusterTimeNs != 0;
     nextNs = hasTime ? following(clusterTimeNs, nsPerTurn) : Long.MAX_VALUE;
   }
@@ -80,14 +69,14 @@ public final class SnapshotSchedule {
    * @param length the length of the instance's value in bytes.
    * @param clusterTimeNs the cluster time after applying it, or 0 if the log has no time yet.
    */
-  public boolean onApplied(final long instance, final int length, final long clusterTimeNs) {
+  public boolean onApplied(final int length, final long clusterTimeNs) {
     logBytes += INSTANCE_OVERHEAD + length;
     if (!hasTime && clusterTimeNs != 0) {
       // The first timestamp in the log starts the first turn, identically on every node.
       hasTime = true;
       nextNs = following(clusterTimeNs, nsPerTurn);
     }
-    if (logBytes < nextBytes && instance < nextEntry && clusterTimeNs < nextNs) {
+    if (logBytes < nextBytes && clusterTimeNs < nextNs) {
       return false;
     }
     boolean isOwn = false;
@@ -95,10 +84,7 @@ public final class SnapshotSchedule {
       isOwn |= isOwn(nextBytes / bytesPerTurn, "because of snapshot.interval.bytes");
       nextBytes += bytesPerTurn;
     }
-    if (instance >= nextEntry) {
-      isOwn |= isOwn(instance / entriesPerTurn, "because of snapshot.interval.entries");
-      nextEntry += entriesPerTurn;
-    }
+
     if (clusterTimeNs >= nextNs) {
       isOwn |= isOwn(clusterTimeNs / nsPerTurn, "because of snapshot.interval.ms");
       nextNs = following(clusterTimeNs, nsPerTurn);

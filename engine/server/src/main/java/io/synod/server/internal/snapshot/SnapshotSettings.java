@@ -8,7 +8,6 @@ import io.synod.server.internal.config.NodeConfig;
  *
  * @param configuration the first configuration of the cluster.
  * @param intervalBytes the growth of the log that triggers a snapshot.
- * @param intervalEntries the number of instances that triggers a snapshot.
  * @param intervalNs the elapsed cluster time that triggers a snapshot.
  * @param partLength the number of bytes that are requested and read from disk at once. It must be
  *     the same on all nodes.
@@ -22,7 +21,6 @@ public record SnapshotSettings(
     Configuration configuration,
     int nodeId,
     long intervalBytes,
-    long intervalEntries,
     long intervalNs,
     int partLength,
     int chunkLength,
@@ -39,7 +37,6 @@ public record SnapshotSettings(
         config.configuration(),
         config.nodeId(),
         config.snapshotIntervalBytes(),
-        config.snapshotIntervalEntries(),
         config.snapshotIntervalMs() * 1_000_000,
         PART_LENGTH,
         // The receiver's buffers may be shorter than this node's, but not than the first terms.

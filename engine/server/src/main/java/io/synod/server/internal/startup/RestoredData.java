@@ -1,6 +1,5 @@
 package io.synod.server.internal.startup;
 
-import io.synod.api.Durability;
 import io.synod.paxos.internal.VoteStore;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.datadir.Directories;
@@ -134,11 +133,7 @@ public final class RestoredData {
               + version
               + ": set application.version=0, and activate later versions after the restore");
     }
-    if (config.durability() == Durability.MEMORY) {
-      throw new IllegalArgumentException(
-          "durability=memory persists nothing, so a backup cannot be restored: use"
-              + " replicated or durable");
-    }
+
     if (!isEmpty(directory)) {
       throw new IllegalArgumentException(
           "data.dir=" + directory + " is not empty: use a new or empty directory");

@@ -313,7 +313,6 @@ public final class AeronRuntime implements AutoCloseable {
   private static ThreadingMode threadingMode(final DriverMode mode) {
     return switch (mode) {
       case INVOKER -> ThreadingMode.INVOKER;
-      case SHARED -> ThreadingMode.SHARED;
       case DEDICATED -> ThreadingMode.DEDICATED;
       case EXTERNAL -> throw new IllegalArgumentException("an external driver is not launched");
     };

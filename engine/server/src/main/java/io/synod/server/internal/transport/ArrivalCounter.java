@@ -2,7 +2,6 @@ package io.synod.server.internal.transport;
 
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.codec.internal.frame.DropReason;
-import io.synod.codec.internal.peer.Durability;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
 import io.synod.server.internal.config.ClusterMember;
@@ -96,9 +95,8 @@ final class ArrivalCounter implements DecoderListener {
                   + " max.command.length (and mtu, if it is larger than that). Correct them, and"
                   + " bootstrap the odd node again in an empty directory";
           case OTHER_DURABILITY ->
-              "dropped a message from a node with durability="
-                  + level(found)
-                  + ", which does not satisfy the agreed level: restart that node";
+              "dropped a vote from a node with durability=replicated, which does not satisfy"
+                  + " the agreed level: restart that node with durability=durable";
           case UNKNOWN_SENDER ->
               String.format(
                   Locale.ROOT,
@@ -107,14 +105,5 @@ final class ArrivalCounter implements DecoderListener {
                   found);
         };
     return what + where;
-  }
-
-  private static String level(final long value) {
-    for (final Durability level : Durability.values()) {
-      if (level.value() == value) {
-        return level.name();
-      }
-    }
-    return Long.toString(value);
   }
 }

@@ -357,20 +357,17 @@ public final class PeerDecoder {
   }
 
   private static boolean isInvalidDurability(final short level) {
-    return level < Durability.REPLICATED.value() || level > Durability.MEMORY.value();
+    return level < Durability.REPLICATED.value() || level > Durability.DURABLE.value();
   }
 
   /**
    * Returns true if a message must be dropped because of its sender's durability level. Replies
    * state the agreed level, so a vote at a weaker one must not count. All other messages pass, so
-   * that a lagging node can fetch the change that raised the level. A node that syncs no promises
-   * takes no part in a cluster that does, and the reverse.
+   * that a lagging node can fetch the change that raised the level.
    */
   private boolean isTooWeak(final MessageKind kind) {
-    final Durability level = sender.durability();
-    return level == Durability.MEMORY
-        || agreedDurability == Durability.MEMORY
-        || (kind == MessageKind.ACCEPTED && !ClusterTerms.satisfies(level, agreedDurability));
+    return kind == MessageKind.ACCEPTED
+        && !ClusterTerms.satisfies(sender.durability(), agreedDurability);
   }
 
   private boolean dispatch(

@@ -46,21 +46,6 @@ class JournalDirectoryTest {
   }
 
   @Test
-  void shouldRefuseToRestartAfterRunningAtLevelMemory() {
-    final TestSettings memory = settings(directory).withDurability(Durability.MEMORY);
-    Held.opened(memory.withBootstrap(true), new Held()).close();
-    assertRefused(memory, "ran at durability=MEMORY", "cannot be started again");
-    assertRefused(settings(directory), "ran at durability=MEMORY");
-  }
-
-  @Test
-  void shouldRefuseLevelMemoryForADirectoryWithDurableData() {
-    write();
-    assertRefused(
-        settings(directory).withDurability(Durability.MEMORY), "holds data of durability=REPL");
-  }
-
-  @Test
   void shouldRefuseAnEmptyDirectoryWithoutBootstrap() throws IOException {
     assertRefused(settings(directory), directory + " is empty", "bootstrap=true");
     Files.createDirectories(directory);

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.ValueView;
 import io.synod.paxos.internal.VoteStore;
-import io.synod.server.internal.datadir.Disk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -129,7 +128,7 @@ class JournalModelTest {
             .withSegmentLengthBytes(SEGMENT_LENGTH)
             .withMaxValueLength(MAX_LENGTH)
             .withRecentInstances(2);
-    journal = Held.opened(settings, new Held(), Disk.MEMORY);
+    journal = Held.opened(settings, new Held(), new UnsyncedDisk());
     journal.chosenThrough(chosen);
     truncatedAtStart = journal.truncatedThrough();
     begunSegments = 0;

@@ -11,7 +11,6 @@ import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.ValueView;
 import io.synod.paxos.internal.VoteStore;
 import io.synod.server.internal.datadir.DataDirectory;
-import io.synod.server.internal.datadir.Disk;
 import io.synod.server.internal.datadir.FreeSpaceProbe;
 import io.synod.server.internal.datadir.Host;
 import io.synod.server.internal.datadir.JournalException;
@@ -156,7 +155,8 @@ public final class RecoveryFuzzTarget implements FuzzTarget {
   }
 
   private static Host host(final String bootId) {
-    return new Host(Disk.MEMORY, ThreadWorker::new, FreeSpaceProbe.SYSTEM, bootId, () -> SALT);
+    return new Host(
+        new UnsyncedDisk(), ThreadWorker::new, FreeSpaceProbe.SYSTEM, bootId, () -> SALT);
   }
 
   private byte[] seal(final byte[] bytes) {

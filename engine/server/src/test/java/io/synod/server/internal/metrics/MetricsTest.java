@@ -53,7 +53,7 @@ class MetricsTest {
 
       | name | kind | description |
       | --- | --- | --- |
-      | `synod_stage_duration_seconds` | histogram | Duration of commits and votes. Label `stage`: a [stage](../operations/monitoring.md#latency-breakdown), or `machine-pause`. Absent if `latency.tracing.enabled=false`. |
+      | `synod_stage_duration_seconds` | histogram | Duration of commits and votes. Label `stage`: a [stage](../operations/monitoring.md#latency-breakdown), or `machine-pause`. |
       | `synod_is_ready` | gauge | 1 if `GET /ready` returns 200. |
       | `synod_has_failed` | gauge | 1 if the node has failed and stopped voting. It then exports none of the counters above. |
       | `synod_warnings` | gauge | Current [warnings](../operations/monitoring.md#warnings). |

@@ -214,7 +214,6 @@ class SnapshotFetcherTest {
             1,
             0,
             0,
-            0,
             partLength,
             partLength,
             RETRY_NS,

@@ -35,7 +35,7 @@ class AeronRuntimeTest {
   @ParameterizedTest
   @EnumSource(
       value = DriverMode.class,
-      names = {"INVOKER", "SHARED", "DEDICATED"})
+      names = {"INVOKER", "DEDICATED"})
   void shouldCarryMessagesAndLeaveNothingBehindWhenTheDriverIsEmbedded(final DriverMode mode)
       throws IOException {
     final Path one;

@@ -76,7 +76,7 @@ class BrokenNetworkTest {
   @ParameterizedTest
   @EnumSource(
       value = DriverMode.class,
-      names = {"INVOKER", "SHARED"})
+      names = {"INVOKER", "DEDICATED"})
   void shouldServeTheOtherPeerWhileALookUpHangs(final DriverMode mode) {
     final CompletableFuture<String> address = new CompletableFuture<>();
     final HostNames names =

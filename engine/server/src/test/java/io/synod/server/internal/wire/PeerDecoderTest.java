@@ -161,14 +161,11 @@ class PeerDecoderTest {
     deliverSpoiled(kind, buffer -> buffer.putByte(LEVEL, (byte) Durability.DURABLE.value()));
     assertEquals(1, counts.received(kind));
 
-    deliverSpoiled(kind, buffer -> buffer.putByte(LEVEL, (byte) Durability.MEMORY.value()));
-    assertEquals(List.of((long) Durability.MEMORY.value()), counts.found());
-
     decoder.agreedDurability(Durability.DURABLE);
     deliver(messages.message(kind), 0);
-    assertEquals(kind == MessageKind.ACCEPTED ? 2 : 1, counts.dropped(DropReason.OTHER_DURABILITY));
+    assertEquals(kind == MessageKind.ACCEPTED ? 1 : 0, counts.dropped(DropReason.OTHER_DURABILITY));
 
-    deliverSpoiled(kind, buffer -> buffer.putByte(LEVEL, (byte) 4));
+    deliverSpoiled(kind, buffer -> buffer.putByte(LEVEL, (byte) 3));
     deliverSpoiled(kind, buffer -> buffer.putByte(LEVEL, (byte) 0));
     assertEquals(2, counts.dropped(DropReason.MALFORMED));
   }

@@ -375,8 +375,7 @@ public record SimulationPlan(
           Addresses.CLUSTER_ID,
           configuration,
           node,
-          0,
-          entries,
+          entries * instanceBytes(),
           0,
           WHOLE_SNAPSHOT,
           WHOLE_SNAPSHOT,
@@ -395,14 +394,18 @@ public record SimulationPlan(
         Addresses.CLUSTER_ID,
         configuration,
         node,
-        trigger == 0 ? entries * (256 + valuePadding()) : 0,
-        trigger > 1 ? entries : 0,
+        trigger == 1 ? 0 : entries * instanceBytes(),
         trigger == 1 ? entries * 20 * MILLISECOND : 0,
         partLength,
         partLength >> drawn.nextInt(3),
         2 * retryNs,
         0,
         "");
+  }
+
+  /** The approximate length of an instance in the log. Many carry no command. */
+  private int instanceBytes() {
+    return 192 + valuePadding() / 2;
   }
 
   /** The number of snapshots that each node retains. */

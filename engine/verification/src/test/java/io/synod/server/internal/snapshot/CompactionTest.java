@@ -185,7 +185,7 @@ class CompactionTest {
     snapshots =
         new SnapshotManager(
             new SnapshotSettings(
-                CLUSTER, configuration, 1, intervalBytes, 0, 0, 1 << 20, 1 << 20, RETRY_NS, 0, ""),
+                CLUSTER, configuration, 1, intervalBytes, 0, 1 << 20, 1 << 20, RETRY_NS, 0, ""),
             directory,
             machine,
             new CommandApplier(machine, new SnapshotManagerTest.NoReplies(), 1),

@@ -53,7 +53,7 @@ class SnapshotManagerTest {
   private static final long CLUSTER = 7;
   private static final Configuration CONFIGURATION = Configuration.servers(1, 2, 3);
   private static final SnapshotSettings SETTINGS =
-      new SnapshotSettings(CLUSTER, CONFIGURATION, 1, 0, 0, 0, 1 << 20, 1 << 20, 100, 0, "");
+      new SnapshotSettings(CLUSTER, CONFIGURATION, 1, 0, 0, 1 << 20, 1 << 20, 100, 0, "");
 
   @TempDir private Path temp;
 
@@ -145,11 +145,11 @@ class SnapshotManagerTest {
     final UnsafeBuffer change = new UnsafeBuffer(ConfigurationCodec.encode(joined));
     final CommandApplier applier = new CommandApplier(machine, new NoReplies(), 1);
     final List<Long> taken = new ArrayList<>();
-    try (SnapshotManager snapshots = started(origin, 6, applier, replica())) {
+    try (SnapshotManager snapshots = started(origin, 6 * 128, applier, replica())) {
       for (long instance = 1; instance <= 20; instance++) {
         final int length = instance == 7 ? change.capacity() : 0;
         applier.apply(instance, change, 0, length);
-        snapshots.onApplied(instance, length);
+        snapshots.onApplied(instance, 0);
         if (snapshots.isSnapshotInProgress()) {
           taken.add(instance);
           work(snapshots, ofState);
@@ -170,7 +170,7 @@ class SnapshotManagerTest {
 
   private SnapshotManager started(
       final Configuration origin,
-      final long intervalEntries,
+      final long intervalBytes,
       final CommandApplier applier,
       final Replica replica) {
     ofState = new Tasks();
@@ -180,7 +180,7 @@ class SnapshotManagerTest {
     final SnapshotManager snapshots =
         new SnapshotManager(
             new SnapshotSettings(
-                CLUSTER, origin, 1, 0, intervalEntries, 0, 1 << 20, 1 << 20, 100, 0, ""),
+                CLUSTER, origin, 1, intervalBytes, 0, 1 << 20, 1 << 20, 100, 0, ""),
             own,
             machine,
             applier,
@@ -211,7 +211,7 @@ class SnapshotManagerTest {
     final Replica replica = replica();
     try (SnapshotManager snapshots =
         new SnapshotManager(
-            new SnapshotSettings(CLUSTER, CONFIGURATION, 1, 0, 1, 0, 1 << 20, 1 << 20, 100, 0, ""),
+            new SnapshotSettings(CLUSTER, CONFIGURATION, 1, 1, 0, 1 << 20, 1 << 20, 100, 0, ""),
             own,
             machine,
             new CommandApplier(machine, new NoReplies(), 1),

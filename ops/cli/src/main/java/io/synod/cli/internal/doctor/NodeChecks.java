@@ -27,7 +27,6 @@ final class NodeChecks {
 
   private static final int DRIVER_THREADS = 3;
   private static final int MAX_TERM_LENGTH = 64 << 20;
-  private static final int MIN_RECYCLED_SEGMENTS = 2;
 
   private final NodeConfig node;
   private final boolean hasCoresToSpin;
@@ -85,16 +84,7 @@ final class NodeChecks {
   }
 
   List<Finding> findings() {
-    return List.of(
-        core(),
-        distance(),
-        idle(),
-        datagrams(),
-        driver(),
-        terms(),
-        recycledSegments(),
-        disks(),
-        adminApi());
+    return List.of(core(), distance(), idle(), datagrams(), driver(), terms(), disks(), adminApi());
   }
 
   /** Checks the TLS files and the admin address as a starting node does. */
@@ -172,16 +162,6 @@ final class NodeChecks {
         node.termLength() <= MAX_TERM_LENGTH,
         "how far a follower may lag before it must catch up",
         "set term.length=16777216: a longer term does not fit in the CPU cache");
-  }
-
-  private Finding recycledSegments() {
-    return Finding.of(
-        "journal.recycled.segments=" + node.recycledSegments(),
-        node.recycledSegments() >= MIN_RECYCLED_SEGMENTS,
-        "segments kept for reuse",
-        "set journal.recycled.segments="
-            + MIN_RECYCLED_SEGMENTS
-            + ": discarding freed blocks can stall the disk");
   }
 
   private Finding disks() {

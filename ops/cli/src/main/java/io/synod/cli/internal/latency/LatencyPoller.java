@@ -46,14 +46,12 @@ final class LatencyPoller {
     final JsonObject page;
     try {
       page = client.get(endpoint, "/v1/latency?after=" + lastEvent);
-      problem = page.get("on").getAsBoolean() ? "" : "has latency.tracing.enabled=false";
+      problem = "";
     } catch (final IOException e) {
       problem = AdminClient.describe(e);
       return Optional.empty();
     }
-    if (!problem.isEmpty()) {
-      return Optional.empty();
-    }
+
     if (isKnown && page.get("startedMs").getAsLong() != startedMs) {
       // The node has restarted, which resets its histograms and event numbers.
       begin(page.get("startedMs").getAsLong());

@@ -109,8 +109,6 @@ class BackupCommandTest {
     assertFalse(Files.exists(temp.resolve("same")));
     final CommandRun full = runRestore(backup, "old", 2, 1);
     assertTrue(full.err().contains("is not empty"), full.err());
-    final CommandRun memory = runRestore(backup, "memory", 2, 1, "--set=durability=memory");
-    assertTrue(memory.err().contains("persists nothing"), memory.err());
 
     final CommandRun foreign = runRestore(backup, "foreign", 2, 1, "--set=application.name=other");
     assertTrue(

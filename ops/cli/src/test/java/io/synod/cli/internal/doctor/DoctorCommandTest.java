@@ -128,15 +128,12 @@ class DoctorCommandTest {
   void shouldFindSettingsThatAddLatency() throws IOException {
     write("sys/devices/system/cpu/isolated", "2-5\n");
     final NodeConfig.Builder node = settings("1=127.0.0.1:9000");
-    assertEquals(Collections.nCopies(4, Verdict.GOOD), own(node.build()));
+    assertEquals(Collections.nCopies(3, Verdict.GOOD), own(node.build()));
 
     final NodeConfig.Builder slow = settings("1=127.0.0.1:9000,2=127.0.0.1:9100");
-    slow.set("driver.mode", "dedicated")
-        .set("term.length", "268435456")
-        .set("journal.recycled.segments", "0");
+    slow.set("driver.mode", "dedicated").set("term.length", "268435456");
     slow.set("durability", "durable");
-    assertEquals(
-        List.of(Verdict.GOOD, Verdict.CHANGE, Verdict.CHANGE, Verdict.UNKNOWN), own(slow.build()));
+    assertEquals(List.of(Verdict.GOOD, Verdict.CHANGE, Verdict.UNKNOWN), own(slow.build()));
     write("sys/devices/system/cpu/isolated", "3-15\n");
     assertEquals(Verdict.CHANGE, own(slow.build()).get(0));
   }
@@ -151,7 +148,7 @@ class DoctorCommandTest {
 
   private List<Verdict> own(final NodeConfig node) {
     return new NodeChecks(node, new SystemFiles(root), 16, null)
-        .findings().stream().map(Finding::verdict).skip(4).limit(4).toList();
+        .findings().stream().map(Finding::verdict).skip(4).limit(3).toList();
   }
 
   @Test
@@ -203,7 +200,7 @@ class DoctorCommandTest {
             new SystemFiles(root),
             cores,
             new NodeChecks.Card("eth7", longestDatagram))
-        .findings().stream().map(Finding::verdict).limit(4).toList();
+        .findings().stream().map(Finding::verdict).limit(3).toList();
   }
 
   private Map<String, Verdict> verdicts(final int cores) {

@@ -50,7 +50,7 @@ class StatusTest {
 
   @Test
   void shouldShowItsWarningsWhenANodeRuns() {
-    final String warning = "durability=memory: NOTHING SURVIVES";
+    final String warning = "other users have access to data.dir";
     try (AdminServer server = serve(source("", List.of(warning)))) {
       final String endpoint = "127.0.0.1:" + server.port();
       final CommandRun text = CommandRun.of("status", "--nodes", endpoint);
