@@ -12,16 +12,17 @@ import io.synod.simulator.internal.report.RunTrace;
 import io.synod.simulator.internal.report.SequenceDiagram;
 import io.synod.simulator.internal.report.Shrinker;
 import io.synod.simulator.internal.run.SimulationRun;
-import io.synod.verification.disk.JournalRun;
 import io.synod.verification.scenario.Campaign;
-import io.synod.verification.workload.ReconfigurationRun;
-import io.synod.verification.workload.StandardWorkload;
+import io.synod.verification.scenario.SeededRuns;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -48,13 +49,14 @@ import picocli.CommandLine.Spec;
       "  ./ops/synod simulate --seed 42 --shrink",
       "  ./ops/synod simulate --model-check",
       "  ./ops/synod simulate --journal --seeds 100",
-      "  ./ops/synod simulate --reconfigure --seeds 100",
+      "  ./ops/synod simulate --fault UPGRADE --seeds 100",
+      "  ./ops/synod simulate --coverage",
       "  ./ops/synod simulate --mutants"
     })
 public final class SimulateCommand implements Callable<Integer> {
   private static final String FIRST = "--first";
   private static final int MAX_THREADS = 1024;
-  private static final int JOURNAL_SHARE = 64;
+
   private static final double NS_PER_SECOND = 1e9;
 
   @Spec private CommandSpec spec;
@@ -80,26 +82,20 @@ public final class SimulateCommand implements Callable<Integer> {
       names = "--journal",
       description =
           "Give every node the real journal, on files that lose unsynced pages in a crash."
-              + " Otherwise only every 64th seed of --seeds and --duration uses it.")
+              + " Otherwise one seed in 32 uses it.")
   private boolean journal;
 
   @Option(
-      names = "--reconfigure",
+      names = "--fault",
+      paramLabel = "NAME",
+      split = ",",
       description =
-          "Change the members, quorums, addresses, leases and application versions during every"
-              + " run. Otherwise only every third seed of --seeds and --duration does.")
+          "Include this fault in every run, in addition to those that the seed draws. The faults"
+              + " are ${COMPLETION-CANDIDATES}.")
+  private Set<Fault> faults = EnumSet.noneOf(Fault.class);
+
+  @Option(names = "--reconfigure", description = "The same as --fault RECONFIGURATION.")
   private boolean reconfigure;
-
-  @Option(
-      names = "--tail-loss",
-      description =
-          "Also lose datagrams as Aeron does, and let leaders and clients send tail-loss probes.")
-  private boolean tailLoss;
-
-  @Option(
-      names = "--crash-hints",
-      description = "Also give the nodes true and false hints that their leader has crashed.")
-  private boolean crashHints;
 
   @Option(
       names = "--shrink",
@@ -153,22 +149,42 @@ public final class SimulateCommand implements Callable<Integer> {
         required = true,
         description =
             "Break one rule at a time in a copy of the code, and check that the simulator"
-                + " catches each mutant. Needs a source checkout and Maven. Takes four to eight"
-                + " minutes on two cores, and longer after a change to the core.")
+                + " catches each mutant. Needs a source checkout and Maven.")
     private boolean mutants;
+
+    @Option(
+        names = "--coverage",
+        required = true,
+        description =
+            "List the rare branches of the protocol, and how many of a few hundred seeds reach"
+                + " each. Needs a source checkout and Maven.")
+    private boolean coverage;
   }
 
   private PrintWriter out;
+  private SeededRuns runs;
 
   @Override
   public Integer call() throws Exception {
     out = spec.commandLine().getOut();
+    if (reconfigure) {
+      faults.add(Fault.RECONFIGURATION);
+    }
     checkOptions();
     if (extent.modelCheck) {
       return Termination.finish(() -> ExplorationRun.run(out));
     }
     if (extent.mutants) {
-      return MutationRun.run(out);
+      return MavenRun.run(out, "MutantsTest");
+    }
+    if (extent.coverage) {
+      return MavenRun.run(out, "RareBranchesTest");
+    }
+    runs = new SeededRuns(faults, journal);
+    try {
+      runs.plan(1);
+    } catch (final IllegalArgumentException ex) {
+      throw new ParameterException(spec.commandLine(), "--fault: " + ex.getMessage(), ex);
     }
     return extent.seed != null ? runOne(extent.seed) : runMany();
   }
@@ -183,13 +199,10 @@ public final class SimulateCommand implements Callable<Integer> {
     Arguments.check(
         spec, shrink == null || hasSeeds, "--shrink is for --seed, --seeds and --duration");
     Arguments.check(spec, changes == null || extent.seed != null, "--with is for --seed");
-    Arguments.check(spec, !journal || hasSeeds, "--journal is for --seed, --seeds and --duration");
     Arguments.check(
-        spec, !reconfigure || hasSeeds, "--reconfigure is for --seed, --seeds and --duration");
-    Arguments.check(
-        spec, !tailLoss || hasSeeds, "--tail-loss is for --seed, --seeds and --duration");
-    Arguments.check(
-        spec, !crashHints || hasSeeds, "--crash-hints is for --seed, --seeds and --duration");
+        spec,
+        hasSeeds || (!journal && faults.isEmpty()),
+        "--journal, --fault and --reconfigure are for --seed, --seeds and --duration");
     Arguments.checkRange(spec, "--threads", threads == null ? 1 : threads, 1, MAX_THREADS);
     Arguments.checkPositive(spec, "--seeds", extent.seeds);
     Arguments.check(
@@ -199,15 +212,15 @@ public final class SimulateCommand implements Callable<Integer> {
   }
 
   private int runOne(final long seed) throws Exception {
-    final boolean hasJournals = hasJournals(seed);
-    final SimulationPlan plan = changed(plan(seed));
+
+    final SimulationPlan plan = changed(runs.plan(seed));
     say(
         "seed %d%s%s: %s",
         seed,
         changes == null ? "" : " with " + changes,
-        hasJournals ? " with the real journal" : "",
+        runs.hasJournals(seed) ? " with the real journal" : "",
         plan);
-    final SimulationRun run = run(plan, hasJournals);
+    final SimulationRun run = runs.of(seed, plan);
     return Termination.holdBack(() -> runOne(seed, plan, run), run::stop);
   }
 
@@ -223,7 +236,7 @@ public final class SimulateCommand implements Callable<Integer> {
           result.simulatedNs() / NS_PER_SECOND,
           result.chosen(),
           result.replies(),
-          reconfigure ? ", " + run.changes() + " configuration changes" : "",
+          plan.has(Fault.RECONFIGURATION) ? ", " + run.changes() + " configuration changes" : "",
           result.fingerprint(),
           result.isInconclusive()
               ? "; the linearizability search was inconclusive, but the history passed the"
@@ -236,7 +249,7 @@ public final class SimulateCommand implements Callable<Integer> {
     } catch (final SimulationFailure ex) {
       report(seed, ex, trace);
       if (shrink != null) {
-        shrink(seed, plan, hasJournals(seed));
+        shrink(seed, plan);
       }
       return 1;
     }
@@ -250,32 +263,11 @@ public final class SimulateCommand implements Callable<Integer> {
     }
   }
 
-  /** A campaign runs most seeds on the faster in-memory disks, and a few on the real journal. */
-  private boolean hasJournals(final long seed) {
-    return journal || (extent.seed == null && seed % JOURNAL_SHARE == JOURNAL_SHARE - 1);
-  }
-
-  private static SimulationRun run(final SimulationPlan plan, final boolean hasJournals) {
-    return hasJournals ? JournalRun.of(plan) : new SimulationRun(plan);
-  }
-
-  private SimulationPlan plan(final long seed) {
-    final SimulationPlan drawn =
-        hasJournals(seed) ? JournalRun.draw(seed) : StandardWorkload.plan(seed);
-    final SimulationPlan lossy = tailLoss ? drawn.withFault(Fault.TAIL_LOSS) : drawn;
-    final SimulationPlan plan = crashHints ? lossy.withFault(Fault.CRASH_HINTS) : lossy;
-    return reconfigures(seed) ? plan.withReconfiguration() : plan;
-  }
-
-  private boolean reconfigures(final long seed) {
-    return reconfigure || (extent.seed == null && ReconfigurationRun.isInCampaign(seed));
-  }
-
   private int runMany() throws Exception {
     final long from = first == null ? 1 : first;
     final long seeds = extent.seeds == null ? Long.MAX_VALUE - Math.max(0, from) : extent.seeds;
     final int cores = Runtime.getRuntime().availableProcessors();
-    final Campaign campaign = new Campaign(seed -> run(plan(seed), hasJournals(seed)), from, seeds);
+    final Campaign campaign = new Campaign(runs::of, from, seeds);
     final CampaignRun run =
         new CampaignRun(out, campaign, from, options(), seed -> command(seed, ""), extent.duration);
     Termination.guard(() -> run.run(threads == null ? cores : threads));
@@ -286,7 +278,7 @@ public final class SimulateCommand implements Callable<Integer> {
       final long seed = campaign.failures().get(0).seed();
       Termination.finish(
           () -> {
-            shrink(seed, plan(seed), hasJournals(seed));
+            shrink(seed, runs.plan(seed));
             return null;
           });
     }
@@ -308,11 +300,11 @@ public final class SimulateCommand implements Callable<Integer> {
     return text.toString();
   }
 
-  private void shrink(final long seed, final SimulationPlan plan, final boolean hasJournals) {
+  private void shrink(final long seed, final SimulationPlan plan) {
     say("");
     say("shrinking the run for up to %d s:", shrink.toSeconds());
     final Shrinker shrinker =
-        new Shrinker(each -> run(each, hasJournals), true, shrink, step -> say("  %s", step))
+        new Shrinker(each -> runs.of(seed, each), true, shrink, step -> say("  %s", step))
             .stopWhen(Termination::isInProgress);
     final SimulationPlan small = shrinker.shrink(plan).orElse(plan);
     if (Termination.isInProgress()) {
@@ -322,14 +314,14 @@ public final class SimulateCommand implements Callable<Integer> {
           "the time limit was reached; more time may give a smaller run: --shrink=%ds",
           4 * shrink.toSeconds());
     }
-    final SimulationRun run = run(small, hasJournals);
+    final SimulationRun run = runs.of(seed, small);
     final RunTrace trace = new RunTrace(run);
     try {
       run.run();
     } catch (final SimulationFailure ex) {
       say("");
       say("%s", ex.getMessage());
-      say("to reproduce it: %s", command(seed, PlanChanges.between(plan(seed), small)));
+      say("to reproduce it: %s", command(seed, PlanChanges.between(runs.plan(seed), small)));
       say("");
       say("%s", trace.diagram(ex).render(SequenceDiagram.Format.TEXT));
     }
@@ -347,10 +339,8 @@ public final class SimulateCommand implements Callable<Integer> {
   private String command(final long seed, final String changes) {
     return "./ops/synod simulate --seed "
         + seed
-        + (hasJournals(seed) ? " --journal" : "")
-        + (reconfigures(seed) ? " --reconfigure" : "")
-        + (tailLoss ? " --tail-loss" : "")
-        + (crashHints ? " --crash-hints" : "")
+        + (journal ? " --journal" : "")
+        + faults.stream().map(fault -> " --fault " + fault).collect(Collectors.joining())
         + (changes.isEmpty() ? "" : " --with " + changes);
   }
 

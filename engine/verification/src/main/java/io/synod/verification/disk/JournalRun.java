@@ -1,12 +1,9 @@
 package io.synod.verification.disk;
 
-import io.synod.simulator.SimulationFailure;
-import io.synod.simulator.SimulationResult;
 import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import io.synod.simulator.internal.run.SimulationRun;
-import io.synod.verification.workload.StandardWorkload;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -24,31 +21,10 @@ public final class JournalRun {
   private static final int MAX_CLIENTS = 4;
   private static final int MAX_COMMANDS = 25;
 
-  private final SimulationPlan plan;
+  private JournalRun() {}
 
-  /** The run of a seed in which the configuration changes. */
-  public static final class Reconfiguring {
-    private final long seed;
-
-    /** Selects the run of a seed. */
-    public Reconfiguring(final long seed) {
-      this.seed = seed;
-    }
-
-    /** Runs the simulation and its checkers, as {@link JournalRun#run} does. */
-    public SimulationResult run() {
-      return of(draw(seed).withReconfiguration()).run();
-    }
-  }
-
-  /** Creates the run that a seed determines. */
-  public JournalRun(final long seed) {
-    plan = draw(seed);
-  }
-
-  /** Returns a seed's plan: that of {@link SimulationPlan#draw}, but shorter and with crashes. */
-  public static SimulationPlan draw(final long seed) {
-    final SimulationPlan whole = StandardWorkload.plan(seed);
+  /** Returns a plan that is shorter, because files are slow, and that has crashes. */
+  public static SimulationPlan adapt(final SimulationPlan whole) {
     final Set<Fault> faults = EnumSet.copyOf(whole.faults());
     faults.addAll(Set.of(Fault.CRASH, Fault.CRASH_IN_STEP, Fault.SLOW_SYNC));
     if (whole.fragile() > 0) {
@@ -61,15 +37,6 @@ public final class JournalRun {
             Math.min(whole.clients(), MAX_CLIENTS),
             whole.clientWindow(),
             Math.min(whole.commandsPerClient(), MAX_COMMANDS));
-  }
-
-  /**
-   * Runs the simulation and its checkers.
-   *
-   * @throws SimulationFailure if an invariant is violated. The message names it and gives the plan.
-   */
-  public SimulationResult run() {
-    return of(plan).run();
   }
 
   /** Creates the run for a plan. The run deletes its files when it ends. */

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.simulator.internal.run.SimulationRun;
 import io.synod.verification.scenario.Campaign;
-import io.synod.verification.workload.InMemoryRun;
+import io.synod.verification.scenario.SeededRuns;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
@@ -35,6 +35,6 @@ class CampaignRunTest {
     if (seed == 2 || seed == 3) {
       throw new IllegalStateException("broke at " + seed);
     }
-    return InMemoryRun.of(seed);
+    return SeededRuns.DEFAULT.of(seed);
   }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.synod.simulator.internal.run.CatchUpRun;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
@@ -35,8 +36,10 @@ class CatchUpMutantsTest {
   }
 
   private static void check(final Mutant mutant) {
+    final SeedRunner runner =
+        new SeedRunner(new MutantLoader(MutantCompiler.compile(mutant)), CatchUpRun.Runs.class);
     assertTrue(
-        SeedSearch.run(mutant, CatchUpRun.class.getName(), CatchUpRun.RUNS).isFound(),
+        LongStream.rangeClosed(1, CatchUpRun.RUNS).anyMatch(run -> runner.violation(run) != null),
         mutant.rule());
   }
 }

@@ -94,10 +94,12 @@ class DirectedMutantsTest {
 
   @Test
   void shouldFindThatACandidateIgnoresARejection() {
-    final String run = RejectedCandidateRun.class.getName();
-    assertNull(SeedSearch.run(MutantCatalogue.NO_BUG, run, 1).violation());
+    assertNull(
+        new SeedRunner(getClass().getClassLoader(), RejectedCandidateRun.class).violation(1));
+    final ClassLoader mutated = new MutantLoader(MutantCompiler.compile(REJECTS_IGNORED));
     assertEquals(
-        RejectedCandidateRun.VIOLATION, SeedSearch.run(REJECTS_IGNORED, run, 1).violation());
+        RejectedCandidateRun.VIOLATION,
+        new SeedRunner(mutated, RejectedCandidateRun.class).violation(1));
   }
 
   @Test

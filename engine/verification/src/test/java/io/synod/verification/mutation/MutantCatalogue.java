@@ -1,9 +1,10 @@
 package io.synod.verification.mutation;
 
+import io.synod.simulator.internal.plan.Fault;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The list of all mutants. */
+/** The mutants that a search among random runs must catch. */
 final class MutantCatalogue {
   /** The unchanged code, in which the simulator must find no violation. */
   static final Mutant NO_BUG = Mutant.mutant("no bug", "every rule is kept");
@@ -28,8 +29,22 @@ final class MutantCatalogue {
             WireMutants.ALL,
             ClientMutants.ALL,
             ClientCoreMutants.ALL,
-            PrincipalMutants.ALL)
+            PrincipalMutants.ALL,
+            needing(Fault.UNREACHABLE_LEADER, RelayMutants.ALL),
+            needing(Fault.CRASH_HINTS, CrashHintMutants.ALL),
+            needing(Fault.RECONFIGURATION, ReconfigurationMutants.IN_MEMORY),
+            needing(Fault.RECONFIGURATION, withJournals(ReconfigurationMutants.WITH_JOURNALS)),
+            withJournals(JournalMutants.ALL),
+            withJournals(SnapshotFileMutants.ALL))
         .flatMap(List::stream)
         .toList();
+  }
+
+  private static List<Mutant> needing(final Fault fault, final List<Mutant> mutants) {
+    return mutants.stream().map(mutant -> mutant.needs(fault)).toList();
+  }
+
+  private static List<Mutant> withJournals(final List<Mutant> mutants) {
+    return mutants.stream().map(Mutant::withJournals).toList();
   }
 }

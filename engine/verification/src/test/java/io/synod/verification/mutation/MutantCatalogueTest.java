@@ -1,6 +1,9 @@
 package io.synod.verification.mutation;
 
 import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
@@ -17,13 +20,7 @@ class MutantCatalogueTest {
   private static Stream<Mutant> mutants() {
     return Stream.of(
             MutantCatalogue.all(),
-            JournalMutants.ALL,
-            SnapshotFileMutants.ALL,
-            ReconfigurationMutants.IN_MEMORY,
-            ReconfigurationMutants.WITH_JOURNALS,
             CatchUpMutantsTest.ALL,
-            RelayMutantsTest.ALL,
-            CrashHintMutantsTest.ALL,
             DirectedMutantsTest.TAIL_LOSS.stream().map(Map.Entry::getKey).toList(),
             List.of(
                 DirectedMutantsTest.REJECTS_IGNORED,
@@ -31,5 +28,32 @@ class MutantCatalogueTest {
                 DirectedMutantsTest.EARLY_BASE,
                 DirectedMutantsTest.HIDDEN_CHANGE))
         .flatMap(List::stream);
+  }
+
+  @Test
+  void shouldNameEachMutantOnce() {
+    assertEquals(mutants().count(), mutants().map(Mutant::name).distinct().count());
+  }
+
+  @Test
+  void shouldFailWhenTheSourceNoLongerHasTheSnippet() {
+    final Mutant none = Mutant.mutant("none", "-").edit("Log", "no such code", "");
+    final Mutant many = Mutant.mutant("many", "-").edit("Log", "private", "");
+
+    for (final Mutant mutant : List.of(none, many)) {
+      final MutationException ex =
+          assertThrows(MutationException.class, () -> MutantCompiler.compile(mutant));
+      assertTrue(ex.getMessage().contains("no longer applies"), ex.getMessage());
+    }
+  }
+
+  @Test
+  void shouldFailWhenTheBugDoesNotCompile() {
+    final Mutant mutant = Mutant.mutant("broken", "-").edit("Log", "final class Log {", "{");
+
+    final MutationException ex =
+        assertThrows(MutationException.class, () -> MutantCompiler.compile(mutant));
+
+    assertTrue(ex.getMessage().contains("does not compile"), ex.getMessage());
   }
 }

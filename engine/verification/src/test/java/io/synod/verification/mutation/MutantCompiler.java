@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.StringWriter;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -84,7 +83,8 @@ final class MutantCompiler {
             .collect(Collectors.joining("\\s*")));
   }
 
-  private static String read(final String type) {
+  /** Returns the source of the production class with this simple name. */
+  static String read(final String type) {
     final List<Path> paths = SOURCES.getOrDefault(type + ".java", List.of());
     if (paths.size() != 1) {
       throw new MutationException(
@@ -97,9 +97,8 @@ final class MutantCompiler {
     }
   }
 
-  /** The classes of this test are in engine/verification/target/test-classes. */
   private static Map<String, List<Path>> findSources() {
-    final Path project = locationOf(MutantCompiler.class).resolve("../../../..").normalize();
+    final Path project = Path.of(System.getProperty("synod.project"));
     final List<Path> paths = new ArrayList<>();
     for (final String module : PRODUCTION_MODULES) {
       try (Stream<Path> tree = Files.walk(project.resolve(module).resolve("src/main/java"))) {
@@ -130,14 +129,6 @@ final class MutantCompiler {
           "the mutant does not compile: mutant='" + mutant.name() + "': " + problems);
     }
     return output.classes();
-  }
-
-  private static Path locationOf(final Class<?> type) {
-    try {
-      return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
-    } catch (final URISyntaxException ex) {
-      throw new MutationException("no path to " + type, ex);
-    }
   }
 
   private static final class Source extends SimpleJavaFileObject {

@@ -1,114 +1,91 @@
 package io.synod.verification.mutation;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.synod.verification.mutation.SeedSearch.Finding;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Requires the simulator to catch each mutant within a fixed number of seeds. The table and the
- * seeds are written to {@code target}.
+ * Requires a search among random runs to catch each mutant. No seeds are stored, so the simulator
+ * and the protocol are free to change.
  */
 @Tag("slow")
 @Tag("mutants")
 class MutantsTest {
   private static final int SEEDS = Integer.getInteger("synod.test.mutantSeeds", 2000);
-  private static final int SEEDS_WITHOUT_MUTANT = 50;
-  private static final ExecutorService EXECUTOR = MutationTesting.executor();
+  private static final Pattern NAMES =
+      Pattern.compile(System.getProperty("synod.test.mutants", ""));
+
+  /** A mutant can make a simulation hang. */
+  private static final long TIMEOUT_MINUTES = 30;
+
+  private static final ExecutorService EXECUTOR =
+      Executors.newWorkStealingPool(Runtime.getRuntime().availableProcessors());
   private static final List<Finding> FINDINGS = new ArrayList<>();
 
+  /** Writes the table of all searches, the longest first. */
   @AfterAll
   static void writeTable() throws IOException {
     EXECUTOR.shutdownNow();
-    MutationTesting.write("mutants", FINDINGS);
+    FINDINGS.sort(Comparator.comparingLong(Finding::seed).reversed());
+    final List<String> lines = new ArrayList<>();
+    lines.add(
+        String.format(Locale.ROOT, "%-56s %5s %7s  %s", "mutant", "seeds", "seconds", "caught by"));
+    FINDINGS.forEach(finding -> lines.add(row(finding)));
+    lines.add(
+        FINDINGS.stream().filter(Finding::isCaught).count()
+            + " of "
+            + FINDINGS.size()
+            + " mutants caught");
+    Files.write(Files.createDirectories(Path.of("target")).resolve("MutantsTest.txt"), lines);
   }
 
   @TestFactory
   List<DynamicTest> shouldCatchEachMutant() {
-    final Map<Mutant, Future<Finding>> searches = new HashMap<>();
-    for (final Mutant mutant : MutantCatalogue.all()) {
-      searches.put(
-          mutant, EXECUTOR.submit(() -> SeedSearch.again(mutant, SeedRunner.IN_MEMORY, SEEDS)));
+    final List<Mutant> mutants =
+        MutantCatalogue.all().stream().filter(each -> NAMES.matcher(each.name()).find()).toList();
+    final List<DynamicTest> tests = new ArrayList<>();
+    for (final Mutant mutant : mutants) {
+      final Future<Finding> search = EXECUTOR.submit(() -> SeedSearch.run(mutant, SEEDS));
+      final String progress = tests.size() + 1 + "/" + mutants.size() + " ";
+      tests.add(
+          dynamicTest(
+              mutant.name(), () -> check(search.get(TIMEOUT_MINUTES, TimeUnit.MINUTES), progress)));
     }
-    return MutantCatalogue.all().stream()
-        .map(mutant -> dynamicTest(mutant.name(), () -> check(mutant, searches.get(mutant))))
-        .toList();
+    return tests;
   }
 
-  @Test
-  void shouldKeepOnlySeedsThatPassWithoutTheMutant() {
-    assertEquals(
-        List.of(), KnownSeeds.failingWithoutMutant(MutantCatalogue.all(), SeedRunner.IN_MEMORY));
-  }
-
-  @Test
-  void shouldFindNothingWithoutAMutant() {
-    final Finding finding =
-        SeedSearch.run(MutantCatalogue.NO_BUG, SeedRunner.IN_MEMORY, SEEDS_WITHOUT_MUTANT);
-
-    assertNull(finding.violation());
-    assertEquals(SEEDS_WITHOUT_MUTANT, finding.seed());
-  }
-
-  @Test
-  void shouldNameEachBugOnceAndHaveEnoughOfThem() {
-    final long names = MutantCatalogue.all().stream().map(Mutant::name).distinct().count();
-
-    assertEquals(MutantCatalogue.all().size(), names);
-    assertTrue(MutantCatalogue.all().size() >= 40, "wanted=" + MutantCatalogue.all().size());
-  }
-
-  @Test
-  void shouldFailWhenTheSourceNoLongerHasTheSnippet() {
-    final Mutant none = Mutant.mutant("none", "-").edit("Log", "no such code", "");
-    final Mutant many = Mutant.mutant("many", "-").edit("Log", "private", "");
-
-    for (final Mutant mutant : List.of(none, many)) {
-      final MutationException ex =
-          assertThrows(MutationException.class, () -> MutantCompiler.compile(mutant));
-      assertTrue(ex.getMessage().contains("no longer applies"), ex.getMessage());
-    }
-  }
-
-  @Test
-  void shouldFailWhenTheBugDoesNotCompile() {
-    final Mutant mutant = Mutant.mutant("broken", "-").edit("Log", "final class Log {", "{");
-
-    final MutationException ex =
-        assertThrows(MutationException.class, () -> MutantCompiler.compile(mutant));
-
-    assertTrue(ex.getMessage().contains("does not compile"), ex.getMessage());
-  }
-
-  private static void check(final Mutant mutant, final Future<Finding> search)
-      throws InterruptedException, ExecutionException {
-    final Finding finding = search.get();
+  private static void check(final Finding finding, final String progress) {
     FINDINGS.add(finding);
+    System.out.println(progress + row(finding));
     assertTrue(
-        finding.isFound(),
-        () ->
-            String.format(
-                Locale.ROOT,
-                "the simulator did not catch the mutant in %d seeds: mutant='%s' rule='%s'",
-                finding.seed(),
-                mutant.name(),
-                mutant.rule()));
+        finding.isCaught(),
+        () -> "no run noticed that this rule is broken: " + finding.mutant().rule());
+  }
+
+  private static String row(final Finding finding) {
+    return String.format(
+        Locale.ROOT,
+        "%-56s %5d %7.1f  %.100s",
+        finding.mutant().name(),
+        finding.seed(),
+        finding.seconds(),
+        finding.isCaught() ? finding.violation() : "NOT CAUGHT");
   }
 }

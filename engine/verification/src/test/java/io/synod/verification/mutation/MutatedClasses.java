@@ -14,10 +14,7 @@ public final class MutatedClasses {
    */
   public static ClassLoader with(final String name) {
     final Mutant selected =
-        Stream.of(
-                List.of(MutantCatalogue.NO_BUG),
-                MutantCatalogue.all(),
-                ReconfigurationMutants.IN_MEMORY)
+        Stream.of(List.of(MutantCatalogue.NO_BUG), MutantCatalogue.all())
             .flatMap(List::stream)
             .filter(mutant -> mutant.name().equals(name))
             .findFirst()

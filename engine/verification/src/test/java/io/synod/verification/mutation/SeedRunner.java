@@ -1,48 +1,53 @@
 package io.synod.verification.mutation;
 
+import io.synod.verification.scenario.DrawnRuns;
 import java.lang.reflect.Constructor;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
+import java.util.List;
+import java.util.function.LongConsumer;
 
 /** Runs simulations with the classes of one class loader, which may contain a mutant. */
 final class SeedRunner {
-  /** The simulation with in-memory disks. */
-  static final String IN_MEMORY = "io.synod.verification.workload.InMemoryRun";
+  private final LongConsumer runs;
 
-  /** The simulation with the production journal. */
-  static final String WITH_JOURNALS = "io.synod.verification.disk.JournalRun";
-
-  private static final String RUN = "run";
-
-  private final Constructor<?> constructor;
-  private final Method run;
-
-  SeedRunner(final String name, final ClassLoader loader) {
+  /** Loads a class that runs a simulation for each seed, and passes it the arguments. */
+  SeedRunner(
+      final ClassLoader loader,
+      final Class<? extends LongConsumer> type,
+      final Object... arguments) {
     try {
-      final Class<?> type = Class.forName(name, true, loader);
-      constructor = type.getDeclaredConstructor(long.class);
-      constructor.setAccessible(true);
-      run = type.getDeclaredMethod(RUN);
-      run.setAccessible(true);
+      final Constructor<?> constructor =
+          loader.loadClass(type.getName()).getDeclaredConstructors()[0];
+      runs = (LongConsumer) constructor.newInstance(arguments);
     } catch (final ReflectiveOperationException ex) {
-      throw new MutationException(
-          "no simulation class " + name + " with a seed constructor and " + RUN + "()", ex);
+      throw new MutationException("cannot create " + type, ex);
     }
   }
 
-  /** Runs one seed and returns the violation, or null if there was none. */
-  Throwable violation(final long seed) {
+  /** Returns the random runs among which a mutant is searched for. */
+  static SeedRunner drawn(final ClassLoader loader, final Mutant mutant) {
+    final List<String> faults = mutant.faults().stream().map(Enum::name).toList();
+    return new SeedRunner(loader, DrawnRuns.class, faults, mutant.needsJournals());
+  }
+
+  /** Runs one seed, and returns the first line of the violation, or null if there was none. */
+  String violation(final long seed) {
     try {
-      run.invoke(constructor.newInstance(seed));
+      runs.accept(seed);
       return null;
-    } catch (final InvocationTargetException ex) {
-      final Throwable cause = ex.getCause();
-      if (cause instanceof Error && !(cause instanceof AssertionError)) {
-        throw new MutationException("the simulator crashed: seed=" + seed, cause);
-      }
-      return cause;
-    } catch (final ReflectiveOperationException ex) {
-      throw new MutationException("the simulation could not be run: seed=" + seed, ex);
+    } catch (final RuntimeException | AssertionError ex) {
+      return firstLine(ex);
     }
+  }
+
+  /** The innermost cause names the violation. The outer ones describe the run. */
+  private static String firstLine(final Throwable violation) {
+    Throwable innermost = violation;
+    while (innermost.getCause() != null) {
+      innermost = innermost.getCause();
+    }
+    final String text = String.valueOf(innermost.getMessage()).strip();
+    final String line = text.lines().findFirst().orElse("").replaceAll("[^ -~]+", "?");
+    final String kind = innermost.getClass().getSimpleName();
+    return kind.equals("SimulationFailure") ? line : kind + ": " + line;
   }
 }

@@ -4,18 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.verification.workload.InMemoryRun;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class CampaignTest {
-  /**
-   * A seed whose history was once too hard to check. If the simulator has changed since, the test
-   * searches for the next one.
-   */
-  private static final long HARD_SEED = 131;
 
   @Test
   void shouldReportTheSeedAndContinueIfARunThrows() throws InterruptedException {
@@ -25,7 +19,7 @@ class CampaignTest {
               if (seed == 2) {
                 throw new StackOverflowError("too deep");
               }
-              return InMemoryRun.of(seed);
+              return SeededRuns.DEFAULT.of(seed);
             },
             1,
             3);
@@ -40,11 +34,11 @@ class CampaignTest {
   @Test
   @Tag("slow")
   void shouldCountRunsWithAnUndecidedHistory() throws InterruptedException {
-    long hard = HARD_SEED;
-    while (!InMemoryRun.of(hard).run().isInconclusive()) {
+    long hard = 1;
+    while (!SeededRuns.DEFAULT.of(hard).run().isInconclusive()) {
       hard++;
     }
-    final Campaign campaign = new Campaign(InMemoryRun::of, hard, 1);
+    final Campaign campaign = new Campaign(SeededRuns.DEFAULT::of, hard, 1);
 
     campaign.run(1, () -> false);
 
@@ -62,7 +56,7 @@ class CampaignTest {
                 begun.countDown();
                 awaitQuietly(goesOn);
               }
-              return InMemoryRun.of(seed);
+              return SeededRuns.DEFAULT.of(seed);
             },
             5,
             4);

@@ -6,25 +6,23 @@ import io.synod.paxos.internal.Replica;
 import io.synod.paxos.internal.ReplicaSettings;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
+import java.util.function.LongConsumer;
 
 /**
  * An acceptor has promised a very high ballot to a candidate that then died. Another candidate must
  * overtake that ballot after one rejection, instead of counting up to it.
  */
-public final class RejectedCandidateRun {
+public final class RejectedCandidateRun implements LongConsumer {
   public static final String VIOLATION =
       "a candidate does not overtake the ballot that it was rejected for";
 
-  private final SimulatedCluster cluster;
-
-  RejectedCandidateRun(final long seed) {
+  @Override
+  public void accept(final long seed) {
     final Configuration configuration = Configuration.servers(1, 2, 3);
-    cluster =
+    final SimulatedCluster cluster =
         new SimulatedCluster(
             configuration, id -> ReplicaSettings.defaults(id, configuration), false, seed);
-  }
 
-  void run() {
     cluster.startAll();
     cluster.crash(3);
     cluster.node(2).replica().onPrepare(3, Ballot.of(1000, 3), 1, 1);

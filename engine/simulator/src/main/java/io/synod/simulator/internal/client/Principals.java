@@ -29,7 +29,7 @@ public final class Principals {
 
   public Principals(final SimulationPlan plan) {
     this.plan = plan;
-    isEnabled = (SeededRandom.mix(plan.seed() * 83) & 1) == 0;
+    isEnabled = plan.oneIn(2, "authentication");
   }
 
   /** Returns a client's principal, which is empty if the run uses no authentication. */
@@ -62,7 +62,7 @@ public final class Principals {
     for (int i = 0; i < MAX_CLIENTS; i++) {
       secrets.put(name(i), secret(i));
     }
-    final SeededRandom random = new SeededRandom(SeededRandom.mix(plan.seed() * 73 + node));
+    final SeededRandom random = plan.random("authenticator " + node);
     return new SharedSecretAuthenticator(
         secrets,
         challenge -> {

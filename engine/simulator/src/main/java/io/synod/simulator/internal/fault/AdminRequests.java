@@ -8,6 +8,7 @@ import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
 import io.synod.simulator.internal.cluster.SimulatedNode;
 import io.synod.simulator.internal.node.GroupProcess;
+import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import java.util.ArrayList;
@@ -21,8 +22,7 @@ import java.util.function.Predicate;
  * occur. A node may reject a request, but it must answer, and its answer must be true.
  */
 public final class AdminRequests {
-  private static final int RUNS_PER_TRANSFER_RUN = 8;
-  private static final int TRANSFER_RUN = 3;
+
   private static final int ATTEMPTS_PER_REQUEST = 8;
 
   private record Request(SimulatedNode node, long incarnation, CompletableFuture<?> answer) {}
@@ -36,11 +36,11 @@ public final class AdminRequests {
   AdminRequests(final SimulationPlan plan, final SimulatedCluster cluster) {
     this.plan = plan;
     this.cluster = cluster;
-    random = new SeededRandom(SeededRandom.mix(plan.seed() ^ 0x4A4D));
+    random = plan.random("admin requests");
   }
 
   void attempt() {
-    if (plan.seed() % RUNS_PER_TRANSFER_RUN == TRANSFER_RUN) {
+    if (plan.has(Fault.LEADERSHIP_TRANSFER)) {
       requestTransfer();
     }
     final SimulatedNode node = drawNode(member -> true);

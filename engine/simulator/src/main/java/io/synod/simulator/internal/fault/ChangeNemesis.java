@@ -76,7 +76,7 @@ final class ChangeNemesis {
     this.clients = clients;
     this.budget = budget;
     this.operator = operator;
-    random = new SeededRandom(SeededRandom.mix(plan.seed() ^ 0xC4A9));
+    random = plan.random("change nemesis");
   }
 
   /** Sometimes runs a script, and returns true if it has changed the conditions of the network. */

@@ -40,7 +40,7 @@ public final class CrashHints {
     this.plan = plan;
     this.cluster = cluster;
     this.faults = faults;
-    random = new SeededRandom(SeededRandom.mix(plan.seed() ^ 0x41A7));
+    random = plan.random("crash hints");
   }
 
   /** Gives hints about the leaders. Some bypass the detector, on which safety must not depend. */

@@ -18,7 +18,7 @@ import java.util.function.BooleanSupplier;
  * Ends some runs with a node whose state hashes are wrong. Only that node may stop, and it must.
  */
 public final class DivergedNode {
-  private static final int RUNS_PER_DIVERGENCE = 4;
+
   private static final int COMMANDS = 2;
   private static final long TIMEOUT_NS = 60_000 * SimulationPlan.MILLISECOND;
 
@@ -30,11 +30,10 @@ public final class DivergedNode {
       final SimulatedCluster cluster,
       final SimulatedClients clients,
       final Set<Integer> dead) {
-    final SeededRandom random = new SeededRandom(SeededRandom.mix(plan.seed() ^ 0xD1FF));
+    final SeededRandom random = plan.random("diverged node");
     if (plan.stateHashInterval() == 0
-        || plan.faults().isEmpty()
         || plan.has(Fault.UPGRADE)
-        || random.nextInt(RUNS_PER_DIVERGENCE) != 0) {
+        || !plan.has(Fault.DIVERGED_NODE)) {
       return;
     }
     final Configuration configuration = cluster.configuration();

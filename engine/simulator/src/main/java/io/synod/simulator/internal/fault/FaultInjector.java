@@ -168,11 +168,11 @@ public final class FaultInjector {
       // These faults assume that the members stay the same.
       return Set.of();
     }
-    if (SimulationPlan.hasLaggingSuccessor(plan.seed())) {
+    if (plan.has(Fault.LAGGING_SUCCESSOR)) {
       stop(lost);
       laggingSuccessor.finish();
     }
-    if (!SimulationPlan.hasTornTail(plan.seed()) || !lost.isEmpty()) {
+    if (!plan.has(Fault.TORN_TAIL) || !lost.isEmpty()) {
       return Set.of();
     }
     stop(Set.of());

@@ -5,6 +5,7 @@ import io.synod.simulator.internal.client.SimulatedClients;
 import io.synod.simulator.internal.cluster.Message;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
 import io.synod.simulator.internal.cluster.SimulatedNode;
+import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import java.util.List;
@@ -13,9 +14,6 @@ import java.util.List;
  * A fault that elects a lagging server. That server alone has received the old leader's last
  * heartbeat, but lacks the values. It therefore proposes again instances that it soon learns are
  * chosen, from delayed values or from the old leader's snapshot.
- *
- * <p>The fault occurs in one run of 32. It has its own random stream, so it does not affect other
- * runs.
  */
 final class LaggingSuccessor {
   private static final int MAX_LAG_TIMEOUTS = 8;
@@ -34,12 +32,12 @@ final class LaggingSuccessor {
     this.plan = plan;
     this.clients = clients;
     this.cluster = cluster;
-    random = new SeededRandom(SeededRandom.mix(plan.seed() ^ 0x1A57));
+    random = plan.random("lagging successor");
   }
 
   /** Injects the fault at random, and returns true if it did. */
   boolean attempt() {
-    return SimulationPlan.hasLaggingSuccessor(plan.seed()) && random.nextInt(3) == 0 && inject();
+    return plan.has(Fault.LAGGING_SUCCESSOR) && random.nextInt(3) == 0 && inject();
   }
 
   /**

@@ -2,6 +2,7 @@ package io.synod.simulator.internal.fault;
 
 import io.synod.simulator.internal.cluster.SimulatedCluster;
 import io.synod.simulator.internal.cluster.SimulatedNode;
+import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import java.util.List;
@@ -10,13 +11,8 @@ import java.util.List;
  * A fault that corrupts an old record on the fragile disk, which is detected only when another node
  * fetches it. By then the other nodes may have compacted that instance, and have only a snapshot
  * that is older than this node's applied state.
- *
- * <p>The fault occurs in one run of {@value #RUNS}. It has its own random stream, so it does not
- * affect other runs.
  */
 final class LatentSectorError {
-  private static final int RUNS = 32;
-  private static final int RUN = 14;
 
   private final SimulationPlan plan;
   private final SimulatedCluster cluster;
@@ -25,11 +21,11 @@ final class LatentSectorError {
   LatentSectorError(final SimulationPlan plan, final SimulatedCluster cluster) {
     this.plan = plan;
     this.cluster = cluster;
-    random = new SeededRandom(SeededRandom.mix(plan.seed() ^ 0xDECA));
+    random = plan.random("latent sector error");
   }
 
   void attempt() {
-    if (plan.seed() % RUNS != RUN || plan.fragile() == 0) {
+    if (!plan.has(Fault.LATENT_SECTOR_ERROR) || plan.fragile() == 0) {
       return;
     }
     final SimulatedNode node = cluster.node(plan.fragile());

@@ -57,7 +57,7 @@ public final class Operator {
     this.cluster = cluster;
     this.clients = clients;
     this.budget = budget;
-    random = new SeededRandom(SeededRandom.mix(plan.seed() ^ 0x0BE2));
+    random = plan.random("operator");
     supervisor = new Supervisor(plan, cluster, clients, checker, budget);
     requests = new ChangeRequests(cluster, checker);
     budget.freezeWhile(requests::isReplacing);

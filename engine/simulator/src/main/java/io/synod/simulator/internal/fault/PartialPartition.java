@@ -7,6 +7,7 @@ import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.client.ClientLoad;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
 import io.synod.simulator.internal.cluster.SimulatedNode;
+import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import java.util.ArrayList;
@@ -14,14 +15,14 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Checks liveness in a lasting partial partition, at the end of one run in {@value #RUNS}.
+ * Checks liveness in a lasting partial partition, after the other faults have stopped.
  *
  * <p>One server, the hub, first misses some commands. Then it is linked to just enough acceptors
  * for both quorums. All other links are cut, which gives a star, or are drawn for each direction,
  * which gives chains and old leaders that still reach some of their followers.
  */
 public final class PartialPartition {
-  private static final int RUNS = 4;
+
   private static final int MISSED_COMMANDS = 10;
   private static final int MAX_MISSED_ROUNDS = 3;
   private static final int COMMANDS = 3;
@@ -49,7 +50,7 @@ public final class PartialPartition {
     this.dead = dead;
     this.commands = commands;
     configuration = cluster.configuration();
-    random = new SeededRandom(SeededRandom.mix(plan.seed() ^ 0x57A2));
+    random = plan.random("partial partition");
     quorum = Math.max(configuration.quorums().phase1(), configuration.quorums().phase2());
     links = new boolean[configuration.members().size()][configuration.members().size()];
   }
@@ -60,7 +61,7 @@ public final class PartialPartition {
             .filter(node -> isHealthy(node.id()) && node != cluster.leader())
             .filter(node -> SimulationPlan.serves(configuration.member(node.id())))
             .toList();
-    if (random.nextInt(RUNS) != 0 || servers.isEmpty()) {
+    if (!plan.has(Fault.PARTIAL_PARTITION) || servers.isEmpty()) {
       return;
     }
     final int hub = servers.get(random.nextInt(servers.size())).id();

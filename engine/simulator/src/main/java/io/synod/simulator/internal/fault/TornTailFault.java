@@ -15,9 +15,6 @@ import java.util.List;
  * and that leader never returns. The next leader knows nothing of these instances. It lets the
  * acceptor finish its vote recovery, and then its own host crashes too. The remaining nodes need
  * the acceptor with the corrupt records to elect a leader.
- *
- * <p>The fault occurs in one run of 32. It has its own random stream, so it does not affect other
- * runs.
  */
 final class TornTailFault {
   private static final int TIMEOUT_MULTIPLIER = 40;
@@ -34,7 +31,7 @@ final class TornTailFault {
     this.plan = plan;
     this.clients = clients;
     this.cluster = cluster;
-    random = new SeededRandom(SeededRandom.mix(plan.seed() ^ 0x70A1));
+    random = plan.random("torn tail fault");
   }
 
   /**

@@ -50,7 +50,7 @@ public final class UnreachableLeader {
     this.plan = plan;
     this.cluster = cluster;
     this.clients = clients;
-    random = new SeededRandom(SeededRandom.mix(plan.seed() ^ 0x7E1A));
+    random = plan.random("unreachable leader");
   }
 
   /** Sometimes changes the partition. It must last for many rounds before a client is relayed. */

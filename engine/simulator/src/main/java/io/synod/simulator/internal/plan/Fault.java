@@ -1,6 +1,13 @@
 package io.synod.simulator.internal.plan;
 
-/** The faults that the simulator can inject. The seed selects a subset for each run. */
+import java.util.EnumSet;
+import java.util.Set;
+
+/**
+ * The faults that the simulator can inject. Every seed may draw every fault. Most faults have no
+ * share of their own: each seed draws how many of them it has (swarm testing), because a fault can
+ * hide the effects of another.
+ */
 public enum Fault {
   /** Up to 40% of the messages between nodes are lost. */
   LOSS,
@@ -63,38 +70,78 @@ public enum Fault {
    * incarnation.
    */
   DOUBLE_RESTART,
-  /**
-   * An operator changes the members, the quorums, the addresses and the agreed settings. This fault
-   * and the following ones, before {@link #TAIL_LOSS}, occur only in a plan from {@link
-   * SimulationPlan#withReconfiguration}.
-   */
-  RECONFIGURATION,
-  /** Some clients cannot reach the leader for a long time, and have a follower relay them. */
-  UNREACHABLE_LEADER,
-  /** Changes are proposed without the coordinator's checks of their availability. */
-  UNCHECKED_CHANGE,
-  /** Nodes restart with newer or older code, and the operator activates application versions. */
-  UPGRADE,
-  /** A node that the quorums can spare starts with a blank disk under its old id. */
-  WIPED_DISK,
-  /** Several leaders in turn leave changes and commands on a few acceptors. */
-  COMPETING_CHANGES,
-  /** The leader stops, a host crashes or a record is corrupted at some step of a change. */
-  INTERRUPTED_CHANGE,
-  /** A member is promoted or removed while it is cut off, and misses further changes. */
-  ABSENT_MEMBER,
-  /** New nodes join and take the place of some or all of the old ones. */
-  MIGRATION,
-  /** The coordinator is asked for changes that it must reject. */
-  RISKY_REQUEST,
-  /**
-   * Datagrams are lost and retransmitted as in Aeron, and leaders and clients send tail-loss
-   * probes. No seed draws this fault or the following ones; see {@link SimulationPlan#withFault}.
-   */
+  /** Datagrams are lost and retransmitted as in Aeron, which the tail-loss probes must notice. */
   TAIL_LOSS,
-  /**
-   * Nodes get true and false hints that their leader has crashed, and clients that share a media
-   * driver have a scout.
-   */
-  CRASH_HINTS
+  /** Nodes get true and false hints that their leader has crashed. */
+  CRASH_HINTS(0.2),
+  /** Some clients cannot reach the leader for a long time, and have a follower relay them. */
+  UNREACHABLE_LEADER(0.15),
+  /** An operator asks for leadership transfers. */
+  LEADERSHIP_TRANSFER(0.3),
+  /** The settings prefer one server as the leader. */
+  PREFERRED_LEADER(0.08),
+  /** A lagging server is elected, and proposes again values that it then learns are chosen. */
+  LAGGING_SUCCESSOR(0.08),
+  /** An election needs an acceptor that has corrupt records beyond the end of the leader's log. */
+  TORN_TAIL(0.08),
+  /** An old record is found to be corrupt after the other nodes have compacted it. */
+  LATENT_SECTOR_ERROR(0.25),
+  /** After the other faults, only one lagging server reaches a quorum. */
+  PARTIAL_PARTITION(0.25),
+  /** After the other faults, the state hashes of one node are wrong. */
+  DIVERGED_NODE(0.25),
+  /** An operator changes the members, the quorums, the addresses and the agreed settings. */
+  RECONFIGURATION(0.4),
+  /** Changes are proposed without the coordinator's checks of their availability. */
+  UNCHECKED_CHANGE(RECONFIGURATION),
+  /** Nodes restart with newer or older code, and the operator activates application versions. */
+  UPGRADE(RECONFIGURATION),
+  /** A node that the quorums can spare starts with a blank disk under its old id. */
+  WIPED_DISK(RECONFIGURATION),
+  /** Several leaders in turn leave changes and commands on a few acceptors. */
+  COMPETING_CHANGES(RECONFIGURATION),
+  /** The leader stops, a host crashes or a record is corrupted at some step of a change. */
+  INTERRUPTED_CHANGE(RECONFIGURATION),
+  /** A member is promoted or removed while it is cut off, and misses further changes. */
+  ABSENT_MEMBER(RECONFIGURATION),
+  /** New nodes join and take the place of some or all of the old ones. */
+  MIGRATION(RECONFIGURATION),
+  /** The coordinator is asked for changes that it must reject. */
+  RISKY_REQUEST(RECONFIGURATION);
+
+  /** The share of the runs that have this fault, or 0 if the seed draws the share. */
+  private final double share;
+
+  /** The fault without which this one cannot occur, or null. */
+  private final Fault parent;
+
+  Fault() {
+    this(0);
+  }
+
+  Fault(final double share) {
+    this.share = share;
+    parent = null;
+  }
+
+  /** Creates a fault that occurs in half of the runs that have its parent. */
+  Fault(final Fault parent) {
+    share = 0.5;
+    this.parent = parent;
+  }
+
+  /** Draws a set of faults that includes the required ones. */
+  static Set<Fault> draw(final SeededRandom random, final Set<Fault> required) {
+    final double swarmShare = 0.15 + 0.6 * random.nextDouble();
+    final Set<Fault> faults = EnumSet.noneOf(Fault.class);
+    for (final Fault fault : values()) {
+      final boolean isDrawn =
+          random.chance(fault.share > 0 ? fault.share : swarmShare)
+              && (fault.parent == null || faults.contains(fault.parent));
+      if (isDrawn || required.stream().anyMatch(each -> each == fault || each.parent == fault)) {
+        faults.add(fault);
+      }
+    }
+    return faults;
+  }
 }

@@ -92,6 +92,7 @@ public record SimulationPlan(
   private static final int EARLY_EXPIRY_INTERVAL = 50;
 
   private static final int APPLY_LIMIT = 16;
+  private static final int MAX_DRAWS = 1000;
 
   /** One in this many runs is long. */
   private static final int RUNS_PER_LONG_RUN = 128;
@@ -114,35 +115,42 @@ public record SimulationPlan(
 
   /** Draws the plan of a seed. */
   public static SimulationPlan draw(final long seed) {
-    final SeededRandom random = new SeededRandom(SeededRandom.mix(seed ^ 0x5EED));
-    final Configuration drawn = drawConfiguration(random);
-    final boolean isTorn = hasTornTail(seed);
-    final Configuration configuration = isTorn ? Configuration.servers(1, 2, 3, 4, 5) : drawn;
-    final long heartbeatNs = (5 + random.nextInt(26)) * MILLISECOND;
-    final int clients = 1 + random.nextInt(random.nextInt(4) == 0 ? MAX_CLIENTS : 5);
-    final Set<Fault> faults = EnumSet.noneOf(Fault.class);
-    final double share = 0.15 + 0.6 * random.nextDouble();
-    for (final Fault fault : Fault.values()) {
-      if (fault.compareTo(Fault.RECONFIGURATION) < 0 && random.chance(share)) {
-        faults.add(fault);
+    return draw(seed, Set.of());
+  }
+
+  /**
+   * Draws a plan that has the required faults, and a cluster in which they can occur.
+   *
+   * @throws IllegalArgumentException if the faults exclude each other.
+   */
+  public static SimulationPlan draw(final long seed, final Set<Fault> required) {
+    final SeededRandom random = random(seed, "plan");
+    for (int i = 0; i < MAX_DRAWS; i++) {
+      final SimulationPlan plan = draw(seed, Fault.draw(random, required), random);
+      if (plan.faults.containsAll(required)) {
+        return plan;
       }
     }
+    throw new IllegalArgumentException(
+        "these faults cannot occur in one run: " + required + "; leave one of them out");
+  }
+
+  private static SimulationPlan draw(
+      final long seed, final Set<Fault> faults, final SeededRandom random) {
+    if (faults.contains(Fault.RECONFIGURATION)) {
+      // This script assumes that the members stay the same.
+      faults.remove(Fault.TORN_TAIL);
+    }
+    final boolean isTorn = faults.contains(Fault.TORN_TAIL);
+    final Configuration configuration =
+        isTorn ? Configuration.servers(1, 2, 3, 4, 5) : drawConfiguration(random);
+    final long heartbeatNs = (5 + random.nextInt(26)) * MILLISECOND;
+    final int clients = 1 + random.nextInt(random.nextInt(4) == 0 ? MAX_CLIENTS : 5);
     final boolean isDurable = random.nextInt(3) > 0;
     final int fragile = isTorn ? 0 : drawFragile(configuration, random);
-    // Remove the faults that cannot occur in this configuration, so that the plan does not list
-    // them.
-    if (!isDurable) {
-      faults.removeAll(Set.of(Fault.SLOW_SYNC, Fault.FAILED_SYNC));
-    }
-    if (Math.max(configuration.quorums().phase1(), configuration.quorums().phase2())
-        == configuration.quorums().acceptors()) {
-      faults.remove(Fault.CRASH_HOST);
-    }
-    if (fragile == 0) {
-      faults.removeAll(Set.of(Fault.DISK_CORRUPTION, Fault.LOST_DISK));
-    }
-    final boolean isLong = Math.floorMod(SeededRandom.mix(seed * 59), RUNS_PER_LONG_RUN) == 0;
-    final boolean isBusy = hasLaggingSuccessor(seed);
+    removeImpossible(faults, configuration.quorums(), isDurable, fragile);
+    final boolean isLong = random.nextInt(RUNS_PER_LONG_RUN) == 0;
+    final boolean isBusy = faults.contains(Fault.LAGGING_SUCCESSOR);
     final int window = 1 << (isBusy ? 6 + random.nextInt(3) : random.nextInt(9));
     final int windowBytes =
         MIN_BATCH_LENGTH << (isBusy ? 8 + random.nextInt(2) : random.nextInt(10));
@@ -173,29 +181,32 @@ public record SimulationPlan(
         UNLIMITED);
   }
 
-  /**
-   * Returns a copy in which the configuration changes during the run. Each of the faults between
-   * {@link Fault#RECONFIGURATION} and {@link Fault#TAIL_LOSS} is added in half of the runs.
-   */
-  public SimulationPlan withReconfiguration() {
-    final Set<Fault> more = EnumSet.of(Fault.RECONFIGURATION);
-    more.addAll(faults);
-    for (final Fault fault : Fault.values()) {
-      // The name selects the runs, so that a new fault does not change the selection of another.
-      if (fault.compareTo(Fault.RECONFIGURATION) > 0
-          && fault.compareTo(Fault.TAIL_LOSS) < 0
-          && (SeededRandom.mix(seed * 109 + fault.name().hashCode()) & 1) == 0) {
-        more.add(fault);
-      }
+  /** Removes the faults that cannot occur in a cluster, so that the plan does not list them. */
+  private static void removeImpossible(
+      final Set<Fault> faults, final Quorums quorums, final boolean isDurable, final int fragile) {
+    if (!isDurable) {
+      faults.removeAll(Set.of(Fault.SLOW_SYNC, Fault.FAILED_SYNC));
     }
-    return withFaults(more);
+    if (Math.max(quorums.phase1(), quorums.phase2()) == quorums.acceptors()) {
+      faults.removeAll(Set.of(Fault.CRASH_HOST, Fault.LAGGING_SUCCESSOR));
+    }
+    if (fragile == 0) {
+      faults.removeAll(Set.of(Fault.DISK_CORRUPTION, Fault.LOST_DISK, Fault.LATENT_SECTOR_ERROR));
+    }
   }
 
-  /** Returns a copy with one more fault. */
-  public SimulationPlan withFault(final Fault fault) {
-    final Set<Fault> more = EnumSet.of(fault);
-    more.addAll(faults);
-    return withFaults(more);
+  /** Returns the random numbers for one purpose. They depend only on the seed and the purpose. */
+  public SeededRandom random(final String purpose) {
+    return random(seed, purpose);
+  }
+
+  private static SeededRandom random(final long seed, final String purpose) {
+    return new SeededRandom(SeededRandom.mix(SeededRandom.mix(seed) + purpose.hashCode()));
+  }
+
+  /** Returns true in one run of {@code runs}, and always the same for the same run and purpose. */
+  public boolean oneIn(final int runs, final String purpose) {
+    return random(purpose).nextInt(runs) == 0;
   }
 
   /** Returns the settings of a node's replica. */
@@ -241,11 +252,10 @@ public record SimulationPlan(
 
   /** Returns the lease terms. A third of the runs use no leases. */
   public LeaseTerms lease() {
-    final long drawn = SeededRandom.mix(seed * 53);
-    return Math.floorMod(drawn, 3) == 0
+    return oneIn(3, "no lease")
         ? LeaseTerms.NONE
         : new LeaseTerms(
-            electionNs - Math.floorMod(drawn >>> 8, electionNs / 2),
+            electionNs - random("lease").nextLong(electionNs / 2),
             has(Fault.CLOCK_DRIFT) || has(Fault.CLOCK_JUMP) ? LeaseTerms.MAX_DRIFT_PERCENT : 0);
   }
 
@@ -341,13 +351,13 @@ public record SimulationPlan(
   /** In one run of eight, every node has a different limit, small enough to evict replies. */
   public long replyCacheBytes(final int node) {
     return hasSmallReplyCache()
-        ? ReplyCache.MIN_LIMIT + Math.floorMod(SeededRandom.mix(seed * 97 + node), 128L * clients)
+        ? ReplyCache.MIN_LIMIT + random("reply cache " + node).nextLong(128L * clients)
         : ReplyCache.DEFAULT_LIMIT;
   }
 
   /** Scenarios and other runs without faults never lose a reply. */
   private boolean hasSmallReplyCache() {
-    return !faults.isEmpty() && (SeededRandom.mix(seed * 89 + 1) & 7) == 0;
+    return !faults.isEmpty() && oneIn(8, "small reply cache");
   }
 
   public boolean has(final Fault fault) {
@@ -367,10 +377,10 @@ public record SimulationPlan(
    * snapshots.
    */
   public SnapshotSettings snapshots(final int node) {
-    if (hasLaggingSuccessor(seed)) {
+    if (has(Fault.LAGGING_SUCCESSOR)) {
       // Only some nodes take snapshots, so they compact instances that the others still have in
       // their logs.
-      final long entries = (SeededRandom.mix(seed * 83 + node) & 1) * rarity();
+      final long entries = oneIn(2, "snapshots of " + node) ? rarity() : 0;
       return new SnapshotSettings(
           Addresses.CLUSTER_ID,
           configuration,
@@ -383,7 +393,7 @@ public record SimulationPlan(
           0,
           "");
     }
-    final SeededRandom drawn = new SeededRandom(SeededRandom.mix(seed * 37));
+    final SeededRandom drawn = random("snapshots");
     final boolean takesNone = drawn.nextInt(3) == 0;
     final long entries = takesNone ? 0 : (2 + drawn.nextInt(MAX_SNAPSHOT_INTERVAL)) * rarity();
     final int trigger = drawn.nextInt(8);
@@ -410,25 +420,15 @@ public record SimulationPlan(
 
   /** The number of snapshots that each node retains. */
   public int keptSnapshots() {
-    return hasLaggingSuccessor(seed) ? 1 : 1 + (int) (SeededRandom.mix(seed * 41) & 1);
+    return has(Fault.LAGGING_SUCCESSOR) || oneIn(2, "kept snapshots") ? 1 : 2;
   }
 
-  /** The server that should lead, in one run of 32; 0 if there is no preference. */
+  /** Returns the server that should lead, or 0 if there is no preference. */
   public int preferredLeader() {
     final List<Member> servers = configuration.members().stream().filter(Member::isServer).toList();
-    return seed % 32 != 5 || servers.isEmpty() || faults.isEmpty()
+    return !has(Fault.PREFERRED_LEADER) || servers.isEmpty()
         ? 0
         : servers.get(servers.size() - 1).id();
-  }
-
-  /** Returns true if a seed's run includes the {@code LaggingSuccessor} fault. */
-  public static boolean hasLaggingSuccessor(final long seed) {
-    return seed % 32 == 23;
-  }
-
-  /** Returns true if a seed's run ends with the {@code TornTailFault}. */
-  public static boolean hasTornTail(final long seed) {
-    return seed % 32 == 27;
   }
 
   /**
@@ -444,13 +444,14 @@ public record SimulationPlan(
    * none.
    */
   public int stateHashInterval() {
-    final long drawn = SeededRandom.mix(seed * 43);
-    return (drawn & 1) == 0 ? 0 : 1 + (int) ((drawn >>> 1) % MAX_STATE_HASH_INTERVAL);
+    return oneIn(4, "no state hashes")
+        ? 0
+        : 1 + random("state hashes").nextInt(MAX_STATE_HASH_INTERVAL);
   }
 
   /** In a third of the runs, nodes may receive several messages before their next duty cycle. */
   public boolean gathersArrivals() {
-    return Math.floorMod(SeededRandom.mix(seed * 71), 3) == 0;
+    return oneIn(3, "gathered arrivals");
   }
 
   /**
@@ -458,14 +459,12 @@ public record SimulationPlan(
    * signatures.
    */
   public MessageKeys keys() {
-    return Math.floorMod(SeededRandom.mix(seed * 79), 4) == 0
-        ? new MessageKeys(List.of("0123456789abcdef".repeat(4)))
-        : null;
+    return oneIn(4, "signatures") ? new MessageKeys(List.of("0123456789abcdef".repeat(4))) : null;
   }
 
   /** In one run of 16, the network does not report losses between clients and nodes. */
   public boolean hasSilentClientLosses() {
-    return (SeededRandom.mix(seed * 101 + 1) & 15) == 0;
+    return oneIn(16, "silent losses");
   }
 
   /**
@@ -473,27 +472,27 @@ public record SimulationPlan(
    * of four.
    */
   public double clientRestartRate() {
-    return (SeededRandom.mix(seed * 107 + 1) & 3) == 0 ? 0.03 : 0.004;
+    return oneIn(4, "client restarts") ? 0.03 : 0.004;
   }
 
   /** In one run of four, the clients share their search for the leader. */
   public boolean hasSharedClientDriver() {
-    return (SeededRandom.mix(seed * 103 + 1) & 3) == 0;
+    return oneIn(4, "shared driver");
   }
 
   /** Returns the maximum number of bytes with which clients pad some of their values. */
   public int valuePadding() {
-    return VALUE_PADDINGS[Math.floorMod(SeededRandom.mix(seed * 67), VALUE_PADDINGS.length)];
+    return VALUE_PADDINGS[random("padding").nextInt(VALUE_PADDINGS.length)];
   }
 
   /** In a third of the runs, the state machine also uses timers, pushes and events. */
   public boolean isEventful() {
-    return Math.floorMod(SeededRandom.mix(seed * 61), 3) == 0;
+    return oneIn(3, "events");
   }
 
   /** Whether the nodes apply some calls twice to check determinism, in one run of eight. */
   public boolean checksDeterminism() {
-    return Math.floorMod(SeededRandom.mix(seed * 97), 8) == 0;
+    return oneIn(8, "determinism check");
   }
 
   /**

@@ -7,8 +7,7 @@ import io.synod.codec.internal.frame.DropReason;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.simulator.internal.plan.ChangeFeature;
 import io.synod.simulator.internal.plan.ClientFeature;
-import io.synod.verification.workload.InMemoryRun;
-import io.synod.verification.workload.ReconfigurationRun;
+import io.synod.verification.scenario.SeededRuns;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -39,7 +38,7 @@ class DefaultMixTest {
                 Metric.SLOW_CLIENTS_EVICTED.key(),
                 Metric.SESSIONS_EXPIRED.key()));
     for (long seed = 1; seed <= MAX_SEEDS && !missing.isEmpty(); seed++) {
-      final SimulationRun run = InMemoryRun.of(seed);
+      final SimulationRun run = SeededRuns.DEFAULT.of(seed);
       run.run();
       missing.removeIf(key -> run.metrics().get(key) > 0);
     }
@@ -61,7 +60,7 @@ class DefaultMixTest {
   }
 
   private static Set<ChangeFeature> situationsOf(final long seed) {
-    final SimulationRun run = ReconfigurationRun.of(seed);
+    final SimulationRun run = SeededRuns.DEFAULT.of(seed);
     assertDoesNotThrow(run::run, () -> "./ops/synod simulate --reconfigure --seed " + seed);
     return run.cluster().history().features();
   }
@@ -70,7 +69,7 @@ class DefaultMixTest {
   void shouldExerciseEveryFeatureOfTheClient() {
     final Set<ClientFeature> missing = EnumSet.allOf(ClientFeature.class);
     for (long seed = 1; seed <= MAX_SEEDS && !missing.isEmpty(); seed++) {
-      final SimulationRun run = InMemoryRun.of(seed);
+      final SimulationRun run = SeededRuns.DEFAULT.of(seed);
       run.run();
       missing.removeAll(run.clients().features());
     }

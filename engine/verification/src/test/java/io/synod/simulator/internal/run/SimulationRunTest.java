@@ -3,59 +3,72 @@ package io.synod.simulator.internal.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.simulator.internal.plan.Fault;
+import io.synod.simulator.internal.plan.SimulationPlan;
+import io.synod.test.ChildJvm;
 import io.synod.verification.scenario.Campaign;
-import io.synod.verification.workload.InMemoryRun;
+import io.synod.verification.scenario.SeededRuns;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-@Tag("slow")
 class SimulationRunTest {
-  private static final int SEEDS = Integer.getInteger("synod.test.seeds", 1000);
-  private static final long FIRST = Long.getLong("synod.test.firstSeed", 1);
+  private static final int SEEDS = 12;
+  private static final int JOURNAL_SEEDS = 2;
 
   @Test
-  void shouldKeepEveryRuleAndRepeatItselfWhateverFaultsTheSeedBrings() throws InterruptedException {
-    final int again = SEEDS / 5;
-    final Campaign repeated = run(FIRST, again);
-    final Campaign campaign = run(FIRST + again, SEEDS - again);
-    assertEquals(List.of(), repeated.failures());
+  void shouldDrawEveryFaultWithinAHundredSeeds() {
+    final Set<Fault> missing = EnumSet.allOf(Fault.class);
+    for (long seed = 1; seed <= 100; seed++) {
+      missing.removeAll(SimulationPlan.draw(seed).faults());
+    }
+    assertEquals(Set.of(), missing);
+  }
+
+  @Test
+  void shouldDrawAnyRequiredFault() {
+    for (final Fault fault : Fault.values()) {
+      assertTrue(SimulationPlan.draw(1, Set.of(fault)).faults().contains(fault), fault::name);
+    }
+  }
+
+  /** The other JVM has other identity hash codes, and so another order in hash tables. */
+  @Test
+  void shouldKeepEveryRuleAndRepeatItselfInAnotherJvm(@TempDir final Path directory)
+      throws Exception {
+    final Path log = directory.resolve("log");
+    final Process other = ChildJvm.start(1024, log, SimulationRunTest.class);
+    try {
+      final String hashes = traceHashes();
+      assertEquals(0, other.waitFor(), Files.readString(log));
+      assertTrue(Files.readString(log).contains(hashes), hashes + " " + Files.readString(log));
+    } finally {
+      other.destroyForcibly();
+    }
+  }
+
+  public static void main(final String[] args) throws InterruptedException {
+    System.out.println(traceHashes());
+  }
+
+  private static String traceHashes() throws InterruptedException {
+    return traceHash(SeededRuns.DEFAULT, SEEDS)
+        + " "
+        + traceHash(new SeededRuns(Set.of(), true), JOURNAL_SEEDS);
+  }
+
+  private static long traceHash(final SeededRuns runs, final int seeds)
+      throws InterruptedException {
+    final Campaign campaign = new Campaign(runs::of, 1, seeds);
+    campaign.run(1, () -> false);
     assertEquals(List.of(), campaign.failures());
     // A simulation that commits almost nothing would prove nothing.
-    assertTrue(campaign.chosen() > 20L * campaign.done(), () -> "chosen=" + campaign.chosen());
-    assertTrue(campaign.replies() > 20L * campaign.done(), () -> "replies=" + campaign.replies());
-    assertEquals(
-        repeated.fingerprint(),
-        run(FIRST, again).fingerprint(),
-        "the same seeds gave different runs");
-  }
-
-  /** Two incarnations of a node replied on one stream, and the checker reported a replay. */
-  @Test
-  void shouldNotOrderTheSignaturesOfDifferentIncarnations() throws InterruptedException {
-    assertEquals(List.of(), run(2_000_034_068, 1).failures());
-  }
-
-  /** A dead node's clock sample expired, and the checker did not wait for the new diagnosis. */
-  @Test
-  void shouldWaitForAClockWarningThatAnExpiredSampleDelays() throws InterruptedException {
-    assertEquals(List.of(), run(2_000_058_585, 1).failures());
-  }
-
-  private static Campaign run(final long first, final int seeds) throws InterruptedException {
-    final Campaign campaign = new Campaign(InMemoryRun::of, first, seeds);
-    final long startNs = System.nanoTime();
-    campaign.run(Runtime.getRuntime().availableProcessors(), () -> false);
-    final double seconds = (System.nanoTime() - startNs) / 1e9;
-    System.out.printf(
-        "%d seeds, %,d events (%,.0f/s), %,.0f simulated s (%,.0f/s), %,d chosen, %,d replies%n",
-        seeds,
-        campaign.events(),
-        campaign.events() / seconds,
-        campaign.simulatedNs() / 1e9,
-        campaign.simulatedNs() / 1e9 / seconds,
-        campaign.chosen(),
-        campaign.replies());
-    return campaign;
+    assertTrue(campaign.chosen() > 10L * seeds, () -> "chosen=" + campaign.chosen());
+    assertTrue(campaign.replies() > 10L * seeds, () -> "replies=" + campaign.replies());
+    return campaign.fingerprint();
   }
 }

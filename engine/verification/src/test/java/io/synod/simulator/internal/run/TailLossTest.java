@@ -13,14 +13,11 @@ import io.synod.simulator.internal.cluster.DatagramLoss;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
 import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.SimulationPlan;
-import io.synod.verification.scenario.Campaign;
 import io.synod.verification.workload.StandardWorkload;
-import io.synod.verification.workload.TailLossRun;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three simulated nodes, and a client with one request in flight. All times are simulated. */
@@ -31,7 +28,6 @@ class TailLossTest {
   private static final long SLOW_LINK_NS = 15 * MILLISECOND;
   private static final int WARM_UP_REQUESTS = 30;
   private static final int LOSSES = 10;
-  private static final int SEEDS = 30;
 
   private final SimulationRun run = new SimulationRun(plan());
   private final SimulatedCluster cluster = run.cluster();
@@ -90,15 +86,6 @@ class TailLossTest {
 
     assertTrue(probes.stream().allMatch(count -> count > 0 && count <= 6), probes::toString);
     assertEquals(probes, List.of(clientProbes(), leaderProbes()));
-  }
-
-  @Test
-  @Tag("slow")
-  void shouldKeepEveryRuleWithProbesAmongOtherFaults() throws InterruptedException {
-    final Campaign campaign = new Campaign(TailLossRun::of, 1, SEEDS);
-    campaign.run(Runtime.getRuntime().availableProcessors(), () -> false);
-
-    assertEquals(List.of(), campaign.failures(), "./ops/synod simulate --tail-loss --seeds 30");
   }
 
   private void start() {

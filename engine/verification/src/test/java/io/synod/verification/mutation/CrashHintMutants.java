@@ -1,25 +1,11 @@
 package io.synod.verification.mutation;
 
 import static io.synod.verification.mutation.Mutant.mutant;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import io.synod.verification.workload.CrashHintRun;
-import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestFactory;
 
-/** Requires simulations with true and false crash hints to catch each mutant of their rules. */
-@Tag("slow")
-@Tag("mutants")
-class CrashHintMutantsTest {
+/** Mutants of the rules for hints that the leader has crashed. */
+final class CrashHintMutants {
   static final List<Mutant> ALL =
       List.of(
           mutant("crash hint ignored", "a true hint leads to an early election")
@@ -53,32 +39,5 @@ class CrashHintMutantsTest {
                   "hasLeaderCrashed = true; leaseGrant.release();")
               .caughtBy("lease"));
 
-  private static final String RUN = CrashHintRun.class.getName();
-  private static final int SEEDS = Integer.getInteger("synod.test.crashHintMutantSeeds", 100);
-
-  private static final List<SeedSearch.Finding> FINDINGS = new ArrayList<>();
-
-  @AfterAll
-  static void writeTable() throws IOException {
-    MutationTesting.write("crash-hint-mutants", FINDINGS);
-  }
-
-  @TestFactory
-  Stream<DynamicTest> shouldCatchEachMutant() {
-    return ALL.stream()
-        .map(
-            mutant ->
-                dynamicTest(
-                    mutant.name(),
-                    () -> {
-                      final SeedSearch.Finding finding = SeedSearch.again(mutant, RUN, SEEDS);
-                      FINDINGS.add(finding);
-                      assertTrue(finding.isFound(), mutant.rule());
-                    }));
-  }
-
-  @Test
-  void shouldKeepOnlySeedsThatPassWithoutTheMutant() {
-    assertEquals(List.of(), KnownSeeds.failingWithoutMutant(ALL, RUN));
-  }
+  private CrashHintMutants() {}
 }

@@ -1,27 +1,11 @@
 package io.synod.verification.mutation;
 
 import static io.synod.verification.mutation.Mutant.mutant;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import io.synod.verification.workload.RelayRun;
-import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestFactory;
 
-/**
- * Requires simulations in which clients cannot reach the leader to catch each mutant of the relay.
- */
-@Tag("slow")
-@Tag("mutants")
-class RelayMutantsTest {
+/** Mutants of the relay, through which clients reach the leader. */
+final class RelayMutants {
   static final List<Mutant> ALL =
       List.of(
           mutant("client never relayed", "a client that reaches a follower makes progress")
@@ -52,32 +36,5 @@ class RelayMutantsTest {
                   "known = received - segment.position;",
                   "known = Math.max(0, received - segment.position);"));
 
-  private static final String RUN = RelayRun.class.getName();
-  private static final int SEEDS = Integer.getInteger("synod.test.relayMutantSeeds", 300);
-
-  private static final List<SeedSearch.Finding> FINDINGS = new ArrayList<>();
-
-  @AfterAll
-  static void writeTable() throws IOException {
-    MutationTesting.write("relay-mutants", FINDINGS);
-  }
-
-  @TestFactory
-  Stream<DynamicTest> shouldCatchEachMutant() {
-    return ALL.stream()
-        .map(
-            mutant ->
-                dynamicTest(
-                    mutant.name(),
-                    () -> {
-                      final SeedSearch.Finding finding = SeedSearch.again(mutant, RUN, SEEDS);
-                      FINDINGS.add(finding);
-                      assertTrue(finding.isFound(), mutant.rule());
-                    }));
-  }
-
-  @Test
-  void shouldKeepOnlySeedsThatPassWithoutTheMutant() {
-    assertEquals(List.of(), KnownSeeds.failingWithoutMutant(ALL, RUN));
-  }
+  private RelayMutants() {}
 }

@@ -1,0 +1,242 @@
+package io.synod.verification.mutation;
+
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import io.synod.verification.MainCode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jacoco.core.analysis.Analyzer;
+import org.jacoco.core.analysis.CoverageBuilder;
+import org.jacoco.core.analysis.ICounter;
+import org.jacoco.core.analysis.ISourceFileCoverage;
+import org.jacoco.core.data.ExecutionDataStore;
+import org.jacoco.core.data.SessionInfoStore;
+import org.jacoco.core.instr.Instrumenter;
+import org.jacoco.core.runtime.IRuntime;
+import org.jacoco.core.runtime.LoggerRuntime;
+import org.jacoco.core.runtime.RuntimeData;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Counts the seeds of a default campaign that execute each line of the deterministic code. It lists
+ * the rare branches of the {@link ProtocolArea}s, and fails if no seed reaches one of them. The
+ * list is measured, so it includes every new branch.
+ */
+@Tag("slow")
+@Tag("simulation")
+class RareBranchesTest {
+  private static final int SEEDS = Integer.getInteger("synod.test.coverageSeeds", 400);
+
+  /** A branch is listed if at most this share of the seeds reach it. */
+  private static final double RARE_SHARE = 0.05;
+
+  private static final double MIN_PACKAGE_COVERAGE = 0.9;
+
+  private static final String SNAPSHOTS = "io.synod.server.internal.snapshot";
+
+  private record Line(String packageName, String type, int number) {}
+
+  private final Map<String, byte[]> classes = new HashMap<>();
+  private final Map<Line, Integer> seedsByLine = new ConcurrentHashMap<>();
+  private final AtomicLong lastSeed = new AtomicLong();
+  private final List<String> report = new ArrayList<>();
+  private final List<String> problems = new ArrayList<>();
+
+  @Test
+  void shouldReachEveryRareBranch() throws Exception {
+    readClasses();
+    final int threads = Runtime.getRuntime().availableProcessors();
+    final ExecutorService executor = Executors.newFixedThreadPool(threads);
+    try {
+      final Callable<Void> worker = this::runSeeds;
+      for (final Future<Void> done : executor.invokeAll(Collections.nCopies(threads, worker))) {
+        done.get();
+      }
+    } finally {
+      executor.shutdownNow();
+    }
+    ProtocolArea.ALL.forEach(this::reportRareBranches);
+    reportPackages();
+    Files.write(Files.createDirectories(Path.of("target")).resolve("RareBranchesTest.txt"), report);
+
+    assertEquals(List.of(), problems);
+  }
+
+  private void readClasses() throws IOException {
+    for (final JavaClass type :
+        MainCode.CLASSES.that(MainCode.IS_DETERMINISTIC.or(resideInAPackage(SNAPSHOTS)))) {
+      try (InputStream in =
+          ClassLoader.getSystemResourceAsStream(type.getName().replace('.', '/') + ".class")) {
+        classes.put(type.getName(), in.readAllBytes());
+      }
+    }
+  }
+
+  /** Each thread has its own copy of the classes, so that it counts only its own seeds. */
+  private Void runSeeds() throws Exception {
+    final IRuntime runtime = new LoggerRuntime();
+    final Map<String, byte[]> instrumented = new HashMap<>();
+    for (final Map.Entry<String, byte[]> type : classes.entrySet()) {
+      instrumented.put(
+          type.getKey(), new Instrumenter(runtime).instrument(type.getValue(), type.getKey()));
+    }
+    final RuntimeData data = new RuntimeData();
+    runtime.startup(data);
+    try {
+      final SeedRunner runner =
+          SeedRunner.drawn(new MutantLoader(instrumented), MutantCatalogue.NO_BUG);
+      for (long seed = lastSeed.incrementAndGet();
+          seed <= SEEDS;
+          seed = lastSeed.incrementAndGet()) {
+        final String violation = runner.violation(seed);
+        if (violation != null) {
+          fail("./ops/synod simulate --seed " + seed + ": " + violation);
+        }
+        count(data);
+        if (seed % 50 == 0) {
+          System.out.println(seed + "/" + SEEDS + " seeds");
+        }
+      }
+    } finally {
+      runtime.shutdown();
+    }
+    return null;
+  }
+
+  private void count(final RuntimeData data) throws IOException {
+    final ExecutionDataStore executions = new ExecutionDataStore();
+    data.collect(executions, new SessionInfoStore(), true);
+    final CoverageBuilder coverage = new CoverageBuilder();
+    final Analyzer analyzer = new Analyzer(executions, coverage);
+    for (final Map.Entry<String, byte[]> type : classes.entrySet()) {
+      analyzer.analyzeClass(type.getValue(), type.getKey());
+    }
+    for (final ISourceFileCoverage file : coverage.getSourceFiles()) {
+      final String type = file.getName().replace(".java", "");
+      for (int number = file.getFirstLine(); number <= file.getLastLine(); number++) {
+        final int status = file.getLine(number).getStatus();
+        if (status != ICounter.EMPTY) {
+          seedsByLine.merge(
+              new Line(file.getPackageName(), type, number),
+              status == ICounter.NOT_COVERED ? 0 : 1,
+              Integer::sum);
+        }
+      }
+    }
+  }
+
+  /** Consecutive lines that the same number of seeds reach are one branch. */
+  private void reportRareBranches(final ProtocolArea area) {
+    report.add(
+        String.format(
+            Locale.ROOT, "%n%s: seeds of %d that reach each rare branch", area.name(), SEEDS));
+    for (final String type : area.types()) {
+      final Source source = new Source(type);
+      int previous = -1;
+      for (final Line line : linesOf(type)) {
+        final int seeds = seedsByLine.get(line);
+        final String branch = source.describe(line.number());
+        if (seeds != previous && seeds <= RARE_SHARE * SEEDS && !source.throwsAt(line.number())) {
+          final String excuse = seeds == 0 ? area.whyUnreachable(branch) : null;
+          report.add(
+              String.format(
+                  Locale.ROOT,
+                  "%5d  %s%s",
+                  seeds,
+                  branch,
+                  excuse == null ? "" : "  (" + excuse + ")"));
+          if (seeds == 0 && excuse == null) {
+            fail("no seed reaches " + branch);
+          }
+        }
+        previous = seeds;
+      }
+    }
+  }
+
+  private List<Line> linesOf(final String type) {
+    final List<Line> lines =
+        seedsByLine.keySet().stream()
+            .filter(line -> line.type().equals(type))
+            .sorted(Comparator.comparingInt(Line::number))
+            .toList();
+    if (lines.isEmpty()) {
+      fail(type + " is not a deterministic class");
+    }
+    return lines;
+  }
+
+  private void reportPackages() {
+    report.add("");
+    seedsByLine.entrySet().stream()
+        .collect(
+            Collectors.groupingBy(
+                line -> line.getKey().packageName().replace('/', '.'),
+                TreeMap::new,
+                Collectors.averagingInt(line -> Math.min(1, line.getValue()))))
+        .forEach(
+            (name, share) -> {
+              report.add(
+                  String.format(Locale.ROOT, "%5.1f%% of the lines of %s", 100 * share, name));
+              if (share < MIN_PACKAGE_COVERAGE) {
+                fail("the campaign reaches too little of " + name);
+              }
+            });
+  }
+
+  private synchronized void fail(final String problem) {
+    problems.add(problem);
+  }
+
+  /** The source of a production class, as the formatter lays it out. */
+  private static final class Source {
+    private static final Pattern METHOD =
+        Pattern.compile("^ {2,4}(?:[\\w.<>\\[\\]?,]+ )+(?<!new |return |else |throw )(\\w+)\\(");
+
+    private final String type;
+    private final List<String> lines;
+
+    Source(final String type) {
+      this.type = type;
+      lines = MutantCompiler.read(type).lines().toList();
+    }
+
+    /** Returns the class, the method and the text of a line, numbered from 1. */
+    String describe(final int number) {
+      for (int i = number - 1; i >= 0; i--) {
+        final Matcher method = METHOD.matcher(lines.get(i));
+        if (method.find()) {
+          return type + "." + method.group(1) + ": " + lines.get(number - 1).strip();
+        }
+      }
+      return type + ": " + lines.get(number - 1).strip();
+    }
+
+    /** An exception reports a broken invariant or a wrong call, which a correct run never has. */
+    boolean throwsAt(final int number) {
+      return lines.get(number - 1).strip().startsWith("throw ");
+    }
+  }
+}
