@@ -10,31 +10,31 @@ import io.synod.examples.upgrade.AccountV2;
 import io.synod.simulator.internal.plan.PlanChanges;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import io.synod.simulator.internal.run.CounterMachine;
-import io.synod.verification.workload.BookCommand;
-import io.synod.verification.workload.OrderBookMachine;
-import io.synod.verification.workload.OrderBookMachine.Limits;
+import io.synod.verification.workload.KeyValueMachine;
+import io.synod.verification.workload.StandardWorkload;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the simulator through its public API, with the order book and with deliberately broken
- * state machines.
+ * Tests the simulator through its public API, with the key-value machine and with deliberately
+ * broken state machines.
  */
 class SimulationTest {
   private static final int SEEDS = 100;
 
   @Test
-  void shouldFindTheOrderBookSound() {
-    final Simulation<OrderBookMachine> simulation =
-        Simulation.of(() -> new OrderBookMachine(new Limits(2, 500, 100)))
-            .commands(SimulationTest::order)
-            .invariant("never more orders than the limit", machine -> machine.orderCount() <= 500);
+  void shouldFindTheKeyValueMachineSound() {
+    final Simulation<KeyValueMachine> simulation =
+        Simulation.of(KeyValueMachine::new)
+            .commands(new StandardWorkload(2).commands(4, 200))
+            .invariant(
+                "only the two keys have values",
+                machine -> machine.execute("get k2".getBytes(US_ASCII)).equals("nil"));
     long replies = 0;
     for (long seed = 1; seed <= 30; seed++) {
       replies += simulation.run(seed).replies();
@@ -311,23 +311,6 @@ class SimulationTest {
 
   private static void assertNames(final String message, final String pattern) {
     assertTrue(Pattern.compile(pattern).matcher(message).find(), () -> pattern + "\n" + message);
-  }
-
-  private static byte[] order(final RandomGenerator random, final int client, final long sequence) {
-    final int symbol = 1 + random.nextInt(2);
-    final long known = client * 1_000L + 1 + random.nextLong(sequence);
-    return switch (random.nextInt(4)) {
-      case 0 -> BookCommand.cancel(symbol, known);
-      case 1 -> BookCommand.reduce(symbol, known, 1 + random.nextInt(50));
-      default ->
-          BookCommand.newOrder(
-              symbol,
-              client * 1_000L + sequence,
-              random.nextBoolean(),
-              100 + random.nextInt(20),
-              1 + random.nextInt(100),
-              false);
-    };
   }
 
   private static void assertFound(

@@ -7,6 +7,7 @@ import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
 import io.synod.simulator.internal.history.Text;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -15,6 +16,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <ul>
  *   <li>{@code get key} replies with the value.
+ *   <li>{@code read key length} replies with that many bytes, at most 9,999, of a text that repeats
+ *       the value and a space.
  *   <li>{@code put key value} replies {@code ok}.
  *   <li>{@code delete key} replies with the previous value.
  *   <li>{@code cas key old new} replies {@code ok} or {@code no}.
@@ -22,6 +25,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class KeyValueMachine implements StateMachine {
   private static final int MAX_SNAPSHOT_LENGTH = 1 << 24;
+  private static final Pattern READ_LENGTH = Pattern.compile("[0-9]{1,4}");
 
   private final TreeMap<String, String> values = new TreeMap<>();
 
@@ -40,7 +44,7 @@ public final class KeyValueMachine implements StateMachine {
     final byte[] query = new byte[length];
     buffer.getBytes(offset, query);
     final String[] words = Text.words(query);
-    if (!words[0].equals("get/1")) {
+    if (!words[0].equals("get/1") && !words[0].equals("read/2")) {
       throw new IllegalArgumentException("not a query: " + words[0]);
     }
     final byte[] answer = Text.encode(apply(words));
@@ -99,6 +103,7 @@ public final class KeyValueMachine implements StateMachine {
   private String apply(final String[] words) {
     return switch (words[0]) {
       case "get/1" -> get(words[1]);
+      case "read/2" -> read(words[1], words[2]);
       case "put/2" -> {
         put(words[1], words[2]);
         yield Text.OK;
@@ -121,6 +126,15 @@ public final class KeyValueMachine implements StateMachine {
 
   private String get(final String key) {
     return values.getOrDefault(key, Text.NIL);
+  }
+
+  private String read(final String key, final String digits) {
+    if (!READ_LENGTH.matcher(digits).matches()) {
+      return Text.UNKNOWN_COMMAND;
+    }
+    final int length = Integer.parseInt(digits);
+    final String unit = get(key) + ' ';
+    return unit.repeat(length / unit.length() + 1).substring(0, length);
   }
 
   private void put(final String key, final String value) {

@@ -3,15 +3,20 @@ package io.synod.verification.workload;
 import io.synod.simulator.internal.history.Model;
 import io.synod.simulator.internal.history.Operation;
 import io.synod.simulator.internal.history.Text;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * The sequential specification of {@link KeyValueMachine}, written independently of it. Histories
  * are partitioned by key, because no command names two keys.
  */
 public final class KeyValueModel implements Model<Map<String, String>> {
+  private static final Pattern READ_LENGTH = Pattern.compile("[0-9]{1,4}");
+
   @Override
   public Map<String, String> initial() {
     return Map.of();
@@ -26,6 +31,7 @@ public final class KeyValueModel implements Model<Map<String, String>> {
     String reply = Text.OK;
     switch (words[0]) {
       case "get/1" -> reply = before;
+      case "read/2" -> reply = read(before, words[2]);
       case "put/2" -> after = words[2];
       case "delete/1" -> {
         reply = before;
@@ -40,35 +46,86 @@ public final class KeyValueModel implements Model<Map<String, String>> {
       }
       default -> reply = Text.UNKNOWN_COMMAND;
     }
-    if (!Text.explains(reply, operation, isReplyKnown)) {
+    if (isReplyKnown && operation.isCompleted() && !reply.equals(replyOf(operation))) {
       return null;
     }
     return after.equals(before) ? state : with(state, words[1], after);
   }
 
+  /** A failed compare-and-set and the deletion of an absent key are reads too. */
   @Override
   public boolean isRead(final Operation operation, final boolean isReplyKnown) {
-    return Text.isRead(operation, isReplyKnown);
+    final boolean hasReply = isReplyKnown && operation.isCompleted();
+    return switch (Text.words(operation.command())[0]) {
+      case "put/2" -> false;
+      case "delete/1" -> hasReply && replyOf(operation).equals(Text.NIL);
+      case "cas/3" -> hasReply && replyOf(operation).equals(Text.NO);
+      default -> true;
+    };
   }
 
+  /** Returns true if {@code open} writes the value that {@code completed} observed or expected. */
   @Override
   public boolean mayExplain(final Operation open, final Operation completed) {
-    return Text.mayExplain(open, completed);
+    final String value = valueAfter(open);
+    final String[] words = Text.words(completed.command());
+    return words[0].equals("cas/3") ? value.equals(words[2]) : reveals(words, completed, value);
   }
 
+  /** Returns true if the value that {@code open} leaves agrees with what {@code next} observed. */
   @Override
   public boolean mayMatter(final Operation open, final Operation next, final boolean isReplyKnown) {
-    return Text.mayMatter(open, next, isReplyKnown);
+    final String value = valueAfter(open);
+    final String[] words = Text.words(next.command());
+    if (words[0].equals("cas/3")) {
+      final boolean isFound = value.equals(words[2]);
+      return isReplyKnown ? isFound == replyOf(next).equals(Text.OK) : isFound;
+    }
+    return isReplyKnown && reveals(words, next, value);
   }
 
   @Override
   public List<List<Operation>> partition(final List<Operation> operations) {
-    return Model.byKey(
-        operations,
-        operation -> {
-          final String[] words = Text.words(operation.command());
-          return words.length > 1 ? words[1] : "";
-        });
+    final Map<String, List<Operation>> byKey = new LinkedHashMap<>();
+    for (final Operation operation : operations) {
+      final String[] words = Text.words(operation.command());
+      final String key = words.length > 1 ? words[1] : "";
+      byKey.computeIfAbsent(key, unused -> new ArrayList<>()).add(operation);
+    }
+    return List.copyOf(byKey.values());
+  }
+
+  /** Returns true if the reply of a completed operation shows the value, or its beginning. */
+  private static boolean reveals(
+      final String[] words, final Operation completed, final String value) {
+    return switch (words[0]) {
+      case "get/1", "delete/1" -> value.equals(replyOf(completed));
+      case "read/2" ->
+          completed.reply().length > 0 && read(value, words[2]).equals(replyOf(completed));
+      default -> false;
+    };
+  }
+
+  /** Returns the value that a write leaves if it takes effect. */
+  private static String valueAfter(final Operation write) {
+    final String[] words = Text.words(write.command());
+    return words[0].equals("delete/1") ? Text.NIL : words[words.length - 1];
+  }
+
+  private static String read(final String value, final String digits) {
+    if (!READ_LENGTH.matcher(digits).matches()) {
+      return Text.UNKNOWN_COMMAND;
+    }
+    final int length = Integer.parseInt(digits);
+    final StringBuilder text = new StringBuilder();
+    while (text.length() < length) {
+      text.append(value).append(' ');
+    }
+    return text.substring(0, length);
+  }
+
+  private static String replyOf(final Operation operation) {
+    return Text.decode(operation.reply());
   }
 
   private static Map<String, String> with(

@@ -3,101 +3,101 @@ package io.synod.verification.workload;
 import io.synod.api.StateMachine;
 import io.synod.simulator.CommandSource;
 import io.synod.simulator.internal.history.LinearizabilitySearch;
+import io.synod.simulator.internal.history.Text;
 import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import io.synod.simulator.internal.plan.Workload;
-import io.synod.verification.workload.OrderBookMachine.Limits;
-import java.nio.charset.StandardCharsets;
+import java.util.random.RandomGenerator;
 
-/** The workloads with which Synod verifies itself. */
-public enum StandardWorkload implements Workload {
-  /** One register, which all clients read, write and swap. */
-  REGISTER {
-    @Override
-    public CommandSource queries() {
-      return (random, client, sequence) -> "read".getBytes(StandardCharsets.US_ASCII);
-    }
+/**
+ * The workload with which Synod verifies itself: clients that contend for the keys of a {@link
+ * KeyValueMachine}. Every written value is unique, and a compare-and-set expects a value that
+ * another client may have written.
+ */
+public final class StandardWorkload implements Workload {
+  /** From this number of keys, every value is padded, so that snapshots have several parts. */
+  private static final int MANY_KEYS = 32;
 
-    @Override
-    public StateMachine machine() {
-      return new RegisterMachine();
-    }
+  private static final int[] KEY_COUNTS = {1, 2, 4, MANY_KEYS};
+  private static final int MAX_SHORT_READ = 256;
+  private static final int MAX_LONG_READ = 8 * 1024;
+  private static final long MIN_SEARCH_STEPS = 50_000;
+  private static final long STEPS_PER_COMMAND = 4;
 
-    @Override
-    public CommandSource commands(final int clients, final int padding) {
-      return new RegisterCommands(clients, padding);
-    }
+  private final int keys;
 
-    @Override
-    public LinearizabilitySearch<?> search(final int commands) {
-      return new LinearizabilitySearch<>(new RegisterModel(), steps(SEARCH_STEPS, commands));
-    }
-  },
-  /** A map with a few keys. */
-  KEY_VALUE {
-    @Override
-    public CommandSource queries() {
-      return (random, client, sequence) ->
-          ("get k" + random.nextInt(KEYS)).getBytes(StandardCharsets.US_ASCII);
-    }
-
-    @Override
-    public StateMachine machine() {
-      return new KeyValueMachine();
-    }
-
-    @Override
-    public CommandSource commands(final int clients, final int padding) {
-      return new KeyValueCommands(KEYS, clients, padding);
-    }
-
-    @Override
-    public LinearizabilitySearch<?> search(final int commands) {
-      return new LinearizabilitySearch<>(new KeyValueModel(), steps(SEARCH_STEPS, commands));
-    }
-  },
-  /** Order books of a few symbols. */
-  ORDER_BOOK {
-    @Override
-    public CommandSource queries() {
-      return new OrderCommands(BOOKS.symbols(), 1)::query;
-    }
-
-    @Override
-    public StateMachine machine() {
-      return new OrderBookMachine(BOOKS);
-    }
-
-    @Override
-    public CommandSource commands(final int clients, final int padding) {
-      return new OrderCommands(BOOKS.symbols(), clients);
-    }
-
-    @Override
-    public LinearizabilitySearch<?> search(final int commands) {
-      // Each step saves and loads whole books, so allow fewer steps.
-      return new LinearizabilitySearch<>(
-          new OrderBookModel(BOOKS), steps(SEARCH_STEPS / 10, commands));
-    }
-
-    @Override
-    public String text(final byte[] bytes) {
-      return OrderBookModel.text(bytes);
-    }
-  };
-
-  private static final int KEYS = 4;
-  private static final Limits BOOKS = new Limits(2, 64, 8);
-  private static final long SEARCH_STEPS = 50_000;
-  private static final int STEPS_PER_COMMAND = 4;
-
-  /** Returns the plan of a seed, including one of these workloads. */
-  public static SimulationPlan plan(final long seed) {
-    final SeededRandom random = new SeededRandom(SeededRandom.mix(seed ^ 0xB00C));
-    return SimulationPlan.draw(seed).withWorkload(values()[random.nextInt(values().length)]);
+  /** Creates a workload on a number of keys. With one key, all commands contend. */
+  public StandardWorkload(final int keys) {
+    this.keys = keys;
   }
 
-  private static long steps(final long least, final int commands) {
-    return Math.max(least, (long) STEPS_PER_COMMAND * commands);
+  /** Returns the plan of a seed, with this workload on a number of keys that the seed selects. */
+  public static SimulationPlan plan(final long seed) {
+    final SeededRandom random = new SeededRandom(SeededRandom.mix(seed ^ 0xB00C));
+    final int keys = KEY_COUNTS[random.nextInt(KEY_COUNTS.length)];
+    return SimulationPlan.draw(seed).withWorkload(new StandardWorkload(keys));
+  }
+
+  @Override
+  public StateMachine machine() {
+    return new KeyValueMachine();
+  }
+
+  @Override
+  public CommandSource commands(final int clients, final int padding) {
+    return (random, client, sequence) -> {
+      final String key = key(random);
+      final boolean isPadded = keys >= MANY_KEYS || random.nextInt(8) == 0;
+      final String value =
+          client + "." + sequence + "-".repeat(isPadded ? random.nextInt(padding) : 0);
+      return Text.encode(
+          switch (random.nextInt(8)) {
+            case 0, 1 -> "get " + key;
+            case 2, 3 -> read(key, random);
+            case 4 -> "delete " + key;
+            case 5 -> "cas " + key + " " + expected(random, clients, sequence) + " " + value;
+            default -> "put " + key + " " + value;
+          });
+    };
+  }
+
+  @Override
+  public CommandSource queries() {
+    return (random, client, sequence) ->
+        Text.encode(random.nextInt(4) == 0 ? read(key(random), random) : "get " + key(random));
+  }
+
+  @Override
+  public LinearizabilitySearch<?> search(final int commands) {
+    return new LinearizabilitySearch<>(
+        new KeyValueModel(), Math.max(MIN_SEARCH_STEPS, STEPS_PER_COMMAND * commands));
+  }
+
+  @Override
+  public String toString() {
+    return "KEY_VALUE keys=" + keys;
+  }
+
+  private String key(final RandomGenerator random) {
+    return "k" + random.nextInt(keys);
+  }
+
+  /** Returns a request whose reply is empty, short or up to several KiB long. */
+  private static String read(final String key, final RandomGenerator random) {
+    final int length =
+        switch (random.nextInt(4)) {
+          case 0 -> 0;
+          case 1 -> random.nextInt(MAX_LONG_READ);
+          default -> random.nextInt(MAX_SHORT_READ);
+        };
+    return "read " + key + " " + length;
+  }
+
+  /** Returns nil, or a value that some client may have written recently. */
+  private static String expected(
+      final RandomGenerator random, final int clients, final long sequence) {
+    return random.nextInt(4) == 0
+        ? Text.NIL
+        : random.nextInt(clients) + "." + Math.max(1, sequence - random.nextInt(3));
   }
 }

@@ -140,8 +140,6 @@ public final class LinearizabilitySearch<S> {
 
   private void append(
       final StringBuilder text, final Stream<Operation> operations, final int atMost) {
-    operations
-        .limit(atMost)
-        .forEach(operation -> text.append("\n  ").append(model.describe(operation)));
+    operations.limit(atMost).forEach(operation -> text.append("\n  ").append(operation));
   }
 }

@@ -1,10 +1,6 @@
 package io.synod.simulator.internal.history;
 
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.function.Function;
 
 /**
  * The sequential specification of an object, against which a history is checked for
@@ -66,23 +62,5 @@ public interface Model<S> {
    */
   default List<List<Operation>> partition(final List<Operation> operations) {
     return List.of(operations);
-  }
-
-  /** Returns a one-line description of an operation. */
-  default String describe(final Operation operation) {
-    return operation.toString();
-  }
-
-  /**
-   * Groups operations by a key, which must implement {@code equals} and {@code hashCode}. Each
-   * group keeps the order of the argument.
-   */
-  static List<List<Operation>> byKey(
-      final List<Operation> operations, final Function<Operation, ?> key) {
-    final Map<Object, List<Operation>> groups = new LinkedHashMap<>();
-    for (final Operation operation : operations) {
-      groups.computeIfAbsent(key.apply(operation), unused -> new ArrayList<>()).add(operation);
-    }
-    return List.copyOf(groups.values());
   }
 }

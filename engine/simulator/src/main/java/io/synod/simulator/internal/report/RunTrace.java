@@ -49,7 +49,7 @@ public final class RunTrace {
 
   /** Attaches a trace to a run that has not started. */
   public RunTrace(final SimulationRun run) {
-    this(run, run.plan().hasCustomWorkload() ? Operation::show : run.plan().workload()::text);
+    this(run, Operation::show);
   }
 
   /**

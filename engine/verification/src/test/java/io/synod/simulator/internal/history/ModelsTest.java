@@ -4,11 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.synod.verification.workload.BookCommand;
 import io.synod.verification.workload.KeyValueMachine;
 import io.synod.verification.workload.KeyValueModel;
-import io.synod.verification.workload.OrderBookMachine.Limits;
-import io.synod.verification.workload.OrderBookModel;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -50,51 +47,37 @@ class ModelsTest {
   void shouldRejectMalformedCommands() {
     final KeyValueMachine machine = new KeyValueMachine();
     final long empty = machine.stateHash();
-    for (final String command : List.of("", "put a", "put a 1 2", "put a\nb 1", "put a \u0007")) {
+    for (final String command :
+        List.of(
+            "", "put a", "put a 1 2", "read a -1", "read a 10000", "put a\nb 1", "put a \u0007")) {
       assertEquals(Text.UNKNOWN_COMMAND, apply(machine, command), command);
       script.call(1, command).reply(1, Text.UNKNOWN_COMMAND);
     }
     assertEquals(empty, machine.stateHash());
-    assertEquals(
-        SearchResult.Verdict.LINEARIZABLE,
-        new LinearizabilitySearch<>(new KeyValueModel()).search(script.history).verdict());
+    assertEquals(SearchResult.Verdict.LINEARIZABLE, verdict());
   }
 
   @Test
-  void shouldKeepSymbolsApartUnlessAnOrderIdIsInBoth() {
-    final OrderBookModel model = new OrderBookModel(new Limits(4, 8, 8));
-    order(0, 10);
-    order(1, 11);
-    order(2, 12);
-    assertEquals(3, model.partition(script.history.operations()).size());
-    order(2, 10);
-    assertEquals(2, model.partition(script.history.operations()).size());
-    script.call(9, "not an order");
-    assertEquals(3, model.partition(script.history.operations()).size());
+  void shouldRepeatOrCutAValueToTheLengthOfARead() {
+    final KeyValueMachine machine = new KeyValueMachine();
+    final String[][] steps = {
+      {"read a 5", "nil n"},
+      {"put a 123", "ok"},
+      {"read a 0", ""},
+      {"read a 2", "12"},
+      {"read a 8", "123 123 "}
+    };
+    for (final String[] step : steps) {
+      assertEquals(step[1], apply(machine, step[0]), step[0]);
+      script.does(1, step[0], step[1]);
+    }
+    assertEquals(SearchResult.Verdict.LINEARIZABLE, verdict());
+    script.does(1, "read a 2", "ni");
+    assertEquals(SearchResult.Verdict.VIOLATION, verdict());
   }
 
-  @Test
-  void shouldKeepAllTogetherWhenOrdersMayRunOut() {
-    final OrderBookModel model = new OrderBookModel(new Limits(4, 2, 8));
-    order(0, 10);
-    order(1, 11);
-    assertEquals(2, model.partition(script.history.operations()).size());
-    order(2, 12);
-    assertEquals(1, model.partition(script.history.operations()).size());
-  }
-
-  @Test
-  void shouldTreatIndistinguishableStatesAsEqual() {
-    final OrderBookModel model = new OrderBookModel(new Limits(1, 8, 8));
-    final int number = script.call(1, BookCommand.cancel(0, 5));
-    final StateBytes empty = model.initial();
-    assertEquals(empty, model.step(empty, script.history.operation(number), false));
-    order(0, 5);
-    assertNotEquals(empty, model.step(empty, script.history.operation(number + 1), false));
-  }
-
-  private void order(final int symbolId, final long orderId) {
-    script.call(1, BookCommand.newOrder(symbolId, orderId, true, 5, 5, false));
+  private SearchResult.Verdict verdict() {
+    return new LinearizabilitySearch<>(new KeyValueModel()).search(script.history).verdict();
   }
 
   private String all(final KeyValueMachine machine) {

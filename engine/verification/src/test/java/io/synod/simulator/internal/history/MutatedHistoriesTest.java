@@ -4,24 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.simulator.internal.history.SearchResult.Verdict;
-import io.synod.verification.workload.BookCommand;
-import io.synod.verification.workload.BookOutcome;
 import io.synod.verification.workload.KeyValueMachine;
 import io.synod.verification.workload.KeyValueModel;
-import io.synod.verification.workload.OrderBookMachine;
-import io.synod.verification.workload.OrderBookMachine.Limits;
-import io.synod.verification.workload.OrderBookModel;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Changes one reply in long linearizable histories, so that no order can explain them. */
 class MutatedHistoriesTest {
-  private static final Limits SMALL = new Limits(1, 256, 32);
-  private static final Limits LIMITS = new Limits(1, 1024, 32);
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
@@ -88,38 +80,27 @@ class MutatedHistoriesTest {
     assertEquals(Verdict.VIOLATION, search(script.history).verdict());
   }
 
-  @Test
-  void shouldFindAnOrderThatFilledTwice() {
-    int mutated = 0;
-    for (long seed = 1; seed <= 5; seed++) {
-      final Script script =
-          new RandomClients(seed, 5, new OrderBookMachine(SMALL), Commands.orderBook(1)).run(150);
-      final List<Operation> filled =
-          script.history.operations().stream().filter(o -> o.isCompleted() && trades(o)).toList();
-      mutated += filled.size();
-      final Operation one = filled.get(filled.size() / 2);
-      final int again = script.call(900, one.command());
-      script.complete(again, 1 << 30, one.reply());
-      final SearchResult result =
-          new LinearizabilitySearch<>(new OrderBookModel(SMALL)).search(script.history);
-      assertEquals(Verdict.VIOLATION, result.verdict(), "seed=" + seed);
-      assertEquals(151, result.violation().operations().size());
-      assertTrue(result.violation().text().contains("NEW_ORDER"), result.violation().text());
-    }
-    assertTrue(mutated > 10, "mutated=" + mutated);
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4})
+  void shouldFindACompareAndSetThatWonTwice(final long seed) {
+    final Script script = keyValue(seed);
+    final Operation won =
+        pick(script, seed, o -> text(o).startsWith("cas k0 v") && replyText(o).equals("ok"));
+    script.complete(script.call(900, won.command()), 1 << 30, won.reply());
+    final SearchResult result = search(script.history);
+    assertEquals(Verdict.VIOLATION, result.verdict());
+    assertEquals(script.history.size(), result.violation().operations().size());
+    assertTrue(result.violation().text().contains(text(won)), result.violation().text());
   }
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
   void shouldFindAnyChangedByteOfAReplyWithTheLog(final long seed) {
-    final Script script =
-        new RandomClients(seed, 8, new OrderBookMachine(LIMITS), Commands.orderBook(1))
-            .loss(0.1)
-            .run(1000);
-    final LogOrderCheck check = new LogOrderCheck(() -> new OrderBookMachine(LIMITS));
+    final Script script = RandomHistoriesTest.keyValue(seed, 8, 1, 0.1, 1000, true);
+    final LogOrderCheck check = new LogOrderCheck(KeyValueMachine::new);
     final SplittableRandom random = new SplittableRandom(seed);
     for (int i = 0; i < 20; i++) {
-      final Operation operation = pick(script, random.nextLong(), o -> true);
+      final Operation operation = pick(script, random.nextLong(), o -> o.reply().length > 0);
       final byte[] reply = operation.reply().clone();
       reply[random.nextInt(reply.length)] ^= (byte) (1 << random.nextInt(8));
       final Violation violation =
@@ -161,18 +142,6 @@ class MutatedHistoriesTest {
         .filter(o -> o.returnedAt() < event && text(o).startsWith("put"))
         .reduce((a, b) -> a.invokedAt() > b.invokedAt() ? a : b)
         .orElseThrow();
-  }
-
-  /**
-   * Returns true for a new order that traded. Another order with its id could trade again only with
-   * different orders.
-   */
-  private static boolean trades(final Operation operation) {
-    final BookOutcome outcome = BookOutcome.decode(operation.reply());
-    return BookCommand.decode(operation.command()).type() == BookCommand.Type.NEW_ORDER
-        && !outcome.trades().isEmpty()
-        && outcome.restingQuantity() == 0
-        && outcome.events().size() > 2;
   }
 
   private static String text(final Operation operation) {

@@ -6,8 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.simulator.internal.history.SearchResult.Verdict;
 import io.synod.verification.workload.KeyValueMachine;
 import io.synod.verification.workload.KeyValueModel;
-import io.synod.verification.workload.RegisterModel;
+import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Compares the search with the definition of linearizability on many tiny random histories. */
@@ -16,12 +17,23 @@ class SearchAgainstBruteForceTest {
   private static final int MAX_OPERATIONS = 6;
 
   @Test
-  void shouldAgreeOnRegistersWhenHistoriesAreRandom() {
-    final String[] commands = {"read", "write 1", "write 2", "cas nil 1", "cas 1 2", "cas 2 1"};
-    final Model<String> model = new RegisterModel();
+  void shouldAgreeOnOneKeyWhenHistoriesAreRandom() {
+    final String[] commands = {
+      "get r",
+      "read r 0",
+      "read r 1",
+      "put r 1",
+      "put r 2",
+      "put r 12",
+      "delete r",
+      "cas r nil 1",
+      "cas r 1 2",
+      "cas r 2 1"
+    };
+    final LinearizabilitySearch<?> search = new LinearizabilitySearch<>(new KeyValueModel());
     int good = 0;
     for (int seed = 0; seed < HISTORIES; seed++) {
-      good += agree(model, new LinearizabilitySearch<>(model), random(seed, commands), seed);
+      good += agree(new MachineModel(), search, random(seed, commands), seed);
     }
     assertBothKinds(good);
   }
@@ -31,13 +43,7 @@ class SearchAgainstBruteForceTest {
     final String[] commands = {
       "get a", "get b", "put a 1", "put a 2", "put b 1", "delete a", "delete b", "cas a nil 2"
     };
-    final LinearizabilitySearch<StateBytes> ofMachine =
-        new LinearizabilitySearch<>(
-            new StateMachineModel(
-                KeyValueMachine::new,
-                operation -> Text.decode(operation.command()).split(" ", -1)[1]));
-    final LinearizabilitySearch<StateBytes> whole =
-        new LinearizabilitySearch<>(new StateMachineModel(KeyValueMachine::new, operation -> ""));
+    final LinearizabilitySearch<?> whole = new LinearizabilitySearch<>(new MachineModel());
     final KeyValueModel model = new KeyValueModel();
     int good = 0;
     for (int seed = 0; seed < HISTORIES; seed++) {
@@ -46,7 +52,6 @@ class SearchAgainstBruteForceTest {
       final Verdict verdict = whole.search(history).verdict();
       assertEquals(
           verdict, new LinearizabilitySearch<>(model).search(history).verdict(), "seed=" + seed);
-      assertEquals(verdict, ofMachine.search(history).verdict(), "seed=" + seed);
     }
     assertBothKinds(good);
   }
@@ -108,23 +113,38 @@ class SearchAgainstBruteForceTest {
     return script.history;
   }
 
+  /**
+   * The state machine as its own specification, without partitions or hints for the search. A state
+   * is the list of operations that led to it.
+   */
+  private static final class MachineModel implements Model<List<Operation>> {
+    @Override
+    public List<Operation> initial() {
+      return List.of();
+    }
+
+    @Override
+    public List<Operation> step(
+        final List<Operation> state, final Operation operation, final boolean isReplyKnown) {
+      final KeyValueMachine machine = new KeyValueMachine();
+      state.forEach(earlier -> machine.execute(earlier.command()));
+      final String reply = machine.execute(operation.command());
+      if (isReplyKnown
+          && operation.isCompleted()
+          && !reply.equals(Text.decode(operation.reply()))) {
+        return null;
+      }
+      return Stream.concat(state.stream(), Stream.of(operation)).toList();
+    }
+  }
+
   /** An object on which each operation takes effect when it returns. */
   private static final class Replies {
     private static final String[] ANY = {"ok", "no", "nil", "1", "2"};
     private final KeyValueMachine machine = new KeyValueMachine();
-    private final Replay replay = new Replay();
 
     String reply(final String command) {
-      final String[] words = command.split(" ", -1);
-      final String mapped =
-          switch (words[0]) {
-            case "read" -> "get r";
-            case "write" -> "put r " + words[1];
-            case "cas" -> words.length == 3 ? "cas r " + words[1] + " " + words[2] : command;
-            default -> command;
-          };
-      return Text.decode(
-          replay.apply(machine, new AppliedCommand(1, 0, 0, 1, 1, Text.encode(mapped))));
+      return machine.execute(Text.encode(command));
     }
 
     String any(final SplittableRandom random) {

@@ -150,7 +150,7 @@ class TailLossTest {
   private static SimulationPlan plan() {
     return new SimulationPlan(
         1,
-        StandardWorkload.REGISTER,
+        new StandardWorkload(1),
         Configuration.servers(1, 2, 3),
         16,
         1 << 16,
