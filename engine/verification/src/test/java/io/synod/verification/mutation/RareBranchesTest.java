@@ -78,8 +78,7 @@ class RareBranchesTest {
       executor.shutdownNow();
     }
     ProtocolArea.ALL.forEach(this::reportRareBranches);
-    reportPackages();
-    Files.write(Files.createDirectories(Path.of("target")).resolve("RareBranchesTest.txt"), report);
+    reportPackages(); report.addAll(problems); Files.write(Files.createDirectories(Path.of("target")).resolve("RareBranchesTest.txt"), report);
 
     assertEquals(List.of(), problems);
   }
@@ -114,7 +113,7 @@ class RareBranchesTest {
         if (violation != null) {
           fail("./ops/synod simulate --seed " + seed + ": " + violation);
         }
-        count(data);
+        count(data); data.reset();
         if (seed % 50 == 0) {
           System.out.println(seed + "/" + SEEDS + " seeds");
         }
@@ -127,7 +126,7 @@ class RareBranchesTest {
 
   private void count(final RuntimeData data) throws IOException {
     final ExecutionDataStore executions = new ExecutionDataStore();
-    data.collect(executions, new SessionInfoStore(), true);
+    data.collect(executions, new SessionInfoStore(), false);
     final CoverageBuilder coverage = new CoverageBuilder();
     final Analyzer analyzer = new Analyzer(executions, coverage);
     for (final Map.Entry<String, byte[]> type : classes.entrySet()) {
