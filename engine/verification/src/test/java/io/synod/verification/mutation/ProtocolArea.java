@@ -13,26 +13,63 @@ import java.util.Map;
 record ProtocolArea(String name, List<String> types, Map<String, String> unreachable) {
   static final List<ProtocolArea> ALL =
       List.of(
-          area(
+          new ProtocolArea(
               "consensus",
-              "Replica RoleTransitions Election Candidate Promises ReproposalPlan Leader Follower Acceptor Learner Log CatchUpServer"),
-          area(
+              List.of(
+                  "Replica",
+                  "RoleTransitions",
+                  "Election",
+                  "Candidate",
+                  "Promises",
+                  "ReproposalPlan",
+                  "Leader",
+                  "Follower",
+                  "Acceptor",
+                  "Learner",
+                  "Log",
+                  "CatchUpServer"),
+              Map.ofEntries()),
+          new ProtocolArea(
               "membership",
-              "ChangeCoordinator ChangeCheck ChangePlanner MemberSurvey MembershipWatch ConfigurationGossip UpstreamFeed"),
-          area("leadership transfer", "LeadershipTransfer TransferCoordinator"),
-          area("vote recovery", "VoteRecovery Progress DurableProgress"),
-          area(
+              List.of(
+                  "ChangeCoordinator",
+                  "ChangeCheck",
+                  "ChangePlanner",
+                  "MemberSurvey",
+                  "MembershipWatch",
+                  "ConfigurationGossip",
+                  "UpstreamFeed"),
+              Map.ofEntries()),
+          new ProtocolArea(
+              "leadership transfer",
+              List.of("LeadershipTransfer", "TransferCoordinator"),
+              Map.ofEntries()),
+          new ProtocolArea(
+              "vote recovery",
+              List.of("VoteRecovery", "Progress", "DurableProgress"),
+              Map.ofEntries()),
+          new ProtocolArea(
               "snapshot installation",
-              "SnapshotManager SnapshotFetcher SnapshotServer LogCompactor"),
-          area(
+              List.of("SnapshotManager", "SnapshotFetcher", "SnapshotServer", "LogCompactor"),
+              Map.ofEntries()),
+          new ProtocolArea(
               "sessions",
-              "SessionAdmission SessionExpiry SessionTable SessionReplies ReplyCache CommandApplier"),
-          area("reads", "ReadBarrier ReadIndexServer Lease LeaseGrant QueryApplier"),
-          area("cluster clock", "ClusterClock PeerClocks ClockWarnings"));
-
-  private static ProtocolArea area(final String name, final String types) {
-    return new ProtocolArea(name, List.of(types.split(" ")), Map.of());
-  }
+              List.of(
+                  "SessionAdmission",
+                  "SessionExpiry",
+                  "SessionTable",
+                  "SessionReplies",
+                  "ReplyCache",
+                  "CommandApplier"),
+              Map.ofEntries()),
+          new ProtocolArea(
+              "reads",
+              List.of("ReadBarrier", "ReadIndexServer", "Lease", "LeaseGrant", "QueryApplier"),
+              Map.ofEntries()),
+          new ProtocolArea(
+              "cluster clock",
+              List.of("ClusterClock", "PeerClocks", "ClockWarnings"),
+              Map.ofEntries()));
 
   /** Returns the reason why no run can reach a branch, or null if a run should reach it. */
   String whyUnreachable(final String branch) {

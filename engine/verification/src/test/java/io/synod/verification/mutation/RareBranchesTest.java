@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import io.synod.verification.MainCode;
+import io.synod.verification.scenario.DrawnRuns;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -49,6 +50,13 @@ import org.junit.jupiter.api.Test;
 class RareBranchesTest {
   private static final int SEEDS = Integer.getInteger("synod.test.coverageSeeds", 400);
 
+  /** Faults that every run has, for work on one situation. */
+  private static final List<String> FAULTS =
+      Pattern.compile(",")
+          .splitAsStream(System.getProperty("synod.test.faults", ""))
+          .filter(name -> !name.isEmpty())
+          .toList();
+
   /** A branch is listed if at most this share of the seeds reach it. */
   private static final double RARE_SHARE = 0.05;
 
@@ -78,7 +86,9 @@ class RareBranchesTest {
       executor.shutdownNow();
     }
     ProtocolArea.ALL.forEach(this::reportRareBranches);
-    reportPackages(); report.addAll(problems); Files.write(Files.createDirectories(Path.of("target")).resolve("RareBranchesTest.txt"), report);
+    reportPackages();
+    report.addAll(problems);
+    Files.write(Files.createDirectories(Path.of("target")).resolve("RareBranchesTest.txt"), report);
 
     assertEquals(List.of(), problems);
   }
@@ -105,7 +115,7 @@ class RareBranchesTest {
     runtime.startup(data);
     try {
       final SeedRunner runner =
-          SeedRunner.drawn(new MutantLoader(instrumented), MutantCatalogue.NO_BUG);
+          new SeedRunner(new MutantLoader(instrumented), DrawnRuns.class, FAULTS, false);
       for (long seed = lastSeed.incrementAndGet();
           seed <= SEEDS;
           seed = lastSeed.incrementAndGet()) {
@@ -113,7 +123,8 @@ class RareBranchesTest {
         if (violation != null) {
           fail("./ops/synod simulate --seed " + seed + ": " + violation);
         }
-        count(data); data.reset();
+        count(data);
+        data.reset();
         if (seed % 50 == 0) {
           System.out.println(seed + "/" + SEEDS + " seeds");
         }
@@ -157,8 +168,8 @@ class RareBranchesTest {
       for (final Line line : linesOf(type)) {
         final int seeds = seedsByLine.get(line);
         final String branch = source.describe(line.number());
-        if (seeds != previous && seeds <= RARE_SHARE * SEEDS && !source.throwsAt(line.number())) {
-          final String excuse = seeds == 0 ? area.whyUnreachable(branch) : null;
+        if (seeds != previous && seeds <= RARE_SHARE * SEEDS && source.isBranch(line.number())) {
+          final String excuse = area.whyUnreachable(branch);
           report.add(
               String.format(
                   Locale.ROOT,
@@ -214,6 +225,8 @@ class RareBranchesTest {
     private static final Pattern METHOD =
         Pattern.compile("^ {2,4}(?:[\\w.<>\\[\\]?,]+ )+(?<!new |return |else |throw )(\\w+)\\(");
 
+    private static final Pattern NO_BRANCH = Pattern.compile("\\b(throw|static final|enum) ");
+
     private final String type;
     private final List<String> lines;
 
@@ -233,9 +246,12 @@ class RareBranchesTest {
       return type + ": " + lines.get(number - 1).strip();
     }
 
-    /** An exception reports a broken invariant or a wrong call, which a correct run never has. */
-    boolean throwsAt(final int number) {
-      return lines.get(number - 1).strip().startsWith("throw ");
+    /**
+     * Returns false for a static initialiser, which runs once, and for an exception, which reports
+     * a broken invariant or a wrong call. A correct run has neither.
+     */
+    boolean isBranch(final int number) {
+      return !NO_BRANCH.matcher(lines.get(number - 1)).find();
     }
   }
 }
