@@ -14,6 +14,8 @@ import io.synod.api.StateMachine;
 import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
 import io.synod.server.common.DriverMode;
+import io.synod.server.internal.host.InProcessCluster;
+import io.synod.server.internal.host.InProcessCluster.Mode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.management.ManagementFactory;
@@ -22,7 +24,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.FutureTask;
@@ -47,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 class CommitAllocationTest {
-  private static final String MEMBERS = "1=127.0.0.1:22700,2=127.0.0.1:22710,3=127.0.0.1:22720";
+  private static final int PORT = 22_700;
   private static final List<String> SCRAPED_PATHS =
       List.of(
           "/metrics",
@@ -85,7 +86,7 @@ class CommitAllocationTest {
 
   private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
   private final UnsafeBuffer command = new UnsafeBuffer(new byte[64]);
-  private final List<SynodNode> nodes = new ArrayList<>();
+  private InProcessCluster cluster;
   private final IdleStrategy idle = new YieldingIdleStrategy();
   private SynodClient scout;
   private SynodClient client;
@@ -158,7 +159,7 @@ class CommitAllocationTest {
     } finally {
       isScraping = false;
       CloseHelper.closeAll(client, scout);
-      CloseHelper.closeAll(nodes);
+      CloseHelper.close(cluster);
     }
   }
 
@@ -204,7 +205,7 @@ class CommitAllocationTest {
 
   private Void scrape() throws IOException {
     while (isScraping) {
-      for (int port = 22_700; port <= 22_720; port += 10) {
+      for (int port = PORT; port <= PORT + 20; port += 10) {
         for (final String path : SCRAPED_PATHS) {
           final HttpURLConnection connection =
               (HttpURLConnection)
@@ -227,21 +228,21 @@ class CommitAllocationTest {
   }
 
   private void start(final Path directory) {
+    cluster =
+        new InProcessCluster(
+            Mode.CALLER_THREAD, 70, directory, PORT, 10, List.of("server", "server", "server"));
     for (int id = 1; id <= 3; id++) {
       final NodeContext context =
           new NodeContext()
-              .clusterId(70)
-              .nodeId(id)
-              .members(MEMBERS)
-              .dataDirectory(directory.resolve("node-" + id))
               .bootstrap(true)
               .set("http.port", feedBytes > 0 || scraper != null ? "auto" : "off")
               .set("session.timeout.ms", Long.toString(TIMEOUT_MS))
               .feedMaxBytes(feedBytes)
               .set("driver.mode", driverMode.name());
-      nodes.add(SynodNode.launchOnCallerThread(context, new EchoMachine()));
+      cluster.settings(id).forEach(context::set);
+      cluster.launch(id, context.config(), new EchoMachine());
     }
-    runUntil(() -> nodes.stream().anyMatch(SynodNode::isLeader));
+    cluster.awaitLeader();
     final ClientContext context = clientContext();
     if (driverMode == DriverMode.DEDICATED) {
       // A scout's standby links allocate twice a second. This one is never polled again, and the
@@ -260,10 +261,7 @@ class CommitAllocationTest {
   }
 
   private ClientContext clientContext() {
-    return new ClientContext()
-        .clusterId(70)
-        .ingressEndpoints("127.0.0.1:22700", "127.0.0.1:22710", "127.0.0.1:22720")
-        .sharedDriver(driverMode == DriverMode.DEDICATED);
+    return cluster.clientContext(1, 2, 3).sharedDriver(driverMode == DriverMode.DEDICATED);
   }
 
   private void run(final LongSupplier send, final int count) {
@@ -287,11 +285,7 @@ class CommitAllocationTest {
   }
 
   private void cycle() {
-    int work = client == null ? 0 : client.poll();
-    for (int i = 0; i < nodes.size(); i++) {
-      work += nodes.get(i).doWork();
-    }
-    idle.idle(work);
+    idle.idle((client == null ? 0 : client.poll()) + cluster.doWork());
   }
 
   private static final class EchoMachine implements StateMachine {

@@ -3,8 +3,8 @@ package io.synod.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
+import io.synod.server.internal.host.InProcessCluster.Mode;
 import io.synod.server.internal.metrics.Metric;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,37 +34,29 @@ class ManySessionsTest {
   private static final long DEADLINE_NS = TimeUnit.MINUTES.toNanos(3);
 
   private final UnsafeBuffer command = new UnsafeBuffer(new byte[16]);
-  private final List<SynodNode> nodes = new ArrayList<>();
   private final List<SynodClient> clients = new ArrayList<>();
   private final int[] replies = new int[SESSIONS];
+  private TestCluster cluster;
 
   @AfterEach
   void close() {
     CloseHelper.closeAll(clients);
-    CloseHelper.closeAll(nodes);
+    CloseHelper.close(cluster);
   }
 
   @Test
   @Timeout(300)
   void shouldServeEverySessionWhenThereAreMany(@TempDir final Path directory) {
-    for (int id = 1; id <= 3; id++) {
-      nodes.add(
-          SynodNode.launch(
-              new NodeContext()
-                  .clusterId(1)
-                  .nodeId(id)
-                  .members("1=" + endpoint(1) + ",2=" + endpoint(2) + ",3=" + endpoint(3))
-                  .dataDirectory(directory.resolve("node-" + id))
-                  .bootstrap(true)
-                  .set("http.port", "off")
-                  .set("segment.length", 8 << 20)
-                  .maxReplyLength(64)
-                  .set("session.limit", SESSIONS)
-                  // One thread polls all clients, so each is polled rarely on a loaded host.
-                  .sessionTimeoutMs(TimeUnit.NANOSECONDS.toMillis(DEADLINE_NS))
-                  .set("reply.buffer.length", 1 << 16),
-              new EchoMachine()));
-    }
+    cluster =
+        new TestCluster(
+            Mode.OWN_THREADS,
+            directory,
+            BASE_PORT,
+            ManySessionsTest::tune,
+            "server",
+            "server",
+            "server");
+    cluster.startAll(3);
     // Connect in groups. On a loaded host, one thread cannot connect all clients at once before
     // they time out.
     while (clients.size() < SESSIONS) {
@@ -82,7 +74,8 @@ class ManySessionsTest {
     await("all replies", () -> clients.stream().noneMatch(SynodClient::hasInFlightCommands));
 
     assertTrue(Arrays.stream(replies).allMatch(count -> count == COMMANDS));
-    for (final SynodNode node : nodes) {
+    for (final int id : cluster.connectedIds()) {
+      final SynodNode node = cluster.node(id);
       await(
           "all to be applied once",
           () -> node.metrics().get(Metric.COMMANDS_APPLIED.key()) >= (long) SESSIONS * COMMANDS);
@@ -93,9 +86,8 @@ class ManySessionsTest {
 
   private SynodClient connect(final int index) {
     return SynodClient.connect(
-        new ClientContext()
-            .clusterId(1)
-            .ingressEndpoints(endpoint(1), endpoint(2), endpoint(3))
+        cluster
+            .clientContext(1, 2, 3)
             .sharedDriver(true)
             .maxCommandLength(64)
             .maxInFlightCommands(8)
@@ -107,8 +99,13 @@ class ManySessionsTest {
                 }));
   }
 
-  private static String endpoint(final int id) {
-    return "127.0.0.1:" + (BASE_PORT + 10 * id);
+  private static void tune(final NodeContext context) {
+    context
+        .maxReplyLength(64)
+        .set("session.limit", SESSIONS)
+        // One thread polls all clients, so each is polled rarely on a loaded host.
+        .sessionTimeoutMs(TimeUnit.NANOSECONDS.toMillis(DEADLINE_NS))
+        .set("reply.buffer.length", 1 << 16);
   }
 
   private void await(final String what, final BooleanSupplier condition) {

@@ -1,9 +1,7 @@
 package io.synod.server;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
+import io.synod.server.internal.host.InProcessCluster.Mode;
 import io.synod.server.internal.transport.UdpRelay;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three nodes behind port mappings, on a network that starts to drop full-size datagrams. */
 @Tag("slow")
 class PathMtuTest {
-  private static final String MEMBERS = "1=127.0.0.1:24610,2=127.0.0.1:24620,3=127.0.0.1:24630";
   private static final int OUTSIDE_PORT = 24_600;
   private static final int INSIDE_PORT = 24_700;
   private static final int LONG_COMMAND = 2_000;
@@ -28,54 +25,50 @@ class PathMtuTest {
 
   private final List<UdpRelay> peerRelays = new ArrayList<>();
   private final List<UdpRelay> clientRelays = new ArrayList<>();
-  private final List<SynodNode> nodes = new ArrayList<>();
 
   @Test
   @Timeout(180)
   void shouldCommitALongCommandAndNameTheMtu(@TempDir final Path directory) throws Exception {
     final UnsafeBuffer command = new UnsafeBuffer(new byte[LONG_COMMAND]);
-    try {
+    try (TestCluster cluster =
+        new TestCluster(
+            Mode.OWN_THREADS,
+            directory,
+            OUTSIDE_PORT,
+            context -> {},
+            "server",
+            "server",
+            "server")) {
       for (int id = 1; id <= 3; id++) {
-        start(id, directory);
+        start(cluster, id);
       }
-      try (SynodClient client =
-          SynodClient.connect(
-              new ClientContext()
-                  .clusterId(9)
-                  .ingressEndpoints("127.0.0.1:24610", "127.0.0.1:24620", "127.0.0.1:24630"))) {
+      try (SynodClient client = SynodClient.connect(cluster.clientContext(1, 2, 3))) {
         client.call(command, 0, 8, DEADLINE);
         peerRelays.forEach(relay -> relay.dropLongerThan(1_372));
         client.call(command, 0, LONG_COMMAND, DEADLINE);
       }
-      final long deadlineNs = System.nanoTime() + DEADLINE.toNanos();
-      while (nodes.stream()
-          .noneMatch(node -> node.warnings().toString().contains("set mtu=1344"))) {
-        assertTrue(System.nanoTime() - deadlineNs < 0, "no node names the MTU");
-        Thread.sleep(10);
-      }
+      cluster.await(
+          "a node to name the MTU",
+          () ->
+              cluster.connectedIds().stream()
+                  .anyMatch(id -> cluster.node(id).warnings().toString().contains("set mtu=1344")));
     } finally {
-      CloseHelper.closeAll(nodes);
       CloseHelper.closeAll(peerRelays);
       CloseHelper.closeAll(clientRelays);
     }
   }
 
-  private void start(final int id, final Path directory) throws IOException {
+  private void start(final TestCluster cluster, final int id) throws IOException {
     final int outside = OUTSIDE_PORT + 10 * id;
     final int inside = INSIDE_PORT + 10 * id;
     clientRelays.add(new UdpRelay(outside, inside, 2));
     peerRelays.add(new UdpRelay(outside + 2, inside + 2, 3));
     final NodeContext context =
-        new NodeContext()
-            .clusterId(9)
-            .nodeId(id)
-            .members(MEMBERS)
+        cluster
+            .context(id)
             .set("bind.address", "127.0.0.1:" + inside)
-            .dataDirectory(directory.resolve("node-" + id))
             .bootstrap(true)
-            .set("idle.strategy", "back-off")
-            .set("segment.length", "16777216")
-            .set("term.length", "1048576");
-    nodes.add(SynodNode.launch(context, new EchoMachine()));
+            .set("idle.strategy", "back-off");
+    cluster.start(id, context, new EchoMachine());
   }
 }

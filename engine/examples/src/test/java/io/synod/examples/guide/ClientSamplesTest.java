@@ -12,9 +12,7 @@ import io.synod.client.AsyncClient;
 import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
 import io.synod.examples.guide.ResumingDeposits.Checkpoint;
-import io.synod.server.NodeContext;
-import io.synod.server.SynodNode;
-import java.nio.file.Path;
+import io.synod.testkit.LocalCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,43 +28,37 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the samples of the clients guide against three real nodes. */
 @Tag("slow")
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ClientSamplesTest {
-  private static final String[] ENDPOINTS = {
-    "127.0.0.1:25600", "127.0.0.1:25610", "127.0.0.1:25620"
-  };
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   /** Every node blocks before it applies this deposit, until the test releases it. */
   private static final long BLOCKING_AMOUNT = 1_000_000;
 
-  private final List<SynodNode> nodes = new ArrayList<>();
   private final AtomicLong highestReceived = new AtomicLong();
   private final Semaphore gate = new Semaphore(0);
+  private LocalCluster cluster;
+  private String[] endpoints;
 
   @BeforeEach
-  void startNodes(@TempDir final Path directory) {
-    final String members = "1=" + ENDPOINTS[0] + ",2=" + ENDPOINTS[1] + ",3=" + ENDPOINTS[2];
-    for (int id = 1; id <= ENDPOINTS.length; id++) {
-      final NodeContext context = new NodeContext().clusterId(7).nodeId(id).members(members);
-      context.dataDirectory(directory.resolve("node-" + id)).bootstrap(true);
-      nodes.add(SynodNode.launch(context, new Account()));
-    }
+  void startNodes() {
+    // The samples name this cluster id.
+    cluster = LocalCluster.start(3, Account::new, context -> context.clusterId(7));
+    endpoints = cluster.nodeIds().stream().map(cluster::endpoint).toArray(String[]::new);
   }
 
   @AfterEach
   void stopNodes() {
     gate.release();
-    nodes.forEach(SynodNode::close);
+    cluster.close();
   }
 
   @Test
   void shouldDepositWithTheAsyncClientAndClassifyTimeouts() {
-    assertEquals(200, AsyncDeposits.depositTwice(ENDPOINTS));
+    assertEquals(200, AsyncDeposits.depositTwice(endpoints));
 
     final CompletableFuture<Long> lateReply = new CompletableFuture<>();
     final ClientContext context =
@@ -125,8 +117,8 @@ class ClientSamplesTest {
     }
   }
 
-  private static ClientContext context() {
-    return new ClientContext().clusterId(7).ingressEndpoints(ENDPOINTS);
+  private ClientContext context() {
+    return new ClientContext().clusterId(7).ingressEndpoints(endpoints);
   }
 
   private static DirectBuffer command(final long amount) {

@@ -9,9 +9,6 @@ import com.google.gson.JsonParser;
 import io.synod.admin.internal.TestSecrets;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.codec.internal.frame.PrivateFile;
-import io.synod.server.NodeContext;
-import io.synod.server.SynodNode;
-import io.synod.server.common.IdleStrategyType;
 import io.synod.server.internal.membership.ChangeRequest;
 import io.synod.server.internal.membership.Edit;
 import java.nio.file.Files;
@@ -20,7 +17,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -32,14 +28,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(240)
 class MembersCommandTest {
   private final int port = CommandRun.freePort();
-  private final Map<Integer, SynodNode> nodes = new TreeMap<>();
+  private SumCluster cluster;
   @TempDir private Path temp;
   private Path token;
   private int seed = 1;
 
   @AfterEach
   void close() {
-    CloseHelper.closeAll(nodes.values());
+    CloseHelper.close(cluster);
   }
 
   @Test
@@ -57,7 +53,9 @@ class MembersCommandTest {
   void shouldReplaceEveryNodeAndKeepTheOtherCommandsWorking() throws Exception {
     token = Files.writeString(temp.resolve("token"), "0123456789abcdef0123456789abcdef");
     Files.setPosixFilePermissions(token, PosixFilePermissions.fromString("rw-------"));
-    start(1, new NodeContext().clusterId(5).nodeId(1).members("1=" + address(1)).bootstrap(true));
+    cluster = new SumCluster(5, temp, port, 1);
+    cluster.start(
+        1, cluster.settings(1), Map.of("bootstrap", "true", "admin.token.file", token.toString()));
     assertTrue(
         CommandRun.of("members", "add", address(2), "--nodes", address(1))
             .err()
@@ -75,14 +73,14 @@ class MembersCommandTest {
     assertEquals(address(1), redirect.get("leader").getAsString(), redirect.toString());
     fails(1, "configuration 2, not in 1", "members promote 2 --expect 1");
     succeeds("removed node 1, changed node 2 to server", "members promote 2 --remove 1");
-    nodes.get(1).terminationFuture().get();
+    cluster.runner(1).terminationFuture().get();
 
     seed = 2;
     fails(1, "node 3 does not answer", "members replace 2 --timeout 100ms --address " + address(3));
     join(3);
     succeeds("removed node 2, changed node 3", "members replace 2 --address " + address(3));
-    nodes.get(2).terminationFuture().get();
-    nodes.remove(2).close();
+    cluster.runner(2).terminationFuture().get();
+    cluster.stop(2);
 
     seed = 3;
     succeeds("already has this change", "members replace 2");
@@ -137,21 +135,12 @@ class MembersCommandTest {
   }
 
   private void join(final int id) {
-    start(id, new NodeContext().join(address(seed)).address(address(id)));
-  }
-
-  private void start(final int id, final NodeContext context) {
-    context
-        .dataDirectory(temp.resolve("node-" + id))
-        .idleStrategy(IdleStrategyType.BACK_OFF)
-        .set("admin.token.file", token.toString())
-        .set("segment.length", 8 << 20)
-        .set("term.length", 1 << 20);
-    nodes.put(id, SynodNode.launch(context, new SumMachine()));
+    cluster.start(
+        id, cluster.joinSettings(id, id, seed), Map.of("admin.token.file", token.toString()));
   }
 
   private String address(final int id) {
-    return "127.0.0.1:" + (port + (id - 1) * 100);
+    return "127.0.0.1:" + (port + (id - 1) * SumCluster.PORTS_PER_NODE);
   }
 
   private void succeeds(final String text, final String command) {

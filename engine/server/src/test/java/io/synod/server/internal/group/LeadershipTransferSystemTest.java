@@ -1,23 +1,20 @@
 package io.synod.server.internal.group;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
 import io.synod.server.EchoMachine;
-import io.synod.server.SynodNode;
 import io.synod.server.TestCluster;
+import io.synod.server.internal.host.InProcessCluster.Mode;
 import io.synod.server.internal.metrics.Metric;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import org.agrona.CloseHelper;
+import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,7 +34,7 @@ class LeadershipTransferSystemTest {
 
   @Test
   void shouldTransferToTheRequestedNodeWithoutLosingCommands() {
-    try (TestCluster cluster = prepare()) {
+    try (TestCluster cluster = prepare(Mode.CALLER_THREAD)) {
       cluster.startAll(3);
       final int[] replies = new int[1];
       final int old = cluster.awaitLeader();
@@ -69,33 +66,30 @@ class LeadershipTransferSystemTest {
 
   @Test
   void shouldTransferLeadershipBeforeItStops() {
-    final SynodNode[] nodes = new SynodNode[3];
-    final TestCluster contexts = prepare();
-    try {
-      for (int id = 1; id <= 3; id++) {
-        nodes[id - 1] = SynodNode.launch(contexts.context(id).bootstrap(true), new EchoMachine());
-      }
-      final ClientContext context = contexts.clientContext(1, 2, 3);
-      try (SynodClient client = SynodClient.connect(context)) {
+    try (TestCluster cluster = prepare(Mode.OWN_THREADS)) {
+      cluster.startAll(3);
+      try (SynodClient client = SynodClient.connect(cluster.clientContext(1, 2, 3))) {
         client.call(command, 0, 16, TIMEOUT);
-        final int old = leader(nodes);
+        final int old = cluster.awaitLeader();
         final long[] before =
-            Arrays.stream(nodes).mapToLong(LeadershipTransferSystemTest::preVotes).toArray();
-        nodes[old].close();
+            IntStream.rangeClosed(1, 3)
+                .mapToLong(id -> cluster.metric(id, Metric.PRE_VOTES))
+                .toArray();
+        cluster.stop(old);
         client.call(command, 0, 16, TIMEOUT);
-        final int next = leader(nodes);
-        assertNotEquals(old, next);
-        assertEquals(before[next], preVotes(nodes[next]), "the transfer must not need a pre-vote");
+        final int next = cluster.awaitLeader();
+        assertEquals(
+            before[next - 1],
+            cluster.metric(next, Metric.PRE_VOTES),
+            "the transfer must not need a pre-vote");
       }
-    } finally {
-      CloseHelper.quietCloseAll(nodes);
     }
   }
 
   /** A JVM that has just started is slow, so it must not be chosen as the successor. */
   @Test
   void shouldChooseTheSuccessorThatHasFollowedForLongest() {
-    try (TestCluster cluster = prepare()) {
+    try (TestCluster cluster = prepare(Mode.CALLER_THREAD)) {
       final int leader = startTheFirstLast(cluster);
       assertEquals(5 - leader, transferLeadership(cluster, leader));
     }
@@ -107,7 +101,7 @@ class LeadershipTransferSystemTest {
    */
   @Test
   void shouldNotChooseASuccessorThatHasJustDied() {
-    try (TestCluster cluster = prepare()) {
+    try (TestCluster cluster = prepare(Mode.CALLER_THREAD)) {
       final int leader = startTheFirstLast(cluster);
       cluster.pause(5 - leader);
       // A peer counts as dead after half an election timeout.
@@ -120,8 +114,9 @@ class LeadershipTransferSystemTest {
   }
 
   /** A transfer is abandoned after one election timeout, which a busy host must not use up. */
-  private TestCluster prepare() {
+  private TestCluster prepare(final Mode mode) {
     return new TestCluster(
+        mode,
         directory,
         BASE_PORT,
         context -> context.electionTimeoutMs(TestCluster.LONG_ELECTION_TIMEOUT_MS),
@@ -178,22 +173,5 @@ class LeadershipTransferSystemTest {
       cluster.start(3, true, new EchoMachine());
       cluster.await("the preferred leader", () -> cluster.leader() == 3);
     }
-  }
-
-  private static long preVotes(final SynodNode node) {
-    return node.metrics().get(Metric.PRE_VOTES.key());
-  }
-
-  private static int leader(final SynodNode[] nodes) {
-    final long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-    while (System.nanoTime() - deadlineNs < 0) {
-      for (int i = 0; i < nodes.length; i++) {
-        if (!nodes[i].terminationFuture().isDone() && nodes[i].isLeader()) {
-          return i;
-        }
-      }
-      Thread.onSpinWait();
-    }
-    throw new AssertionError("there is no leader");
   }
 }

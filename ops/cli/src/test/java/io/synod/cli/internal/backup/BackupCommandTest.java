@@ -7,11 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.synod.cli.internal.CommandRun;
+import io.synod.cli.internal.SumCluster;
 import io.synod.cli.internal.SumMachine;
-import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
-import io.synod.server.NodeContext;
-import io.synod.server.SynodNode;
+import io.synod.server.internal.host.NodeRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import org.agrona.CloseHelper;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -41,8 +40,8 @@ class BackupCommandTest {
   void shouldRestoreABackupAsANewCluster() throws IOException {
     final Path backup = temp.resolve("backup");
     final JsonObject taken;
-    try (Cluster old = new Cluster(1, "old", true);
-        SynodClient client = old.connect()) {
+    try (SumCluster old = start(1, "old", true, NODES);
+        SynodClient client = connect(old)) {
       add(client, COMMANDS);
       final CommandRun run =
           CommandRun.of("backup", backup.toString(), "--nodes=" + nodes(), "--json");
@@ -65,9 +64,10 @@ class BackupCommandTest {
     assertEquals("SumMachine", taken.get("application").getAsString());
 
     restore(backup, 2);
-    try (Cluster restored = new Cluster(2, "new", false);
-        SynodClient client = restored.connect()) {
-      for (final SynodNode node : restored.nodes) {
+    try (SumCluster restored = start(2, "new", false, NODES);
+        SynodClient client = connect(restored)) {
+      for (final int id : restored.connectedIds()) {
+        final NodeRunner node = restored.runner(id);
         assertEquals(
             taken.get("stateHash").getAsString(),
             String.format(Locale.ROOT, "%016x", node.stateHash().join().hash()));
@@ -75,13 +75,13 @@ class BackupCommandTest {
       assertEquals(COMMANDS, sum(client));
       add(client, 10);
       assertTrue(
-          restored.nodes.get(0).stateHash().join().appliedThrough()
+          restored.runner(1).stateHash().join().appliedThrough()
               > taken.get("instance").getAsLong());
       assertEquals(COMMANDS + 10, sum(client));
     }
     // Restart the new cluster, to show that the state is not only loaded at the first start.
-    try (Cluster again = new Cluster(2, "new", false);
-        SynodClient client = again.connect()) {
+    try (SumCluster again = start(2, "new", false, NODES);
+        SynodClient client = connect(again)) {
       assertEquals(COMMANDS + 10, sum(client));
     }
   }
@@ -89,8 +89,8 @@ class BackupCommandTest {
   @Test
   void shouldRefuseUnsafeBackupsAndRestores() throws IOException {
     final Path backup = temp.resolve("backup");
-    try (Cluster alone = new Cluster(1, "old", true, 1);
-        SynodClient client = alone.connect()) {
+    try (SumCluster alone = start(1, "old", true, 1);
+        SynodClient client = connect(alone)) {
       add(client, 5);
       assertEquals(0, CommandRun.of("backup", backup.toString(), "--nodes=" + nodes()).exitCode());
       final CommandRun again = CommandRun.of("backup", backup.toString(), "--nodes=" + nodes());
@@ -172,7 +172,7 @@ class BackupCommandTest {
   }
 
   private String endpoint(final int id) {
-    return "127.0.0.1:" + (port + (id - 1) * 100);
+    return "127.0.0.1:" + (port + (id - 1) * SumCluster.PORTS_PER_NODE);
   }
 
   private String nodes() {
@@ -187,45 +187,20 @@ class BackupCommandTest {
     return String.join(",", members);
   }
 
-  /** Nodes on threads of their own. */
-  private final class Cluster implements AutoCloseable {
-    private final List<SynodNode> nodes = new ArrayList<>();
-    private final long clusterId;
-    private final int count;
-
-    Cluster(final long clusterId, final String place, final boolean bootstrap) {
-      this(clusterId, place, bootstrap, NODES);
+  private SumCluster start(
+      final long clusterId, final String place, final boolean bootstrap, final int count) {
+    final SumCluster cluster = new SumCluster(clusterId, temp.resolve(place), port, count);
+    for (int id = 1; id <= count; id++) {
+      cluster.start(
+          id,
+          cluster.settings(id),
+          Map.of("bootstrap", Boolean.toString(bootstrap), "mtu", "8192"));
     }
+    return cluster;
+  }
 
-    Cluster(final long clusterId, final String place, final boolean bootstrap, final int count) {
-      this.clusterId = clusterId;
-      this.count = count;
-      for (int id = 1; id <= count; id++) {
-        final NodeContext context =
-            new NodeContext()
-                .clusterId(clusterId)
-                .nodeId(id)
-                .members(members(count))
-                .dataDirectory(temp.resolve(place).resolve("node-" + id))
-                .bootstrap(bootstrap)
-                .set("segment.length", 8 << 20)
-                .set("mtu", 8192);
-        nodes.add(SynodNode.launch(context, new SumMachine()));
-      }
-    }
-
-    SynodClient connect() {
-      final String[] endpoints = new String[count];
-      for (int id = 1; id <= count; id++) {
-        endpoints[id - 1] = endpoint(id);
-      }
-      return SynodClient.connect(
-          new ClientContext().clusterId(clusterId).ingressEndpoints(endpoints).mtuLength(8192));
-    }
-
-    @Override
-    public void close() {
-      CloseHelper.closeAll(nodes);
-    }
+  private static SynodClient connect(final SumCluster cluster) {
+    final int[] ids = cluster.connectedIds().stream().mapToInt(Integer::intValue).toArray();
+    return SynodClient.connect(cluster.clientContext(ids).mtuLength(8192));
   }
 }

@@ -6,26 +6,22 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.admin.internal.TestSecrets;
 import io.synod.api.ReadConsistency;
 import io.synod.cli.internal.CommandRun;
-import io.synod.cli.internal.SumMachine;
+import io.synod.cli.internal.SumCluster;
 import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
 import io.synod.server.MembershipChange;
-import io.synod.server.NodeContext;
-import io.synod.server.SynodNode;
-import io.synod.server.common.IdleStrategyType;
 import io.synod.server.internal.datadir.StoredMembership;
+import io.synod.server.internal.host.NodeInternals;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -42,28 +38,28 @@ import org.junit.jupiter.api.io.TempDir;
 class SecondSiteTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int COMMAND_LENGTH = 16_000;
-  private static final int PORTS = 10;
 
   @TempDir private Path temp;
 
   private final int port = CommandRun.freePort();
-  private final Map<Integer, SynodNode> nodes = new TreeMap<>();
+  private SumCluster cluster;
   private final UnsafeBuffer command = new UnsafeBuffer(new byte[COMMAND_LENGTH]);
   private Map<String, String> secure;
   private long sum;
 
   @AfterEach
   void close() {
-    CloseHelper.closeAll(nodes.values());
+    CloseHelper.close(cluster);
   }
 
   @Test
   void shouldFeedASecondSiteMoveThereAndSurviveItsLoss() throws IOException {
+    cluster = new SumCluster(1, temp, port, 3);
     secure = new TestSecrets(temp).settings();
     IntStream.rangeClosed(1, 3).forEach(this::start);
     try (SynodClient client = connect(1, 1)) {
       add(client, 1);
-      final int upstream = leader() % 3 + 1;
+      final int upstream = cluster.awaitLeader() % 3 + 1;
       addObservers(4, upstream);
       checkThatOnlyTheUpstreamSendsValues(client, upstream);
       checkReads(client);
@@ -71,12 +67,12 @@ class SecondSiteTest {
 
       change(new MembershipChange().promote(4).promote(5).promote(6).remove(1).remove(2).remove(3));
       add(client, 5);
-      IntStream.rangeClosed(1, 3).forEach(id -> nodes.remove(id).close());
+      IntStream.rangeClosed(1, 3).forEach(cluster::stop);
 
-      addObservers(7, (leader() - 3) % 3 + 4);
+      addObservers(7, (cluster.awaitLeader() - 3) % 3 + 4);
       final CommandRun alive = promote();
       assertTrue(alive.err().contains("the cluster is alive"), alive.err());
-      nodes.remove(9).close();
+      cluster.stop(9);
       add(client, 5);
       awaitLevel(7, 8);
     }
@@ -85,7 +81,7 @@ class SecondSiteTest {
   }
 
   private void checkThatOnlyTheUpstreamSendsValues(final SynodClient client, final int upstream) {
-    final int leader = leader();
+    final int leader = cluster.awaitLeader();
     final long ballot = metric(leader, Metric.BALLOT);
     final long sent = metric(leader, Metric.PEER_SENT_BYTES);
     final long received = metric(4, Metric.PEER_RECEIVED_BYTES);
@@ -118,17 +114,17 @@ class SecondSiteTest {
             sum, reader.query(command, 0, 1, ReadConsistency.LINEARIZABLE, TIMEOUT).getLong(0));
       }
     }
-    await("node 5 has answered", () -> metric(5, Metric.QUERIES_ANSWERED) > 0);
+    cluster.await("node 5 has answered", () -> metric(5, Metric.QUERIES_ANSWERED) > 0);
   }
 
   private void checkFallback(final SynodClient client, final int upstream) {
-    nodes.remove(upstream).close();
+    cluster.stop(upstream);
     add(client, 5);
     awaitLevel(4, 5, 6);
     assertEquals(1, metric(4, Metric.IS_UPSTREAM_DOWN));
 
     start(upstream);
-    await(
+    cluster.await(
         "node 4 returns to its upstream",
         () -> {
           add(client, 1);
@@ -138,12 +134,12 @@ class SecondSiteTest {
 
   /** Leaves one voter running at first, which has no quorum but shows that the site exists. */
   private void loseTheVoters() {
-    nodes.remove(5).close();
-    nodes.remove(6).close();
+    cluster.stop(5);
+    cluster.stop(6);
     final CommandRun refused =
         run("unsafe-promote", "--yes", "--nodes=" + admin(7) + "," + admin(8));
     assertTrue(refused.err().contains("because node 4 at"), refused.err());
-    nodes.remove(4).close();
+    cluster.stop(4);
     start(9);
   }
 
@@ -172,8 +168,7 @@ class SecondSiteTest {
       add(client, 5);
     }
     awaitLevel(7, 8, 9);
-    assertEquals(
-        1, nodes.values().stream().map(node -> node.stateHash().join()).distinct().count());
+    assertEquals(1, Set.copyOf(cluster.stateHashes(cluster.connectedIds()).values()).size());
     assertEquals(1, StoredMembership.read(directory(9).resolve("cluster-1")).clusterId());
     assertEquals(0, CommandRun.of("journal", "verify", directory(9) + "/cluster-1").exitCode());
   }
@@ -197,8 +192,8 @@ class SecondSiteTest {
   }
 
   private void restartPromoted(final int id) {
-    await("node " + id + " ends", nodes.get(id).terminationFuture()::isDone);
-    nodes.remove(id).close();
+    cluster.await("node " + id + " ends", cluster.runner(id).terminationFuture()::isDone);
+    cluster.stop(id);
     start(id);
   }
 
@@ -212,16 +207,7 @@ class SecondSiteTest {
   }
 
   private void change(final MembershipChange change) {
-    await(
-        "the change is settled",
-        () -> {
-          try {
-            nodes.get(leader()).changeMembership(change).join();
-            return true;
-          } catch (final CompletionException e) {
-            return false;
-          }
-        });
+    cluster.change(NodeInternals.request(change));
   }
 
   private void add(final SynodClient client, final int count) {
@@ -232,62 +218,30 @@ class SecondSiteTest {
   }
 
   private void awaitLevel(final int... ids) {
-    await(
+    cluster.await(
         "the nodes have applied the leader's log",
         () -> {
-          final long last = nodes.get(leader()).stateHash().join().appliedThrough();
+          final long last =
+              cluster.runner(cluster.awaitLeader()).stateHash().join().appliedThrough();
           return IntStream.of(ids).allMatch(id -> metric(id, Metric.APPLIED_INSTANCE) == last);
         });
   }
 
-  private int leader() {
-    final int[] leader = {0};
-    await(
-        "there is a leader",
-        () -> {
-          nodes.forEach((id, node) -> leader[0] = node.isLeader() ? id : leader[0]);
-          return leader[0] != 0;
-        });
-    return leader[0];
-  }
-
-  private void await(final String what, final BooleanSupplier condition) {
-    final long startNs = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      assertTrue(
-          System.nanoTime() - startNs < TIMEOUT.toNanos(),
-          () ->
-              "timed out until "
-                  + what
-                  + nodes.values().stream().map(SynodNode::warnings).toList());
-      LockSupport.parkNanos(10_000_000);
-    }
-  }
-
   private long metric(final int id, final Metric metric) {
-    return nodes.get(id).metric(metric.key(), -1);
+    return cluster.runner(id).metric(metric.key(), -1);
   }
 
   /** A node always starts with the same settings, which name the first cluster. */
   private void start(final int id) {
-    final NodeContext context =
-        new NodeContext()
-            .clusterId(1)
-            .dataDirectory(directory(id))
-            .idleStrategy(IdleStrategyType.BACK_OFF)
-            .sessionTimeoutMs(300_000)
-            .set("segment.length", 8 << 20)
-            .set("term.length", 1 << 20);
-    secure.forEach(context::set);
+    final Map<String, String> further = new HashMap<>(secure);
+    further.put("cluster.id", "1");
+    further.put("session.timeout.ms", "5m");
     if (id <= 3) {
-      context
-          .nodeId(id)
-          .members("1=" + address(1) + ",2=" + address(2) + ",3=" + address(3))
-          .bootstrap(!Files.exists(directory(id)));
+      further.put("bootstrap", Boolean.toString(!Files.exists(directory(id))));
+      cluster.start(id, cluster.settings(id), further);
     } else {
-      context.join(address(id <= 6 ? 1 : 4)).address(address(id));
+      cluster.start(id, cluster.joinSettings(id, place(id), id <= 6 ? 1 : 4), further);
     }
-    nodes.put(id, SynodNode.launch(context, new SumMachine()));
   }
 
   private SynodClient connect(final long clusterId, final int id) {
@@ -299,8 +253,12 @@ class SecondSiteTest {
     return temp.resolve("node-" + id);
   }
 
-  /** Nodes 7 to 9 take the addresses of nodes 1 to 3. */
   private String address(final int id) {
-    return "127.0.0.1:" + (port + (id - 1) % 6 * PORTS);
+    return cluster.endpoint(place(id));
+  }
+
+  /** Nodes 7 to 9 take the addresses of nodes 1 to 3. */
+  private static int place(final int id) {
+    return (id - 1) % 6 + 1;
   }
 }
