@@ -96,8 +96,10 @@
     <jvm.flags.jdk24>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags.jdk24>
     <jvm.flags.newer></jvm.flags.newer>
 
-    <!-- A JUnit tag expression. Tests tagged "slow" run with -Pslow, or with the others with -Pall. -->
+    <!-- A JUnit tag expression. .github/CONTRIBUTING.md lists the tags. -->
     <test.tier>!slow</test.tier>
+    <!-- For the modules whose default tests may run side by side. Slow tests need the whole machine. -->
+    <test.forks>2</test.forks>
     <test.jvm.flags>${jvm.flags.base} ${jvm.flags.newer} -Xmx2g -XX:+UseParallelGC -XX:MetaspaceSize=128m -Daeron.dir.delete.on.start=true</test.jvm.flags>
     <!-- JUnit interrupts a test that times out. If the test ignores that, its JVM is killed after this time. -->
     <test.jvm.timeout.seconds>3000</test.jvm.timeout.seconds>
@@ -551,6 +553,26 @@
       <id>slow</id>
       <properties>
         <test.tier>slow</test.tier>
+        <test.forks>1</test.forks>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The slow tests that are in no other group. Most of them run real nodes. -->
+      <id>nodes</id>
+      <properties>
+        <test.tier>slow &amp; !(essential | browser | prometheus | runbooks | fuzz | simulation | mutants | models)</test.tier>
+        <test.forks>1</test.forks>
+      </properties>
+    </profile>
+    <profile>
+      <id>given-tier</id>
+      <activation>
+        <property>
+          <name>test.tier</name>
+        </property>
+      </activation>
+      <properties>
+        <test.forks>1</test.forks>
       </properties>
     </profile>
     <profile>
@@ -635,6 +657,7 @@
       <id>all</id>
       <properties>
         <test.tier>slow | !slow</test.tier>
+        <test.forks>1</test.forks>
       </properties>
     </profile>
     <profile>
@@ -647,6 +670,7 @@
       </activation>
       <properties>
         <test.tier>slow | !slow</test.tier>
+        <test.forks>1</test.forks>
         <test.jvm.timeout.seconds>0</test.jvm.timeout.seconds>
       </properties>
     </profile>

@@ -12,6 +12,7 @@
 
   <properties>
     <module.name>io.synod.paxos</module.name>
+    <forkCount>${test.forks}</forkCount>
     <!-- This module has only internal packages, and its Javadoc jar must not be empty. -->
     <javadoc.excluded.packages>none</javadoc.excluded.packages>
   </properties>

@@ -33,6 +33,7 @@ import org.openqa.selenium.WindowType;
  * Screenshots of the steps are left in {@code target/console}.
  */
 @Tag("slow")
+@Tag("browser")
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
 class ConsoleTest {
   private static final String READ_TOKEN = "a-read-only-token-for-the-console-test";

@@ -113,6 +113,7 @@ class CommitAllocationTest {
    */
   @Test
   @Timeout(240)
+  @Tag("essential")
   void shouldAllocateLessThanAByteACommitWhenTheThreadRunsTheDriversToo(
       @TempDir final Path directory) {
     driverMode = DriverMode.INVOKER;
@@ -129,6 +130,7 @@ class CommitAllocationTest {
 
   @Test
   @Timeout(240)
+  @Tag("essential")
   void shouldAllocateNothingWhenTimersFireAndClientsAreTold(@TempDir final Path directory) {
     checkAllocation(
         directory,

@@ -31,6 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
  * synod.fuzz.driver} set the number of datagrams, the seed and the nodes' driver mode.
  */
 @Tag("slow")
+@Tag("fuzz")
+@Tag("essential")
 class DatagramFuzzTest {
   private static final long DATAGRAMS = Long.getLong("synod.fuzz.datagrams", 100_000);
   private static final long SEED = Long.getLong("synod.fuzz.seed", 1);

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real nodes join, move and leave a cluster whose messages are signed. */
 @Tag("slow")
+@Tag("essential")
 class JoinTest {
   private static final int BASE_PORT = 25_300;
 

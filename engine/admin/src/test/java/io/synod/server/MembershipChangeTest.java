@@ -21,6 +21,7 @@ class MembershipChangeTest {
 
   @Test
   @Tag("slow")
+  @Tag("essential")
   void shouldTakeBothStepsOfAReplacementInOneCall(@TempDir final Path directory) {
     // Node 2 never starts. Node 1 is the only voter, so it leads however long the host pauses.
     try (TestCluster cluster =

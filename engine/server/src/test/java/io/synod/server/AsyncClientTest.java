@@ -16,6 +16,7 @@ import io.synod.client.QueryResult;
 import io.synod.client.QueryTimeoutException;
 import io.synod.client.RejectedException;
 import io.synod.client.SessionEndedException;
+import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.metrics.Metric;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -40,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(120)
 class AsyncClientTest {
-  private static final int BASE_PORT = 27_400;
+  private static final int BASE_PORT = TestPorts.reserve();
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration SHORT = Duration.ofMillis(50);
   private static final int THREADS = 4;

@@ -24,6 +24,7 @@ import io.synod.client.NotSentException;
 import io.synod.client.ReplyListener;
 import io.synod.client.SharedSecret;
 import io.synod.client.SynodClient;
+import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -48,7 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests authentication, authorisation and message signing with real nodes and clients. */
 @Timeout(120)
 class AuthenticationTest {
-  private static final int BASE_PORT = 28_400;
+  private static final int BASE_PORT = TestPorts.reserve();
   private static final String KEY = "0123456789abcdef".repeat(4);
   private static final String OTHER_KEY = "123456789abcdef0".repeat(4);
   private static final String ANN = "the secret of Ann, long";

@@ -3,6 +3,7 @@ package io.synod.server;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.SynodClient;
+import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.metrics.Metric;
 import java.nio.file.Path;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a leader keeps serving other clients while one client saturates it. */
 class BusyLeaderTest {
-  private static final int BASE_PORT = 27_600;
+  private static final int BASE_PORT = TestPorts.reserve();
 
   private final UnsafeBuffer command = new UnsafeBuffer(new byte[1000]);
 

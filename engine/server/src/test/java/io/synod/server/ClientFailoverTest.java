@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.client.ClientContext;
 import io.synod.client.ConnectionListener;
 import io.synod.client.SynodClient;
+import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.metrics.Metric;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that a client finds the new leader before its own timeout for a paused leader expires. */
 @Timeout(120)
 class ClientFailoverTest implements ConnectionListener {
-  private static final int BASE_PORT = 27_200;
+  private static final int BASE_PORT = TestPorts.reserve();
   private static final long NEVER_MS = TimeUnit.HOURS.toMillis(1);
   private static final long SHORT_MS = 200;
 
@@ -111,6 +112,7 @@ class ClientFailoverTest implements ConnectionListener {
   /** The client is then admitted at once if that node becomes the leader. */
   @Test
   @Tag("slow")
+  @Tag("essential")
   void shouldIntroduceItselfToANodeThatWasDownForLong() {
     try (TestCluster cluster =
         new TestCluster(directory, BASE_PORT, "server", "server", "server")) {

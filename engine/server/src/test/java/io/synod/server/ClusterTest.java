@@ -14,6 +14,7 @@ import io.synod.client.OutcomeUnknownException;
 import io.synod.client.SessionEndedException;
 import io.synod.client.SynodClient;
 import io.synod.server.common.StateHash;
+import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.metrics.Metric;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the basic guarantees of a cluster with real nodes and clients on loopback. */
 @Timeout(120)
 class ClusterTest {
-  private static final int BASE_PORT = 22100;
+  private static final int BASE_PORT = TestPorts.reserve();
 
   @TempDir private Path directory;
 
@@ -282,6 +283,7 @@ class ClusterTest {
 
   @Test
   @Tag("slow")
+  @Tag("essential")
   void shouldCarryLongCommandsAndRepliesWhenTheyNeedManyDatagrams() {
     try (TestCluster cluster =
         new TestCluster(
@@ -345,6 +347,7 @@ class ClusterTest {
 
   @Test
   @Tag("slow")
+  @Tag("essential")
   void shouldServeOthersWhenOneClientDoesNotReadItsReplies() {
     try (TestCluster cluster =
         new TestCluster(

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.SynodClient;
 import io.synod.client.internal.tuning.DriverTuning;
+import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * copies.
  */
 class CommitCostTest {
-  private static final int BASE_PORT = 27_800;
+  private static final int BASE_PORT = TestPorts.reserve();
   private static final int OPEN = 256;
   private static final int WARM_UP = 5_000;
   private static final int COMMANDS = 50_000;

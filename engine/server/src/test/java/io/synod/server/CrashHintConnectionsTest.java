@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.metrics.Metric;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -7,7 +8,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class CrashHintConnectionsTest {
-  private static final int BASE_PORT = 25_400;
+  private static final int BASE_PORT = TestPorts.reserve();
 
   @Test
   @Timeout(120)

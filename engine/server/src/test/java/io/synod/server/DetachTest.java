@@ -12,6 +12,7 @@ import io.synod.client.NotSentException;
 import io.synod.client.OutcomeUnknownException;
 import io.synod.client.SessionEndedException;
 import io.synod.client.SynodClient;
+import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.metrics.Metric;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that {@code detach()} shuts a client down and leaves its session to the next client. */
 @Timeout(120)
 class DetachTest {
-  private static final int BASE_PORT = 24_160;
+  private static final int BASE_PORT = TestPorts.reserve();
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final UnsafeBuffer command = new UnsafeBuffer(new byte[8]);

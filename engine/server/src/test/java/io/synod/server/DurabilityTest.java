@@ -22,6 +22,7 @@ import io.synod.codec.internal.frame.CommandEntry;
 import io.synod.codec.internal.frame.FrameWriter;
 import io.synod.server.common.SafetyStopException;
 import io.synod.server.internal.datadir.JournalException;
+import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.journal.FailingJournals;
 import io.synod.server.internal.metrics.Metric;
 import java.nio.file.Path;
@@ -38,7 +39,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Durability levels of real nodes over loopback. */
 @Timeout(120)
 class DurabilityTest {
-  private static final int BASE_PORT = 23200;
+  private static final int BASE_PORT = TestPorts.reserve();
 
   @TempDir private Path directory;
 

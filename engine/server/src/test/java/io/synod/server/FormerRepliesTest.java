@@ -11,6 +11,7 @@ import io.synod.client.SessionEndedException;
 import io.synod.client.SynodClient;
 import io.synod.client.internal.core.EgressAdapter;
 import io.synod.client.internal.net.AeronConnector;
+import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.metrics.Metric;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(120)
 class FormerRepliesTest {
-  private static final int BASE_PORT = 24_540;
+  private static final int BASE_PORT = TestPorts.reserve();
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int SHORT = 8;
   private static final int LONG = 1000;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.api.Durability;
 import io.synod.client.SynodClient;
 import io.synod.server.common.StateHash;
+import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.journal.RecoveryProgress;
 import io.synod.server.internal.journal.tools.UnsafeRecovery;
 import io.synod.server.internal.metrics.Metric;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(180)
 class HostCrashTest {
-  private static final int BASE_PORT = 23500;
+  private static final int BASE_PORT = TestPorts.reserve();
   private static final Metric RECOVERING = Metric.IS_RECOVERING_VOTES;
 
   @TempDir private Path directory;
@@ -71,7 +72,7 @@ class HostCrashTest {
 
   @Test
   void shouldElectNobodyUntilAnUnsafeRecoveryIfTooManyNodesAreRecovering() throws IOException {
-    try (TestCluster cluster = TestCluster.ofServers(directory, BASE_PORT + 40, 3)) {
+    try (TestCluster cluster = TestCluster.ofServers(directory, TestPorts.reserve(), 3)) {
       run(cluster, connect(cluster), 200);
       for (int id = 1; id <= 3; id++) {
         cluster.stop(id);
@@ -106,7 +107,7 @@ class HostCrashTest {
     try (TestCluster cluster =
         new TestCluster(
             directory,
-            BASE_PORT + 80,
+            TestPorts.reserve(),
             context -> context.durability(Durability.DURABLE),
             "server",
             "server",

@@ -17,6 +17,7 @@ import io.synod.codec.internal.client.MessageHeaderEncoder;
 import io.synod.codec.internal.client.QueriesEncoder;
 import io.synod.codec.internal.frame.CommandEntry;
 import io.synod.codec.internal.frame.FrameWriter;
+import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.metrics.Metric;
 import java.nio.file.Path;
 import java.util.Random;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a node keeps serving other clients whatever an admitted client sends. */
 class HostileClientTest {
-  private static final int BASE_PORT = 27_700;
+  private static final int BASE_PORT = TestPorts.reserve();
   private static final int MAX_COMMAND_LENGTH = 64;
   private static final int MESSAGES = 20_000;
   private static final int MESSAGES_PER_CONNECTION = 500;

@@ -21,6 +21,7 @@ import io.synod.codec.internal.client.KeepAliveEncoder;
 import io.synod.codec.internal.client.MessageHeaderEncoder;
 import io.synod.codec.internal.client.QueriesEncoder;
 import io.synod.codec.internal.frame.FrameWriter;
+import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.metrics.Metric;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
@@ -50,7 +51,13 @@ class HostileIngressTest {
   @Test
   @Timeout(120)
   void shouldCountAndDropWhenMessagesAreHostile(@TempDir final Path directory) {
-    try (TestCluster cluster = TestCluster.ofServers(directory, 22300, 1);
+    // The raw client sends no keep-alives, and its session must last on a busy host.
+    try (TestCluster cluster =
+            new TestCluster(
+                directory,
+                TestPorts.reserve(),
+                context -> context.sessionTimeoutMs(600_000),
+                "server");
         MediaDriver driver =
             MediaDriver.launchEmbedded(
                 new MediaDriver.Context()
@@ -62,6 +69,7 @@ class HostileIngressTest {
                     .aeronDirectoryName(driver.aeronDirectoryName())
                     .useConductorAgentInvoker(true)
                     .driverAgentInvoker(driver.sharedAgentInvoker()))) {
+      cluster.startAll(1);
       cluster.awaitLeader();
       // The media driver lets only an authenticated stream carry this much data.
       final ExclusivePublication publication = RawClient.open(aeron, cluster.endpoint(1)).ingress();
@@ -119,7 +127,7 @@ class HostileIngressTest {
     try (TestCluster cluster =
             new TestCluster(
                 directory,
-                22400,
+                TestPorts.reserve(),
                 context -> context.set("session.limit", 1).sessionTimeoutMs(1_000),
                 "server");
         MediaDriver driver =

@@ -12,6 +12,7 @@ import io.synod.client.OutcomeUnknownException;
 import io.synod.client.QueryTimeoutException;
 import io.synod.client.RejectedException;
 import io.synod.client.SynodClient;
+import io.synod.server.internal.host.TestPorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(120)
 class LateRefusalTest {
-  private static final int BASE_PORT = 24_540;
+  private static final int BASE_PORT = TestPorts.reserve();
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int LENGTH = 512;
   private static final DirectBuffer ALLOWED = command(1);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.SynodClient;
+import io.synod.server.internal.host.TestPorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests which methods of a client its own listener may call. */
 @Timeout(120)
 class ListenerCallTest {
-  private static final int BASE_PORT = 24_500;
+  private static final int BASE_PORT = TestPorts.reserve();
 
   @TempDir private Path directory;
 

@@ -3,6 +3,7 @@ package io.synod.server;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.CncFileDescriptor;
+import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.journal.Journal;
 import io.synod.server.internal.journal.JournalSettings;
 import io.synod.server.internal.journal.RecoveryProgress;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(120)
 class LongRecoveryTest {
-  private static final int BASE_PORT = 24650;
+  private static final int BASE_PORT = TestPorts.reserve();
   private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
 
   @TempDir private Path directory;

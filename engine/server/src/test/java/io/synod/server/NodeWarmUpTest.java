@@ -12,6 +12,7 @@ import io.synod.client.internal.driver.OwnedDirectory;
 import io.synod.server.common.StateHash;
 import io.synod.server.internal.host.EchoWorkload;
 import io.synod.server.internal.host.NodeInternals;
+import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.runtime.NodeEvent;
 import java.io.IOException;
@@ -35,6 +36,7 @@ class NodeWarmUpTest {
   /** Beyond the failover and the restart of the first round. */
   private static final long LATE_COMMAND = 60_000;
 
+  private final int port = TestPorts.reserve(3);
   private final EchoWorkload echo = new EchoWorkload();
   private final List<StateMachine> machines = new ArrayList<>();
 
@@ -157,7 +159,7 @@ class NodeWarmUpTest {
     return new NodeContext()
         .clusterId(1)
         .nodeId(1)
-        .members("1=127.0.0.1:27680")
+        .members("1=127.0.0.1:" + port)
         .dataDirectory(directory.resolve("data"))
         .set("profile", "small")
         .set("http.port", "off")

@@ -10,6 +10,7 @@ import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
 import io.synod.client.AsyncClient;
 import io.synod.client.SharedSecret;
+import io.synod.server.internal.host.TestPorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks {@link QueryContext#principal()} with real nodes, under the determinism checker. */
 @Timeout(120)
 class QueryPrincipalTest {
-  private static final int BASE_PORT = 28_250;
+  private static final int BASE_PORT = TestPorts.reserve();
   private static final String SECRET = "a secret that is long enough";
 
   @Test

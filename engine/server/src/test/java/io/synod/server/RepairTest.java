@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.SynodClient;
 import io.synod.server.common.StateHash;
+import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.journal.RecordKind;
 import io.synod.server.internal.journal.tools.JournalCorruption;
 import io.synod.server.internal.journal.tools.JournalReader;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(180)
 class RepairTest {
-  private static final int BASE_PORT = 23400;
+  private static final int BASE_PORT = TestPorts.reserve();
   private static final int COMMANDS = 300;
   private static final int VALUE_OFFSET = 24;
   private static final int HEADER_OFFSET = -20;

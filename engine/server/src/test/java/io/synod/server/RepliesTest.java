@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
+import io.synod.server.internal.host.TestPorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests batched replies over loopback. */
 @Timeout(60)
 class RepliesTest {
-  private static final int BASE_PORT = 22700;
+  private static final int BASE_PORT = TestPorts.reserve();
 
   @TempDir private Path directory;
 

@@ -9,6 +9,7 @@ import io.synod.client.AsyncClient;
 import io.synod.client.ClientContext;
 import io.synod.client.ReplyEvictedException;
 import io.synod.client.SynodClient;
+import io.synod.server.internal.host.TestPorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Real nodes whose reply caches are too small, and real clients that ask for evicted replies. */
 @Timeout(120)
 class ReplyEvictionTest {
-  private static final int BASE_PORT = 30_860;
+  private static final int BASE_PORT = TestPorts.reserve();
   private static final int COMMANDS = 20;
   private static final int LENGTH = 1000;
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -9,6 +9,7 @@ import io.synod.client.OutcomeUnknownException;
 import io.synod.client.SessionEndedException;
 import io.synod.client.SynodClient;
 import io.synod.client.internal.core.SessionToken;
+import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.metrics.Metric;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests sessions that outlive their client's process or a restart of the cluster. */
 @Timeout(120)
 class ResumedSessionTest {
-  private static final int BASE_PORT = 24100;
+  private static final int BASE_PORT = TestPorts.reserve();
   private static final int[] IDS = {1, 2, 3};
 
   @TempDir private Path directory;

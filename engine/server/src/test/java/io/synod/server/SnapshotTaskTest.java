@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.api.SnapshotOutput;
 import io.synod.client.SynodClient;
 import io.synod.server.common.StateHash;
+import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.snapshot.SnapshotDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that a node keeps voting while another thread saves or loads its state machine. */
 @Timeout(120)
 class SnapshotTaskTest {
-  private static final int BASE_PORT = 21500;
+  private static final int BASE_PORT = TestPorts.reserve();
 
   @TempDir private Path directory;
 
@@ -55,7 +56,7 @@ class SnapshotTaskTest {
       cluster.stop(saving);
       cluster.start(saving, false, new EchoMachine());
       run(cluster, client, 10);
-      assertSameState(cluster, cluster.leader(), saving);
+      assertSameState(cluster, 6 - other - saving, saving);
       assertEquals(
           1, SnapshotDirectory.list(directory.resolve("node-" + saving + "/snapshots")).size());
     }

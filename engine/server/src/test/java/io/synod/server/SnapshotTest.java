@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(180)
 @Tag("slow")
+@Tag("essential")
 class SnapshotTest {
   private static final int BASE_PORT = 23300;
   private static final int SEGMENT_LENGTH = 64 * 1024;

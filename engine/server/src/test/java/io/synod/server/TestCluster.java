@@ -189,7 +189,8 @@ public final class TestCluster extends InProcessCluster {
         "equal applied instances",
         () -> {
           hashes.clear();
-          hashes.addAll(stateHashes(Arrays.stream(ids).boxed().toList()).values());
+          final Map<Integer, StateHash> byId = stateHashes(Arrays.stream(ids).boxed().toList());
+          Arrays.stream(ids).forEach(id -> hashes.add(byId.get(id)));
           final long first = hashes.get(0).appliedThrough();
           return hashes.stream().allMatch(hash -> hash.appliedThrough() == first);
         });

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.server.internal.host.TestPorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,7 +19,11 @@ class WithoutAdminModuleTest {
   @Test
   void shouldRunWithoutHttpButRefuseTheSettingsThatNeedIt() {
     try (TestCluster cluster =
-        new TestCluster(directory, 26_160, context -> context.set("http.port", "auto"), "server")) {
+        new TestCluster(
+            directory,
+            TestPorts.reserve(),
+            context -> context.set("http.port", "auto"),
+            "server")) {
       for (final NodeContext context :
           List.of(
               cluster.context(1).bootstrap(true).feedMaxBytes(64 << 20),

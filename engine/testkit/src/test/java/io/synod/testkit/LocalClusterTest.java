@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("essential")
 class LocalClusterTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

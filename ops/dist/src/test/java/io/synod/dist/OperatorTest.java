@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * that {@code synod init} prints. The runtime has only the modules that the page lists.
  */
 @Tag("slow")
+@Tag("runbooks")
 class OperatorTest {
   private static final Path HOME = Path.of(System.getProperty("synod.dist"));
   private static final Path PAGE =

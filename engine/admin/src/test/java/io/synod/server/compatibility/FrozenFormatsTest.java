@@ -110,6 +110,7 @@ class FrozenFormatsTest {
   @ParameterizedTest
   @MethodSource(ALL)
   @Tag("slow")
+  @Tag("essential")
   void shouldRecoverTheCrashedDirectoryWithItsSessionAndItsEvents(final Fixtures fixtures)
       throws IOException {
     final long sequence = fixtures.number("nextSequence");
@@ -138,6 +139,7 @@ class FrozenFormatsTest {
   @ParameterizedTest
   @MethodSource(ALL)
   @Tag("slow")
+  @Tag("essential")
   void shouldRestoreTheSnapshotAsANewCluster(final Fixtures fixtures) throws IOException {
     final FixtureMachine machine = new FixtureMachine();
     try (TestCluster cluster = Fixtures.cluster(directory, 1)) {

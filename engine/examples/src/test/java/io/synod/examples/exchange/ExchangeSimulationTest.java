@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("simulation")
 class ExchangeSimulationTest {
   private static final int SEEDS = Integer.getInteger("synod.test.exchangeSeeds", 20);
 

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 class AuctionSimulationTest {
   @Test
   @Tag("slow")
+  @Tag("simulation")
   void shouldPassEveryCheckOfTheSimulator() {
     assertDoesNotThrow(() -> AuctionSimulation.main(new String[0]));
   }

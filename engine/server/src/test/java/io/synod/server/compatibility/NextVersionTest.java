@@ -16,6 +16,7 @@ import io.synod.codec.internal.snapshot.SnapshotHeaderDecoder;
 import io.synod.codec.internal.snapshot.SnapshotHeaderEncoder;
 import io.synod.paxos.internal.ClusterTerms;
 import io.synod.server.TestCluster;
+import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.snapshot.SnapshotDirectory;
 import io.synod.server.internal.snapshot.SnapshotException;
@@ -43,7 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Timeout(120)
 class NextVersionTest {
-  private static final int BASE_PORT = 25_100;
+  private static final int BASE_PORT = TestPorts.reserve();
   private static final int BODY = MessageHeaderDecoder.ENCODED_LENGTH;
   private static final UnsafeBuffer STATE = new UnsafeBuffer(new byte[] {1, 2, 3, 4, 5});
 

@@ -62,6 +62,7 @@ class JazzerTest {
   @ParameterizedTest
   @MethodSource("runs")
   @Tag("slow")
+  @Tag("fuzz")
   @Timeout(value = 7, unit = TimeUnit.DAYS) // The test enforces a deadline that fits the duration.
   void shouldFindNothing(final String targets) throws IOException, InterruptedException {
     final Path results = Path.of("target", "fuzz", targets.replace(',', '_')).toAbsolutePath();

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>Set {@code synod.exactlyOnce.commands} and {@code synod.exactlyOnce.killMs} for a longer run.
  */
 @Tag("slow")
+@Tag("essential")
 class ExactlyOnceTest {
   private static final long COMMANDS = Long.getLong("synod.exactlyOnce.commands", 20_000);
   private static final long KILL_MS = Long.getLong("synod.exactlyOnce.killMs", 1_500);

@@ -79,6 +79,7 @@ class PrometheusTest {
 
   @Test
   @Tag("slow")
+  @Tag("prometheus")
   void shouldPassTheChecksOfPromtool() throws Exception {
     promtool("", "check", "config", "--lint-fatal", "prometheus.yml");
     promtool("", "test", "rules", "alerts-test.yml");
@@ -86,6 +87,7 @@ class PrometheusTest {
 
   @Test
   @Tag("slow")
+  @Tag("prometheus")
   void shouldFillTheDashboardAndAlertAfterNodesStop() throws Exception {
     final String program = program("prometheus");
     http = HttpClient.newHttpClient();

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * </ul>
  */
 @Tag("slow")
+@Tag("runbooks")
 @Timeout(600)
 class RunbookTest {
   private static final Path PAGES =

@@ -18,7 +18,7 @@ final class PortRange implements AutoCloseable {
   static final String HOST = "127.0.0.1";
 
   /** The number of usable ports in a range. */
-  private static final int SIZE = 99;
+  static final int SIZE = 99;
 
   private static final int RANGES = 100;
 

@@ -11,6 +11,7 @@ import io.synod.client.SynodClient;
 import io.synod.server.EchoMachine;
 import io.synod.server.TestCluster;
 import io.synod.server.internal.host.NodeInternals;
+import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.journal.FailingJournals;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
@@ -31,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks that a client learns at once that a command is back-pressured, and why. */
 @Timeout(120)
 class BackPressureTest implements ConnectionListener {
-  private static final int BASE_PORT = 27_300;
+  private static final int BASE_PORT = TestPorts.reserve();
   private static final int WINDOW = 4;
   private static final Metric PAUSED = Metric.INGRESS_BACK_PRESSURE;
   private static final int LONG = 16 * 1024;

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests divergence detection with real nodes on loopback, one of which has a different state. */
 @Timeout(180)
 class DivergenceTest {
-  private static final int BASE_PORT = 23050;
+  private static final int BASE_PORT = TestPorts.reserve();
   private static final int INTERVAL = 16;
   private static final int COMMANDS = 3 * INTERVAL;
 

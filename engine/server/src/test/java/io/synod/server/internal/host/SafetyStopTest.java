@@ -25,12 +25,13 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 class SafetyStopTest {
-  private static final int BASE_PORT = 27_640;
+  private static final int BASE_PORT = TestPorts.reserve();
 
   @TempDir private Path directory;
 
   @Test
   @Tag("slow")
+  @Tag("essential")
   void shouldRefuseEveryRestartOfAWipedNodeThatHasStopped() {
     // Only the leader that has heard the second incarnation notices the wipe, so it must stay.
     try (TestCluster cluster =

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs nodes in JVMs of their own, because native libraries are loaded once per process. */
 class UnusualHostTest {
-  private static final int BASE_PORT = 27_680;
+  private static final int BASE_PORT = TestPorts.reserve();
   private static final String LATIN_DIGITS = "-Duser.extensions=u-nu-latn";
   private static final String DONE = "done";
 

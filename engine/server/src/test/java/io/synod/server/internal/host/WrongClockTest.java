@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Steps the wall clocks of real nodes. */
 @Timeout(120)
 class WrongClockTest {
-  private static final int BASE_PORT = 22860;
+  private static final int BASE_PORT = TestPorts.reserve();
   private static final long DAY_NS = TimeUnit.DAYS.toNanos(1);
 
   @TempDir private Path directory;

@@ -20,6 +20,7 @@ import io.synod.client.internal.net.RawClient;
 import io.synod.client.internal.protocol.ClientStreams;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.server.TestCluster;
+import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
 import java.net.BindException;
@@ -42,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks the limits on the work that an unauthenticated client can cause. */
 @Timeout(120)
 class UnauthenticatedClientTest {
-  private static final int BASE_PORT = 29_400;
+  private static final int BASE_PORT = TestPorts.reserve();
   private static final byte[] PASSWORD = {1, 2, 3};
 
   private final Set<Byte> challengedClients = new HashSet<>();

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
+@Tag("essential")
 class JournalCrashTest {
   private static final int KILLS = 8;
 

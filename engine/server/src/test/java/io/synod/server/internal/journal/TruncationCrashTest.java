@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
+@Tag("essential")
 class TruncationCrashTest {
   private static final int KILLS = 8;
 

@@ -10,6 +10,7 @@ import io.aeron.driver.ThreadingMode;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.paxos.internal.PeerSender;
 import io.synod.server.common.DriverMode;
+import io.synod.server.internal.host.TestPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -100,7 +101,7 @@ class AeronRuntimeTest {
 
   @Test
   void shouldWarnAndKeepTryingWhileThePortForAPeerIsTaken() throws IOException {
-    final int port = TestCluster.ports(4);
+    final int port = TestPorts.reserve(4);
     try (TestCluster cluster =
         new TestCluster(2, s -> s.rejoinMs(60).address(1, new Endpoint("127.0.0.1", port)))) {
       try (DatagramChannel taker = DatagramChannel.open()) {

@@ -12,6 +12,7 @@ import io.synod.paxos.internal.PeerSender;
 import io.synod.paxos.internal.VoteRanges;
 import io.synod.server.common.DriverMode;
 import io.synod.server.internal.config.HostNames;
+import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.wire.MessageKind;
 import io.synod.server.internal.wire.PeerStream;
 import java.io.IOException;
@@ -43,8 +44,8 @@ class BrokenNetworkTest {
   private static final int PORTS = 4;
 
   private final UnsafeBuffer value = new UnsafeBuffer(PeerTransportTest.random(VALUE_BYTES));
-  private final int outsidePort = TestCluster.ports(PORTS);
-  private final int insidePort = TestCluster.ports(PORTS);
+  private final int outsidePort = TestPorts.reserve(PORTS);
+  private final int insidePort = TestPorts.reserve(PORTS);
   private int sequence = 100;
 
   /** The operating system refuses to send to the broadcast address from an ordinary socket. */

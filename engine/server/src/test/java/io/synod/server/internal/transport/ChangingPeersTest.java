@@ -13,6 +13,7 @@ import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.PeerSender;
 import io.synod.paxos.internal.Quorums;
 import io.synod.paxos.internal.Role;
+import io.synod.server.internal.host.TestPorts;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -24,7 +25,7 @@ class ChangingPeersTest {
   private static final MessageKeys KEYS = new MessageKeys(List.of("a".repeat(64)));
   private static final int PORTS = 6;
 
-  private final int basePort = TestCluster.ports(4 * PORTS);
+  private final int basePort = TestPorts.reserve(4 * PORTS);
   private Configuration latest =
       new Configuration(1, List.of(server(1, 0, 0)), Quorums.majority(1));
   private int sequence;

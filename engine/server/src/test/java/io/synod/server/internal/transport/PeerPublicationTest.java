@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.aeron.Aeron;
 import io.aeron.Subscription;
 import io.aeron.logbuffer.BufferClaim;
+import io.synod.server.internal.host.TestPorts;
 import org.junit.jupiter.api.Test;
 
 class PeerPublicationTest {
@@ -20,7 +21,7 @@ class PeerPublicationTest {
 
   @Test
   void shouldRestartWhenTheStreamHasReachedItsLastPosition() {
-    final String endpoint = "aeron:udp?endpoint=127.0.0.1:" + TestCluster.ports(1);
+    final String endpoint = "aeron:udp?endpoint=127.0.0.1:" + TestPorts.reserve(1);
     final String lastFrames =
         endpoint
             + "|term-length=64k|init-term-id=0|term-id=2147483647|term-offset="

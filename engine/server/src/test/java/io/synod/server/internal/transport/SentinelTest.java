@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.synod.client.internal.protocol.Endpoint;
+import io.synod.server.internal.host.TestPorts;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -34,7 +35,7 @@ class SentinelTest {
   /** Longer than the shortest connection that counts. */
   private static final long HOLD_MS = 200;
 
-  private final Endpoint base = new Endpoint(HOST.getHostAddress(), TestCluster.ports(2));
+  private final Endpoint base = new Endpoint(HOST.getHostAddress(), TestPorts.reserve(2));
   private final int port = SentinelSocket.portOf(base);
   private final Semaphore attempts = new Semaphore(0);
   private final SentinelWatcher watcher =

@@ -9,12 +9,12 @@ import io.synod.paxos.internal.PeerHandler;
 import io.synod.paxos.internal.PeerSender;
 import io.synod.paxos.internal.SnapshotHandler;
 import io.synod.paxos.internal.StateHashHandler;
+import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.wire.PeerDecoder;
 import io.synod.server.internal.wire.PeerEncoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.agrona.CloseHelper;
@@ -28,7 +28,6 @@ final class TestCluster implements AutoCloseable {
   static final long BALLOT = Ballot.of(1, 1);
 
   private static final long DEADLINE_NS = TimeUnit.SECONDS.toNanos(60);
-  private static final AtomicInteger NEXT_PORT = new AtomicInteger(21_000);
 
   private final Configuration configuration;
   private final int basePort;
@@ -41,7 +40,7 @@ final class TestCluster implements AutoCloseable {
       ids[i] = i + 1;
     }
     this.configuration = Configuration.servers(ids);
-    this.basePort = ports(size * (size + 2));
+    this.basePort = TestPorts.reserve(size * (size + 2));
     this.tuning = tuning;
     for (int i = 0; i < size; i++) {
       nodes.add(null);
@@ -50,10 +49,6 @@ final class TestCluster implements AutoCloseable {
 
   static TestCluster started(final int size) {
     return new TestCluster(size, settings -> {}).startAll();
-  }
-
-  static int ports(final int count) {
-    return NEXT_PORT.getAndAdd(count);
   }
 
   /** Returns settings with small buffers. A test that needs long values overrides them. */
