@@ -33,8 +33,8 @@
       <artifactId>synod-cli</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.synod</groupId>
-      <artifactId>synod-bench</artifactId>
+      <groupId>org.knowm.xchart</groupId>
+      <artifactId>xchart</artifactId>
     </dependency>
     <dependency>
       <groupId>io.synod</groupId>
@@ -72,10 +72,8 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>io.synod</groupId>
-      <artifactId>synod-bench</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
+      <groupId>org.commonmark</groupId>
+      <artifactId>commonmark-ext-gfm-tables</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -128,6 +126,15 @@
               <groups>(${test.tier}) &amp; mutants</groups>
               <argLine>${test.jvm.flags} -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</argLine>
             </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>test-fixtures</id>
+            <phase>package</phase>
           </execution>
         </executions>
       </plugin>

@@ -7,11 +7,11 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>synod-checkout</artifactId>
-  <packaging>pom</packaging>
   <name>Synod checkout</name>
-  <description>Copies every module and library to ops/target/lib, the class path of ops/synod in a source checkout.</description>
+  <description>Copies every module and library to ops/target/lib, the class path of ops/synod in a source checkout. Its tests check all modules together.</description>
 
   <properties>
+    <module.name>io.synod.checkout</module.name>
     <synod.unpublished>true</synod.unpublished>
   </properties>
 
@@ -25,6 +25,50 @@
           <artifactId>aeron-driver</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.synod</groupId>
+      <artifactId>synod-bench</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>io.aeron</groupId>
+          <artifactId>aeron-driver</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.synod</groupId>
+      <artifactId>synod-verification</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.synod</groupId>
+      <artifactId>synod-cli</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.tngtech.archunit</groupId>
+      <artifactId>archunit</artifactId>
     </dependency>
   </dependencies>
 

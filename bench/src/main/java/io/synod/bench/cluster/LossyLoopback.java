@@ -1,6 +1,7 @@
 package io.synod.bench.cluster;
 
 import io.synod.cli.internal.UserException;
+import io.synod.cli.internal.process.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,6 +2,7 @@ package io.synod.bench.cluster;
 
 import io.synod.cli.internal.FileProblem;
 import io.synod.cli.internal.UserException;
+import io.synod.cli.internal.process.Shell;
 import io.synod.client.internal.driver.OwnedDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -34,6 +35,12 @@ public final class WorkDirectory implements AutoCloseable {
           "a directory in " + parent + " cannot be created: " + FileProblem.describe(cause), e);
     }
     directory = owned;
+  }
+
+  /** Creates a directory after the disk has written what the previous trial left or deleted. */
+  public static WorkDirectory onIdleDisk(final Path parent) throws InterruptedException {
+    Shell.run("sync -f \"$1\" || :", parent);
+    return new WorkDirectory(parent, "bench");
   }
 
   public Path path() {

@@ -1,2 +1,2 @@
-/** Launches Synod clusters on loopback for the demo, the benchmarks and system tests. */
+/** Temporary directories, waiting and packet loss for the clusters that the benchmarks start. */
 package io.synod.bench.cluster;

@@ -1,9 +1,9 @@
 package io.synod.bench.compare;
 
-import io.synod.bench.cluster.Hosts;
 import io.synod.bench.report.HostInfo;
 import io.synod.cli.internal.Arguments;
 import io.synod.cli.internal.Termination;
+import io.synod.cli.internal.process.Hosts;
 import java.io.PrintWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

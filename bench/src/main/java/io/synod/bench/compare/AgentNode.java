@@ -1,15 +1,11 @@
 package io.synod.bench.compare;
 
-import io.synod.bench.cluster.LoopbackCluster;
-import io.synod.bench.cluster.SystemTool;
 import io.synod.bench.cluster.WorkDirectory;
 import io.synod.bench.report.PauseMeter;
 import io.synod.bench.report.StealTime;
-import io.synod.cli.internal.JvmFlags;
 import io.synod.server.internal.host.CompilerActivity;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.agrona.CloseHelper;
@@ -23,15 +19,9 @@ final class AgentNode implements AutoCloseable {
 
   /** Starts a node in a temporary directory below {@code data}. */
   AgentNode(final AgentApi.Start start, final Path data) throws IOException, InterruptedException {
-    // The disk may still be busy with the gigabytes that the previous trial deleted.
-    SystemTool.run("sync", "-f", data.toString());
-    final List<String> flags = new ArrayList<>(LoopbackCluster.JVM_FLAGS);
-    flags.add(JvmFlags.UNCHECKED);
-    directory = new WorkDirectory(data, "bench");
+    directory = WorkDirectory.onIdleDisk(data);
     try {
-      node =
-          new LocalNodes(
-              start.deployment(), List.of(start.id()), directory.path(), Map.of(), flags);
+      node = new LocalNodes(start.deployment(), List.of(start.id()), directory.path(), Map.of());
     } catch (final IOException | RuntimeException e) {
       directory.close();
       throw e;
@@ -44,7 +34,7 @@ final class AgentNode implements AutoCloseable {
   }
 
   long compilingNs() {
-    return node.pids().stream().mapToLong(CompilerActivity::busyNs).sum();
+    return node.processes().pids().stream().mapToLong(CompilerActivity::busyNs).sum();
   }
 
   Usage usage() {

@@ -2,10 +2,10 @@ package io.synod.bench.compare;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.synod.bench.cluster.Hosts;
 import io.synod.bench.report.HostInfo;
 import io.synod.cli.internal.Json;
 import io.synod.cli.internal.UserException;
+import io.synod.cli.internal.process.Hosts;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;

@@ -1,10 +1,10 @@
 package io.synod.bench.compare;
 
 import io.synod.bench.baseline.BaselineSettings;
-import io.synod.bench.cluster.Hosts;
 import io.synod.bench.report.HostInfo;
 import io.synod.bench.report.Report;
 import io.synod.cli.internal.UserException;
+import io.synod.cli.internal.process.Hosts;
 import io.synod.client.internal.protocol.Endpoint;
 import java.io.IOException;
 import java.net.DatagramSocket;

@@ -2,7 +2,6 @@ package io.synod.bench.compare;
 
 import io.aeron.Aeron;
 import io.synod.bench.aeroncluster.AeronClusterSettings.Threads;
-import io.synod.bench.cluster.LoopbackCluster;
 import io.synod.bench.load.Idle;
 import io.synod.bench.load.Pacing;
 import io.synod.bench.report.HostInfo;
@@ -13,6 +12,7 @@ import io.synod.cli.internal.Arguments;
 import io.synod.cli.internal.Choice;
 import io.synod.cli.internal.DurationConverter;
 import io.synod.cli.internal.JvmFlags;
+import io.synod.cli.internal.process.LoopbackCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -260,9 +260,10 @@ public final class CompareCommand implements Callable<Integer>, Scenario {
     report.condition("orders", SystemUnderTest.ORDERS);
     report.condition("MTU", mtu);
     report.condition(
-        "flags of every JVM", String.join(" ", JvmFlags.current()) + " " + JvmFlags.UNCHECKED);
-    report.condition("flags with four JVMs", String.join(" ", LoopbackCluster.JVM_FLAGS));
-    report.condition("flags with one JVM", String.join(" ", TrialCommand.ONE_JVM_FLAGS));
+        "flags of every JVM",
+        "`%s %s`"
+            .formatted(
+                String.join(" ", LoopbackCluster.JVM_FLAGS), String.join(" ", JvmFlags.current())));
     if (idle == null && !options.isQuick() && systems.contains(SystemUnderTest.AERON_CLUSTER)) {
       plan = plan(bestTuning(false, report), bestTuning(true, report));
     } else {

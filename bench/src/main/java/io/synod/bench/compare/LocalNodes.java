@@ -4,12 +4,14 @@ import io.synod.api.Application;
 import io.synod.bench.aeroncluster.AeronClusterNode;
 import io.synod.bench.aeroncluster.AeronClusterSettings;
 import io.synod.bench.baseline.BaselineSettings;
-import io.synod.bench.cluster.ChildProcess;
-import io.synod.bench.cluster.LoopbackCluster;
-import io.synod.bench.cluster.Preflight;
 import io.synod.cli.internal.Json;
+import io.synod.cli.internal.process.ChildProcess;
+import io.synod.cli.internal.process.LoopbackCluster;
+import io.synod.cli.internal.process.Preflight;
+import io.synod.cli.internal.process.ProcessCluster;
 import io.synod.examples.echo.EchoApplication;
 import io.synod.examples.exchange.ExchangeApplication;
+import io.synod.server.NodeContext;
 import io.synod.server.SynodNode;
 import io.synod.server.internal.config.NodeConfig;
 import java.io.IOException;
@@ -19,50 +21,43 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.agrona.CloseHelper;
 
 /**
  * The nodes of a deployment that run on this host: all of them on loopback, or the one node of an
- * agent.
+ * agent. Ids start at 1.
  */
 final class LocalNodes implements Nodes {
   private final Deployment deployment;
-  private final List<Integer> ids;
   private final Path directory;
   private final Map<String, String> overrides;
-  private final List<String> jvmFlags;
-  private final List<AutoCloseable> embeddedReferences = new ArrayList<>();
-  private final Map<Integer, ChildProcess> referenceProcesses = new TreeMap<>();
-  private LoopbackCluster cluster;
+  private final ProcessCluster processes;
+  private final List<AutoCloseable> inThisJvm = new ArrayList<>();
 
   /**
    * Starts nodes, and does not wait for them.
    *
-   * @param ids the ids of the nodes, from 1.
    * @param directory an existing directory for data and logs.
    * @param overrides node settings for Synod, or system properties for the other systems.
-   * @param jvmFlags the flags of a node process.
    */
   LocalNodes(
       final Deployment deployment,
       final List<Integer> ids,
       final Path directory,
-      final Map<String, String> overrides,
-      final List<String> jvmFlags)
+      final Map<String, String> overrides)
       throws IOException {
     this.deployment = deployment;
-    this.ids = ids;
     this.directory = directory;
     this.overrides = overrides;
-    this.jvmFlags = jvmFlags;
+    processes = deployment.system().isSynod() ? prepareSynod(ids) : prepareReferences(ids);
     try {
-      switch (deployment.system()) {
-        case SYNOD -> startSynod(new EchoApplication());
-        case ORDER_BOOK -> startSynod(new ExchangeApplication());
-        case AERON_CLUSTER -> startReferences(AeronClusterSettings.PORT_COUNT);
-        default -> startReferences(BaselineSettings.PORT_COUNT);
+      for (final int id : ids) {
+        if (deployment.setup().isOneJvm()) {
+          inThisJvm.add(0, startInThisJvm(id));
+        } else {
+          processes.start(id);
+        }
       }
     } catch (final IOException | RuntimeException e) {
       close();
@@ -70,123 +65,96 @@ final class LocalNodes implements Nodes {
     }
   }
 
+  ProcessCluster processes() {
+    return processes;
+  }
+
   /** Returns Synod's nodes, or null if another system is running. */
   LoopbackCluster cluster() {
-    return cluster;
+    return processes instanceof LoopbackCluster cluster ? cluster : null;
   }
 
-  void kill(final int id) {
-    if (cluster != null) {
-      cluster.kill(id);
-    } else {
-      referenceProcesses.get(id).kill();
-    }
-  }
-
+  /** Starts a killed node of Synod or Aeron Cluster with its data, and does not wait for it. */
   void restart(final int id) throws IOException {
-    if (cluster != null) {
-      cluster.start(id);
-    } else {
+    if (cluster() == null) {
       AeronClusterNode.deleteMarkFiles(referenceDirectory(id));
-      startReferenceProcess(id);
     }
+    processes.start(id);
   }
 
-  /** Returns the data directory of a node of Aeron Cluster or of the baseline. Ids start at 1. */
+  /** Returns the data directory of a node of Aeron Cluster or of the baseline. */
   Path referenceDirectory(final int id) {
     return directory.resolve("node-" + (id - 1));
   }
 
-  /** Returns the ids of the node processes, in the order of the nodes. */
-  List<Long> pids() {
-    return cluster == null || deployment.setup().isOneJvm()
-        ? referenceProcesses.values().stream().map(ChildProcess::pid).toList()
-        : ids.stream().map(cluster::pid).toList();
-  }
-
   @Override
   public Usage usage() {
-    return Usage.of(pids());
+    return Usage.of(processes.pids());
   }
 
   @Override
   public String settings() throws IOException {
-    if (cluster == null) {
+    if (cluster() == null) {
       return Files.readString(directory.resolve(Deployment.SETTINGS_FILE));
     }
-    return NodeConfig.builder().load(cluster.settingsFile(1)).build().asText().entrySet().stream()
+    return NodeConfig.builder().load(cluster().settingsFile(1)).build().asText().entrySet().stream()
         .map(Object::toString)
         .collect(Collectors.joining("\n"));
   }
 
   @Override
   public void checkAlive() {
-    referenceProcesses.values().forEach(ChildProcess::checkAlive);
-    if (cluster != null) {
-      cluster.checkAlive();
-    }
+    processes.checkAlive();
   }
 
   @Override
   public void close() {
-    // Signal all processes first, so that they shut down in parallel.
-    referenceProcesses.values().forEach(ChildProcess::terminate);
-    CloseHelper.quietCloseAll(referenceProcesses.values());
-    CloseHelper.quietCloseAll(embeddedReferences);
-    CloseHelper.quietClose(cluster);
+    CloseHelper.quietCloseAll(inThisJvm);
+    CloseHelper.quietClose(processes);
   }
 
-  private void startSynod(final Application application) {
+  private Application application() {
+    return deployment.system() == SystemUnderTest.ORDER_BOOK
+        ? new ExchangeApplication()
+        : new EchoApplication();
+  }
+
+  private ProcessCluster prepareSynod(final List<Integer> ids) {
     final Map<String, String> settings = new HashMap<>(deployment.synodSettings());
     settings.putAll(overrides);
-    cluster =
-        deployment.setup().isOneJvm()
-            ? LoopbackCluster.embedded(
-                directory,
-                deployment.port(),
-                LoopbackCluster.NODES,
-                0,
-                settings,
-                context ->
-                    SynodNode.launch(
-                        context.applicationName(application.name()),
-                        application.createStateMachine()))
-            : LoopbackCluster.someProcesses(
-                deployment.hosts(),
-                ids,
-                directory,
-                deployment.port(),
-                settings,
-                List.of("--application=" + application.name()),
-                jvmFlags);
+    final List<String> options = List.of("--application=" + application().name());
+    return new LoopbackCluster(
+        deployment.hosts(), ids, directory, deployment.port(), settings, options);
   }
 
-  private void startReferences(final int portCount) throws IOException {
-    Preflight.checkPorts(deployment.hosts().node(ids.get(0) - 1), deployment.port(), portCount);
-    Json.write(deploymentFile(), deployment);
-    for (final int id : ids) {
-      if (deployment.setup().isOneJvm()) {
-        embeddedReferences.add(0, deployment.startNode(id - 1, directory));
-      } else {
-        startReferenceProcess(id);
-      }
-    }
-  }
-
-  private void startReferenceProcess(final int id) {
-    final int index = id - 1;
-    final List<String> flags = new ArrayList<>(jvmFlags);
+  private ProcessCluster prepareReferences(final List<Integer> ids) throws IOException {
+    Preflight.checkPorts(
+        deployment.hosts().node(ids.get(0) - 1),
+        deployment.port(),
+        deployment.system() == SystemUnderTest.AERON_CLUSTER
+            ? AeronClusterSettings.PORT_COUNT
+            : BaselineSettings.PORT_COUNT);
+    final Path file = directory.resolve("deployment.json").toAbsolutePath();
+    Json.write(file, deployment);
+    final List<String> flags = new ArrayList<>(LoopbackCluster.JVM_FLAGS);
     overrides.forEach((name, value) -> flags.add("-D" + name + "=" + value));
-    referenceProcesses.put(
-        id,
-        ChildProcess.start(
-            "node " + index,
-            directory.resolve("node-" + index + ".log"),
+    return new ProcessCluster() {
+      @Override
+      protected ChildProcess launch(final int id, final List<String> arguments) {
+        return ChildProcess.start(
+            "node " + id,
+            directory.resolve("node-" + id + ".log"),
             flags,
-            List.of("bench-node", deploymentFile().toString(), Integer.toString(index))));
+            List.of("bench-node", file.toString(), Integer.toString(id - 1)));
+      }
+    };
   }
 
-  private Path deploymentFile() {
-    return directory.resolve("deployment.json").toAbsolutePath();
+  private AutoCloseable startInThisJvm(final int id) throws IOException {
+    return cluster() == null
+        ? deployment.startNode(id - 1, directory)
+        : SynodNode.launch(
+            NodeContext.load(cluster().writeSettings(id)).applicationName(application().name()),
+            application().createStateMachine());
   }
 }

@@ -4,9 +4,9 @@ import io.synod.bench.aeroncluster.AeronClusterConnection;
 import io.synod.bench.aeroncluster.AeronClusterNode;
 import io.synod.bench.baseline.BaselineConnection;
 import io.synod.bench.cluster.Await;
-import io.synod.bench.cluster.LoopbackCluster;
 import io.synod.bench.load.Connection;
 import io.synod.bench.load.SynodConnection;
+import io.synod.cli.internal.process.LoopbackCluster;
 import io.synod.client.ClientContext;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,10 +47,7 @@ public final class RunningSystem implements AutoCloseable {
       final Map<String, String> overrides)
       throws IOException {
     this(
-        deployment,
-        new LocalNodes(
-            deployment, deployment.nodeIds(), directory, overrides, LoopbackCluster.JVM_FLAGS),
-        window);
+        deployment, new LocalNodes(deployment, deployment.nodeIds(), directory, overrides), window);
   }
 
   /** Connects to nodes that have been started, and takes ownership of them. */
@@ -83,7 +80,7 @@ public final class RunningSystem implements AutoCloseable {
    * @param id the node's id, from 1, such as {@link Connection#leaderId()}.
    */
   public void kill(final int id) {
-    local().kill(id);
+    local().processes().kill(id);
   }
 
   /** Starts a killed node process again, with its data. It does not wait for the node. */
@@ -93,7 +90,7 @@ public final class RunningSystem implements AutoCloseable {
 
   /** Returns the CPU time of the node process with an id, from 1. */
   public long cpuNs(final int id) {
-    return Usage.of(List.of(local().pids().get(id - 1))).cpuNs();
+    return Usage.of(List.of(local().processes().pid(id))).cpuNs();
   }
 
   /** Returns true if a node of Aeron Cluster has caught up and takes part in no election. */

@@ -49,6 +49,11 @@ public enum SystemUnderTest {
     this.title = title;
   }
 
+  /** Returns true if the nodes are those of Synod. */
+  public boolean isSynod() {
+    return this == SYNOD || this == ORDER_BOOK;
+  }
+
   /** Returns a new source of commands for this system. */
   public CommandSource source(final int length) {
     return this == ORDER_BOOK

@@ -1,8 +1,5 @@
 package io.synod.bench.compare;
 
-import io.synod.bench.cluster.ChildProcess;
-import io.synod.bench.cluster.LoopbackCluster;
-import io.synod.bench.cluster.SystemTool;
 import io.synod.bench.cluster.WorkDirectory;
 import io.synod.bench.load.CommandSource;
 import io.synod.bench.load.Pacing;
@@ -10,8 +7,9 @@ import io.synod.bench.report.LatencyReport;
 import io.synod.bench.run.Measurement;
 import io.synod.cli.internal.CompilerThreads;
 import io.synod.cli.internal.Json;
-import io.synod.cli.internal.JvmFlags;
 import io.synod.cli.internal.Termination;
+import io.synod.cli.internal.process.ChildProcess;
+import io.synod.cli.internal.process.LoopbackCluster;
 import io.synod.server.internal.latency.LatencyStats;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,9 +28,6 @@ import picocli.CommandLine.Parameters;
     hidden = true,
     description = "Runs one trial of synod bench compare.")
 public final class TrialCommand implements Callable<Integer> {
-  /** The flags of a JVM that holds the nodes as well as the client. */
-  static final List<String> ONE_JVM_FLAGS =
-      List.of("-Xms1g", "-Xmx2g", "-XX:+UseParallelGC", "-XX:MetaspaceSize=64m");
 
   private static final String OUTCOME_FILE = "outcome.json";
   private static final long GRACE_S = 180;
@@ -48,20 +43,15 @@ public final class TrialCommand implements Callable<Integer> {
   /** Runs this command as a child process, in a temporary directory below {@code data}. */
   static LoadResult.Outcome fork(final Trial trial, final Path data)
       throws IOException, InterruptedException {
-    // The disk may still be busy with the gigabytes that the previous trial deleted.
-    SystemTool.run("sync", "-f", data.toString());
-    try (WorkDirectory directory = new WorkDirectory(data, "bench")) {
+    try (WorkDirectory directory = WorkDirectory.onIdleDisk(data)) {
       final Path input = directory.path().resolve("trial.json");
       final Path output = directory.path().resolve(OUTCOME_FILE);
       Json.write(input, trial);
-      final List<String> flags =
-          new ArrayList<>(trial.setup().isOneJvm() ? ONE_JVM_FLAGS : LoopbackCluster.JVM_FLAGS);
-      flags.add(JvmFlags.UNCHECKED);
       try (ChildProcess client =
           ChildProcess.start(
               "the client",
               directory.path().resolve("client.log"),
-              flags,
+              LoopbackCluster.JVM_FLAGS,
               List.of("bench-trial", input.toString()))) {
         final long durationMs = trial.warmUpMs() + trial.loads().size() * trial.measuredMs();
         client.awaitEnd(GRACE_S + TimeUnit.MILLISECONDS.toSeconds(durationMs));

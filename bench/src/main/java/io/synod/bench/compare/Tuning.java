@@ -1,8 +1,8 @@
 package io.synod.bench.compare;
 
 import io.synod.bench.aeroncluster.AeronClusterSettings.Threads;
-import io.synod.bench.cluster.LoopbackCluster;
 import io.synod.bench.load.Idle;
+import io.synod.cli.internal.process.LoopbackCluster;
 
 /**
  * The host-dependent settings of the systems under test.

@@ -1,10 +1,10 @@
 package io.synod.bench.demo;
 
-import io.synod.bench.cluster.LoopbackCluster;
 import io.synod.bench.flow.OrderFlow;
 import io.synod.bench.run.FlowRun;
 import io.synod.bench.run.LoadOptions;
 import io.synod.bench.run.Market;
+import io.synod.cli.internal.process.LoopbackCluster;
 import io.synod.client.ClientContext;
 import io.synod.client.SharedSecret;
 import io.synod.client.SynodClient;

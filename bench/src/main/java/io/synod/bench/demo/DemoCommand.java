@@ -1,6 +1,5 @@
 package io.synod.bench.demo;
 
-import io.synod.bench.cluster.LoopbackCluster;
 import io.synod.bench.cluster.WorkDirectory;
 import io.synod.bench.load.CommandSource;
 import io.synod.bench.load.Pacing;
@@ -15,6 +14,7 @@ import io.synod.cli.internal.Arguments;
 import io.synod.cli.internal.CompilerThreads;
 import io.synod.cli.internal.Termination;
 import io.synod.cli.internal.UserException;
+import io.synod.cli.internal.process.LoopbackCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.synod.bench.demo;
 
-import io.synod.bench.cluster.LoopbackCluster;
 import io.synod.bench.run.Market;
 import io.synod.cli.internal.UserException;
+import io.synod.cli.internal.process.LoopbackCluster;
 import io.synod.examples.exchange.fix.FixGateway;
 import io.synod.examples.exchange.fix.GatewaySettings;
 import io.synod.examples.exchange.protocol.AccountLimits;

@@ -1,11 +1,8 @@
 package io.synod.bench.demo;
 
-import io.synod.bench.cluster.LoopbackCluster;
 import io.synod.bench.load.LoadGenerator;
 import io.synod.bench.load.SynodConnection;
-import java.io.IOException;
-import java.net.HttpURLConnection;
-import java.net.URI;
+import io.synod.cli.internal.process.LoopbackCluster;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -89,7 +86,7 @@ final class Failover {
         supervise();
         if (nowNs - dueNs >= 0) {
           dueNs = nowNs + TimeUnit.MILLISECONDS.toNanos(READY_POLL_MS);
-          if (isReady(killed)) {
+          if (cluster.isReady(killed)) {
             isRequested.set(false);
             enter(Phase.IDLE, "Node " + killed + " has caught up");
           }
@@ -133,22 +130,5 @@ final class Failover {
             "successor", successor,
             "gapNs", gapNs);
     print.accept(message);
-  }
-
-  private boolean isReady(final int id) {
-    try {
-      final HttpURLConnection http =
-          (HttpURLConnection)
-              URI.create("http://" + cluster.endpoint(id) + "/ready").toURL().openConnection();
-      http.setConnectTimeout(READY_POLL_MS);
-      http.setReadTimeout(READY_POLL_MS);
-      try {
-        return http.getResponseCode() == HttpURLConnection.HTTP_OK;
-      } finally {
-        http.disconnect();
-      }
-    } catch (final IOException e) {
-      return false;
-    }
   }
 }

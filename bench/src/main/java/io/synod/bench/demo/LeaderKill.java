@@ -1,9 +1,9 @@
 package io.synod.bench.demo;
 
-import io.synod.bench.cluster.LoopbackCluster;
 import io.synod.bench.load.LoadGenerator;
 import io.synod.bench.load.SynodConnection;
 import io.synod.bench.run.FaultHook;
+import io.synod.cli.internal.process.LoopbackCluster;
 import java.util.Map;
 import java.util.function.Consumer;
 

@@ -1,12 +1,12 @@
 package io.synod.bench.demo;
 
-import io.synod.bench.cluster.LoopbackCluster;
 import io.synod.bench.load.CommandSource;
 import io.synod.bench.load.Idle;
 import io.synod.bench.load.LoadRun;
 import io.synod.bench.run.FlowRun;
 import io.synod.bench.run.LoadOptions;
 import io.synod.cli.internal.Termination;
+import io.synod.cli.internal.process.LoopbackCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package io.synod.bench.run;
 
-import io.synod.bench.cluster.LoopbackCluster;
 import io.synod.bench.report.HostInfo;
 import io.synod.bench.report.Report;
 import io.synod.cli.internal.Arguments;
 import io.synod.cli.internal.Termination;
+import io.synod.cli.internal.process.LoopbackCluster;
 import java.nio.file.Path;
 import java.util.Map;
 import picocli.CommandLine.Model.CommandSpec;

@@ -1,12 +1,12 @@
 package io.synod.bench.scenario;
 
 import io.synod.bench.cluster.Await;
-import io.synod.bench.cluster.LoopbackCluster;
 import io.synod.bench.compare.RunningSystem;
 import io.synod.bench.load.Connection;
 import io.synod.bench.load.LoadRun;
 import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.UserException;
+import io.synod.cli.internal.process.LoopbackCluster;
 import io.synod.cli.internal.status.NodeStatus;
 import io.synod.server.internal.admin.AdminSource;
 import io.synod.server.internal.metrics.Metric;

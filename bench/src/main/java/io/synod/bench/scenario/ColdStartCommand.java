@@ -1,7 +1,5 @@
 package io.synod.bench.scenario;
 
-import io.synod.bench.cluster.ChildProcess;
-import io.synod.bench.cluster.LoopbackCluster;
 import io.synod.bench.cluster.WorkDirectory;
 import io.synod.bench.load.Pacing;
 import io.synod.bench.report.LinePlot;
@@ -17,6 +15,8 @@ import io.synod.cli.internal.Arguments;
 import io.synod.cli.internal.Choice;
 import io.synod.cli.internal.Json;
 import io.synod.cli.internal.UserException;
+import io.synod.cli.internal.process.ChildProcess;
+import io.synod.cli.internal.process.LoopbackCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,6 @@
 package io.synod.bench.scenario;
 
 import io.synod.bench.aeroncluster.AeronClusterSettings;
-import io.synod.bench.cluster.LoopbackCluster;
 import io.synod.bench.compare.Deployment;
 import io.synod.bench.compare.RunningSystem;
 import io.synod.bench.compare.Setup;
@@ -16,6 +15,7 @@ import io.synod.cli.internal.CompilerThreads;
 import io.synod.cli.internal.Json;
 import io.synod.cli.internal.Termination;
 import io.synod.cli.internal.UserException;
+import io.synod.cli.internal.process.LoopbackCluster;
 import io.synod.server.ClientWarmUp;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;

@@ -211,11 +211,11 @@ public final class FailoverScenario implements Scenario {
   /** To its peers, a frozen leader looks like one whose host has failed. */
   private long freeze() throws IOException, InterruptedException {
     final int leader = wait.begin();
-    system.cluster().suspendAsync(leader);
+    system.cluster().signal("STOP", List.of(leader));
     try {
       return wait.awaitNewLeader(leader);
     } finally {
-      system.cluster().resume(leader);
+      system.cluster().signal("CONT", List.of(leader));
     }
   }
 

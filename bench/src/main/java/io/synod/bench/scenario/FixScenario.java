@@ -3,8 +3,6 @@ package io.synod.bench.scenario;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.synod.bench.cluster.Await;
-import io.synod.bench.cluster.ChildProcess;
-import io.synod.bench.cluster.LoopbackCluster;
 import io.synod.bench.cluster.WorkDirectory;
 import io.synod.bench.load.Idle;
 import io.synod.bench.report.LatencyReport;
@@ -12,6 +10,8 @@ import io.synod.bench.report.PercentilePlot;
 import io.synod.bench.report.Report;
 import io.synod.bench.report.Spread;
 import io.synod.bench.run.Scenario;
+import io.synod.cli.internal.process.ChildProcess;
+import io.synod.cli.internal.process.LoopbackCluster;
 import io.synod.client.SynodClient;
 import io.synod.examples.exchange.client.ExchangeClient;
 import io.synod.examples.exchange.client.ExchangeCommands;

@@ -1,7 +1,5 @@
 package io.synod.bench.scenario;
 
-import io.synod.bench.cluster.ChildProcess;
-import io.synod.bench.cluster.LoopbackCluster;
 import io.synod.bench.cluster.LossyLoopback;
 import io.synod.bench.cluster.WorkDirectory;
 import io.synod.bench.compare.Deployment;
@@ -18,6 +16,8 @@ import io.synod.bench.run.Measurement;
 import io.synod.cli.internal.CompilerThreads;
 import io.synod.cli.internal.Json;
 import io.synod.cli.internal.Termination;
+import io.synod.cli.internal.process.ChildProcess;
+import io.synod.cli.internal.process.LoopbackCluster;
 import io.synod.server.internal.latency.LatencyStats;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;

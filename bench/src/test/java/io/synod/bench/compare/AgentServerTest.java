@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import io.synod.bench.cluster.Await;
-import io.synod.bench.cluster.Hosts;
 import io.synod.cli.internal.CommandRun;
 import io.synod.cli.internal.Json;
 import io.synod.cli.internal.UserException;
+import io.synod.cli.internal.process.Hosts;
 import io.synod.client.internal.protocol.Endpoint;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.bench.cluster.Await;
-import io.synod.bench.cluster.ChildProcess;
-import io.synod.bench.cluster.LoopbackCluster;
-import io.synod.bench.cluster.Signals;
 import io.synod.cli.internal.CommandRun;
+import io.synod.cli.internal.process.ChildProcess;
+import io.synod.cli.internal.process.LoopbackCluster;
+import io.synod.cli.internal.process.Shell;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -201,21 +201,19 @@ class ConsoleTest {
 
   private void loseQuorum(final Browser browser, final ChildProcess demo) throws Exception {
     final List<ProcessHandle> suspended = nodes(demo).subList(0, 2);
-    try (Signals signals = new Signals()) {
-      try {
-        for (final ProcessHandle node : suspended) {
-          signals.send("STOP", node.pid());
-        }
-        browser.await("#verdict", "Unavailable\\s+.*Nodes \\d and \\d are unreachable");
-        browser.await("#members", "Not ready\\s+\\w+ \\w+");
-        screenshot(browser, "unavailable");
-      } finally {
-        for (final ProcessHandle node : suspended) {
-          signals.send("CONT", node.pid());
-        }
+    try {
+      for (final ProcessHandle node : suspended) {
+        Shell.run("kill -s STOP $1", node.pid());
       }
-      browser.await("#verdict", "leads");
+      browser.await("#verdict", "Unavailable\\s+.*Nodes \\d and \\d are unreachable");
+      browser.await("#members", "Not ready\\s+\\w+ \\w+");
+      screenshot(browser, "unavailable");
+    } finally {
+      for (final ProcessHandle node : suspended) {
+        Shell.run("kill -s CONT $1", node.pid());
+      }
     }
+    browser.await("#verdict", "leads");
   }
 
   private void checkNarrow(final Browser browser, final String name) throws IOException {

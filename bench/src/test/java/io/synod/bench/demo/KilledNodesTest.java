@@ -3,9 +3,9 @@ package io.synod.bench.demo;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.bench.cluster.LoopbackCluster;
 import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.CommandRun;
+import io.synod.cli.internal.process.LoopbackCluster;
 import io.synod.cli.internal.status.NodeStatus;
 import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;

@@ -9,7 +9,7 @@ import java.util.List;
 
 /** The compiled main code of all modules, imported once for the tests of its structure. */
 public final class MainCode {
-  static final List<String> DETERMINISTIC_PACKAGES =
+  public static final List<String> DETERMINISTIC_PACKAGES =
       List.of(
           "io.synod.codec.internal.loss..",
           "io.synod.paxos..",
@@ -24,7 +24,7 @@ public final class MainCode {
   public static final DescribedPredicate<JavaClass> IS_DETERMINISTIC =
       JavaClass.Predicates.resideInAnyPackage(DETERMINISTIC_PACKAGES.toArray(String[]::new));
 
-  static final Path PROJECT = Path.of(System.getProperty("synod.project"));
+  public static final Path PROJECT = Path.of(System.getProperty("synod.project"));
 
   public static final JavaClasses CLASSES =
       new ClassFileImporter()

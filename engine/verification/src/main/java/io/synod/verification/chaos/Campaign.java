@@ -1,8 +1,8 @@
 package io.synod.verification.chaos;
 
-import io.synod.bench.cluster.ChildProcess;
 import io.synod.cli.internal.Json;
 import io.synod.cli.internal.Termination;
+import io.synod.cli.internal.process.ChildProcess;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.synod.verification.chaos;
 import com.sun.jna.Function;
 import com.sun.jna.Native;
 import com.sun.jna.NativeLong;
-import io.synod.bench.cluster.Shell;
+import io.synod.cli.internal.process.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -124,7 +124,7 @@ final class ExchangeScenario {
         testbed.crash(leader);
         Thread.sleep(random.nextInt(MAX_KILL_DELAY_MS));
         restart(plan.hasLoopDevices() ? Fault.POWER_LOSS_NODE : Fault.KILL_NODE, List.of(gateway));
-        testbed.host(leader).start();
+        testbed.start(leader);
       }
     }
     monitor.awaitRecovery();

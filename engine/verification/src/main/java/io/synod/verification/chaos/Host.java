@@ -1,8 +1,7 @@
 package io.synod.verification.chaos;
 
-import io.synod.bench.cluster.ChildProcess;
-import io.synod.bench.cluster.Shell;
-import io.synod.cli.internal.UserException;
+import io.synod.cli.internal.process.ChildProcess;
+import io.synod.cli.internal.process.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +15,6 @@ import org.agrona.IoUtil;
  * and its own wall clock, boot id and /dev/shm.
  */
 final class Host {
-  private static final long STOP_TIMEOUT_S = 60;
 
   /** These keep the CPU use low, which matters more than peak speed here. */
   private static final List<String> JVM_FLAGS =
@@ -48,10 +46,8 @@ final class Host {
   private final Path log;
 
   private final WallClock clock;
-  private ChildProcess process;
+
   private List<String> arguments;
-  private boolean shouldRun;
-  private boolean mayExit;
 
   /**
    * Connects a host to the bridge.
@@ -96,7 +92,8 @@ final class Host {
     arguments = value;
   }
 
-  void start(final String... extraArguments) {
+  /** Starts the process of this host. The {@link Testbed} watches it. */
+  ChildProcess launch(final List<String> extraArguments) {
     final List<String> launcher = new ArrayList<>(enterNetwork());
     // As a slave, the mount namespace releases another node's disk when the round unmounts it.
     launcher.addAll(List.of("unshare", "--mount", "--propagation", "slave"));
@@ -106,54 +103,8 @@ final class Host {
     flags.add("-Djava.io.tmpdir=" + directory);
     flags.add("-XX:ErrorFile=" + log + ".crash");
     final List<String> allArguments = new ArrayList<>(arguments);
-    allArguments.addAll(List.of(extraArguments));
-    process = ChildProcess.start(name, log, launcher, flags, allArguments);
-    shouldRun = true;
-  }
-
-  /** Sends SIGKILL and waits for the exit. */
-  void kill() {
-    shouldRun = false;
-    if (process != null) {
-      process.kill();
-    }
-  }
-
-  /** Sends SIGTERM and does not wait. */
-  void terminate() {
-    shouldRun = false;
-    process.terminate();
-  }
-
-  void awaitExit() throws InterruptedException {
-    process.awaitEnd(STOP_TIMEOUT_S);
-  }
-
-  /** From now on the process may exit with code 0, as a node does after its removal. */
-  void allowExit() {
-    mayExit = true;
-  }
-
-  boolean hasSucceeded() {
-    return process.hasSucceeded();
-  }
-
-  long pid() {
-    return process.pid();
-  }
-
-  /** Throws a UserException with the end of the log if the process has exited by itself. */
-  void checkAlive() {
-    if (!shouldRun) {
-      return;
-    }
-    try {
-      process.checkAlive();
-    } catch (final UserException e) {
-      if (!mayExit || !hasSucceeded()) {
-        throw e;
-      }
-    }
+    allArguments.addAll(extraArguments);
+    return ChildProcess.start(name, log, launcher, flags, allArguments);
   }
 
   /** Runs a script in the host's network namespace. */

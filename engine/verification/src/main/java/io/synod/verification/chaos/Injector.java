@@ -1,6 +1,5 @@
 package io.synod.verification.chaos;
 
-import io.synod.bench.cluster.Shell;
 import io.synod.verification.chaos.Disruption.Link;
 import java.io.IOException;
 import java.util.HashSet;
@@ -42,10 +41,10 @@ final class Injector {
     final List<Link> links = disruption.links();
     switch (disruption.fault().action) {
       case KILL -> kill(ids);
-      case PAUSE -> signal("STOP", ids);
+      case PAUSE -> testbed.signal("STOP", ids);
       case STOP -> {
-        forEach(ids, id -> testbed.host(id).terminate());
-        forEach(ids, id -> testbed.host(id).awaitExit());
+        forEach(ids, testbed::terminate);
+        forEach(ids, testbed::awaitExit);
       }
       case CUT_POWER -> cutPower(ids);
       case FILL_DISK -> forEach(ids, id -> testbed.disk(id).fill());
@@ -64,8 +63,8 @@ final class Injector {
   void heal(final Disruption disruption) throws IOException, InterruptedException {
     final List<Integer> ids = disruption.hosts();
     switch (disruption.fault().action) {
-      case KILL, STOP -> forEach(ids, id -> testbed.host(id).start());
-      case PAUSE -> signal("CONT", ids);
+      case KILL, STOP -> forEach(ids, testbed::start);
+      case PAUSE -> testbed.signal("CONT", ids);
       case CUT_POWER -> forEach(ids, this::restorePower);
       case FILL_DISK -> forEach(ids, id -> testbed.disk(id).free());
       case WIPE_DISK -> forEach(ids, id -> operator.replace(id, id, Operator.Interference.NONE));
@@ -80,13 +79,8 @@ final class Injector {
 
   /** Stops all processes first, so that none of them sees the others die. */
   private void kill(final List<Integer> ids) throws IOException, InterruptedException {
-    signal("STOP", ids);
+    testbed.signal("STOP", ids);
     forEach(ids, testbed::crash);
-  }
-
-  private void signal(final String name, final List<Integer> ids) throws InterruptedException {
-    Shell.run(
-        "kill -s " + name + " \"$@\"", ids.stream().map(id -> testbed.host(id).pid()).toArray());
   }
 
   /** A host without power does not answer with ICMP errors either, so its link goes down. */
@@ -101,7 +95,7 @@ final class Injector {
     testbed.disk(id).remount();
     host.reboot();
     host.run("ip link set eth0 up");
-    host.start();
+    testbed.start(id);
   }
 
   /** Drops matching packets at their receivers, instead of those that were dropped before. */

@@ -89,7 +89,7 @@ final class MembershipScenario {
     for (final int host : removed) {
       testbed.leave(host);
       monitor.require(
-          () -> testbed.host(host).hasSucceeded() ? "" : "removed node " + host + " still runs");
+          () -> testbed.hasSucceeded(host) ? "" : "removed node " + host + " still runs");
     }
     removed.clear();
   }
@@ -155,13 +155,13 @@ final class MembershipScenario {
   }
 
   private void stopAndRestart(final int host) throws IOException, InterruptedException {
-    testbed.host(host).terminate();
-    testbed.host(host).awaitExit();
+    testbed.terminate(host);
+    testbed.awaitExit(host);
     restart(host);
   }
 
   private void restart(final int host) throws IOException, InterruptedException {
-    testbed.host(host).start();
+    testbed.start(host);
     monitor.awaitRecovery();
   }
 
@@ -172,7 +172,7 @@ final class MembershipScenario {
   }
 
   private void expectRemoval(final int host) {
-    testbed.host(host).allowExit();
+    testbed.allowExit(host);
     removed.add(host);
   }
 
@@ -193,7 +193,7 @@ final class MembershipScenario {
         TimeUnit.MILLISECONDS.sleep(1);
       }
       testbed.crash(host);
-      testbed.host(host).start();
+      testbed.start(host);
     };
   }
 
@@ -202,7 +202,7 @@ final class MembershipScenario {
     return command -> {
       monitor.awaitAnswer(host);
       testbed.crash(host);
-      testbed.host(host).start();
+      testbed.start(host);
     };
   }
 

@@ -80,7 +80,7 @@ public final class RoundCommand implements Callable<Integer> {
   }
 
   private void run(final Testbed testbed) throws IOException, InterruptedException {
-    testbed.start();
+    testbed.startAll();
     if (plan.isExchange()) {
       exchange.start(directory);
     }
@@ -97,7 +97,7 @@ public final class RoundCommand implements Callable<Integer> {
       runFaults();
     }
     activity = "final comparison";
-    testbed.clientHosts().forEach(id -> testbed.host(id).kill());
+    testbed.clientHosts().forEach(testbed::kill);
     monitor.checkStateHashes();
   }
 

@@ -1,7 +1,7 @@
 package io.synod.verification.chaos;
 
-import io.synod.bench.cluster.Shell;
 import io.synod.cli.internal.UserException;
+import io.synod.cli.internal.process.Shell;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;

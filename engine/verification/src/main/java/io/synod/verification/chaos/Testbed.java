@@ -1,7 +1,9 @@
 package io.synod.verification.chaos;
 
-import io.synod.bench.cluster.Shell;
 import io.synod.cli.internal.Choice;
+import io.synod.cli.internal.process.ChildProcess;
+import io.synod.cli.internal.process.ProcessCluster;
+import io.synod.cli.internal.process.Shell;
 import io.synod.client.ClientContext;
 import io.synod.client.internal.protocol.Endpoint;
 import java.io.IOException;
@@ -25,7 +27,7 @@ import org.agrona.IoUtil;
  * host, which is also its member id until it is replaced. This changes the network and the mounts
  * of the calling process, so it may only be created inside a {@link Sandbox}.
  */
-final class Testbed {
+final class Testbed extends ProcessCluster {
   static final long CLUSTER_ID = 29;
 
   private static final int PORT = 9000;
@@ -168,7 +170,7 @@ final class Testbed {
     nodes.remove(id);
     Files.write(settingsFile(id), localSettings(id));
     host(id).setArguments(nodeArguments(id, "--join=" + addresses(), "--address=" + endpoint(id)));
-    host(id).start();
+    start(id);
     nodes.add(id);
   }
 
@@ -179,7 +181,7 @@ final class Testbed {
 
   /** Kills a node or a client as a fault. */
   void crash(final int id) {
-    host(id).kill();
+    kill(id);
     kills += disks.containsKey(id) ? 1 : 0;
   }
 
@@ -191,17 +193,18 @@ final class Testbed {
   }
 
   /** Bootstraps the cluster and starts the clients. */
-  void start() {
-    topology.nodes().forEach(id -> host(id).start("--set", "bootstrap=true"));
-    clientHosts().forEach(id -> host(id).start());
+  void startAll() {
+    topology.nodes().forEach(id -> start(id, "--set", "bootstrap=true"));
+    clientHosts().forEach(this::start);
   }
 
-  void checkAlive() {
-    hosts.values().forEach(Host::checkAlive);
+  @Override
+  protected ChildProcess launch(final int id, final List<String> arguments) {
+    return host(id).launch(arguments);
   }
 
   void killAll() {
-    hosts.values().forEach(Host::kill);
+    hosts.keySet().forEach(this::kill);
   }
 
   /** Copies the data directories to the output, because the disks vanish with the round. */

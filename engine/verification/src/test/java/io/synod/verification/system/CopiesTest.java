@@ -4,8 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.synod.bench.cluster.LoopbackCluster;
 import io.synod.cli.internal.CommandRun;
+import io.synod.cli.internal.process.Hosts;
+import io.synod.cli.internal.process.LoopbackCluster;
 import io.synod.client.ConnectionListener;
 import io.synod.client.SynodClient;
 import java.io.IOException;
@@ -66,13 +67,22 @@ class CopiesTest implements ConnectionListener {
   @Timeout(180)
   void shouldCopyACommandNoMoreOftenThanDocumented() throws IOException {
     try (LoopbackCluster cluster =
-            LoopbackCluster.processes(directory, CommandRun.freePort(), SETTINGS, List.of());
+            new LoopbackCluster(
+                Hosts.LOOPBACK,
+                LoopbackCluster.IDS,
+                directory,
+                CommandRun.freePort(),
+                SETTINGS,
+                List.of());
         SynodClient client =
             SynodClient.connect(
                 cluster
                     .client()
                     .connectionListener(this)
                     .replyListener((sequence, instance, buffer, at, length) -> replied++))) {
+      // The test reads the whole heap.
+      cluster.addJvmFlag("-Xmx256m");
+      LoopbackCluster.IDS.forEach(cluster::start);
       assumeTrue(
           ProcessMemory.isReadable(cluster.pid(1)),
           "the system does not allow reading the memory of other processes");

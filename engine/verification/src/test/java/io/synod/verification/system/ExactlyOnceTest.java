@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.ReadConsistency;
-import io.synod.bench.cluster.LoopbackCluster;
 import io.synod.cli.internal.CommandRun;
+import io.synod.cli.internal.process.LoopbackCluster;
 import io.synod.client.ClientContext;
 import io.synod.client.ConnectionListener;
 import io.synod.client.SynodClient;

@@ -1,14 +1,12 @@
 package io.synod.verification.system;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.bench.cluster.ChildProcess;
 import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.CommandRun;
-import io.synod.cli.internal.UserException;
+import io.synod.cli.internal.process.ChildProcess;
+import io.synod.cli.internal.process.ProcessCluster;
 import io.synod.cli.internal.status.ClusterFinder;
 import io.synod.cli.internal.status.ClusterView;
 import io.synod.client.internal.protocol.Endpoint;
@@ -18,13 +16,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 
 /**
@@ -33,13 +31,13 @@ import org.agrona.IoUtil;
  * starts a process in the background, and {@code systemctl} starts and stops that process. Other
  * {@code synod} commands run in this JVM, and all remaining commands in a shell.
  */
-final class RunbookHosts implements AutoCloseable {
+final class RunbookHosts extends ProcessCluster {
   /** The host that runs the blocks that name none. */
   static final String OPERATOR = "operator";
 
   private static final int FIRST_PORT = 29_000;
   private static final int PORTS_PER_NODE = 16;
-  private static final int EXIT_TIMEOUT_S = 60;
+
   private static final int STATUS_ATTEMPTS = 300;
   private static final Pattern ADDRESS = Pattern.compile("10\\.0\\.[0-9]+\\.[0-9]+:[0-9]+");
   private static final Pattern DIRECTORY = Pattern.compile("(?<=[ =])/(?=etc/|var/)");
@@ -58,7 +56,8 @@ final class RunbookHosts implements AutoCloseable {
 
   private final Path directory;
   private final Map<String, Endpoint> endpoints = new LinkedHashMap<>();
-  private final Map<String, ChildProcess> nodes = new HashMap<>();
+  private final List<String> names = new ArrayList<>();
+  private final Set<String> started = new HashSet<>();
   private int release = 1;
 
   RunbookHosts(final Path directory) {
@@ -99,10 +98,12 @@ final class RunbookHosts implements AutoCloseable {
     final List<String> words = List.of(command.split(" "));
     record(host + "$ " + line + "\n");
     if (line.startsWith("synod node ")) {
-      start(host, words.subList(1, words.size()));
+      assertTrue(started.add(host), host + " already runs a node");
+      start(id(host), words.stream().skip(1).toArray(String[]::new));
     } else if (line.matches("systemctl (start|stop|restart) synod")) {
       if (!words.get(1).equals("start")) {
-        CloseHelper.close(nodes.remove(host));
+        started.remove(host);
+        stop(id(host));
       }
       if (!words.get(1).equals("stop")) {
         run(host, SERVICE);
@@ -139,17 +140,17 @@ final class RunbookHosts implements AutoCloseable {
 
   /** Kills the nodes of the hosts, and deletes their data. */
   void destroy(final List<String> hosts) {
-    hosts.forEach(host -> nodes.remove(host).kill());
+    hosts.forEach(host -> kill(id(host)));
+    started.removeAll(hosts);
     hosts.forEach(
         host -> IoUtil.delete(directory.resolve(host + "/var/lib/synod").toFile(), false));
   }
 
   /** Waits for a removed node to end by itself and without an error. */
   void awaitExit(final String host) throws InterruptedException {
-    nodes.get(host).awaitEnd(EXIT_TIMEOUT_S);
-    final String end =
-        assertThrows(UserException.class, nodes.remove(host)::checkAlive).getMessage();
-    assertTrue(end.contains("exit code 0"), end);
+    awaitExit(id(host));
+    assertTrue(hasSucceeded(id(host)), host + " has failed");
+    started.remove(host);
   }
 
   void awaitMembers() throws IOException, InterruptedException {
@@ -176,16 +177,18 @@ final class RunbookHosts implements AutoCloseable {
   }
 
   @Override
-  public void close() {
-    nodes.values().forEach(ChildProcess::terminate);
-    CloseHelper.closeAll(nodes.values());
-  }
-
-  private void start(final String host, final List<String> words) {
+  protected ChildProcess launch(final int id, final List<String> words) {
+    final String host = names.get(id);
     final List<String> arguments = new ArrayList<>(words);
     arguments.add("--application=account=io.synod.examples.upgrade.AccountV" + release);
-    assertFalse(nodes.containsKey(host), host + " already runs a node");
-    nodes.put(host, ChildProcess.start(host, directory.resolve(host + ".log"), JVM, arguments));
+    return ChildProcess.start(host, directory.resolve(host + ".log"), JVM, arguments);
+  }
+
+  private int id(final String host) {
+    if (!names.contains(host)) {
+      names.add(host);
+    }
+    return names.indexOf(host);
   }
 
   /** Returns a host's settings file. It is created with the settings that all hosts share. */

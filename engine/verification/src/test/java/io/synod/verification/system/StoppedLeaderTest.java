@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.ReadConsistency;
-import io.synod.bench.cluster.LoopbackCluster;
 import io.synod.cli.internal.CommandRun;
+import io.synod.cli.internal.process.LoopbackCluster;
 import io.synod.client.ClientContext;
 import io.synod.client.ConnectionListener;
 import io.synod.client.SynodClient;
@@ -90,7 +90,7 @@ class StoppedLeaderTest implements ConnectionListener {
             assertTrue(leader != stopped, "no other leader");
             ask(reader);
           } finally {
-            cluster.resume(stopped);
+            cluster.signal("CONT", List.of(stopped));
           }
           await(writer, reader, expected::isEmpty);
           write(writer, reader);
@@ -116,7 +116,7 @@ class StoppedLeaderTest implements ConnectionListener {
         try {
           writeFor(writer, 1_600);
         } finally {
-          cluster.resume(follower);
+          cluster.signal("CONT", List.of(follower));
         }
         writeFor(writer, 400);
       }
@@ -202,8 +202,9 @@ class StoppedLeaderTest implements ConnectionListener {
   }
 
   /** Sends SIGSTOP to a node process and waits until all of its threads have stopped. */
-  private static void suspend(final LoopbackCluster cluster, final int id) throws IOException {
-    cluster.suspendAsync(id);
+  private static void suspend(final LoopbackCluster cluster, final int id)
+      throws IOException, InterruptedException {
+    cluster.signal("STOP", List.of(id));
     final long deadlineNs = System.nanoTime() + SUSPEND_TIMEOUT_NS;
     while (!isSuspended(cluster.pid(id)) && System.nanoTime() - deadlineNs < 0) {
       LockSupport.parkNanos(SUSPEND_POLL_NS);

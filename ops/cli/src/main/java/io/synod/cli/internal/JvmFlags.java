@@ -18,8 +18,8 @@ public final class JvmFlags {
   static final String STEP = "-XX:CompileCommand=dontinline,io.synod.";
 
   /**
-   * Disables Agrona's bounds checks. Benchmarks give this flag to all systems, as Aeron's own
-   * benchmarks do. A JVM that has it passes it on to the JVMs that it starts.
+   * Disables Agrona's bounds checks. A JVM that has this flag passes it on to the JVMs that it
+   * starts.
    */
   public static final String UNCHECKED =
       "-D" + DirectBuffer.DISABLE_BOUNDS_CHECKS_PROP_NAME + "=true";

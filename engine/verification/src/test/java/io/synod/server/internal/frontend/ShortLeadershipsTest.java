@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.aeron.Publication;
 import io.synod.api.Authenticator.Authenticated;
 import io.synod.api.Authenticator.Pending;
-import io.synod.bench.jmh.RingStore;
 import io.synod.client.internal.protocol.MessageChannel;
 import io.synod.codec.internal.client.ConnectedDecoder;
 import io.synod.codec.internal.client.KeepAliveAckDecoder;
@@ -18,6 +17,7 @@ import io.synod.codec.internal.client.RejectedDecoder;
 import io.synod.codec.internal.frame.FrameWriter;
 import io.synod.codec.internal.log.EntryKind;
 import io.synod.paxos.internal.Ballot;
+import io.synod.paxos.internal.MemoryVoteStore;
 import io.synod.paxos.internal.PeerSender;
 import io.synod.paxos.internal.Replica;
 import io.synod.paxos.internal.ReplicaListener;
@@ -82,7 +82,8 @@ class ShortLeadershipsTest implements ReplicaListener {
                 new Class<?>[] {PeerSender.class},
                 (proxy, method, arguments) -> true);
     replica =
-        new Replica(config.replicaSettings(), acceptAll, new RingStore(), this, new Random(1));
+        new Replica(
+            config.replicaSettings(), acceptAll, new MemoryVoteStore(false), this, new Random(1));
     frontend = new ClientFrontend(config, client, CommitTracer.UNTIMED, warning -> {});
     proposer = new CommandProposer(replica, () -> nowNs, VALUE_LENGTH, LENGTH);
     applier = new CommandApplier(new EchoMachine(), frontend.replies(), LENGTH);

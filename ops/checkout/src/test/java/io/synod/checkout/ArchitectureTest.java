@@ -1,4 +1,4 @@
-package io.synod.verification;
+package io.synod.checkout;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
@@ -7,6 +7,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -14,8 +15,11 @@ import com.tngtech.archunit.core.domain.AccessTarget.CodeUnitAccessTarget;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import io.synod.server.internal.rsm.SnapshotBytes;
+import io.synod.verification.MainCode;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.security.SecureRandom;
 import java.security.Security;
 import java.text.Format;
@@ -157,6 +161,21 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat(resideInAnyPackage("io.aeron.cluster..", "io.aeron.archive.."))
         .check(CLASSES);
+  }
+
+  /**
+   * Without the dependency in its POM, the tests of that module cannot use the benchmarks either.
+   */
+  @Test
+  void shouldVerifyWithoutTheBenchmarks() throws IOException {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("io.synod.bench..")
+        .should()
+        .dependOnClassesThat(resideInAPackage("io.synod.bench.."))
+        .check(CLASSES);
+    final String pom = Files.readString(MainCode.PROJECT.resolve("engine/verification/pom.xml"));
+    assertFalse(pom.contains("synod-bench"));
   }
 
   @Test

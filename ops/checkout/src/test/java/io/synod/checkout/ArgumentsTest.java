@@ -1,4 +1,4 @@
-package io.synod.verification.system;
+package io.synod.checkout;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -57,11 +57,9 @@ class ArgumentsTest {
         "load --nodes a:1 --ramp --rate 9|--ramp chooses the rates itself",
         "load --nodes a:1 --plot a.gif|--plot=a.gif must end in .png or .svg",
         "bench nothing|unknown benchmark 'nothing'",
-        "bench codec --processes|--processes applies only to the commit benchmark",
         "bench compare --payloads 4|--payloads=4 must be from 8 to 2048",
         "bench compare --jvms 3|--jvms=3 is neither 4 nor 1",
         "bench compare --systems raft|'raft' is not one of aeron-cluster, synod",
-        "bench loss --rate 5|--rate applies only to snapshot",
         "bench compare --loads open|--loads=open needs a --rate",
         "bench compare --loads all|'all' is neither open nor a number",
         "demo --console --kill-leader|--kill-leader cannot be combined with --console",

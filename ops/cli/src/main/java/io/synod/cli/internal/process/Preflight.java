@@ -1,4 +1,4 @@
-package io.synod.bench.cluster;
+package io.synod.cli.internal.process;
 
 import io.synod.cli.internal.UserException;
 import java.io.IOException;
@@ -48,7 +48,7 @@ public final class Preflight {
    * @param sharedBytes the space needed in {@code /dev/shm}.
    * @throws UserException if either has too little.
    */
-  public static void checkSpace(final Path directory, final long bytes, final long sharedBytes) {
+  static void checkSpace(final Path directory, final long bytes, final long sharedBytes) {
     checkStore(directory, bytes, "choose another directory with --data");
     if (Files.isDirectory(SHARED_MEMORY)) {
       checkStore(SHARED_MEMORY, sharedBytes, "enlarge it or free some space");

@@ -1,4 +1,4 @@
-package io.synod.bench.cluster;
+package io.synod.cli.internal.process;
 
 import io.synod.client.internal.protocol.Endpoint;
 import java.net.Inet6Address;
@@ -6,8 +6,8 @@ import java.net.InetAddress;
 import java.util.List;
 
 /**
- * The addresses of the three nodes and of the client of a benchmark. They are numeric, because a
- * name may resolve to a loopback address on the host that it names. IPv6 addresses are in brackets.
+ * The addresses of the three nodes and of the client of a cluster. They are numeric, because a name
+ * may resolve to a loopback address on the host that it names. IPv6 addresses are in brackets.
  */
 public record Hosts(List<String> nodes, String client) {
   private static final String LOCAL = "127.0.0.1";
@@ -39,9 +39,9 @@ public record Hosts(List<String> nodes, String client) {
     return equals(LOOPBACK);
   }
 
-  /** Returns the address of a node. The index starts at 0, and further nodes share the hosts. */
+  /** Returns the address of a node. The index starts at 0. */
   public String node(final int index) {
-    return nodes.get(index % nodes.size());
+    return nodes.get(index);
   }
 
   private static void checkNumeric(final String host) {

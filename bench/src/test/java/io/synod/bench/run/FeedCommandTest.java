@@ -1,4 +1,4 @@
-package io.synod.cli.internal.feed;
+package io.synod.bench.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.synod.bench.cluster.LoopbackCluster;
 import io.synod.cli.internal.CommandRun;
+import io.synod.cli.internal.process.LoopbackCluster;
 import io.synod.client.internal.protocol.Endpoint;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.synod.verification.system;
+package io.synod.bench.demo;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.synod.bench.cluster.ChildProcess;
 import io.synod.cli.internal.CommandRun;
+import io.synod.cli.internal.process.ChildProcess;
 import io.synod.client.internal.driver.OwnedDirectory;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package io.synod.bench.cluster;
+package io.synod.cli.internal.process;
 
 import io.synod.cli.Synod;
 import io.synod.cli.internal.JvmFlags;

@@ -1,4 +1,4 @@
-package io.synod.verification.system;
+package io.synod.bench.demo;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

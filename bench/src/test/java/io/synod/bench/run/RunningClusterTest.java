@@ -1,4 +1,4 @@
-package io.synod.verification.system;
+package io.synod.bench.run;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.synod.bench.cluster.LoopbackCluster;
 import io.synod.cli.internal.CommandRun;
+import io.synod.cli.internal.process.LoopbackCluster;
 import io.synod.client.internal.protocol.Endpoint;
 import java.io.IOException;
 import java.net.InetAddress;
