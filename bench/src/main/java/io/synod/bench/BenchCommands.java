@@ -6,8 +6,6 @@ import io.synod.bench.compare.ReferenceNodeCommand;
 import io.synod.bench.compare.TrialCommand;
 import io.synod.bench.demo.DemoCommand;
 import io.synod.bench.run.LoadCommand;
-import io.synod.bench.scenario.ColdStartTrial;
-import io.synod.bench.scenario.LossTrialCommand;
 import java.util.List;
 
 /** Adds the demo, the load generator and the benchmarks to the {@code synod} command. */
@@ -20,8 +18,6 @@ public final class BenchCommands implements CommandProvider {
         BookCommand.class,
         BenchCommand.class,
         ReferenceNodeCommand.class,
-        LossTrialCommand.class,
-        ColdStartTrial.class,
         TrialCommand.class);
   }
 }

@@ -1,8 +1,8 @@
 package io.synod.bench.compare;
 
-import io.synod.bench.cluster.WorkDirectory;
 import io.synod.bench.report.PauseMeter;
 import io.synod.bench.report.StealTime;
+import io.synod.bench.run.WorkDirectory;
 import io.synod.server.internal.host.CompilerActivity;
 import java.io.IOException;
 import java.nio.file.Path;

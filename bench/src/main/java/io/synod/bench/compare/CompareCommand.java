@@ -6,8 +6,7 @@ import io.synod.bench.load.Idle;
 import io.synod.bench.load.Pacing;
 import io.synod.bench.report.HostInfo;
 import io.synod.bench.report.Report;
-import io.synod.bench.run.Scenario;
-import io.synod.bench.run.ScenarioOptions;
+import io.synod.bench.report.ReportOptions;
 import io.synod.cli.internal.Arguments;
 import io.synod.cli.internal.Choice;
 import io.synod.cli.internal.DurationConverter;
@@ -20,6 +19,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
@@ -30,7 +30,8 @@ import picocli.CommandLine.TypeConversionException;
 
 /**
  * Runs {@code synod bench compare}, which measures Synod, Aeron Cluster and the plain Aeron
- * baseline under the same loads. It turns the options into a {@link Comparison.Plan}.
+ * baseline under the same loads and in the same situations. It turns the options into a {@link
+ * Plan}.
  */
 @Command(
     name = "compare",
@@ -40,12 +41,41 @@ import picocli.CommandLine.TypeConversionException;
           + " and all settings. Separate multiple values of an option with commas. --quick"
           + " defaults to one short round of 64-byte commands in four JVMs at REPLICATED."
     })
-public final class CompareCommand implements Callable<Integer>, Scenario {
+public final class CompareCommand implements Callable<Integer> {
   /** The headers of Aeron and Aeron Cluster that precede each command. */
   private static final int HEADER_LENGTH = 64;
 
   @Spec private CommandSpec spec;
-  @Mixin private ScenarioOptions options;
+  @Mixin private ReportOptions options;
+
+  @Option(
+      names = "--situations",
+      paramLabel = "NAME",
+      split = ",",
+      defaultValue = "steady",
+      description =
+          "Any of steady, failover, loss, many-clients, cold-start and fix (default: ${DEFAULT-VALUE}). Only steady covers several setups and --loads, and runs on --hosts. fix measures order-book.")
+  private List<Situation> situations;
+
+  @Option(
+      names = "--sessions",
+      paramLabel = "N",
+      description = "Sessions of many-clients (default: 1000; with --quick: 100).")
+  private Integer sessions;
+
+  @Option(
+      names = "--loss",
+      paramLabel = "PERCENT",
+      defaultValue = "0.1",
+      description = "Share of the datagrams that loss drops (default: ${DEFAULT-VALUE}).")
+  private double lossPercent;
+
+  @Option(
+      names = "--port",
+      paramLabel = "N",
+      defaultValue = "9000",
+      description = "First port (default: ${DEFAULT-VALUE}).")
+  private int port;
 
   @Option(
       names = "--hosts",
@@ -111,7 +141,7 @@ public final class CompareCommand implements Callable<Integer>, Scenario {
       names = "--rate",
       paramLabel = "N",
       description =
-          "Commands per second of the open loop (default: half of the first system's throughput under the preceding load).")
+          "Commands per second of the open loop (default: half of the first system's throughput under the preceding load; in cold-start: 50000).")
   private Long rate;
 
   @Option(names = "--rounds", paramLabel = "N", description = "Repetitions (default: 3).")
@@ -130,7 +160,7 @@ public final class CompareCommand implements Callable<Integer>, Scenario {
       names = "--duration",
       paramLabel = "TIME",
       converter = DurationConverter.class,
-      description = "How long each load is measured (default: 5s).")
+      description = "How long each load or period is measured (default: 5s).")
   private Duration duration;
 
   @Option(
@@ -174,7 +204,7 @@ public final class CompareCommand implements Callable<Integer>, Scenario {
   private Path data = Path.of(System.getProperty("java.io.tmpdir"));
 
   private Agents agents = Agents.NONE;
-  private Comparison.Plan plan;
+  private Plan plan;
 
   private enum Level {
     REPLICATED,
@@ -203,6 +233,10 @@ public final class CompareCommand implements Callable<Integer>, Scenario {
         "--loads=open needs a --rate, or a closed loop before it to derive the rate from");
     Arguments.checkRange(spec, "--rounds", orDefault(rounds, 1, 3), 1, 1000);
     Arguments.checkRange(spec, "--rate", rate == null ? 1 : rate, 1, Pacing.MAX_RATE);
+    Arguments.checkRange(spec, "--port", port, Deployment.MIN_PORT, Deployment.MAX_PORT);
+    Arguments.checkRange(spec, "--sessions", orDefault(sessions, 100, 1000), 20, 10_000);
+    Arguments.check(
+        spec, lossPercent > 0 && lossPercent <= 50, "--loss must be above 0 and at most 50");
     applyHostDefaults();
     Arguments.checkRange(spec, "--mtu", mtu, Deployment.MIN_MTU, Deployment.MAX_MTU);
     Arguments.check(spec, mtu % 32 == 0, "--mtu=" + mtu + " is not a multiple of 32");
@@ -210,9 +244,25 @@ public final class CompareCommand implements Callable<Integer>, Scenario {
     final Tuning tuning =
         new Tuning(clusterIdle, clusterIdle, clusterIdle, threads, idleStrategy, mtu);
     plan = plan(tuning, tuning);
+    checkSystems();
     Arguments.createDirectory("--data", data);
-    options.run("comparison", "Synod, Aeron Cluster and plain Aeron", this);
-    return 0;
+    return options.run("comparison", "Synod, Aeron Cluster and plain Aeron", this::run);
+  }
+
+  private void checkSystems() {
+    for (final Situation situation : situations) {
+      Arguments.check(
+          spec,
+          plan.trials(1).stream().anyMatch(trial -> trial.situation() == situation),
+          situation == Situation.STEADY
+              ? "the journal system is only measured with --durability=replicated; use transport for durable"
+              : "--situations=%s needs one of these --systems: %s"
+                  .formatted(
+                      Choice.word(situation),
+                      situation.systems.stream()
+                          .map(Choice::word)
+                          .collect(Collectors.joining(", "))));
+    }
   }
 
   private void applyHostDefaults() {
@@ -225,6 +275,10 @@ public final class CompareCommand implements Callable<Integer>, Scenario {
           "--hosts needs three hosts, separated by commas");
       Arguments.check(
           spec, jvms == null || !jvms.contains(1), "--jvms=1 cannot run on several --hosts");
+      Arguments.check(
+          spec,
+          situations.stream().allMatch(Situation.STEADY::equals),
+          "only --situations=steady can run on several --hosts");
       jvms = jvms == null ? List.of(4) : jvms;
     }
     if (mtu == null) {
@@ -239,8 +293,11 @@ public final class CompareCommand implements Callable<Integer>, Scenario {
     return hosts == null ? Idle.YIELD : Idle.AUTO;
   }
 
-  @Override
-  public void run(final Report report) throws IOException, InterruptedException {
+  private void run(final Report report) throws IOException, InterruptedException {
+    if (situations.contains(Situation.LOSS)) {
+      // Fail now if this host cannot drop datagrams, and not after the other situations.
+      LossyLoopback.launcher();
+    }
     if (hosts != null) {
       agents = Agents.contact(hosts, tokenFile, report);
       plan = plan(plan.tuning(), plan.oneJvmTuning());
@@ -253,8 +310,8 @@ public final class CompareCommand implements Callable<Integer>, Scenario {
     }
     report.condition("Aeron", Aeron.class.getPackage().getImplementationVersion());
     report.condition("rounds", plan.rounds());
-    report.condition("maximum warm-up of each trial", plan.warmUpMs() / 1e3 + " s");
-    report.condition("duration of each load", plan.measuredMs() / 1e3 + " s");
+    report.condition("maximum warm-up of each trial", plan.workload().warmUpMs() / 1e3 + " s");
+    report.condition("duration of each load", plan.workload().measuredMs() / 1e3 + " s");
     report.condition("Aeron Cluster's threads", threads);
     report.condition("idle strategy of the other systems", Choice.word(idleStrategy));
     report.condition("orders", SystemUnderTest.ORDERS);
@@ -264,12 +321,15 @@ public final class CompareCommand implements Callable<Integer>, Scenario {
         "`%s %s`"
             .formatted(
                 String.join(" ", LoopbackCluster.JVM_FLAGS), String.join(" ", JvmFlags.current())));
-    if (idle == null && !options.isQuick() && systems.contains(SystemUnderTest.AERON_CLUSTER)) {
+    if (idle == null
+        && !options.isQuick()
+        && situations.contains(Situation.STEADY)
+        && systems.contains(SystemUnderTest.AERON_CLUSTER)) {
       plan = plan(bestTuning(false, report), bestTuning(true, report));
     } else {
       report.condition("Aeron Cluster's idle strategy", Choice.word(plan.tuning().idle()));
     }
-    new Comparison(plan).run(report);
+    new Comparison(plan, report).run();
   }
 
   private Tuning bestTuning(final boolean isOneJvm, final Report report)
@@ -278,16 +338,20 @@ public final class CompareCommand implements Callable<Integer>, Scenario {
     return isUsed ? IdleSearch.tune(plan, isOneJvm, report) : plan.tuning();
   }
 
-  private Comparison.Plan plan(final Tuning tuning, final Tuning oneJvmTuning) {
-    return new Comparison.Plan(
+  private Plan plan(final Tuning tuning, final Tuning oneJvmTuning) {
+    return new Plan(
         orDefault(rounds, 1, 3),
+        situations.stream().distinct().toList(),
         systems.stream().distinct().sorted().toList(),
         setups(),
         loads,
-        rate == null ? 0 : rate,
-        warmUp.toMillis(),
-        orDefault(duration, Duration.ofSeconds(2), Duration.ofSeconds(5)).toMillis(),
-        options.port(),
+        new Workload(
+            warmUp.toMillis(),
+            orDefault(duration, Duration.ofSeconds(2), Duration.ofSeconds(5)).toMillis(),
+            rate == null ? 0 : rate,
+            orDefault(sessions, 100, 1000),
+            lossPercent),
+        port,
         tuning,
         oneJvmTuning,
         data,

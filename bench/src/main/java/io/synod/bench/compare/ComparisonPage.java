@@ -79,17 +79,13 @@ final class ComparisonPage {
     report.clearPage();
     report.result("measured", results.all());
     report.result("failures", results.failures());
+    report.result("situations", results.situations());
     report.markdown(INTRODUCTION);
-    writeLosses();
-    writeRoundTrips();
-    writeTargets();
-    report.markdown("## Results");
-    for (final Setup setup : results.setups()) {
-      report.markdown("### " + setup);
-      for (final int load : results.loads(setup)) {
-        writeResults(setup, load);
-        writePlot(setup, load);
-      }
+    if (!results.all().isEmpty()) {
+      writeSteadyLoad();
+    }
+    for (final SituationSection section : results.sections()) {
+      section.write(report);
     }
     if (!results.failures().isEmpty()) {
       report.markdown("## Failed trials\n\n- " + String.join("\n- ", results.failures()));
@@ -105,6 +101,20 @@ final class ComparisonPage {
                         + "</summary>\n\n```\n"
                         + settings.strip()
                         + "\n```\n\n</details>"));
+  }
+
+  private void writeSteadyLoad() throws IOException {
+    writeLosses();
+    writeRoundTrips();
+    writeTargets();
+    report.markdown("## " + Situation.STEADY.title);
+    for (final Setup setup : results.setups()) {
+      report.markdown("### " + setup);
+      for (final int load : results.loads(setup)) {
+        writeResults(setup, load);
+        writePlot(setup, load);
+      }
+    }
   }
 
   private void writeLosses() {

@@ -4,8 +4,8 @@ import io.synod.bench.aeroncluster.AeronClusterNode;
 import io.synod.bench.aeroncluster.AeronClusterSettings;
 import io.synod.bench.baseline.BaselineNode;
 import io.synod.bench.baseline.BaselineSettings;
-import io.synod.bench.run.ScenarioOptions;
 import io.synod.cli.internal.process.Hosts;
+import io.synod.cli.internal.process.LoopbackCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,8 +19,12 @@ import java.util.stream.Stream;
  *
  * @param port the first port.
  */
-public record Deployment(
-    SystemUnderTest system, Setup setup, Tuning tuning, int port, Hosts hosts) {
+record Deployment(SystemUnderTest system, Setup setup, Tuning tuning, int port, Hosts hosts) {
+  static final int MIN_PORT = 1024;
+
+  /** Leaves space for the nodes and the FIX gateways. */
+  static final int MAX_PORT = 0xFFFF - (LoopbackCluster.NODES + 1) * LoopbackCluster.PORT_STRIDE;
+
   static final int MIN_PAYLOAD = 8;
   static final int MAX_PAYLOAD = 2048;
   static final int MIN_MTU = 1408;
@@ -28,12 +32,6 @@ public record Deployment(
 
   /** The file in which node 0 of Aeron Cluster or of the baseline describes its settings. */
   static final String SETTINGS_FILE = "settings.txt";
-
-  /** Creates a deployment on loopback. */
-  public Deployment(
-      final SystemUnderTest system, final Setup setup, final Tuning tuning, final int port) {
-    this(system, setup, tuning, port, Hosts.LOOPBACK);
-  }
 
   List<Integer> nodeIds() {
     return system == SystemUnderTest.ROUND_TRIP ? List.of(1) : List.of(1, 2, 3);
@@ -51,7 +49,7 @@ public record Deployment(
     checkRange("id", id, 1, nodeIds().size());
     checkRange("length", setup.length(), MIN_PAYLOAD, MAX_PAYLOAD);
     checkRange("mtu", tuning.mtu(), MIN_MTU, MAX_MTU);
-    checkRange("port", port, ScenarioOptions.MIN_PORT, ScenarioOptions.MAX_PORT);
+    checkRange("port", port, MIN_PORT, MAX_PORT);
   }
 
   private static void checkRange(final String name, final int value, final int min, final int max) {
@@ -61,7 +59,7 @@ public record Deployment(
     }
   }
 
-  public AeronClusterSettings aeronClusterSettings() {
+  AeronClusterSettings aeronClusterSettings() {
     return new AeronClusterSettings(
         new BaselineSettings(hosts, port, setup.length(), tuning.mtu(), tuning.idle(), false),
         tuning.threads(),

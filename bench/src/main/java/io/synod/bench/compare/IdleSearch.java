@@ -33,13 +33,13 @@ final class IdleSearch {
   private IdleSearch() {}
 
   /** Returns the plan's tuning with the best strategy for each kind of load. */
-  static Tuning tune(final Comparison.Plan plan, final boolean isOneJvm, final Report report)
+  static Tuning tune(final Plan plan, final boolean isOneJvm, final Report report)
       throws IOException, InterruptedException {
     final Setup setup = new Setup(isOneJvm, false, LENGTH);
     final String title = "Aeron Cluster's idle strategy in " + (isOneJvm ? "one JVM" : "four JVMs");
     final List<Candidate> candidates = new ArrayList<>();
     report.progress("choosing " + title);
-    long rate = plan.ratePerSecond();
+    long rate = plan.workload().ratePerSecond();
     for (final Idle idle : EnumSet.complementOf(EnumSet.of(Idle.AUTO))) {
       if (idle == Idle.BUSY_SPIN && !canSpin(plan.agents())) {
         continue;
@@ -47,17 +47,17 @@ final class IdleSearch {
       final Trial trial =
           new Trial(
               1,
+              Situation.STEADY,
               SystemUnderTest.AERON_CLUSTER,
+              false,
               setup,
               List.of(1, WINDOW, Trial.OPEN),
-              rate,
-              plan.warmUpMs(),
-              plan.measuredMs(),
+              plan.workload().withRate(rate),
               plan.port(),
               plan.tuning(setup).withIdle(idle),
               plan.agents());
       try {
-        final List<LoadResult> loads = TrialCommand.fork(trial, plan.data()).loads();
+        final List<LoadResult> loads = TrialCommand.fork(trial, plan.data()).loads;
         final Candidate candidate =
             new Candidate(
                 idle,

@@ -2,7 +2,6 @@ package io.synod.bench.compare;
 
 import io.synod.bench.report.PauseMeter.Pauses;
 import io.synod.server.internal.latency.LatencyStats;
-import java.util.List;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -29,9 +28,6 @@ record LoadResult(
     double stealShare,
     Pauses pauses,
     String latencies) {
-
-  /** The output of a trial: the result of each load, and all settings of the system. */
-  record Outcome(List<LoadResult> loads, String settings) {}
 
   double percentileUs(final double percentile) {
     return histogram().getValueAtPercentile(percentile) / 1e3;

@@ -9,33 +9,59 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The results of all trials of a comparison. */
 final class Results {
   private final List<LoadResult> all = new ArrayList<>();
+  private final List<Outcome> situations = new ArrayList<>();
   private final List<String> failures = new ArrayList<>();
   private final Map<String, String> settings = new LinkedHashMap<>();
 
-  void add(final Trial trial, final LoadResult.Outcome outcome) {
-    all.addAll(outcome.loads());
+  void add(final Trial trial, final Outcome outcome) {
+    if (!outcome.samples.isEmpty()) {
+      situations.add(outcome);
+    }
+    if (outcome.failure != null) {
+      fail(trial, outcome.failure);
+    }
+    all.addAll(outcome.loads);
     settings.putIfAbsent(
-        trial.system()
+        trial.subject()
+            + (trial.situation() == Situation.STEADY ? "" : ", " + Choice.word(trial.situation()))
             + (trial.setup().isOneJvm() ? ", one JVM" : ", four JVMs")
             + (trial.setup().isDurable() ? ", DURABLE" : "")
             + (trial.system() == SystemUnderTest.AERON_CLUSTER
                 ? ", idle " + Choice.word(trial.tuning().idle())
                 : ""),
-        outcome.settings());
+        outcome.settings);
+    // The report lists them once, so the JSON results need not repeat them.
+    outcome.settings = null;
   }
 
   void fail(final Trial trial, final String reason) {
     failures.add(
-        "round " + trial.round() + ", " + trial.system() + ", " + trial.setup() + ": " + reason);
+        "round " + trial.round() + ", " + trial.subject() + ", " + trial.part() + ": " + reason);
   }
 
   List<LoadResult> all() {
     return all;
+  }
+
+  /** Returns the outcomes of all situations but the steady one. */
+  List<Outcome> situations() {
+    return situations;
+  }
+
+  List<SituationSection> sections() {
+    return situations.stream()
+        .collect(Collectors.groupingBy(each -> each.situation, TreeMap::new, Collectors.toList()))
+        .entrySet()
+        .stream()
+        .map(each -> new SituationSection(each.getKey(), each.getValue()))
+        .toList();
   }
 
   List<String> failures() {

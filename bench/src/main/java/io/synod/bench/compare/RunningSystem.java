@@ -1,54 +1,27 @@
 package io.synod.bench.compare;
 
 import io.synod.bench.aeroncluster.AeronClusterConnection;
-import io.synod.bench.aeroncluster.AeronClusterNode;
 import io.synod.bench.baseline.BaselineConnection;
-import io.synod.bench.cluster.Await;
+import io.synod.bench.load.Await;
 import io.synod.bench.load.Connection;
 import io.synod.bench.load.SynodConnection;
 import io.synod.cli.internal.process.LoopbackCluster;
+import io.synod.cli.internal.process.ProcessCluster;
 import io.synod.client.ClientContext;
+import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
+import java.util.function.IntPredicate;
 import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
 
 /** The running nodes of a system under test, and a client for it in this JVM. */
-public final class RunningSystem implements AutoCloseable {
+final class RunningSystem implements AutoCloseable {
   private static final long LEADER_TIMEOUT_S = 60;
 
   private final Deployment deployment;
   private final Nodes nodes;
   private final Connection connection;
-
-  /**
-   * Starts the system on loopback.
-   *
-   * @param directory an existing directory for data and logs.
-   * @param window the maximum number of commands that the client will have in flight.
-   */
-  public RunningSystem(final Deployment deployment, final Path directory, final int window)
-      throws IOException {
-    this(deployment, directory, window, Map.of());
-  }
-
-  /**
-   * Starts the system on loopback with further settings.
-   *
-   * @param overrides node settings for Synod, or system properties of the node processes for the
-   *     other systems.
-   */
-  public RunningSystem(
-      final Deployment deployment,
-      final Path directory,
-      final int window,
-      final Map<String, String> overrides)
-      throws IOException {
-    this(
-        deployment, new LocalNodes(deployment, deployment.nodeIds(), directory, overrides), window);
-  }
 
   /** Connects to nodes that have been started, and takes ownership of them. */
   RunningSystem(final Deployment deployment, final Nodes nodes, final int window) {
@@ -65,50 +38,47 @@ public final class RunningSystem implements AutoCloseable {
     }
   }
 
-  public Connection connection() {
+  Connection connection() {
     return connection;
   }
 
+  /** Returns the nodes, which must run on this host. */
+  LocalNodes local() {
+    return (LocalNodes) nodes;
+  }
+
+  ProcessCluster processes() {
+    return local().processes();
+  }
+
   /** Returns Synod's nodes on loopback, or null if another system is running. */
-  public LoopbackCluster cluster() {
+  LoopbackCluster cluster() {
     return local().cluster();
   }
 
-  /**
-   * Sends SIGKILL to a node process and waits for it to exit.
-   *
-   * @param id the node's id, from 1, such as {@link Connection#leaderId()}.
-   */
-  public void kill(final int id) {
-    local().processes().kill(id);
+  /** Returns the sum of a counter over Synod's nodes, or 0 if another system is running. */
+  long sum(final Metric metric) {
+    return cluster() == null
+        ? 0
+        : LoopbackCluster.IDS.stream().mapToLong(id -> cluster().metric(id, metric)).sum();
   }
 
-  /** Starts a killed node process again, with its data. It does not wait for the node. */
-  public void restart(final int id) throws IOException {
-    local().restart(id);
+  /** Returns the leader's id. This polls the connection, on which no load may be running. */
+  int pollForLeader() throws InterruptedException {
+    return pollForLeader("a leader", id -> id != Connection.NO_LEADER);
   }
 
-  /** Returns the CPU time of the node process with an id, from 1. */
-  public long cpuNs(final int id) {
-    return Usage.of(List.of(local().processes().pid(id))).cpuNs();
-  }
-
-  /** Returns true if a node of Aeron Cluster has caught up and takes part in no election. */
-  public boolean hasJoinedAeronCluster(final int id) {
-    return AeronClusterNode.hasJoined(local().referenceDirectory(id));
-  }
-
-  /** Waits until Synod has moved its leader to the first host, where the other systems start it. */
-  void awaitLeaderOnFirstHost() throws InterruptedException {
-    if (connection instanceof SynodConnection && !deployment.hosts().isLoopback()) {
-      Await.until(
-          "a leader on the first host",
-          LEADER_TIMEOUT_S,
-          () -> {
-            connection.poll((sequence, buffer, offset, length) -> {});
-            return connection.leaderId() == 1;
-          });
-    }
+  /** Polls the connection until its leader meets a condition, and returns the leader's id. */
+  int pollForLeader(final String description, final IntPredicate condition)
+      throws InterruptedException {
+    Await.until(
+        description,
+        LEADER_TIMEOUT_S,
+        () -> {
+          IdlePoller.pollAll(connection, 1);
+          return condition.test(connection.leaderId());
+        });
+    return connection.leaderId();
   }
 
   Nodes nodes() {
@@ -139,10 +109,8 @@ public final class RunningSystem implements AutoCloseable {
     return switch (deployment.system()) {
       case SYNOD, ORDER_BOOK -> {
         final ClientContext client =
-            nodes instanceof LocalNodes local
-                ? local.cluster().client()
-                : LoopbackCluster.client(
-                    deployment.hosts(), deployment.port(), deployment.tuning().mtu());
+            LoopbackCluster.client(
+                deployment.hosts(), deployment.port(), deployment.tuning().mtu());
         yield new SynodConnection(
             client.maxInFlightCommands(
                 Math.max(
@@ -152,10 +120,5 @@ public final class RunningSystem implements AutoCloseable {
       case BASELINE, TRANSPORT, JOURNAL, ROUND_TRIP ->
           new BaselineConnection(deployment.baselineSettings());
     };
-  }
-
-  /** The public constructors start only local nodes. */
-  private LocalNodes local() {
-    return (LocalNodes) nodes;
   }
 }

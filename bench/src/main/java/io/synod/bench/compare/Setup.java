@@ -9,7 +9,7 @@ import java.util.Locale;
  * @param isDurable true if a vote counts only after an fsync.
  * @param length the length of a command in bytes.
  */
-public record Setup(boolean isOneJvm, boolean isDurable, int length) {
+record Setup(boolean isOneJvm, boolean isDurable, int length) {
   /** Returns a name for this setup that is usable in file names. */
   String fileName() {
     return (isOneJvm ? "one-jvm-" : "four-jvms-") + (isDurable ? "durable-" : "") + length;

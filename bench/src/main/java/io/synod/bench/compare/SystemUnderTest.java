@@ -8,7 +8,7 @@ import io.synod.bench.load.CommandSource;
  * The systems that a comparison can measure. The first one that takes part determines the rate of
  * the open loop.
  */
-public enum SystemUnderTest {
+enum SystemUnderTest {
   /** Aeron Cluster with an echo service. */
   AERON_CLUSTER("Aeron Cluster"),
   /** Synod with an echo service. */
@@ -50,12 +50,12 @@ public enum SystemUnderTest {
   }
 
   /** Returns true if the nodes are those of Synod. */
-  public boolean isSynod() {
+  boolean isSynod() {
     return this == SYNOD || this == ORDER_BOOK;
   }
 
   /** Returns a new source of commands for this system. */
-  public CommandSource source(final int length) {
+  CommandSource source(final int length) {
     return this == ORDER_BOOK
         ? new GeneratedFlow(FlowProfile.ITCH, SYMBOLS, ORDERS_PER_SYMBOL, 1, 1).withDefinitions()
         : CommandSource.echo(length);

@@ -1,35 +1,63 @@
 package io.synod.bench.compare;
 
+import io.synod.bench.load.CommandSource;
+import io.synod.cli.internal.Choice;
 import java.util.List;
 
 /**
- * One run of one system in new JVMs, during which several loads are measured in sequence.
+ * One run of one system in one situation, in new JVMs.
  *
  * @param round the round, starting at 1.
- * @param loads for each load, the commands in flight in a closed loop, or {@link #OPEN} for an open
- *     loop.
- * @param ratePerSecond the rate of the open loop, or 0 for half the throughput of the preceding
- *     load.
- * @param warmUpMs the maximum warm-up before the first load.
- * @param measuredMs how long each load is measured.
+ * @param warmsUp true if Synod's nodes and its client run their built-in warm-up.
+ * @param loads the loads of the steady situation, which are measured in sequence. Each is the
+ *     number of commands in flight in a closed loop, or {@link #OPEN} for an open loop.
  * @param port the first port.
  */
 record Trial(
     int round,
+    Situation situation,
     SystemUnderTest system,
+    boolean warmsUp,
     Setup setup,
     List<Integer> loads,
-    long ratePerSecond,
-    long warmUpMs,
-    long measuredMs,
+    Workload workload,
     int port,
     Tuning tuning,
     Agents agents) {
   /** The value in {@link #loads} that stands for an open loop. */
   static final int OPEN = 0;
 
+  Trial withRate(final long rate) {
+    return new Trial(
+        round,
+        situation,
+        system,
+        warmsUp,
+        setup,
+        loads,
+        workload.withRate(rate),
+        port,
+        tuning,
+        agents);
+  }
+
   Deployment deployment() {
     return new Deployment(system, setup, tuning, port, agents.hosts());
+  }
+
+  /** Returns a new source of commands for the system. */
+  CommandSource source() {
+    return system.source(setup.length());
+  }
+
+  /** Names the system in the tables and plots. */
+  String subject() {
+    return system + (warmsUp ? " with warm-up" : "");
+  }
+
+  /** Names the part of the comparison in which all systems take turns. */
+  String part() {
+    return (situation == Situation.STEADY ? "" : Choice.word(situation) + ", ") + setup;
   }
 
   static String describeLoad(final int load) {

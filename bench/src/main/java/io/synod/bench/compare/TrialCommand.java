@@ -1,21 +1,14 @@
 package io.synod.bench.compare;
 
-import io.synod.bench.cluster.WorkDirectory;
-import io.synod.bench.load.CommandSource;
-import io.synod.bench.load.Pacing;
-import io.synod.bench.report.LatencyReport;
-import io.synod.bench.run.Measurement;
+import io.synod.bench.run.WorkDirectory;
 import io.synod.cli.internal.CompilerThreads;
 import io.synod.cli.internal.Json;
 import io.synod.cli.internal.Termination;
 import io.synod.cli.internal.process.ChildProcess;
 import io.synod.cli.internal.process.LoopbackCluster;
-import io.synod.server.internal.latency.LatencyStats;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -30,19 +23,25 @@ import picocli.CommandLine.Parameters;
 public final class TrialCommand implements Callable<Integer> {
 
   private static final String OUTCOME_FILE = "outcome.json";
-  private static final long GRACE_S = 180;
-  private static final int WARM_UP_WINDOW = 256;
-  private static final long SETTLE_MS = 3_000;
 
-  /** Longer, because the small batches of an open loop may take paths that are not yet compiled. */
-  private static final long OPEN_LOOP_SETTLE_MS = 12_000;
+  /** A trial that exceeds these multiples of its warm-up and its duration by this time has hung. */
+  private static final long GRACE_S = 600;
 
-  @Parameters(paramLabel = "FILE", description = "The trial, as JSON.")
+  private static final int MAX_WARM_UPS = 4;
+  private static final int MAX_PERIODS = 20;
+
+  @Parameters(index = "0", paramLabel = "FILE", description = "The trial, as JSON.")
   private Path file;
 
+  @Parameters(
+      index = "1",
+      paramLabel = "NAMESPACE",
+      description = "The network namespace of the comparison, if the trial has its own.")
+  private String outerNamespace;
+
   /** Runs this command as a child process, in a temporary directory below {@code data}. */
-  static LoadResult.Outcome fork(final Trial trial, final Path data)
-      throws IOException, InterruptedException {
+  static Outcome fork(final Trial trial, final Path data) throws IOException, InterruptedException {
+    final boolean isLossy = trial.situation() == Situation.LOSS;
     try (WorkDirectory directory = WorkDirectory.onIdleDisk(data)) {
       final Path input = directory.path().resolve("trial.json");
       final Path output = directory.path().resolve(OUTCOME_FILE);
@@ -51,102 +50,40 @@ public final class TrialCommand implements Callable<Integer> {
           ChildProcess.start(
               "the client",
               directory.path().resolve("client.log"),
+              isLossy ? LossyLoopback.launcher() : List.of(),
               LoopbackCluster.JVM_FLAGS,
-              List.of("bench-trial", input.toString()))) {
-        final long durationMs = trial.warmUpMs() + trial.loads().size() * trial.measuredMs();
-        client.awaitEnd(GRACE_S + TimeUnit.MILLISECONDS.toSeconds(durationMs));
+              List.of(
+                  "bench-trial", input.toString(), isLossy ? LossyLoopback.namespace() : "none"))) {
+        final long limitMs =
+            MAX_WARM_UPS * trial.workload().warmUpMs()
+                + (MAX_PERIODS + trial.loads().size()) * trial.workload().measuredMs();
+        client.awaitEnd(GRACE_S + TimeUnit.MILLISECONDS.toSeconds(limitMs));
         if (!Files.exists(output)) {
           client.checkAlive();
         }
       }
-      return Json.read(output, LoadResult.Outcome.class);
+      return Json.read(output, Outcome.class);
     }
   }
 
   @Override
   public Integer call() throws Exception {
     CompilerThreads.lowerPriority();
+    final Path directory = file.toAbsolutePath().getParent();
+    final Trial trial = Json.read(file, Trial.class);
+    final SituationTrial situation =
+        switch (trial.situation()) {
+          case STEADY -> new SteadyTrial(trial);
+          case FAILOVER -> new FailoverTrial(trial);
+          case LOSS -> new LossTrial(trial, outerNamespace);
+          case MANY_CLIENTS -> new ManyClientsTrial(trial);
+          case COLD_START -> new ColdStartTrial(trial);
+          case FIX -> new FixTrial(trial);
+        };
     return Termination.guard(
         () -> {
-          final Path directory = file.toAbsolutePath().getParent();
-          Json.write(directory.resolve(OUTCOME_FILE), run(Json.read(file, Trial.class), directory));
+          Json.write(directory.resolve(OUTCOME_FILE), situation.run(directory));
           return 0;
         });
-  }
-
-  private static LoadResult.Outcome run(final Trial trial, final Path directory)
-      throws IOException, InterruptedException {
-    final Deployment deployment = trial.deployment();
-    final int window = Collections.max(trial.loads());
-    try (RunningSystem system =
-        trial.agents().isEmpty()
-            ? new RunningSystem(deployment, directory, window)
-            : new RunningSystem(
-                deployment, new RemoteNodes(deployment, trial.agents().clients()), window)) {
-      try {
-        return new LoadResult.Outcome(measureLoads(trial, system), system.settings());
-      } finally {
-        // A node that has exited invalidates the results, and explains more than a timeout does.
-        system.nodes().checkAlive();
-      }
-    }
-  }
-
-  private static List<LoadResult> measureLoads(final Trial trial, final RunningSystem system)
-      throws InterruptedException {
-    final List<LoadResult> results = new ArrayList<>();
-    system.awaitLeaderOnFirstHost();
-    final CommandSource source = trial.system().source(trial.setup().length());
-    new Measurement(
-            trial.tuning().otherIdle(), trial.warmUpMs(), 1, system.nodes()::remoteCompilingNs)
-        .run("warm-up", system.connection(), source, Pacing.closed(WARM_UP_WINDOW), () -> 0);
-    double lastPerSecond = 0;
-    for (final int load : trial.loads()) {
-      final long rate =
-          trial.ratePerSecond() > 0
-              ? trial.ratePerSecond()
-              : Math.max(1, Math.round(lastPerSecond / 2));
-      final LoadResult result =
-          measure(
-              trial,
-              system,
-              source,
-              load,
-              load == Trial.OPEN ? Pacing.open(rate) : Pacing.closed(load));
-      results.add(result);
-      lastPerSecond = result.perSecond();
-    }
-    return results;
-  }
-
-  private static LoadResult measure(
-      final Trial trial,
-      final RunningSystem system,
-      final CommandSource source,
-      final int load,
-      final Pacing pacing)
-      throws InterruptedException {
-    final long settleMs =
-        Math.min(pacing.isOpen() ? OPEN_LOOP_SETTLE_MS : SETTLE_MS, trial.warmUpMs());
-    final Measurement.Result<Usage> result =
-        new Measurement(
-                trial.tuning().otherIdle(),
-                settleMs,
-                trial.measuredMs(),
-                system.nodes()::remoteCompilingNs)
-            .run(Trial.describeLoad(load), system.connection(), source, pacing, system::usage);
-    final LatencyReport report = result.report();
-    final double commands = Math.max(1, report.perSecond() * report.seconds());
-    return new LoadResult(
-        trial.round(),
-        trial.system(),
-        trial.setup(),
-        load,
-        pacing.ratePerSecond(),
-        report.perSecond(),
-        (result.after().cpuNs() - result.before().cpuNs()) / 1e3 / commands,
-        Math.max(result.stealShare(), result.after().stealShare()),
-        result.pauses().plus(result.after().pauses()),
-        LatencyStats.encode(report.latencies()));
   }
 }

@@ -2,7 +2,6 @@ package io.synod.bench.compare;
 
 import io.synod.bench.aeroncluster.AeronClusterSettings.Threads;
 import io.synod.bench.load.Idle;
-import io.synod.cli.internal.process.LoopbackCluster;
 
 /**
  * The host-dependent settings of the systems under test.
@@ -14,17 +13,13 @@ import io.synod.cli.internal.process.LoopbackCluster;
  * @param otherIdle the idle strategy of Synod, the baseline and all clients.
  * @param mtu the maximum datagram length in bytes, for all systems.
  */
-public record Tuning(
+record Tuning(
     Idle idle,
     Idle singleCommandIdle,
     Idle openLoopIdle,
     Threads threads,
     Idle otherIdle,
     int mtu) {
-  /** The settings for a host with fewer cores than polling threads. */
-  public static final Tuning DEFAULT =
-      new Tuning(
-          Idle.YIELD, Idle.YIELD, Idle.YIELD, Threads.SHARED, Idle.YIELD, LoopbackCluster.MTU);
 
   /** Returns a copy with other idle strategies for Aeron Cluster. */
   Tuning withIdle(final Idle other, final Idle singleCommand, final Idle openLoop) {

@@ -1,6 +1,5 @@
 package io.synod.bench.demo;
 
-import io.synod.bench.cluster.WorkDirectory;
 import io.synod.bench.load.CommandSource;
 import io.synod.bench.load.Pacing;
 import io.synod.bench.report.HostInfo;
@@ -9,6 +8,7 @@ import io.synod.bench.report.PercentilePlot;
 import io.synod.bench.run.FaultHook;
 import io.synod.bench.run.FlowRun;
 import io.synod.bench.run.LoadOptions;
+import io.synod.bench.run.WorkDirectory;
 import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.Arguments;
 import io.synod.cli.internal.CompilerThreads;

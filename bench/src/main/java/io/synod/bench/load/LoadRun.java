@@ -1,6 +1,5 @@
 package io.synod.bench.load;
 
-import io.synod.bench.cluster.Await;
 import io.synod.bench.report.LatencyReport;
 import io.synod.cli.internal.UserException;
 import java.util.concurrent.TimeUnit;

@@ -2,22 +2,16 @@ package io.synod.bench.report;
 
 import io.synod.cli.internal.UserException;
 import io.synod.cli.internal.latency.Plotter;
-import java.awt.Color;
+import io.synod.cli.internal.latency.Plotter.Point;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
-import org.knowm.xchart.XYChart;
-import org.knowm.xchart.XYSeries;
-import org.knowm.xchart.XYSeries.XYSeriesRenderStyle;
 
 /** Provides the plots of {@code synod latency}. */
 public final class LatencyPlotter implements Plotter {
   private static final double MIN_US = 1;
-  private static final int DOT_SIZE = 9;
 
   @Override
   public void percentiles(final Path file, final String title, final Map<String, Histogram> curves)
@@ -34,27 +28,10 @@ public final class LatencyPlotter implements Plotter {
       final Map<String, List<Point>> dots)
       throws IOException {
     checkFonts();
-    final XYChart chart = PlotStyle.chart(title, "seconds", "latency and event duration");
-    int color = 0;
-    for (final Map.Entry<String, List<Point>> line : lines.entrySet()) {
-      PlotStyle.line(addSeries(chart, line.getKey(), line.getValue()), PlotStyle.color(color++));
-    }
-    for (final Map.Entry<String, List<Point>> dot : dots.entrySet()) {
-      final XYSeries series = addSeries(chart, dot.getKey(), dot.getValue());
-      series.setXYSeriesRenderStyle(XYSeriesRenderStyle.Scatter);
-      final Color ink = PlotStyle.color(color++);
-      series.setMarkerColor(new Color(ink.getRed(), ink.getGreen(), ink.getBlue(), 0xB0));
-    }
-
-    final DoubleSummaryStatistics us =
-        Stream.concat(lines.values().stream(), dots.values().stream())
-            .flatMap(List::stream)
-            .mapToDouble(LatencyPlotter::us)
-            .summaryStatistics();
-    chart.getStyler().setMarkerSize(DOT_SIZE);
-    chart.getStyler().setYAxisMin(Math.pow(10, Math.floor(Math.log10(us.getMin()))));
-    chart.getStyler().setYAxisMax(Math.pow(10, Math.ceil(Math.log10(us.getMax() * 1.01))));
-    PlotStyle.save(chart, file);
+    final Plot plot = new Plot(title, "seconds", "latency and event duration");
+    lines.forEach((name, points) -> plot.line(name, seconds(points), times(points)));
+    dots.forEach((name, points) -> plot.dots(name, seconds(points), times(points)));
+    plot.write(file);
   }
 
   private static void checkFonts() {
@@ -63,15 +40,11 @@ public final class LatencyPlotter implements Plotter {
     }
   }
 
-  private static XYSeries addSeries(
-      final XYChart chart, final String name, final List<Point> points) {
-    return chart.addSeries(
-        name,
-        points.stream().map(Point::second).toList(),
-        points.stream().map(LatencyPlotter::us).toList());
+  private static List<Double> seconds(final List<Point> points) {
+    return points.stream().map(Point::second).toList();
   }
 
-  private static double us(final Point point) {
-    return Math.max(MIN_US, point.us());
+  private static List<Double> times(final List<Point> points) {
+    return points.stream().map(point -> Math.max(MIN_US, point.us())).toList();
   }
 }

@@ -26,7 +26,8 @@ public record LatencyReport(
     String name, String pacing, double seconds, double perSecond, Histogram latencies) {
   private static final double NS_PER_US = 1e3;
   private static final int TICKS_PER_HALF_DISTANCE = 5;
-  private static final List<Double> PERCENTILES = List.of(50.0, 90.0, 99.0, 99.9, 99.99);
+  public static final List<Double> BRIEF_PERCENTILES = List.of(50.0, 99.0, 99.9);
+  public static final List<Double> PERCENTILES = List.of(50.0, 90.0, 99.0, 99.9, 99.99);
 
   /** Returns the latency in microseconds at a percentile from 0 to 100. */
   public double percentileUs(final double percentile) {
@@ -40,7 +41,7 @@ public record LatencyReport(
 
   /** Returns a table with fewer percentiles, which fits into 80 columns. */
   public static Table briefTable(final List<LatencyReport> reports) {
-    return table(reports, List.of(50.0, 99.0, 99.9));
+    return table(reports, BRIEF_PERCENTILES);
   }
 
   private static Table table(final List<LatencyReport> reports, final List<Double> percentiles) {
@@ -83,7 +84,8 @@ public record LatencyReport(
     }
   }
 
-  static String label(final double percentile) {
+  /** Returns a name such as p99.9. */
+  public static String label(final double percentile) {
     return percentile == Math.rint(percentile)
         ? "p" + (int) percentile
         : "p" + String.format(Locale.ROOT, "%s", percentile);

@@ -1,6 +1,5 @@
 package io.synod.bench.report;
 
-import java.awt.Color;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -8,8 +7,6 @@ import java.util.List;
 import java.util.Map;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramIterationValue;
-import org.knowm.xchart.XYChart;
-import org.knowm.xchart.XYSeries;
 
 /**
  * Plots latency by percentile, with a logarithmic axis that gives equal width to 90%, 99%, 99.9%
@@ -17,7 +14,6 @@ import org.knowm.xchart.XYSeries;
  */
 public final class PercentilePlot {
   private static final int TICKS_PER_HALF_DISTANCE = 10;
-  private static final double MIN_US = 0.1;
 
   private PercentilePlot() {}
 
@@ -30,41 +26,23 @@ public final class PercentilePlot {
   public static void write(
       final Path file, final String title, final String note, final Map<String, Histogram> curves)
       throws IOException {
-    final XYChart chart =
-        PlotStyle.chart(title, "percentile of commands   (" + note + ")", "latency");
-    chart.getStyler().setXAxisLogarithmic(true);
-    chart.setCustomXAxisTickLabelsFormatter(PercentilePlot::percentile);
-    double lowest = Double.MAX_VALUE;
-    double highest = 0;
-    double last = 10;
-    int color = 0;
-    for (final Map.Entry<String, Histogram> curve : curves.entrySet()) {
-      final Histogram latencies = curve.getValue();
-      last = Math.max(last, addLine(chart, curve.getKey(), latencies, PlotStyle.color(color++)));
-      lowest = Math.min(lowest, Math.max(MIN_US, latencies.getMinValue() / 1e3));
-      highest = Math.max(highest, latencies.getMaxValue() / 1e3);
-    }
-    chart.getStyler().setXAxisMin(1.0);
-    chart.getStyler().setXAxisMax(last);
-    chart.getStyler().setLegendVisible(curves.size() > 1);
-    chart.getStyler().setYAxisMin(Math.pow(10, Math.floor(Math.log10(lowest))));
-    chart.getStyler().setYAxisMax(Math.pow(10, Math.ceil(Math.log10(highest))));
-    PlotStyle.save(chart, file);
+    final Plot plot = new Plot(title, "percentile of commands   (" + note + ")", "latency");
+    plot.logarithmicX();
+    plot.labelX(PercentilePlot::percentile);
+    curves.forEach((name, latencies) -> addLine(plot, name, latencies));
+    plot.write(file);
   }
 
-  private static double addLine(
-      final XYChart chart, final String name, final Histogram latencies, final Color color) {
+  private static void addLine(final Plot plot, final String name, final Histogram latencies) {
     final List<Double> x = new ArrayList<>();
-    final List<Double> y = new ArrayList<>();
+    final List<Double> us = new ArrayList<>();
     final double end = latencies.getTotalCount();
     for (final HistogramIterationValue value : latencies.percentiles(TICKS_PER_HALF_DISTANCE)) {
       final double rest = 1 - value.getPercentileLevelIteratedTo() / 100;
       x.add(rest <= 1 / end ? end : 1 / rest);
-      y.add(Math.max(MIN_US, value.getValueIteratedTo() / 1e3));
+      us.add(value.getValueIteratedTo() / 1e3);
     }
-    final XYSeries series = chart.addSeries(name, x, y);
-    PlotStyle.line(series, color);
-    return end;
+    plot.line(name, x, us);
   }
 
   /** Labels only the powers of ten. */

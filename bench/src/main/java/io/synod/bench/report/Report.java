@@ -50,11 +50,6 @@ public final class Report {
     console.println(line);
   }
 
-  public void heading(final String text) {
-    progress("\n" + text);
-    markdown("## " + text);
-  }
-
   public void text(final String paragraph) {
     progress(paragraph);
     markdown(paragraph);
@@ -63,18 +58,6 @@ public final class Report {
   public void table(final Table table) {
     progress(table.toString());
     markdown(table.toMarkdown());
-  }
-
-  /** Adds a table of latencies, and the same values to the results. */
-  public void latencies(final List<LatencyReport> latencies) {
-    table(LatencyReport.table(latencies));
-    result("latencies", latencies.stream().map(LatencyReport::toJson).toList());
-  }
-
-  /** Adds a ratio as a line of text and as a result. */
-  public void ratio(final String key, final String description, final double ratio) {
-    text("%s: %.2f".formatted(description, ratio));
-    result(key, ratio);
   }
 
   /** Adds a block to the page only. */
@@ -103,10 +86,6 @@ public final class Report {
   /** Adds a value to the JSON results. */
   public void result(final String key, final Object value) {
     results.put(key, value);
-  }
-
-  public Map<String, Object> results() {
-    return results;
   }
 
   /** Empties the page, so that a scenario can write it again with more results. */

@@ -4,7 +4,6 @@ import io.synod.bench.load.CommandSource;
 import io.synod.bench.report.HostInfo;
 import io.synod.bench.report.LatencyReport;
 import io.synod.bench.report.PercentilePlot;
-import io.synod.bench.report.RatePlot;
 import io.synod.cli.internal.Arguments;
 import io.synod.cli.internal.ClusterOptions;
 import io.synod.cli.internal.CompilerThreads;
@@ -231,7 +230,7 @@ public final class LoadCommand implements Callable<Integer> {
     final Ramp ramp = new Ramp(run, out);
     ramp.run(source);
     if (plot != null) {
-      RatePlot.write(plot, "Commit latency by load", ramp.reports());
+      ramp.plot(plot);
     }
 
     final Map<String, Object> results = options.flowToJson();

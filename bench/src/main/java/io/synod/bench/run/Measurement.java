@@ -23,11 +23,6 @@ public record Measurement(
     Idle idle, long warmUpMs, long measuredMs, LongSupplier remoteCompilingNs) {
   private static final long REPLY_TIMEOUT_S = 60;
 
-  /** Creates a measurement of a system that runs only on this host. */
-  public Measurement(final Idle idle, final long warmUpMs, final long measuredMs) {
-    this(idle, warmUpMs, measuredMs, () -> 0);
-  }
-
   /**
    * The latencies, with the readings of the meter before and after them.
    *
@@ -35,19 +30,15 @@ public record Measurement(
    * @param pauses the pauses of the host during the measurement.
    */
   public record Result<T>(
-      LatencyReport report, T before, T after, double stealShare, PauseMeter.Pauses pauses) {}
-
-  /** Measures a closed loop of echo commands of {@code length} bytes. */
-  public LatencyReport run(
-      final String name, final Connection connection, final int length, final int window)
-      throws InterruptedException {
-    return run(name, connection, CommandSource.echo(length), Pacing.closed(window), () -> 0)
-        .report();
+      LatencyReport report, T before, T after, double stealShare, PauseMeter.Pauses pauses) {
+    /** Returns the commands that were answered between the readings, but at least 1. */
+    public double commands() {
+      return Math.max(1, report.perSecond() * report.seconds());
+    }
   }
 
   /** Measures any load, and reads the meter at the start and at the end of the measurement. */
   public <T> Result<T> run(
-      final String name,
       final Connection connection,
       final CommandSource source,
       final Pacing pacing,
@@ -70,7 +61,7 @@ public record Measurement(
           () -> run.generator().replied() > replied || run.generator().isDone());
       final T after = meter.get();
       return new Result<>(
-          run.finish(name), before, after, StealTime.now().shareSince(steal), pauseMeter.take());
+          run.finish(""), before, after, StealTime.now().shareSince(steal), pauseMeter.take());
     }
   }
 }

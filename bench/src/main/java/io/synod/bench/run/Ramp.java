@@ -3,8 +3,12 @@ package io.synod.bench.run;
 import io.synod.bench.load.CommandSource;
 import io.synod.bench.load.Pacing;
 import io.synod.bench.report.LatencyReport;
+import io.synod.bench.report.Plot;
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -101,6 +105,23 @@ final class Ramp {
     }
     return report.percentileUs(99)
         <= TOLERABLE_GROWTH * reports.firstEntry().getValue().percentileUs(99);
+  }
+
+  /** Plots latency percentiles against the throughput. */
+  void plot(final Path file) throws IOException {
+    // Beyond saturation, a higher offered rate may give a lower throughput.
+    final List<LatencyReport> byRate =
+        reports.values().stream()
+            .sorted(Comparator.comparingDouble(LatencyReport::perSecond))
+            .toList();
+    final Plot plot = new Plot("Commit latency by load", "commands per second", "latency");
+    for (final double percentile : LatencyReport.BRIEF_PERCENTILES) {
+      plot.line(
+          LatencyReport.label(percentile),
+          byRate.stream().map(LatencyReport::perSecond).toList(),
+          byRate.stream().map(report -> report.percentileUs(percentile)).toList());
+    }
+    plot.write(file);
   }
 
   /** Returns the results of the open loops in ascending order of their rates. */

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
-import io.synod.bench.cluster.Await;
+import io.synod.bench.load.Await;
 import io.synod.cli.internal.CommandRun;
 import io.synod.cli.internal.Json;
 import io.synod.cli.internal.UserException;
@@ -149,7 +149,7 @@ class AgentServerTest {
     final Hosts hosts = new Hosts(List.of("127.0.0.1", "127.0.0.2", "127.0.0.3"), "127.0.0.4");
     final Setup setup = new Setup(false, false, 64);
     return new AgentApi.Start(
-        new Deployment(SystemUnderTest.ROUND_TRIP, setup, Tuning.DEFAULT, port, hosts), 1);
+        new Deployment(SystemUnderTest.ROUND_TRIP, setup, Trials.TUNING, port, hosts), 1);
   }
 
   private static void start(final AgentClient caller, final Object request) {

@@ -5,19 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.bench.report.PauseMeter.Pauses;
 import io.synod.bench.report.Report;
+import io.synod.cli.internal.Json;
 import io.synod.server.internal.latency.LatencyStats;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ComparisonPageTest {
-  private static final Setup SETUP = new Setup(false, false, 64);
 
   @TempDir private Path directory;
   private final Results results = new Results();
@@ -77,12 +76,38 @@ class ComparisonPageTest {
   @Test
   void shouldNameTrialsThatFailed() throws IOException {
     measured(1, SystemUnderTest.SYNOD, 500, 100_000);
-    results.fail(trial(1, SystemUnderTest.AERON_CLUSTER), "no reply");
+    results.fail(Trials.of(1, Situation.STEADY, SystemUnderTest.AERON_CLUSTER), "no reply");
 
     final String page = page();
     assertTrue(page.contains("not both measured"), page);
     assertTrue(page.contains("round 1, Aeron Cluster, four JVMs"), page);
     assertFalse(page.contains("Synod / Aeron Cluster | 0"), page);
+  }
+
+  @Test
+  void shouldSummariseTheRoundsOfASituationAndKeepTheSamplesOfAFailedTrial() throws IOException {
+    killed(1, SystemUnderTest.SYNOD, 20_000, null);
+    killed(1, SystemUnderTest.AERON_CLUSTER, 600_000, null);
+    killed(2, SystemUnderTest.SYNOD, 40_000, "no leader");
+    final String page = page();
+
+    assertTrue(
+        page.contains("| Synod: killed | 2 | 30.00 ms (20.00 ms–40.00 ms) | 2, up to 22 ms |"),
+        page);
+    assertTrue(page.contains("| Synod / Aeron Cluster: killed |  | 0.05 |"), page);
+    assertTrue(
+        page.contains("round 2, Synod, failover, four JVMs, REPLICATED, 64 bytes: no leader"),
+        page);
+    assertFalse(page.contains("Where Synod loses"), page);
+  }
+
+  private void killed(
+      final int round, final SystemUnderTest system, final double waitUs, final String failure) {
+    final Trial trial = Trials.of(round, Situation.FAILOVER, system);
+    final Outcome outcome = new Outcome(trial);
+    outcome.sample("Waits", "killed").time("wait", waitUs).pauses(new Pauses(1, 20 + round));
+    outcome.failure = failure;
+    results.add(trial, Json.parse(Json.text(outcome), Outcome.class));
   }
 
   private String page() throws IOException {
@@ -108,26 +133,20 @@ class ComparisonPageTest {
     final Histogram latencies = new Histogram(3);
     latencies.recordValueWithCount(p50Ns, 90);
     latencies.recordValueWithCount(p99Ns, 10);
-    results.add(
-        trial(round, system),
-        new LoadResult.Outcome(
-            List.of(
-                new LoadResult(
-                    round,
-                    system,
-                    SETUP,
-                    load,
-                    0,
-                    perSecond,
-                    1e6 / perSecond,
-                    0.012,
-                    new Pauses(1, 90 + round),
-                    LatencyStats.encode(latencies))),
-            "idle=YIELD"));
-  }
-
-  private static Trial trial(final int round, final SystemUnderTest system) {
-    return new Trial(
-        round, system, SETUP, List.of(256), 0, 1, 1, 9000, Tuning.DEFAULT, Agents.NONE);
+    final Trial trial = Trials.of(round, Situation.STEADY, system);
+    final Outcome outcome = new Outcome(trial);
+    outcome.loads.add(
+        new LoadResult(
+            round,
+            system,
+            Trials.SETUP,
+            load,
+            0,
+            perSecond,
+            1e6 / perSecond,
+            0.012,
+            new Pauses(1, 90 + round),
+            LatencyStats.encode(latencies)));
+    results.add(trial, outcome);
   }
 }

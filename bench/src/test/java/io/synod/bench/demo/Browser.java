@@ -2,7 +2,7 @@ package io.synod.bench.demo;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.synod.bench.cluster.Await;
+import io.synod.bench.load.Await;
 import io.synod.cli.internal.UserException;
 import java.io.File;
 import java.io.IOException;

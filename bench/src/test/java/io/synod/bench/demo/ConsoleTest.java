@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.bench.cluster.Await;
+import io.synod.bench.load.Await;
 import io.synod.cli.internal.CommandRun;
 import io.synod.cli.internal.process.ChildProcess;
 import io.synod.cli.internal.process.LoopbackCluster;

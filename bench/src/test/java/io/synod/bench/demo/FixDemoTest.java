@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.bench.cluster.Await;
+import io.synod.bench.load.Await;
 import io.synod.cli.internal.CommandRun;
 import io.synod.cli.internal.process.ChildProcess;
 import java.io.ByteArrayInputStream;

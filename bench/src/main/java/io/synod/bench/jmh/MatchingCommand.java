@@ -1,10 +1,10 @@
 package io.synod.bench.jmh;
 
-import io.synod.bench.cluster.WorkDirectory;
 import io.synod.bench.report.Report;
+import io.synod.bench.report.ReportOptions;
 import io.synod.bench.report.Spread;
 import io.synod.bench.report.Table;
-import io.synod.bench.run.Scenario;
+import io.synod.bench.run.WorkDirectory;
 import io.synod.cli.internal.Choice;
 import io.synod.cli.internal.JvmFlags;
 import io.synod.cli.internal.UserException;
@@ -15,13 +15,19 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 /**
  * Compares the exchange's matching with that of exchange-core on each {@link OrderMix}. The two
  * need different versions of Agrona, so every measurement is a JMH run with its own class path.
  */
-public final class MatchingScenario implements Scenario {
+@Command(
+    name = "matching",
+    description = "Compares the exchange's matching, with risk checks, with exchange-core.")
+public final class MatchingCommand implements Callable<Integer> {
   private static final String COLLECTOR = "-XX:+UseParallelGC -Xms1g -Xmx1g";
 
   /** A row of the result, and its measurement in each round. */
@@ -32,14 +38,14 @@ public final class MatchingScenario implements Scenario {
     }
   }
 
-  private final boolean isQuick;
-
-  public MatchingScenario(final boolean isQuick) {
-    this.isQuick = isQuick;
-  }
+  @Mixin private ReportOptions options;
 
   @Override
-  public void run(final Report report) throws IOException, InterruptedException {
+  public Integer call() throws Exception {
+    return options.run("matching", "The exchange's matching against exchange-core", this::run);
+  }
+
+  private void run(final Report report) throws IOException, InterruptedException {
     final String theirs = exchangeCoreClassPath();
     final String ours = System.getProperty("java.class.path");
     for (final OrderMix.Shares shares : OrderMix.Shares.values()) {
@@ -54,7 +60,7 @@ public final class MatchingScenario implements Scenario {
       final OrderMix recorded = new OrderMix(shares);
       try (WorkDirectory directory = new WorkDirectory()) {
         recorded.write(directory.path().resolve("commands"));
-        for (int round = 1; round <= (isQuick ? 1 : 3); round++) {
+        for (int round = 1; round <= (options.isQuick() ? 1 : 3); round++) {
           for (final Row row : rows) {
             row.rounds.add(measure(row, directory.path()));
             report.progress(
@@ -100,7 +106,8 @@ public final class MatchingScenario implements Scenario {
     command.addAll(JvmFlags.current());
     command.addAll(List.of(COLLECTOR.split(" ", -1)));
     command.addAll(List.of("-Djava.io.tmpdir=" + directory, "-cp", row.classPath));
-    final String length = isQuick ? "-wi 1 -w 50ms -i 2 -r 50ms" : "-wi 5 -w 400ms -i 3 -r 400ms";
+    final String length =
+        options.isQuick() ? "-wi 1 -w 50ms -i 2 -r 50ms" : "-wi 5 -w 400ms -i 3 -r 400ms";
     final String jmh = "org.openjdk.jmh.Main -f 1 -foe true -prof gc -rf json -rff result.json ";
     command.addAll(List.of((jmh + length + " " + row.options).split(" ", -1)));
     final Path log = directory.resolve("jmh.log");

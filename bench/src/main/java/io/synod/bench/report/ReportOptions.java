@@ -1,22 +1,20 @@
-package io.synod.bench.run;
+package io.synod.bench.report;
 
-import io.synod.bench.report.HostInfo;
-import io.synod.bench.report.Report;
 import io.synod.cli.internal.Arguments;
 import io.synod.cli.internal.Termination;
-import io.synod.cli.internal.process.LoopbackCluster;
+import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Map;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The options that all scenarios share, and the code that runs a scenario with them. */
-public final class ScenarioOptions {
-  public static final int MIN_PORT = 1024;
-
-  /** Leaves space for the seven nodes of the largest cluster. */
-  public static final int MAX_PORT = 0xFFFF - 7 * LoopbackCluster.PORT_STRIDE;
+/** The options of a benchmark that writes a {@link Report}. */
+public final class ReportOptions {
+  /** Measures something, and stops everything that it has started. */
+  @FunctionalInterface
+  public interface Benchmark {
+    void run(Report report) throws IOException, InterruptedException;
+  }
 
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
@@ -25,31 +23,18 @@ public final class ScenarioOptions {
   private boolean quick;
 
   @Option(
-      names = "--port",
-      paramLabel = "N",
-      defaultValue = "9000",
-      description = "First port (default: ${DEFAULT-VALUE}).")
-  private int port;
-
-  @Option(
       names = "--out",
       paramLabel = "DIR",
       description =
-          "Directory for NAME.html, NAME.md, NAME.json and the plots (default: synod-NAME in the"
-              + " temporary directory).")
+          "Directory for the report as HTML, Markdown and JSON, and its plots (default: below the temporary directory).")
   private Path output;
 
   public boolean isQuick() {
     return quick;
   }
 
-  public int port() {
-    Arguments.checkRange(spec, "--port", port, MIN_PORT, MAX_PORT);
-    return port;
-  }
-
-  /** Runs a scenario, saves its report, and returns the JSON results. */
-  public Map<String, Object> run(final String name, final String title, final Scenario scenario)
+  /** Runs a benchmark, and saves its report in files with a base name. */
+  public int run(final String name, final String title, final Benchmark benchmark)
       throws Exception {
     final Path directory =
         output == null ? Path.of(System.getProperty("java.io.tmpdir"), "synod-" + name) : output;
@@ -62,9 +47,9 @@ public final class ScenarioOptions {
     }
     return Termination.guard(
         () -> {
-          scenario.run(report);
+          benchmark.run(report);
           report.save();
-          return report.results();
+          return 0;
         });
   }
 }

@@ -8,7 +8,10 @@ import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.DoubleSummaryStatistics;
+import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
 import org.apache.batik.svggen.SVGGraphics2D;
@@ -19,13 +22,17 @@ import org.knowm.xchart.XYSeries;
 import org.knowm.xchart.style.Styler.LegendPosition;
 import org.knowm.xchart.style.markers.SeriesMarkers;
 
-/** The common style of all plots, and the code that saves them. It works without a display. */
-final class PlotStyle {
+/**
+ * A chart of times on a logarithmic y-axis, in the style of all plots. It works without a display.
+ */
+public final class Plot {
   private static final int WIDTH = 1200;
   private static final int HEIGHT = 700;
   private static final int DPI = 144;
   private static final int LABEL_GAP = 10;
   private static final float LINE_WIDTH = 2.4f;
+  private static final int DOT_SIZE = 10;
+  private static final double MIN_US = 0.1;
   private static final String PNG = ".png";
   private static final String SVG = ".svg";
   private static final String SVG_NAMESPACE = "http://www.w3.org/2000/svg";
@@ -43,17 +50,13 @@ final class PlotStyle {
     new Color(0xB5342F)
   };
 
-  private PlotStyle() {}
+  private final XYChart chart;
+  private final DoubleSummaryStatistics times = new DoubleSummaryStatistics();
+  private int seriesCount;
 
-  /** Returns the color of a series. Consecutive indexes have different colors. */
-  static Color color(final int index) {
-    return COLORS[index % COLORS.length];
-  }
-
-  /** Creates a chart whose logarithmic y-axis shows times that are given in microseconds. */
-  static XYChart chart(final String title, final String xAxis, final String yAxis) {
+  public Plot(final String title, final String xAxis, final String yAxis) {
     System.setProperty("java.awt.headless", "true");
-    final XYChart chart =
+    chart =
         new XYChartBuilder()
             .width(WIDTH)
             .height(HEIGHT)
@@ -78,25 +81,54 @@ final class PlotStyle {
     styler.setLegendBorderColor(Color.WHITE);
     styler.setChartTitleBoxVisible(false);
     styler.setYAxisLogarithmic(true);
-    chart.setCustomYAxisTickLabelsFormatter(PlotStyle::latency);
-    return chart;
+    styler.setMarkerSize(DOT_SIZE);
+    styler.setXAxisDecimalPattern("#,###.##");
+    chart.setCustomYAxisTickLabelsFormatter(Plot::latency);
   }
 
-  static void line(final XYSeries series, final Color color) {
-    series.setMarker(SeriesMarkers.NONE);
+  /** Makes the x-axis logarithmic. */
+  public void logarithmicX() {
+    chart.getStyler().setXAxisLogarithmic(true);
+  }
+
+  /** Labels the x-axis with a function of its values. */
+  public void labelX(final Function<Double, String> labels) {
+    chart.setCustomXAxisTickLabelsFormatter(labels);
+  }
+
+  /** Adds a line through points whose times are in microseconds. */
+  public void line(final String name, final List<Double> x, final List<Double> us) {
+    add(name, x, us).setMarker(x.size() == 1 ? SeriesMarkers.CIRCLE : SeriesMarkers.NONE);
+  }
+
+  /** Adds points whose times are in microseconds, without a line. */
+  public void dots(final String name, final List<Double> x, final List<Double> us) {
+    add(name, x, us).setXYSeriesRenderStyle(XYSeries.XYSeriesRenderStyle.Scatter);
+  }
+
+  private XYSeries add(final String name, final List<Double> x, final List<Double> us) {
+    final List<Double> positive = us.stream().map(each -> Math.max(MIN_US, each)).toList();
+    positive.forEach(times::accept);
+    final Color color = COLORS[seriesCount++ % COLORS.length];
+    final XYSeries series = chart.addSeries(name, x, positive);
     series.setLineColor(color);
     series.setLineStyle(new BasicStroke(LINE_WIDTH, BasicStroke.CAP_ROUND, BasicStroke.JOIN_ROUND));
+    series.setMarkerColor(new Color(color.getRed(), color.getGreen(), color.getBlue(), 0xB0));
+    return series;
   }
 
   /**
-   * Writes a chart to a file, unless the JRE has no {@link Fonts}.
+   * Writes the chart to a file, unless the JRE has no {@link Fonts}.
    *
    * @throws IllegalArgumentException if the file name does not end in .png or .svg.
    */
-  static void save(final XYChart chart, final Path file) throws IOException {
+  public void write(final Path file) throws IOException {
     if (!Fonts.ARE_AVAILABLE) {
       return;
     }
+    // Only powers of ten are labelled, so the axis must span whole decades.
+    chart.getStyler().setYAxisMin(Math.pow(10, Math.floor(Math.log10(times.getMin()))));
+    chart.getStyler().setYAxisMax(Math.pow(10, Math.floor(Math.log10(times.getMax())) + 1));
     if (file.toString().endsWith(PNG)) {
       BitmapEncoder.saveBitmapWithDPI(chart, file.toString(), BitmapEncoder.BitmapFormat.PNG, DPI);
     } else if (file.toString().endsWith(SVG)) {

@@ -1,4 +1,4 @@
-package io.synod.bench.cluster;
+package io.synod.bench.compare;
 
 import io.synod.cli.internal.UserException;
 import io.synod.cli.internal.process.Shell;
@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /** Drops random UDP datagrams with nftables, on the loopback interface of a private namespace. */
-public final class LossyLoopback {
+final class LossyLoopback {
   private static final String RULES =
       """
       ip link set lo up
@@ -26,7 +26,7 @@ public final class LossyLoopback {
   private static final Pattern COUNTER = Pattern.compile("counter packets (\\d+)");
 
   /** The datagrams that were sent, and those of them that were dropped. */
-  public record Counts(long sent, long dropped) {}
+  record Counts(long sent, long dropped) {}
 
   /**
    * Takes control of the network of this process.
@@ -34,7 +34,7 @@ public final class LossyLoopback {
    * @param outerNamespace the {@link #namespace} of the process that used the {@link #launcher}.
    * @throws UserException if this process is still in that namespace.
    */
-  public LossyLoopback(final String outerNamespace) throws IOException, InterruptedException {
+  LossyLoopback(final String outerNamespace) throws IOException, InterruptedException {
     if (namespace().equals(outerNamespace)) {
       throw new UserException("datagrams are dropped only in a private network namespace");
     }
@@ -42,7 +42,7 @@ public final class LossyLoopback {
   }
 
   /** Returns the identity of this process's network namespace. */
-  public static String namespace() throws IOException {
+  static String namespace() throws IOException {
     return Files.readSymbolicLink(Path.of("/proc/self/ns/net")).toString();
   }
 
@@ -51,7 +51,7 @@ public final class LossyLoopback {
    *
    * @throws UserException if this host cannot drop datagrams there.
    */
-  public static List<String> launcher() throws InterruptedException {
+  static List<String> launcher() throws InterruptedException {
     try {
       return checked(List.of("unshare", "--net"));
     } catch (final UserException notRoot) {
@@ -69,12 +69,12 @@ public final class LossyLoopback {
   }
 
   /** Sets the rate of loss, and resets the counts. The rule costs the same at every rate. */
-  public void drop(final int perMillion) throws InterruptedException {
+  void drop(final int perMillion) throws InterruptedException {
     Shell.run(RULES.formatted(perMillion));
   }
 
   /** Returns the counts since the last call of {@link #drop}. */
-  public Counts counts() throws InterruptedException {
+  Counts counts() throws InterruptedException {
     final List<Long> packets = new ArrayList<>();
     COUNTER
         .matcher(Shell.run("nft list table inet loss"))

@@ -1,4 +1,4 @@
-package io.synod.bench.cluster;
+package io.synod.bench.run;
 
 import io.synod.cli.internal.FileProblem;
 import io.synod.cli.internal.UserException;

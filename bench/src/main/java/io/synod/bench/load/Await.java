@@ -1,4 +1,4 @@
-package io.synod.bench.cluster;
+package io.synod.bench.load;
 
 import io.synod.cli.internal.UserException;
 import java.util.concurrent.TimeUnit;

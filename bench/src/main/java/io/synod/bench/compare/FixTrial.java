@@ -1,15 +1,9 @@
-package io.synod.bench.scenario;
+package io.synod.bench.compare;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.synod.bench.cluster.Await;
-import io.synod.bench.cluster.WorkDirectory;
+import io.synod.bench.load.Await;
 import io.synod.bench.load.Idle;
-import io.synod.bench.report.LatencyReport;
-import io.synod.bench.report.PercentilePlot;
-import io.synod.bench.report.Report;
-import io.synod.bench.report.Spread;
-import io.synod.bench.run.Scenario;
 import io.synod.cli.internal.process.ChildProcess;
 import io.synod.cli.internal.process.LoopbackCluster;
 import io.synod.client.SynodClient;
@@ -33,9 +27,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 import org.agrona.concurrent.IdleStrategy;
@@ -44,13 +36,14 @@ import org.agrona.concurrent.IdleStrategy;
  * Measures the time from sending an order to receiving its execution report, with one order in
  * flight. The native client and the FIX gateway, with and without fsync, take turns on one cluster.
  */
-public final class FixScenario implements Scenario {
+final class FixTrial extends SituationTrial {
   private static final String NATIVE = "native client";
   private static final String FIX = "FIX";
   private static final String FIX_SYNCED = "FIX with fsync";
   private static final List<String> PATHS = List.of(NATIVE, FIX, FIX_SYNCED);
   private static final String SYMBOL = "ACME";
-  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(TIMEOUT_S);
+  private static final int TURNS = 2;
 
   /** One way to enter a resting order and to cancel it. Each call returns after the report. */
   private interface Trader extends AutoCloseable {
@@ -62,95 +55,54 @@ public final class FixScenario implements Scenario {
     void close() throws IOException;
   }
 
-  private final int port;
-  private final int roundCount;
-  private final long warmUpMs;
-  private final long measuredMs;
   private long lastId;
 
-  public FixScenario(
-      final int port, final int roundCount, final long warmUpMs, final long measuredMs) {
-    this.port = port;
-    this.roundCount = roundCount;
-    this.warmUpMs = warmUpMs;
-    this.measuredMs = measuredMs;
+  FixTrial(final Trial trial) {
+    super(trial);
   }
 
   @Override
-  public void run(final Report report) throws IOException, InterruptedException {
-    report.text(
-        "One limit order in flight, which is cancelled after its report. Three nodes, the gateway"
-            + " and the client are five processes on loopback.");
-    final List<LatencyReport> results = new ArrayList<>();
-    try (WorkDirectory directory = new WorkDirectory();
-        LoopbackCluster cluster =
-            LoopbackCluster.processes(
-                directory.path(), port, Map.of(), List.of("--application=exchange"))) {
-      define(cluster);
-      // Both gateways trade for one account, which works because only one is logged on at a time.
-      try (ChildProcess plain = gateway(cluster, directory.path(), FIX);
-          ChildProcess synced = gateway(cluster, directory.path(), FIX_SYNCED)) {
-        awaitListening(plain, directory.path(), FIX);
-        awaitListening(synced, directory.path(), FIX_SYNCED);
-        report.progress("warming up");
-        for (final String path : PATHS) {
-          measure(cluster, path, path.equals(NATIVE) ? warmUpMs / 3 : warmUpMs);
-        }
-        for (int round = 1; round <= roundCount; round++) {
-          report.heading("Round " + round + " of " + roundCount);
-          for (final String path : PATHS) {
-            results.add(measure(cluster, path, measuredMs));
-          }
-          report.table(
-              LatencyReport.table(results.subList(results.size() - PATHS.size(), results.size())));
-        }
+  void measure(final Path directory) throws IOException, InterruptedException {
+    define(system.cluster());
+    // Both gateways trade for one account, which works because only one is logged on at a time.
+    try (ChildProcess plain = gateway(system.cluster(), directory, FIX);
+        ChildProcess synced = gateway(system.cluster(), directory, FIX_SYNCED)) {
+      awaitListening(plain, directory, FIX);
+      awaitListening(synced, directory, FIX_SYNCED);
+      for (final String path : PATHS) {
+        measurePath(path, workload.warmUpMs() / (path.equals(NATIVE) ? 6 : 2));
+      }
+      for (int turn = 0; turn < TURNS; turn++) {
+        measureTurn();
       }
     }
-    summarize(report, results);
   }
 
-  private void summarize(final Report report, final List<LatencyReport> results)
-      throws IOException {
-    final Map<String, Histogram> curves = new LinkedHashMap<>();
-    results.forEach(
-        each ->
-            curves.computeIfAbsent(each.name(), name -> new Histogram(3)).add(each.latencies()));
-    final double seconds = roundCount * measuredMs / 1e3;
-    final List<LatencyReport> totals = new ArrayList<>();
-    curves.forEach(
-        (name, all) ->
-            totals.add(
-                new LatencyReport(
-                    name, "1 in flight", seconds, 2 * all.getTotalCount() / seconds, all)));
-    report.heading("All rounds");
-    report.latencies(totals);
-    for (int path = 1; path < PATHS.size(); path++) {
-      final List<Double> ratios = new ArrayList<>();
-      for (int first = 0; first < results.size(); first += PATHS.size()) {
-        ratios.add(
-            results.get(first + path).percentileUs(50) / results.get(first).percentileUs(50));
-      }
-      final String name = PATHS.get(path);
-      report.ratio(name, "Median ratio of the p50, " + name + " / native", Spread.median(ratios));
+  private void measureTurn() throws IOException {
+    double nativeUs = 0;
+    for (final String path : PATHS) {
+      final Histogram latencies = measurePath(path, workload.measuredMs());
+      final double p50Us = latencies.getValueAtPercentile(50) / 1e3;
+      nativeUs = path.equals(NATIVE) ? p50Us : nativeUs;
+      outcome
+          .sample("From an order to its execution report", path)
+          .latencies(latencies)
+          .ratio("p50 / native", p50Us, nativeUs)
+          .count("requests/s", 2e3 * latencies.getTotalCount() / workload.measuredMs());
     }
-    PercentilePlot.write(
-        report.plot("fix.png", "Latency by percentile"),
-        "From an order to its execution report",
-        "one order in flight",
-        curves);
   }
 
-  private LatencyReport measure(final LoopbackCluster cluster, final String path, final long ms)
-      throws IOException {
+  private Histogram measurePath(final String path, final long ms) throws IOException {
     final Histogram latencies = new Histogram(3);
     try (Trader trader =
-        path.equals(NATIVE) ? new NativeTrader(cluster) : new FixTrader(gatewayPort(path))) {
+        path.equals(NATIVE)
+            ? new NativeTrader(system.cluster())
+            : new FixTrader(gatewayPort(path))) {
       // A new session first touches its buffers.
       trade(trader, ms / 5, new Histogram(3));
       trade(trader, ms, latencies);
     }
-    return new LatencyReport(
-        path, "1 in flight", ms / 1e3, 2e3 * latencies.getTotalCount() / ms, latencies);
+    return latencies;
   }
 
   private void trade(final Trader trader, final long ms, final Histogram latencies)
@@ -175,7 +127,7 @@ public final class FixScenario implements Scenario {
   }
 
   private int gatewayPort(final String path) {
-    return port + LoopbackCluster.NODES * LoopbackCluster.PORT_STRIDE + PATHS.indexOf(path);
+    return trial.port() + LoopbackCluster.NODES * LoopbackCluster.PORT_STRIDE + PATHS.indexOf(path);
   }
 
   private ChildProcess gateway(

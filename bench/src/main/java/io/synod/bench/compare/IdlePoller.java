@@ -1,4 +1,4 @@
-package io.synod.bench.scenario;
+package io.synod.bench.compare;
 
 import io.synod.bench.load.Connection;
 import io.synod.bench.load.RoundRobinConnection;

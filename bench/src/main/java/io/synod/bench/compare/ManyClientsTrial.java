@@ -1,0 +1,224 @@
+package io.synod.bench.compare;
+
+import io.synod.bench.aeroncluster.AeronClusterSessions;
+import io.synod.bench.compare.Outcome.Chart;
+import io.synod.bench.compare.Outcome.Style;
+import io.synod.bench.load.Connection;
+import io.synod.bench.load.Idle;
+import io.synod.bench.load.Pacing;
+import io.synod.bench.report.PauseMeter;
+import io.synod.bench.run.Measurement;
+import io.synod.bench.run.SessionPool;
+import io.synod.cli.internal.UserException;
+import io.synod.client.ClientContext;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+import org.agrona.BitUtil;
+import org.agrona.concurrent.IdleStrategy;
+
+/**
+ * Measures how idle and active sessions affect the throughput and the cost of the leader, and how
+ * long many sessions take to connect and to follow a failover.
+ */
+final class ManyClientsTrial extends SituationTrial {
+  private static final int WINDOW = 256;
+  private static final long IDLE_POLL_MS = 100;
+  private static final long MAX_SETTLE_MS = 5_000;
+  private static final String SESSION_TIMEOUT = "120s";
+
+  /** The default of a node. The larger value of the other trials would take 3 MiB per session. */
+  private static final String DEFAULT_MAX_REPLY_LENGTH = "16384";
+
+  private static final Chart CHART =
+      new Chart(
+          "many-clients",
+          "The leader's CPU time per command",
+          "active sessions",
+          "time",
+          Style.LOGARITHMIC_LINES);
+
+  /** Sessions that one thread polls as one connection. */
+  private record Sessions(Connection all, int count, IntSupplier connected)
+      implements AutoCloseable {
+    @Override
+    public void close() {
+      all.close();
+    }
+  }
+
+  /** The leader's time is that of its whole process, including the time in which it polls idly. */
+  private record Load(double perSecond, double leaderUs) {}
+
+  private int killedId = Connection.NO_LEADER;
+
+  ManyClientsTrial(final Trial trial) {
+    super(trial);
+  }
+
+  @Override
+  Map<String, String> prepare() {
+    // Closed sessions may still count when the next ones connect, so the limits are generous.
+    final String limit = Integer.toString(3 * workload.sessions());
+    return trial.system().isSynod()
+        ? Map.of(
+            "session.limit",
+            limit,
+            "session.timeout.ms",
+            SESSION_TIMEOUT,
+            "max.reply.length",
+            DEFAULT_MAX_REPLY_LENGTH)
+        : Map.of(
+            "aeron.cluster.max.sessions", limit, "aeron.cluster.session.timeout", SESSION_TIMEOUT);
+  }
+
+  @Override
+  int window() {
+    return WINDOW;
+  }
+
+  @Override
+  void measure(final Path directory) throws InterruptedException {
+    measure(
+        system.connection(),
+        trial.source(),
+        Pacing.closed(WINDOW),
+        workload.warmUpMs(),
+        1,
+        () -> 0);
+    final Load busy = measureLoad("1 busy", system.pollForLeader(), system.connection(), WINDOW);
+    outcome.point(CHART, "", 1, busy.leaderUs());
+    final Load few;
+    try (Sessions sessions = open(workload.sessions() / 10)) {
+      await("connected", sessions);
+      // The sessions share the window of the busy client, so their commands share datagrams.
+      measureActive(sessions, ", " + WINDOW + " in flight in total", WINDOW);
+      few = measureActive(sessions);
+    }
+    try (Sessions sessions = open(workload.sessions())) {
+      await("connected", sessions);
+      final Load idle = measureBesideIdle(sessions);
+      final Sample ratios = outcome.sample("Ratios", "");
+      ratios.ratio("throughput with idle sessions / without", idle.perSecond(), busy.perSecond());
+      final Load many = measureActive(sessions);
+      ratios.ratio(
+          "leader CPU/command with ten times the sessions", many.leaderUs(), few.leaderUs());
+      if (trial.system().isSynod()) {
+        killedId = system.pollForLeader();
+        system.processes().kill(killedId);
+        await("reached the next leader", sessions);
+      }
+    }
+  }
+
+  private Sessions open(final int count) {
+    if (!trial.system().isSynod()) {
+      final AeronClusterSessions sessions =
+          new AeronClusterSessions(
+              trial.deployment().aeronClusterSettings(), system.connection().leaderId(), count);
+      return new Sessions(sessions, count, sessions::connectedCount);
+    }
+    final int length = trial.setup().length();
+    final ClientContext defaults = new ClientContext();
+    final SessionPool pool =
+        new SessionPool(
+            count,
+            Math.max(WINDOW, count),
+            system.cluster()::client,
+            context ->
+                context
+                    .maxCommandLength(length)
+                    .maxInFlightBytes(WINDOW * BitUtil.findNextPositivePowerOfTwo(length))
+                    .keepAliveIntervalMs(defaults.keepAliveIntervalMs())
+                    .leaderTimeoutMs(defaults.leaderTimeoutMs()));
+    return new Sessions(pool.combined(), count, () -> countConnected(pool));
+  }
+
+  private int countConnected(final SessionPool pool) {
+    return (int)
+        pool.connections().stream()
+            .filter(each -> each.client().isConnected() && each.leaderId() != killedId)
+            .count();
+  }
+
+  /** Polls the sessions until all are connected, and records how long that took. */
+  private void await(final String event, final Sessions sessions) {
+    final String row = "%,d sessions %s".formatted(sessions.count(), event);
+    final long startNs = System.nanoTime();
+    final IdleStrategy idle = Idle.YIELD.strategy();
+    try (PauseMeter pauses = PauseMeter.start()) {
+      while (sessions.connected().getAsInt() < sessions.count()) {
+        if (System.nanoTime() - startNs > TimeUnit.SECONDS.toNanos(TIMEOUT_S)) {
+          throw new UserException(
+              "only %,d of %s within %d s"
+                  .formatted(sessions.connected().getAsInt(), row, TIMEOUT_S));
+        }
+        idle.idle(
+            IdlePoller.pollAll(sessions.all(), sessions.count())
+                + IdlePoller.pollAll(system.connection(), 1));
+      }
+      outcome
+          .sample("Connecting", row)
+          .time("time", (System.nanoTime() - startNs) / 1e3)
+          .pauses(pauses.take());
+    }
+  }
+
+  private Load measureBesideIdle(final Sessions idle) throws InterruptedException {
+    try (IdlePoller poller = new IdlePoller(idle.all(), idle.count(), IDLE_POLL_MS)) {
+      final Load load =
+          measureLoad(
+              "1 busy and %,d idle".formatted(idle.count()),
+              system.pollForLeader(),
+              system.connection(),
+              WINDOW);
+      poller.checkFailure();
+      return load;
+    }
+  }
+
+  private Load measureActive(final Sessions active) throws InterruptedException {
+    final Load load = measureActive(active, "", active.count());
+    outcome.point(CHART, "", active.count(), load.leaderUs());
+    return load;
+  }
+
+  private Load measureActive(final Sessions active, final String note, final int window)
+      throws InterruptedException {
+    final int leader = system.pollForLeader();
+    try (IdlePoller poller = new IdlePoller(system.connection(), 1, IDLE_POLL_MS)) {
+      final Load load =
+          measureLoad("%,d active%s".formatted(active.count(), note), leader, active.all(), window);
+      poller.checkFailure();
+      return load;
+    }
+  }
+
+  private Load measureLoad(
+      final String row, final int leader, final Connection connection, final int window)
+      throws InterruptedException {
+    final List<Long> pid = List.of(system.processes().pid(leader));
+    final long settleMs = Math.min(MAX_SETTLE_MS, workload.warmUpMs());
+    final Measurement.Result<Long> result =
+        measure(
+            connection,
+            trial.source(),
+            Pacing.closed(window),
+            settleMs,
+            workload.measuredMs(),
+            () -> Usage.of(pid).cpuNs());
+    final Load load =
+        new Load(
+            result.report().perSecond(),
+            (result.after() - result.before()) / 1e3 / result.commands());
+    outcome
+        .sample("Throughput and the leader's cost", row)
+        .count("commands/s", load.perSecond())
+        .time("leader CPU/command", load.leaderUs())
+        .time("p99", result.report().percentileUs(99))
+        .pauses(result.pauses());
+    return load;
+  }
+}

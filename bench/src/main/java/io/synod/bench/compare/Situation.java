@@ -1,0 +1,66 @@
+package io.synod.bench.compare;
+
+import java.util.List;
+
+/** What happens to a system while a trial measures it. */
+enum Situation {
+  /** Nothing happens. This is the only situation that covers several setups, loads and hosts. */
+  STEADY("Steady load", "", SystemUnderTest.values()),
+
+  FAILOVER(
+      "Failover",
+      """
+      The client keeps one command in flight, and its wait is the longest gap between two replies. \
+      Both systems have Synod's default heartbeat interval and election timeout. A frozen leader \
+      gives no crash hint. Synod's target after a kill is at most 0.2 election timeouts.""",
+      SystemUnderTest.SYNOD,
+      SystemUnderTest.AERON_CLUSTER),
+
+  LOSS(
+      "Packet loss",
+      """
+      One command is in flight, and the kernel drops datagrams at random in every second period. \
+      Synod's targets at 0.1% loss are at most 2 ms added to the p99.9, and at least 0.8 of the \
+      throughput.""",
+      SystemUnderTest.SYNOD,
+      SystemUnderTest.AERON_CLUSTER),
+
+  MANY_CLIENTS(
+      "Many clients",
+      """
+      Every session has its own two streams. The busy client has its own media driver, and all \
+      other sessions share one. An active session has one command in flight, unless its row says \
+      otherwise. The CPU time is that of the leader's whole process.""",
+      SystemUnderTest.SYNOD,
+      SystemUnderTest.AERON_CLUSTER),
+
+  COLD_START(
+      "Cold JVMs",
+      """
+      An open loop runs from the moment that all nodes are ready. The tables summarise the median \
+      latency of each second, from 1 s after the event. Aeron Cluster has no readiness probe, so \
+      its new cluster counts as ready once the client has connected, and its restarted node once \
+      the process has started.""",
+      SystemUnderTest.SYNOD,
+      SystemUnderTest.AERON_CLUSTER,
+      SystemUnderTest.ORDER_BOOK),
+
+  FIX(
+      "FIX gateway",
+      """
+      One limit order is in flight, and is cancelled after its report. The native client and the \
+      gateway, with and without fsync, take turns on one cluster.""",
+      SystemUnderTest.ORDER_BOOK);
+
+  final String title;
+  final String method;
+
+  @SuppressWarnings("ImmutableEnumChecker") // The list is immutable.
+  final List<SystemUnderTest> systems;
+
+  Situation(final String title, final String method, final SystemUnderTest... systems) {
+    this.title = title;
+    this.method = method;
+    this.systems = List.of(systems);
+  }
+}

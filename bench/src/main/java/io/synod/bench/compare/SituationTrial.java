@@ -1,0 +1,105 @@
+package io.synod.bench.compare;
+
+import io.aeron.exceptions.AeronException;
+import io.synod.bench.load.CommandSource;
+import io.synod.bench.load.Connection;
+import io.synod.bench.load.LoadRun;
+import io.synod.bench.load.Pacing;
+import io.synod.bench.run.Measurement;
+import io.synod.cli.internal.UserException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** The part of a trial that depends on its situation. It runs in the trial's own JVM. */
+abstract class SituationTrial {
+  static final long TIMEOUT_S = 60;
+
+  final Trial trial;
+  final Workload workload;
+  final Outcome outcome;
+
+  /** The system under test, while {@link #measure} runs. */
+  RunningSystem system;
+
+  SituationTrial(final Trial trial) {
+    this.trial = trial;
+    workload = trial.workload();
+    outcome = new Outcome(trial);
+  }
+
+  /**
+   * Prepares this process before the system starts.
+   *
+   * @return node settings for Synod, or system properties for the nodes of the other systems.
+   */
+  Map<String, String> prepare() throws IOException, InterruptedException {
+    return Map.of();
+  }
+
+  /** Returns the most commands that the system's client will have in flight. */
+  int window() {
+    return Collections.max(trial.loads());
+  }
+
+  /** Adds results to the outcome. The directory takes further files, and is deleted afterwards. */
+  abstract void measure(Path directory) throws IOException, InterruptedException;
+
+  /** Starts the system, measures it and stops it. A failure after the first sample keeps them. */
+  final Outcome run(final Path directory) throws IOException, InterruptedException {
+    final Map<String, String> overrides = prepare();
+    final Deployment deployment = trial.deployment();
+    final Nodes nodes =
+        trial.agents().isEmpty()
+            ? new LocalNodes(deployment, deployment.nodeIds(), directory, overrides)
+            : new RemoteNodes(deployment, trial.agents().clients());
+    try (RunningSystem running = new RunningSystem(deployment, nodes, window())) {
+      system = running;
+      try {
+        measure(directory);
+        outcome.settings = running.settings();
+      } finally {
+        // A node that has exited by itself explains more than a timeout does.
+        nodes.checkAlive();
+      }
+    } catch (final UserException | IllegalStateException | AeronException e) {
+      if (outcome.samples.isEmpty()) {
+        throw e;
+      }
+      outcome.failure = e.getMessage();
+    }
+    return outcome;
+  }
+
+  /** Warms up for at most a time, and then measures a load, with a meter's reading at each end. */
+  final <T> Measurement.Result<T> measure(
+      final Connection connection,
+      final CommandSource source,
+      final Pacing pacing,
+      final long warmUpMs,
+      final long measuredMs,
+      final Supplier<T> meter)
+      throws InterruptedException {
+    return new Measurement(
+            trial.tuning().otherIdle(), warmUpMs, measuredMs, system.nodes()::remoteCompilingNs)
+        .run(connection, source, pacing, meter);
+  }
+
+  /** Starts a load that runs until it is closed. */
+  final LoadRun start(final Connection connection, final Pacing pacing) {
+    return LoadRun.start(connection, trial.source(), pacing, trial.tuning().otherIdle());
+  }
+
+  /** Waits until a connection on which a load runs has a leader, and returns the leader's id. */
+  static int awaitLeader(final Connection connection, final LoadRun load)
+      throws InterruptedException {
+    int leader = connection.leaderId();
+    while (leader == Connection.NO_LEADER) {
+      load.await("a leader", TIMEOUT_S, () -> connection.leaderId() != Connection.NO_LEADER);
+      leader = connection.leaderId();
+    }
+    return leader;
+  }
+}

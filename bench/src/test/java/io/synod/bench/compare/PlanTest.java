@@ -1,0 +1,82 @@
+package io.synod.bench.compare;
+
+import static io.synod.bench.compare.SystemUnderTest.AERON_CLUSTER;
+import static io.synod.bench.compare.SystemUnderTest.JOURNAL;
+import static io.synod.bench.compare.SystemUnderTest.ORDER_BOOK;
+import static io.synod.bench.compare.SystemUnderTest.ROUND_TRIP;
+import static io.synod.bench.compare.SystemUnderTest.SYNOD;
+import static io.synod.bench.compare.SystemUnderTest.TRANSPORT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.synod.bench.load.Idle;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+class PlanTest {
+  private static final List<Integer> LOADS = List.of(1, 256, Trial.OPEN);
+
+  private List<Situation> situations = List.of(Situation.STEADY);
+  private List<Setup> setups = List.of(Trials.SETUP);
+  private Tuning tuning = Trials.TUNING;
+
+  @Test
+  void shouldRestartAeronClusterIfOneCommandInFlightNeedsAnotherIdleStrategy() {
+    tuning = tuning.withIdle(Idle.YIELD, Idle.BACK_OFF, Idle.YIELD);
+    assertEquals(
+        List.of(List.of(1), List.of(256, Trial.OPEN), LOADS),
+        trials(1, Trial::loads, AERON_CLUSTER, SYNOD));
+    assertEquals(
+        List.of(Idle.BACK_OFF, Idle.YIELD),
+        trials(1, trial -> trial.tuning().idle(), AERON_CLUSTER));
+  }
+
+  @Test
+  void shouldRestartAeronClusterOnlyIfTheOpenLoopNeedsAnotherIdleStrategy() {
+    assertEquals(List.of(LOADS), trials(1, Trial::loads, AERON_CLUSTER));
+    tuning = tuning.withIdle(Idle.YIELD, Idle.YIELD, Idle.BACK_OFF);
+    assertEquals(
+        List.of(List.of(1, 256), List.of(Trial.OPEN)), trials(1, Trial::loads, AERON_CLUSTER));
+  }
+
+  @Test
+  void shouldMeasureOrdersOnceAndTheTransportInSetupsWithATarget() {
+    setups = List.of(Trials.SETUP, new Setup(false, true, 64), new Setup(true, false, 64));
+    assertEquals(
+        List.of(SYNOD, TRANSPORT, JOURNAL, ORDER_BOOK, SYNOD, TRANSPORT, SYNOD),
+        trials(1, Trial::system, SYNOD, TRANSPORT, JOURNAL, ORDER_BOOK));
+  }
+
+  @Test
+  void shouldMeasureTheRoundTripWithOneMessageInFlightWhateverTheLoadsAre() {
+    assertEquals(List.of(List.of(1)), trials(1, Trial::loads, ROUND_TRIP));
+  }
+
+  @Test
+  void shouldInterleaveTheSystemsOfEachSituationOnceAndInProcessesOfTheirOwn() {
+    situations = List.of(Situation.COLD_START, Situation.FIX);
+    setups = List.of(new Setup(true, false, 64), new Setup(false, true, 64));
+    assertEquals(
+        List.of("Synod with warm-up", "Synod", "Aeron Cluster"),
+        trials(2, Trial::subject, AERON_CLUSTER, SYNOD, TRANSPORT));
+    assertEquals(List.of(Trials.SETUP), trials(1, Trial::setup, AERON_CLUSTER));
+  }
+
+  private <T> List<T> trials(
+      final int round, final Function<Trial, T> property, final SystemUnderTest... systems) {
+    return new Plan(
+            2,
+            situations,
+            List.of(systems),
+            setups,
+            LOADS,
+            Trials.WORKLOAD,
+            9000,
+            tuning,
+            tuning,
+            Path.of("."),
+            Agents.NONE)
+        .trials(round).stream().map(property).toList();
+  }
+}

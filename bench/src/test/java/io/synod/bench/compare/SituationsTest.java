@@ -1,0 +1,108 @@
+package io.synod.bench.compare;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.abort;
+
+import com.google.gson.JsonObject;
+import io.synod.cli.internal.CommandRun;
+import io.synod.cli.internal.Json;
+import io.synod.cli.internal.UserException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(300)
+class SituationsTest {
+  @TempDir private Path directory;
+
+  private Outcome[] outcomes;
+
+  @Test
+  @Tag("slow")
+  void shouldMeasureTheFailoverOfBothSystems() throws IOException {
+    compare("failover", "failover.png");
+    assertEquals(10, values("", "wait").filter(us -> us > 0).count());
+    assertEquals(3, values("", "detection").count());
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldDropDatagramsOnlyInTheLossyPeriodsAndSeeProbes() throws Exception {
+    try {
+      LossyLoopback.launcher();
+    } catch (final UserException e) {
+      abort(e.getMessage());
+    }
+    // The loss is high, because cold JVMs on a busy host send few datagrams.
+    compare("loss", "loss.png", "--loss=10");
+    assertEquals(6, values("no loss", "dropped").filter(count -> count == 0).count());
+    for (final String column : List.of("dropped", "client's probes", "leader's probes")) {
+      assertTrue(values("% loss", column).sum() > 0, column);
+    }
+  }
+
+  @Test
+  void shouldNeverDropTheDatagramsOfTheHost() {
+    assertThrows(UserException.class, () -> new LossyLoopback(LossyLoopback.namespace()));
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldMeasureAllLoadsOfManyClientsOnBothSystems() throws IOException {
+    compare("many-clients", "many-clients.png", "--sessions=20");
+    assertEquals(10, values("", "commands/s").filter(rate -> rate > 0).count());
+    assertEquals(1, values("reached the next leader", "time").count());
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldMeasureEveryEventOfAColdStartWithAndWithoutTheWarmUp() throws IOException {
+    compare("cold-start", "cold-start-restarting.png", "--systems=synod", "--rate=1000");
+    assertEquals(8, values("", "median / steady").count());
+    final String page = Files.readString(directory.resolve("comparison.md"));
+    assertTrue(page.contains("\nwarm.up=auto\n") && page.contains("\nwarm.up=off\n"), page);
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldMeasureTheNativeClientAndBothGateways() throws IOException {
+    compare("fix", "fix.png");
+    assertEquals(6, values("", "p50 / native").filter(ratio -> ratio > 0).count());
+  }
+
+  private void compare(final String situation, final String plot, final String... options)
+      throws IOException {
+    final List<String> arguments =
+        new ArrayList<>(
+            List.of("bench", "compare", "--quick", "--warm-up=100ms", "--duration=300ms"));
+    arguments.addAll(
+        List.of(
+            "--situations=" + situation, "--out=" + directory, "--port=" + CommandRun.freePort()));
+    arguments.addAll(List.of(options));
+    final CommandRun run = CommandRun.of(arguments.toArray(String[]::new));
+    assertEquals(0, run.exitCode(), run::toString);
+    final JsonObject results = Json.read(directory.resolve("comparison.json"), JsonObject.class);
+    assertTrue(results.getAsJsonArray("failures").isEmpty(), run::out);
+    assertTrue(Files.size(directory.resolve(plot)) > 0);
+    outcomes = Json.parse(results.get("situations").toString(), Outcome[].class);
+  }
+
+  private DoubleStream values(final String endOfRow, final String column) {
+    return Stream.of(outcomes)
+        .flatMap(outcome -> outcome.samples.stream())
+        .filter(sample -> sample.row.endsWith(endOfRow))
+        .flatMap(sample -> sample.cells.stream())
+        .filter(cell -> cell.column().equals(column))
+        .mapToDouble(Sample.Cell::value);
+  }
+}

@@ -1,0 +1,22 @@
+package io.synod.bench.compare;
+
+import io.synod.bench.aeroncluster.AeronClusterSettings.Threads;
+import io.synod.bench.load.Idle;
+import io.synod.cli.internal.process.LoopbackCluster;
+import java.util.List;
+
+/** Trials for the tests that do not run them. */
+final class Trials {
+  static final Setup SETUP = new Setup(false, false, 64);
+  static final Workload WORKLOAD = new Workload(1, 1, 0, 20, 1);
+  static final Tuning TUNING =
+      new Tuning(
+          Idle.YIELD, Idle.YIELD, Idle.YIELD, Threads.SHARED, Idle.YIELD, LoopbackCluster.MTU);
+
+  private Trials() {}
+
+  static Trial of(final int round, final Situation situation, final SystemUnderTest system) {
+    return new Trial(
+        round, situation, system, false, SETUP, List.of(256), WORKLOAD, 9000, TUNING, Agents.NONE);
+  }
+}
