@@ -62,6 +62,7 @@
     <agrona.version>2.4.1</agrona.version>
     <archunit.version>1.5.0</archunit.version>
     <batik.version>1.19</batik.version>
+    <byte-buddy.version>1.18.17</byte-buddy.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>
     <commonmark.version>0.33.0</commonmark.version>
     <error-prone.version>2.42.0</error-prone.version>
@@ -342,6 +343,18 @@
         <groupId>com.code-intelligence</groupId>
         <artifactId>jazzer</artifactId>
         <version>${jazzer.version}</version>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>net.bytebuddy</groupId>
+        <artifactId>byte-buddy-agent</artifactId>
+        <version>${byte-buddy.version}</version>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.junit.platform</groupId>
+        <artifactId>junit-platform-launcher</artifactId>
+        <version>${junit.version}</version>
         <scope>test</scope>
       </dependency>
       <dependency>

@@ -4,6 +4,7 @@ import io.synod.api.StateMachine;
 import io.synod.client.internal.ClientJvmFlags;
 import io.synod.simulator.internal.cluster.SimulatedClock;
 import io.synod.simulator.internal.history.Operation;
+import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.PlanChanges;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import io.synod.simulator.internal.report.RunTrace;
@@ -29,7 +30,8 @@ import java.util.stream.Collectors;
 /**
  * Runs a state machine in simulated clusters with injected faults, such as crashes, partitions,
  * lost messages and corrupt disks. The nodes and clients run the production code on a simulated
- * network, disk and clock, so a seed always reproduces the same run.
+ * network, disk and clock, so a seed always reproduces the same run. Some runs change the members,
+ * and some of those start at {@link StateMachine#minVersion()} and activate the later versions.
  *
  * <p>A run fails if the state machine is not deterministic, if a snapshot does not restore the
  * state that was saved, or if an {@linkplain #invariant invariant} is violated.
@@ -212,12 +214,10 @@ public final class Simulation<M extends StateMachine> {
     if (commands == null) {
       throw new IllegalStateException("the clients have nothing to send: call commands(…) first");
     }
+    final M machine = machines.get();
+    final int version = plan.has(Fault.UPGRADE) ? machine.minVersion() : machine.maxVersion();
     return new SimulationRun(
-        plan.withApplicationVersion(machines.get().maxVersion()),
-        machines,
-        commands,
-        queries,
-        this::violatedInvariant);
+        plan.withApplicationVersion(version), machines, commands, queries, this::violatedInvariant);
   }
 
   private String hint(final SimulationPlan plan) {

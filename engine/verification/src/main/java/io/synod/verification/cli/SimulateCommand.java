@@ -82,7 +82,7 @@ public final class SimulateCommand implements Callable<Integer> {
       names = "--journal",
       description =
           "Give every node the real journal, on files that lose unsynced pages in a crash."
-              + " Otherwise one seed in 32 uses it.")
+              + " Otherwise one seed in 16 uses it.")
   private boolean journal;
 
   @Option(

@@ -18,7 +18,7 @@ public record SeededRuns(Set<Fault> required, boolean requiresJournals) {
   /** The runs of {@code synod simulate} without further options. */
   public static final SeededRuns DEFAULT = new SeededRuns(Set.of(), false);
 
-  private static final int RUNS_PER_JOURNAL_RUN = 32;
+  private static final int RUNS_PER_JOURNAL_RUN = 16;
 
   /** Prepares the run of a seed. */
   public SimulationRun of(final long seed) {

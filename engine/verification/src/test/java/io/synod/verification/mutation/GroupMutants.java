@@ -2,6 +2,7 @@ package io.synod.verification.mutation;
 
 import static io.synod.verification.mutation.Mutant.mutant;
 
+import io.synod.simulator.internal.plan.Fault;
 import java.util.List;
 
 /** Bugs in the wiring and the duty cycle of the replica group. */
@@ -34,6 +35,7 @@ final class GroupMutants {
           mutant(
                   "queries answered during the replay",
                   "a restarted node reads only after its replay")
+              .needs(Fault.DOUBLE_RESTART)
               .edit("ReplicaGroup", "queries.start();", ""),
           mutant(
                   "queries answered during a snapshot",

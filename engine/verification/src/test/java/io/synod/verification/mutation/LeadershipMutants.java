@@ -2,6 +2,7 @@ package io.synod.verification.mutation;
 
 import static io.synod.verification.mutation.Mutant.mutant;
 
+import io.synod.simulator.internal.plan.Fault;
 import java.util.List;
 
 /**
@@ -30,6 +31,7 @@ final class LeadershipMutants {
               .edit("Replica", "!hasSealed() && blockingReason().isEmpty()", "false")
               .caughtBy("did not campaign"),
           mutant("grant kept after a transfer", "a resignation ends the lease grant")
+              .needs(Fault.LEADERSHIP_TRANSFER)
               .edit("Replica", "leaseGrant.release();", "")
               .caughtBy("keeps its lease grant"),
           mutant("transfer to a lagging node", "the transferee holds every proposal")

@@ -2,6 +2,7 @@ package io.synod.verification.mutation;
 
 import static io.synod.verification.mutation.Mutant.mutant;
 
+import io.synod.simulator.internal.plan.Fault;
 import java.util.List;
 
 /** Breaks the rules for deciding, learning and applying chosen values. */
@@ -11,6 +12,7 @@ final class LearningMutants {
           mutant(
                   "commit notice trusted over an old vote",
                   "a chosen value is fetched if the local vote has another ballot")
+              .needs(Fault.PARTITIONED_LEADER)
               .caughtBy("applied another value")
               .edit(
                   "Learner",

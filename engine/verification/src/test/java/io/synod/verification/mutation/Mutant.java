@@ -16,6 +16,7 @@ import java.util.Set;
  * @param violation text that the failure must contain, or empty if any failure catches the mutant.
  * @param faults the faults that every run of the search has.
  * @param needsJournals true if only runs with the production journal execute the changed code.
+ * @param test the scripted test that must fail instead of a random run, or empty.
  */
 record Mutant(
     String name,
@@ -23,7 +24,8 @@ record Mutant(
     List<Edit> edits,
     String violation,
     Set<Fault> faults,
-    boolean needsJournals) {
+    boolean needsJournals,
+    String test) {
   /**
    * One change to a source file.
    *
@@ -33,30 +35,40 @@ record Mutant(
   record Edit(String type, String snippet, String replacement) {}
 
   static Mutant mutant(final String name, final String rule) {
-    return new Mutant(name, rule, List.of(), "", Set.of(), false);
+    return new Mutant(name, rule, List.of(), "", Set.of(), false, "");
   }
 
   /** Adds a change to the production class with this simple name. */
   Mutant edit(final String type, final String snippet, final String replacement) {
     final List<Edit> all = new ArrayList<>(edits);
     all.add(new Edit(type, snippet, replacement));
-    return new Mutant(name, rule, List.copyOf(all), violation, faults, needsJournals);
+    return new Mutant(name, rule, List.copyOf(all), violation, faults, needsJournals, test);
   }
 
   /** Requires a particular check to catch this mutant, because other checks may also fail. */
   Mutant caughtBy(final String text) {
-    return new Mutant(name, rule, edits, text, faults, needsJournals);
+    return new Mutant(name, rule, edits, text, faults, needsJournals, test);
   }
 
   /** Searches only among runs that have these faults, without which the rule hardly matters. */
   Mutant needs(final Fault... more) {
     final Set<Fault> all = EnumSet.copyOf(List.of(more));
     all.addAll(faults);
-    return new Mutant(name, rule, edits, violation, all, needsJournals);
+    return new Mutant(name, rule, edits, violation, all, needsJournals, test);
   }
 
   /** Searches only among runs with the production journal. */
   Mutant withJournals() {
-    return new Mutant(name, rule, edits, violation, faults, true);
+    return new Mutant(name, rule, edits, violation, faults, true, test);
+  }
+
+  /**
+   * Names a scripted test that must fail, for a situation that random runs hardly ever reach.
+   *
+   * @param type the name of the test class, after {@code io.synod.}.
+   */
+  Mutant failsTest(final String type, final String method) {
+    return new Mutant(
+        name, rule, edits, violation, faults, needsJournals, "io.synod." + type + "#" + method);
   }
 }

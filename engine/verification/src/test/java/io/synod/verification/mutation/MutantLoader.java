@@ -40,11 +40,16 @@ final class MutantLoader extends ClassLoader {
   @Override
   protected Class<?> findClass(final String name) throws ClassNotFoundException {
     final byte[] mutated = changed.get(name);
-    final byte[] bytes = mutated == null ? REAL.computeIfAbsent(name, this::read) : mutated;
+    final byte[] bytes = mutated == null ? original(name) : mutated;
     if (bytes.length == 0) {
       throw new ClassNotFoundException(name);
     }
     return defineClass(name, bytes, 0, bytes.length);
+  }
+
+  /** Returns the bytes of a class without the mutant, which are empty if there is no such class. */
+  byte[] original(final String name) {
+    return REAL.computeIfAbsent(name, this::read);
   }
 
   private byte[] read(final String name) {

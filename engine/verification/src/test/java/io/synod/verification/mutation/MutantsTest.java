@@ -36,7 +36,7 @@ class MutantsTest {
   private static final long TIMEOUT_MINUTES = 30;
 
   private static final ExecutorService EXECUTOR =
-      Executors.newWorkStealingPool(Runtime.getRuntime().availableProcessors());
+      Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());
   private static final List<Finding> FINDINGS = new ArrayList<>();
 
   /** Writes the table of all searches, the longest first. */

@@ -2,6 +2,7 @@ package io.synod.verification.mutation;
 
 import static io.synod.verification.mutation.Mutant.mutant;
 
+import io.synod.simulator.internal.plan.Fault;
 import java.util.List;
 
 /**
@@ -152,6 +153,7 @@ final class PhaseOneMutants {
                   "|| instance != next || !hasCapacity(length)",
                   "|| !hasCapacity(length)"),
           mutant("paged promise half used", "all pages of a promise count, or none")
+              .needs(Fault.CRASH_IN_STEP, Fault.REPLAY)
               .edit(
                   "Promises",
                   "if (pagesHeld[index].cardinality() == pages) {",
@@ -164,6 +166,7 @@ final class PhaseOneMutants {
           mutant(
                   "corrupt records left out of a promise",
                   "a corrupt record is never read as no vote")
+              .needs(Fault.CORRUPT_VOTE)
               .edit(
                   "Acceptor",
                   "answer.record(records.first(i), records.last(i), records.ballot(i),"

@@ -2,6 +2,7 @@ package io.synod.verification.mutation;
 
 import static io.synod.verification.mutation.Mutant.mutant;
 
+import io.synod.simulator.internal.plan.Fault;
 import java.util.List;
 
 /** Breaks the rules of votes, quorums and leading. */
@@ -123,6 +124,7 @@ final class PhaseTwoMutants {
               .edit("Progress", "if (incarnation < incarnations[index]) {", "if (false) {")
               .edit("Progress", "if (incarnation > incarnations[index]) {", "if (false) {"),
           mutant("incarnation of promises ignored", "a promise counts for one incarnation only")
+              .needs(Fault.CRASH_IN_STEP, Fault.REPLAY)
               .edit("Promises", "incarnation == incarnations[index]", "true"),
           mutant("deposed leader keeps proposing", "a leader steps down after a higher promise")
               .edit(
@@ -131,6 +133,7 @@ final class PhaseTwoMutants {
                   "if (acceptor.onPrepare(from, ballot, attempt)) {")
               .edit("Log", VOTE_GUARD, "if (false) {"),
           mutant("leader ignores a higher ballot", "a leader steps down for a higher ballot")
+              .needs(Fault.PARTITIONED_LEADER)
               .edit(
                   "Replica",
                   "if (ballot != follower.ballot()) {\n      transitions.stepDownIfBelow(ballot);\n    }",

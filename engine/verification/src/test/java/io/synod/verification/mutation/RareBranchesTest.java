@@ -235,15 +235,21 @@ class RareBranchesTest {
       lines = MutantCompiler.read(type).lines().toList();
     }
 
-    /** Returns the class, the method and the text of a line, numbered from 1. */
+    /**
+     * Returns the class, the method and the text of a line, numbered from 1. The first line of a
+     * block is followed by its condition.
+     */
     String describe(final int number) {
+      final String before = lines.get(number - 2).strip();
+      final String text =
+          lines.get(number - 1).strip() + (before.endsWith("{") ? " <- " + before : "");
       for (int i = number - 1; i >= 0; i--) {
         final Matcher method = METHOD.matcher(lines.get(i));
         if (method.find()) {
-          return type + "." + method.group(1) + ": " + lines.get(number - 1).strip();
+          return type + "." + method.group(1) + ": " + text;
         }
       }
-      return type + ": " + lines.get(number - 1).strip();
+      return type + ": " + text;
     }
 
     /**

@@ -2,6 +2,7 @@ package io.synod.verification.mutation;
 
 import static io.synod.verification.mutation.Mutant.mutant;
 
+import io.synod.simulator.internal.plan.Fault;
 import java.util.List;
 
 /** Breaks the rules of reads that bypass the log. */
@@ -13,6 +14,7 @@ final class ReadMutants {
           mutant(
                   "read confirmed by an earlier heartbeat",
                   "a heartbeat sent after the read confirms it")
+              .needs(Fault.PARTITIONED_LEADER)
               .edit(
                   "Leader",
                   "awaited = sequence + 1;\n    return awaited;",
@@ -20,6 +22,7 @@ final class ReadMutants {
           mutant("read confirmed by one too few", "a read quorum meets every phase-1 quorum")
               .edit("Quorums", "return acceptors - phase1 + 1;", "return acceptors - phase1;"),
           mutant("read confirmed in a former ballot", "an answer counts in its own ballot only")
+              .needs(Fault.PARTITIONED_LEADER)
               .edit("Progress", "Arrays.fill(sequences, 0);", ""),
           mutant(
                   "read before its index is applied",
@@ -28,12 +31,14 @@ final class ReadMutants {
           mutant("read ignores reproposed values", "a read sees the replies of former leaders")
               .edit("Leader", "Math.max(chosenThrough, reproposals.through())", "chosenThrough"),
           mutant("read by the index of a former read", "a read index belongs to one request")
+              .needs(Fault.DOUBLE_RESTART)
               .edit("ReadBarrier", "&& request == inFlightRound ", ""),
           mutant(
                   "read by the index of a former incarnation",
                   "a read index belongs to one incarnation")
               .edit("ReadBarrier", "incarnation == log.incarnation() && ", ""),
           mutant("read index sent before it is confirmed", "a follower's read is confirmed, too")
+              .needs(Fault.PARTITIONED_LEADER)
               .edit("ReadIndexServer", "&& leader.isConfirmed(sequences[i])", ""),
           mutant("read joins a round in flight", "a round's index is taken after all its reads")
               .edit(
@@ -43,6 +48,7 @@ final class ReadMutants {
           mutant(
                   "lease from the answer's time",
                   "a lease counts from before the heartbeat was sent")
+              .needs(Fault.PARTITIONED_LEADER)
               .edit(
                   "Lease",
                   "void doWork(final Progress progress)",
@@ -50,11 +56,14 @@ final class ReadMutants {
               .edit("Lease", "fromNs = measuredNs;", "fromNs = nowNs;")
               .edit("Leader", "lease.doWork(progress);", "lease.doWork(progress, nowNs);"),
           mutant("lease without regard to drift", "clocks may run fast or slow within their bound")
+              .needs(Fault.PARTITIONED_LEADER, Fault.CLOCK_DRIFT)
               .edit("Lease", "terms.leaderNs()", "terms.durationNs()"),
           mutant("lease confirmed by an earlier heartbeat", "a lease begins with its own heartbeat")
+              .needs(Fault.PARTITIONED_LEADER)
               .edit(
                   "Lease", "progress.isConfirmed(measured)", "progress.isConfirmed(measured - 1)"),
           mutant("lease never ends", "a lease ends unless it is renewed")
+              .needs(Fault.PARTITIONED_LEADER)
               .edit(
                   "Lease",
                   "return isGranted && nowNs - fromNs < terms.leaderNs();",
@@ -62,8 +71,10 @@ final class ReadMutants {
           mutant(
                   "lease read ignores reproposed values",
                   "a read sees the replies of former leaders")
+              .needs(Fault.PARTITIONED_LEADER)
               .edit("Replica", "appliedThrough() >= leader.readIndex() && ", ""),
           mutant("lease forgotten at a restart", "a restarted node honours a possible lease")
+              .needs(Fault.PARTITIONED_LEADER)
               .edit("LeaseGrant", "isGranted = terms.isOn();\n    fromNs", "fromNs"),
           mutant("promise in spite of a lease", "a node that granted a lease does not promise")
               .edit("Acceptor", "leaseGrant.isGranted()", "false"),
@@ -75,6 +86,7 @@ final class ReadMutants {
                   "leader.isOverdue(nowNs) || transfer.doWork(nowNs)",
                   "leader.isOverdue(nowNs) || (transfer.doWork(nowNs) && !leader.isActive())"),
           mutant("late resignation obeyed", "only the current leader can release a lease grant")
+              .needs(Fault.LEADERSHIP_TRANSFER)
               .edit(
                   "Replica",
                   "Ballot.nodeId(ballot) != from || ballot != follower.ballot()",

@@ -2,6 +2,7 @@ package io.synod.verification.mutation;
 
 import static io.synod.verification.mutation.Mutant.mutant;
 
+import io.synod.simulator.internal.plan.Fault;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -12,6 +13,7 @@ final class ReconfigurationMutants {
   private static final List<Mutant> PROTOCOL =
       List.of(
           mutant("value proposed after a change", "a change is the last value of its ballot")
+              .needs(Fault.COMPETING_CHANGES)
               .edit("Leader", "return !hasProposedChange() && open", "return open"),
           mutant(
                   "chosen change not sealed",
@@ -20,6 +22,7 @@ final class ReconfigurationMutants {
           mutant(
                   "values adopted after an adopted change",
                   "an adopted change is the last value of its ballot")
+              .needs(Fault.COMPETING_CHANGES)
               .edit(
                   "Leader",
                   "return !hasProposedChange() && open",
@@ -29,16 +32,20 @@ final class ReconfigurationMutants {
                   "reproposals.through() && !hasProposedChange()",
                   "reproposals.through()"),
           mutant("change voided by any later vote", "only a vote in a higher ballot voids a change")
+              .needs(Fault.COMPETING_CHANGES)
               .edit("ReproposalPlan", "ballots[i] > ballot", "ballots[i] != Ballot.NONE"),
           mutant("change never voided", "a later vote in a higher ballot voids a change")
+              .needs(Fault.COMPETING_CHANGES)
               .edit("ReproposalPlan", "ballots[i] > ballot", "false"),
           mutant(
                   "adopting leader serves reads",
                   "the next configuration may be far ahead of an adopted change")
+              .needs(Fault.COMPETING_CHANGES)
               .edit("Leader", "if (hasProposedChange()) {", "if (false) {"),
           mutant(
                   "rounds compared across configurations",
                   "every ballot is above those of earlier configurations")
+              .needs(Fault.COMPETING_CHANGES)
               .edit(
                   "Log",
                   "records.removeOlder(Math.max(chosenThrough, configuration.instance()), sealedBallot);",
@@ -48,13 +55,16 @@ final class ReconfigurationMutants {
                   "records.ballot(held) >= ballot) { // Once",
                   "Ballot.round(records.ballot(held)) >= Ballot.round(ballot)) { // Once"),
           mutant("any change ends vote recovery", "only a seal that is the highest promise ends it")
+              .needs(Fault.INTERRUPTED_CHANGE)
               .edit("VoteRecovery", "&& log.promised() == Ballot.floor(number)", ""),
           mutant("old votes kept after a change", "a seal drops the votes above its change")
+              .needs(Fault.COMPETING_CHANGES)
               .edit(
                   "Log",
                   "records.removeOlder(Math.max(chosenThrough, configuration.instance()), sealedBallot);",
                   ""),
           mutant("disk id ignored", "only the disk that a change names may vote")
+              .needs(Fault.WIPED_DISK, Fault.MIGRATION)
               .edit("Replica", "&& log.isDiskOf(configuration.members().get(index))", "")
               .caughtBy("took a role"),
           mutant(
@@ -67,6 +77,7 @@ final class ReconfigurationMutants {
           mutant(
                   "seal not completed at a start",
                   "a restart enters the newest chosen configuration")
+              .needs(Fault.INTERRUPTED_CHANGE)
               .edit("Replica", "log.sealChosenChanges(restoredThrough);", ""),
           mutant(
                   "heartbeat after resigning for a change",
@@ -92,6 +103,7 @@ final class ReconfigurationMutants {
           mutant(
                   "configuration of an installed snapshot ignored",
                   "installing a snapshot enters its configuration")
+              .needs(Fault.ABSENT_MEMBER)
               .edit(
                   "SnapshotManager",
                   "replica.installed(head.instance(), head.change());",
@@ -99,6 +111,7 @@ final class ReconfigurationMutants {
           mutant(
                   "configuration of a restored snapshot ignored",
                   "a restart enters the snapshot's configuration")
+              .needs(Fault.ABSENT_MEMBER)
               .edit(
                   "ReplicaGroup",
                   "restoredThrough, applier.configuration());",
@@ -106,6 +119,7 @@ final class ReconfigurationMutants {
           mutant(
                   "snapshot holds the effective configuration",
                   "a snapshot holds the configuration as of its instance")
+              .needs(Fault.ABSENT_MEMBER)
               .edit(
                   "SnapshotManager",
                   "final Configuration applied = applier.configuration();",
@@ -137,12 +151,14 @@ final class ReconfigurationMutants {
           mutant(
                   "change reported before it is settled",
                   "a request succeeds after its configuration has chosen a value")
+              .needs(Fault.INTERRUPTED_CHANGE)
               .edit(
                   "ChangeCoordinator",
                   "isSettled = replica.chosenThrough() > next.instance();",
                   "isSettled = true;")
               .caughtBy("reported as settled"),
           mutant("proposed change reported as rejected", "a proposed change may still take effect")
+              .needs(Fault.INTERRUPTED_CHANGE)
               .edit(
                   "ChangeCoordinator",
                   "|| replica.chosenThrough() >= next.instance()",
@@ -151,19 +167,23 @@ final class ReconfigurationMutants {
           mutant(
                   "version activated without support",
                   "every member must support a version before it is activated")
+              .needs(Fault.UPGRADE)
               .edit("ChangeCheck", "|| version > report.maxApplicationVersion()", "")
               .caughtBy("never supported"));
 
   private static final List<Mutant> VERSIONS_AND_UPSTREAMS =
       List.of(
           mutant("activation not delivered", "the state machine is told of each activation")
+              .needs(Fault.UPGRADE)
               .edit("CommandApplier", "invoker.onVersionActivated(++version);", "++version;"),
           mutant("version skipped in an activation", "each version is activated in turn")
+              .needs(Fault.UPGRADE)
               .edit(
                   "CommandApplier",
                   "invoker.onVersionActivated(++version);",
                   "version = target; invoker.onVersionActivated(version);"),
           mutant("old code applies a new version", "a node that is too old for its log stops")
+              .needs(Fault.UPGRADE)
               .edit(
                   "CommandApplier",
                   "versions.check(target, \"instance \" + instance + \" of the log\");",
@@ -171,6 +191,7 @@ final class ReconfigurationMutants {
           mutant(
                   "version of a snapshot not restored",
                   "the version of a snapshot is active after it is loaded")
+              .needs(Fault.UPGRADE)
               .edit(
                   "SnapshotManager",
                   "applier.restore(head.configuration(settings.configuration()));",

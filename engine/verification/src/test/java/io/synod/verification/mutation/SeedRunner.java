@@ -40,7 +40,7 @@ final class SeedRunner {
   }
 
   /** The innermost cause names the violation. The outer ones describe the run. */
-  private static String firstLine(final Throwable violation) {
+  static String firstLine(final Throwable violation) {
     Throwable innermost = violation;
     while (innermost.getCause() != null) {
       innermost = innermost.getCause();

@@ -10,7 +10,8 @@ final class SeedSearch {
   /**
    * The result of a search.
    *
-   * @param seed the seed that caught the mutant, or else the last seed that was tried.
+   * @param seed the seed that caught the mutant, or else the last seed that was tried. It is 0 for
+   *     a scripted test.
    * @param violation the first line of the failure, or null if the mutant was not caught.
    */
   record Finding(Mutant mutant, long seed, double seconds, String violation) {
@@ -22,17 +23,36 @@ final class SeedSearch {
   /** The violations of the unchanged code, by the arguments of {@code synod simulate}. */
   private static final Map<String, Optional<String>> CONTROLS = new ConcurrentHashMap<>();
 
+  private static final ThreadLocal<WarmClasses> CLASSES = ThreadLocal.withInitial(WarmClasses::new);
+
   private SeedSearch() {}
 
   /**
-   * Tries the seeds from 1 until a run fails as the mutant requires.
+   * Tries the seeds from 1 until a run fails as the mutant requires, or runs its scripted test.
    *
    * @throws MutationException if that run also fails without the mutant.
    */
   static Finding run(final Mutant mutant, final long seeds) {
+    return mutant.test().isEmpty()
+        ? CLASSES
+            .get()
+            .with(mutant, loader -> search(mutant, SeedRunner.drawn(loader, mutant), seeds))
+        : runTest(mutant);
+  }
+
+  private static Finding runTest(final Mutant mutant) {
+    final String control = ScriptedTest.violation(CLASSES.get().unchanged(), mutant.test());
+    if (control != null) {
+      throw new MutationException("the unchanged code fails " + mutant.test() + ": " + control);
+    }
     final long startNs = System.nanoTime();
-    final SeedRunner runner =
-        SeedRunner.drawn(new MutantLoader(MutantCompiler.compile(mutant)), mutant);
+    final String violation =
+        CLASSES.get().with(mutant, loader -> ScriptedTest.violation(loader, mutant.test()));
+    return new Finding(mutant, 0, (System.nanoTime() - startNs) / 1e9, violation);
+  }
+
+  private static Finding search(final Mutant mutant, final SeedRunner runner, final long seeds) {
+    final long startNs = System.nanoTime();
     for (long seed = 1; seed <= seeds; seed++) {
       final String violation = runner.violation(seed);
       if (violation != null && violation.contains(mutant.violation())) {

@@ -2,6 +2,7 @@ package io.synod.verification.mutation;
 
 import static io.synod.verification.mutation.Mutant.mutant;
 
+import io.synod.simulator.internal.plan.Fault;
 import java.util.List;
 
 /** Breaks the rules of batches, cluster time and replies. */
@@ -65,6 +66,7 @@ final class SessionMutants {
                   "        && sessionId == lastSessionId\n        && epoch == lastEpoch\n",
                   ""),
           mutant("gap in a session's sequence closed", "a reply answers its own command")
+              .needs(Fault.PARTITIONED_LEADER)
               .edit(
                   "BatchBuilder",
                   "&& sequence == lastSequence + 1;",
@@ -130,6 +132,7 @@ final class SessionMutants {
                   "        session.onActive(clusterTimeNs);\n        session.onEpoch(epoch);",
                   "        session.onEpoch(epoch);"),
           mutant("former connection's commands count", "a sequence number identifies one command")
+              .needs(Fault.PARTITIONED_LEADER)
               .edit(
                   "CommandApplier",
                   "isFenced = session != null && epoch < session.epoch();",

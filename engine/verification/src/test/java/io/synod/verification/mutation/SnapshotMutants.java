@@ -2,6 +2,7 @@ package io.synod.verification.mutation;
 
 import static io.synod.verification.mutation.Mutant.mutant;
 
+import io.synod.simulator.internal.plan.Fault;
 import java.util.List;
 
 /** Breaks the rules of snapshots and log compaction. */
@@ -31,8 +32,10 @@ final class SnapshotMutants {
           mutant(
                   "leader truncates its own proposals",
                   "a leader keeps its unacknowledged proposals")
+              .needs(Fault.LAGGING_SUCCESSOR)
               .edit("Replica", "|| (leader.isActive() && through > leader.chosenThrough())", ""),
           mutant("truncated proposal is sent", "compacted instances are sent as a snapshot")
+              .needs(Fault.LAGGING_SUCCESSOR)
               .edit(
                   "Leader",
                   "sentThrough = Math.max(sentThrough, Math.min(log.compactedThrough(), tail()));",
@@ -76,6 +79,7 @@ final class SnapshotMutants {
           mutant(
                   "snapshot rolls back applied instances",
                   "installing a snapshot never lowers the applied instance")
+              .needs(Fault.LATENT_SECTOR_ERROR)
               .edit(
                   "Replica",
                   "learner.restored(Math.max(through, learner.appliedThrough()));",
@@ -83,6 +87,7 @@ final class SnapshotMutants {
           mutant(
                   "leader keeps leading after installing a snapshot",
                   "a snapshot may cover a leader's reproposals")
+              .needs(Fault.LAGGING_SUCCESSOR)
               .edit("Replica", "stepDown(); if (restored != null) {", "if (restored != null) {")
               .edit("SnapshotManager", "replica.stepDown();", ""),
           mutant("snapshot without the sessions' times", "a session ends only by its silence")

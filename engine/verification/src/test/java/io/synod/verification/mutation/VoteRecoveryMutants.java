@@ -2,6 +2,7 @@ package io.synod.verification.mutation;
 
 import static io.synod.verification.mutation.Mutant.mutant;
 
+import io.synod.simulator.internal.plan.Fault;
 import java.util.List;
 
 /** Breaks the rules of acceptors that may have lost votes. */
@@ -32,6 +33,7 @@ final class VoteRecoveryMutants {
           mutant(
                   "recovery ended by a leader that still reproposes",
                   "a leader reproposes before it ends a recovery")
+              .needs(Fault.CRASH_HOST)
               .edit(
                   "Leader",
                   "isReproposing && !hasProposedChange() ? PeerSender.NO_INCARNATIONS"
@@ -44,6 +46,7 @@ final class VoteRecoveryMutants {
           mutant(
                   "recovery ends before the chosen values are learned",
                   "a recovered node holds all chosen values")
+              .needs(Fault.CRASH_HOST)
               .caughtBy("without a value that it helped to choose")
               .edit("VoteRecovery", "log.heldThrough() < chosenThrough\n          ||", ""),
           mutant(

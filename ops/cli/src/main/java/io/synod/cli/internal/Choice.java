@@ -35,7 +35,7 @@ public final class Choice {
 
   private static <T> T parse(final T[] constants, final String text) {
     final List<String> words = Arrays.stream(constants).map(each -> word((Enum<?>) each)).toList();
-    final int index = words.indexOf(text.toLowerCase(Locale.ROOT));
+    final int index = words.indexOf(text.toLowerCase(Locale.ROOT).replace('_', '-'));
     if (index < 0) {
       throw new TypeConversionException("'" + text + "' is not one of " + String.join(", ", words));
     }

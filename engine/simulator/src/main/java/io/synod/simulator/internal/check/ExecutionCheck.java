@@ -63,6 +63,7 @@ public final class ExecutionCheck {
   private final List<Batch> batches = new ArrayList<>();
   private final TimerModel timers = new TimerModel();
   private final List<AppliedEvent> events = new ArrayList<>();
+  private int activatedVersion;
   private long firedThrough;
   private final Map<Integer, Cursor> cursors = new HashMap<>();
   private final Map<Long, List<Executed>> executed = new HashMap<>();
@@ -83,7 +84,7 @@ public final class ExecutionCheck {
     return log;
   }
 
-  /** Returns the timer expiries and session events, in log order. */
+  /** Returns the timer expiries, session events and activations, in log order. */
   public List<AppliedEvent> events() {
     return events;
   }
@@ -175,6 +176,14 @@ public final class ExecutionCheck {
                 + principal
                 + " expected="
                 + model.principal(session));
+  }
+
+  /** Records an activation for the replay of the log, when the first node applies it. */
+  void onActivated(final long instance, final long timeNs, final int version) {
+    if (version > activatedVersion) {
+      activatedVersion = version;
+      events.add(new AppliedEvent(instance, 0, timeNs, AppliedEvent.Kind.ACTIVATED, version, ""));
+    }
   }
 
   /** Called before a state machine receives a timer expiry or a session event. */

@@ -194,6 +194,7 @@ public final class SimulatedMachine implements StateMachine {
 
   @Override
   public void onVersionActivated(final EventContext context, final int version) {
+    check.onActivated(context.instance(), context.clusterTimeNs(), version);
     try {
       current.onVersionActivated(watched.of(context), version);
     } catch (final RuntimeException ex) {

@@ -508,4 +508,13 @@ public final class SimulatedNetwork {
     }
     return random.chance(tail) ? delayNs * (1 + random.nextInt(100)) : delayNs;
   }
+
+  /** Makes the network fast and reliable, so that a script can reach its situation. */
+  public SimulatedNetwork calm() {
+    return delayNs(10_000, 100_000)
+        .faults(0, 0, 0, 0)
+        .corrupts(0, 0)
+        .clog((from, to, message) -> 0)
+        .filter((from, to, message) -> true);
+  }
 }

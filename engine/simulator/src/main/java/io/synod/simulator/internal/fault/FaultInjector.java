@@ -1,6 +1,7 @@
 package io.synod.simulator.internal.fault;
 
 import io.synod.paxos.internal.Configuration;
+import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.check.SafetyChecker;
 import io.synod.simulator.internal.client.SimulatedClients;
 import io.synod.simulator.internal.cluster.CrashSignal;
@@ -42,6 +43,7 @@ public final class FaultInjector {
   private final DoubleRestart doubleRestart;
   private final AdminRequests admin;
   private final LatentSectorError sectorError;
+  private final CorruptVote corruptVote;
   private final LaggingSuccessor laggingSuccessor;
   private final TornTailFault tornTail;
   private SimulatedNetwork.Filter broken = (from, to, message) -> true;
@@ -66,6 +68,7 @@ public final class FaultInjector {
     doubleRestart = new DoubleRestart(plan, cluster, clients, random.split());
     admin = new AdminRequests(plan, cluster);
     sectorError = new LatentSectorError(plan, cluster);
+    corruptVote = new CorruptVote(plan, cluster);
     laggingSuccessor = new LaggingSuccessor(plan, cluster, clients);
     tornTail = new TornTailFault(plan, cluster, clients);
     cluster.network().rangesPerPage(1 + random.nextInt(3));
@@ -119,7 +122,7 @@ public final class FaultInjector {
       }
     }
     sectorError.attempt();
-    if (laggingSuccessor.attempt()) {
+    if (laggingSuccessor.attempt() || corruptVote.attempt()) {
       changeNetwork();
     }
     if (plan.has(Fault.PARTITIONED_LEADER) && random.nextInt(3) == 0) {
@@ -153,8 +156,8 @@ public final class FaultInjector {
       if (!node.isUp() && !lost.contains(node.id()) && random.nextInt(3) > 0) {
         cluster.start(node.id());
       }
-      if (plan.has(Fault.CAMPAIGN) && random.nextInt(8) == 0 && node.mayCampaign()) {
-        cluster.act(node, () -> node.replica().campaign());
+      if (plan.has(Fault.CAMPAIGN) && node.isUp()) {
+        campaign(node);
       }
     }
     if (plan.has(Fault.DISK_CORRUPTION) && plan.fragile() > 0 && random.nextInt(4) == 0) {
@@ -242,6 +245,21 @@ public final class FaultInjector {
     final boolean deaf = random.nextInt(3) > 0;
     final boolean mute = !deaf || random.nextBoolean();
     return (from, to, message) -> !(mute && dead.contains(from)) && !(deaf && dead.contains(to));
+  }
+
+  /** Sometimes starts an election. A node that may not campaign must refuse. */
+  private void campaign(final SimulatedNode node) {
+    if (!node.mayCampaign()) {
+      try {
+        node.replica().campaign();
+      } catch (final IllegalStateException expected) {
+        return;
+      }
+      throw new SimulationFailure("campaigned although it may not: node=" + node.id());
+    }
+    if (random.nextInt(8) == 0) {
+      cluster.act(node, () -> node.replica().campaign());
+    }
   }
 
   private void crash(final SimulatedNode node) {

@@ -252,7 +252,10 @@ public final class Operator {
       case 11 -> draft.lease(drawLeaseMs(base));
       default ->
           draft.version(
-              plan.has(Fault.UPGRADE) ? 2 + random.nextInt(VersionedMachine.MAX_VERSION - 1) : 1);
+              plan.has(Fault.UPGRADE)
+                  ? Math.min(
+                      highestVersion(), base.terms().applicationVersion() + 1 + random.nextInt(2))
+                  : 1);
     }
   }
 
@@ -268,14 +271,21 @@ public final class Operator {
     return (durationNs + SimulationPlan.MILLISECOND - 1) / SimulationPlan.MILLISECOND;
   }
 
+  /** A user's state machine has only one release, so installing code merely restarts a node. */
+  private int highestVersion() {
+    return plan.hasCustomWorkload()
+        ? cluster.members().get(0).newestRelease()
+        : VersionedMachine.MAX_VERSION;
+  }
+
   /** Upgrades all nodes in turn and asks for the activation, or changes the code of one node. */
   private void installCode() {
     final int active = cluster.configuration().terms().applicationVersion();
     if (random.nextInt(3) > 0) {
       supervisor.install(
           cluster.node(drawMember(cluster.configuration(), member -> true)),
-          Math.max(1, active - 1 + random.nextInt(VersionedMachine.MAX_VERSION - active + 2)));
-    } else if (active < VersionedMachine.MAX_VERSION) {
+          Math.max(1, active - 1 + random.nextInt(highestVersion() - active + 2)));
+    } else if (active < highestVersion()) {
       for (final SimulatedNode node : cluster.members()) {
         if (node.release() <= active && random.nextInt(8) > 0) {
           supervisor.install(node, active + 1);

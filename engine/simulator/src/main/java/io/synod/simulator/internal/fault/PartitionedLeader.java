@@ -4,6 +4,7 @@ import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.Quorums;
 import io.synod.simulator.internal.client.SimulatedClients;
+import io.synod.simulator.internal.cluster.Message;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
 import io.synod.simulator.internal.cluster.SimulatedNode;
 import io.synod.simulator.internal.plan.Fault;
@@ -90,6 +91,29 @@ final class PartitionedLeader {
           clients.readers().ask(old.id());
         }
       }
+      answerLateFetch();
+    }
+  }
+
+  /** The first news of the new leader is a value that the old one has fetched. */
+  private void answerLateFetch() {
+    if (old.runs() && old.replica().isLeader() && next.isUp() && random.nextBoolean()) {
+      final long instance = next.replica().chosenThrough();
+      cluster
+          .network()
+          .clog((from, to, message) -> 0)
+          .filter(
+              (from, to, message) ->
+                  side.contains(from) == side.contains(to)
+                      || message instanceof Message.FetchChosen
+                      || message instanceof Message.Learn);
+      cluster.act(
+          old,
+          () ->
+              old.peers()
+                  .newEncoder()
+                  .fetchChosen(next.id(), Math.max(1, instance), Math.max(1, instance)));
+      cluster.runFor(plan.retryNs());
     }
   }
 

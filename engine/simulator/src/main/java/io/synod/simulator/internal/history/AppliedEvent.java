@@ -1,12 +1,12 @@
 package io.synod.simulator.internal.history;
 
 /**
- * A timer expiry or a session event, as it was delivered to a state machine.
+ * A timer expiry, a session event or an activation, as it was delivered to a state machine.
  *
  * @param instance the instance in which the event occurred, from 1.
  * @param position the number of the instance's commands that were applied before the event.
  * @param clusterTimeNs the cluster time that the state machine saw.
- * @param id the id of the timer or the session.
+ * @param id the id of the timer or the session, or the version.
  * @param principal the principal that opened the session, or empty for other kinds of event.
  */
 public record AppliedEvent(
@@ -20,7 +20,9 @@ public record AppliedEvent(
     /** A client closed its session. */
     CLOSED,
     /** A session ended because its client was silent. */
-    EXPIRED
+    EXPIRED,
+    /** An application version was activated. */
+    ACTIVATED
   }
 
   /** Returns whether this event was delivered before a command. */

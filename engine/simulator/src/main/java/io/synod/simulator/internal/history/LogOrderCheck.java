@@ -20,6 +20,7 @@ public final class LogOrderCheck {
 
   private final Supplier<? extends StateMachine> stateMachines;
   private final IntFunction<String> principals;
+  private final int firstVersion;
 
   /**
    * Creates a check for anonymous clients.
@@ -27,7 +28,7 @@ public final class LogOrderCheck {
    * @param stateMachines supplies a state machine in its initial state.
    */
   public LogOrderCheck(final Supplier<? extends StateMachine> stateMachines) {
-    this(stateMachines, client -> "");
+    this(stateMachines, client -> "", 1);
   }
 
   /**
@@ -35,9 +36,13 @@ public final class LogOrderCheck {
    *
    * @param principals returns the principal of a client by its number. Queries need it, because
    *     they have no session in the log.
+   * @param firstVersion the application version at which the cluster starts.
    */
   public LogOrderCheck(
-      final Supplier<? extends StateMachine> stateMachines, final IntFunction<String> principals) {
+      final Supplier<? extends StateMachine> stateMachines,
+      final IntFunction<String> principals,
+      final int firstVersion) {
+    this.firstVersion = firstVersion;
     this.stateMachines = stateMachines;
     this.principals = principals;
   }
@@ -111,7 +116,7 @@ public final class LogOrderCheck {
 
     private Violation replay() {
       final StateMachine machine = stateMachines.get();
-      final Replay replay = new Replay();
+      final Replay replay = new Replay(firstVersion);
       for (int at = 0; at < log.size(); at++) {
         final Violation violation = place(at);
         if (violation != null) {

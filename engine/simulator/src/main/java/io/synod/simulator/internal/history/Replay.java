@@ -9,10 +9,7 @@ import java.util.Map;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/**
- * Calls a state machine as a node would, and captures its replies. Its newest application version
- * is active.
- */
+/** Calls a state machine as a node would, and captures its replies. */
 final class Replay implements CommandContext, QueryContext {
   private static final byte[] EMPTY = new byte[0];
 
@@ -23,9 +20,13 @@ final class Replay implements CommandContext, QueryContext {
   private byte[] reply;
   private int version;
 
+  /** Creates a replay of a cluster that starts at an application version. */
+  Replay(final int version) {
+    this.version = version;
+  }
+
   /** Applies a command and returns the reply, which is empty if the state machine gave none. */
   byte[] apply(final StateMachine machine, final AppliedCommand command) {
-    version = machine.maxVersion();
     applied = command;
     principal = principals.getOrDefault(command.session(), "");
     reply = null;
@@ -34,9 +35,8 @@ final class Replay implements CommandContext, QueryContext {
     return reply == null ? EMPTY : reply;
   }
 
-  /** Delivers a timer expiry or a session event. */
+  /** Delivers a timer expiry, a session event or an activation. */
   void hear(final StateMachine machine, final AppliedEvent event) {
-    version = machine.maxVersion();
     applied =
         new AppliedCommand(event.instance(), event.position(), event.clusterTimeNs(), 0, 0, EMPTY);
     switch (event.kind()) {
@@ -47,13 +47,16 @@ final class Replay implements CommandContext, QueryContext {
       }
       case CLOSED -> machine.onSessionClosed(this, event.id(), SessionCloseReason.CLOSED);
       case EXPIRED -> machine.onSessionClosed(this, event.id(), SessionCloseReason.EXPIRED);
+      case ACTIVATED -> {
+        version = (int) event.id();
+        machine.onVersionActivated(this, version);
+      }
     }
   }
 
   /** Runs a query as of an instance and returns the result. */
   byte[] ask(
       final StateMachine machine, final String sender, final long instance, final byte[] query) {
-    version = machine.maxVersion();
     principal = sender;
     applied = new AppliedCommand(instance, 0, clusterTimeNs(), 0, 0, query);
     reply = null;

@@ -84,6 +84,8 @@ public enum Fault {
   LAGGING_SUCCESSOR(0.08),
   /** An election needs an acceptor that has corrupt records beyond the end of the leader's log. */
   TORN_TAIL(0.08),
+  /** A proposal is corrupted on a disk whose vote the leader or its successor needs. */
+  CORRUPT_VOTE(0.3),
   /** An old record is found to be corrupt after the other nodes have compacted it. */
   LATENT_SECTOR_ERROR(0.25),
   /** After the other faults, only one lagging server reaches a quorum. */

@@ -191,7 +191,12 @@ public record SimulationPlan(
       faults.removeAll(Set.of(Fault.CRASH_HOST, Fault.LAGGING_SUCCESSOR));
     }
     if (fragile == 0) {
-      faults.removeAll(Set.of(Fault.DISK_CORRUPTION, Fault.LOST_DISK, Fault.LATENT_SECTOR_ERROR));
+      faults.removeAll(
+          Set.of(
+              Fault.DISK_CORRUPTION,
+              Fault.LOST_DISK,
+              Fault.LATENT_SECTOR_ERROR,
+              Fault.CORRUPT_VOTE));
     }
   }
 

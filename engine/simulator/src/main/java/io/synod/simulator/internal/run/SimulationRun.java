@@ -169,6 +169,8 @@ public final class SimulationRun {
       cluster.gatherArrivals();
     }
     cluster.forEachNode(node -> node.keys(plan.keys()));
+    final int release = machines.get().maxVersion();
+    cluster.forEachNode(node -> node.release(release));
     checker = new SafetyChecker(plan, cluster);
     clients =
         new SimulatedClients(cluster, plan, commands, queries, new Recorder(), random.split());
@@ -191,7 +193,8 @@ public final class SimulationRun {
     faults = new FaultInjector(plan, cluster, clients, checker, random.split());
     unreachableLeader = new UnreachableLeader(plan, cluster, clients, faults);
     crashHints = new CrashHints(plan, cluster, faults);
-    logOrder = new LogOrderCheck(machines, principals::name);
+    logOrder =
+        new LogOrderCheck(machines, principals::name, plan.origin().terms().applicationVersion());
   }
 
   public SimulatedCluster cluster() {

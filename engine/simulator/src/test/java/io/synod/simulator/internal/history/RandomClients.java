@@ -24,7 +24,7 @@ final class RandomClients {
   private final StateMachine machine;
   private final Function<SplittableRandom, byte[]> commands;
   private final Script script = new Script();
-  private final Replay replay = new Replay();
+  private final Replay replay = new Replay(1);
   private final List<Call> ghosts = new ArrayList<>();
   private final Call[] calls;
   private double loss;

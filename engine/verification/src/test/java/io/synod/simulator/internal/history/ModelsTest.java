@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class ModelsTest {
   private final Script script = new Script();
-  private final Replay replay = new Replay();
+  private final Replay replay = new Replay(1);
 
   @Test
   void shouldRestoreTheMapFromItsSnapshot() {
