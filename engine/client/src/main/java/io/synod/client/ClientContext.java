@@ -169,8 +169,7 @@ public final class ClientContext {
 
   /**
    * Sets the maximum number of in-flight commands, which have been offered and have no reply yet.
-   * It must be a power of two up to 2^20. The default is 1024. The cluster's {@code session.window}
-   * applies as well.
+   * It must be a power of two up to 2^20. The default is 1024. The cluster allows at most 65,536.
    */
   public ClientContext maxInFlightCommands(final int commands) {
     maxInFlightCommands = commands;

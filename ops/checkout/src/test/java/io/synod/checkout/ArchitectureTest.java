@@ -14,6 +14,7 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.AccessTarget.CodeUnitAccessTarget;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.rsm.SnapshotBytes;
 import io.synod.verification.MainCode;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import java.security.Security;
 import java.text.Format;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -37,6 +39,7 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -57,6 +60,19 @@ class ArchitectureTest {
     "io.synod.testkit..",
     "io.synod.simulator.."
   };
+
+  /** A package may use the packages in its own layer and below. */
+  private static final List<String> SERVER_LAYERS =
+      List.of(
+          "host",
+          "startup",
+          "feed admin ingress transport",
+          "group",
+          "health",
+          "membership frontend snapshot journal",
+          "datadir",
+          "config",
+          "rsm wire metrics latency runtime");
 
   private static final JavaClasses CLASSES = MainCode.CLASSES;
 
@@ -124,6 +140,40 @@ class ArchitectureTest {
                     "io.synod.simulator.internal.history..")
                 .or(equivalentTo(SnapshotBytes.class)))
         .check(CLASSES);
+  }
+
+  /** Every other package receives a record of its own settings from PackageSettings. */
+  @Test
+  void shouldShowTheWholeConfigurationOnlyToTheAssembly() {
+    noClasses()
+        .that()
+        .resideInAPackage("io.synod.server.internal..")
+        .and()
+        .resideOutsideOfPackages(
+            "..internal.config", "..internal.host", "..internal.startup", "..internal.admin")
+        .should()
+        .dependOnClassesThat()
+        .belongToAnyOf(NodeConfig.class)
+        .check(CLASSES);
+  }
+
+  @Test
+  void shouldLayerThePackagesOfTheServer() {
+    final List<String> above = new ArrayList<>();
+    for (final String layer : SERVER_LAYERS) {
+      final String[] packages =
+          Stream.of(layer.split(" "))
+              .map(name -> "io.synod.server.internal." + name + "..")
+              .toArray(String[]::new);
+      noClasses()
+          .that()
+          .resideInAnyPackage(packages)
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage(above.toArray(String[]::new))
+          .check(CLASSES);
+      above.addAll(List.of(packages));
+    }
   }
 
   @Test

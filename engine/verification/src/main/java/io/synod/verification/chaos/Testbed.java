@@ -71,7 +71,6 @@ final class Testbed extends ProcessCluster {
       snapshot.interval.bytes=4194304
       disk.reserve.bytes=4194304
       state.hash.interval=512
-      session.window=1024
       """;
 
   private final RoundPlan plan;

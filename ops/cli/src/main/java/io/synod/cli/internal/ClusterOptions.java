@@ -9,6 +9,7 @@ import io.synod.server.internal.config.Setting;
 import io.synod.server.internal.datadir.JournalException;
 import io.synod.server.internal.datadir.StoredMembership;
 import io.synod.server.internal.startup.EndpointCheck;
+import io.synod.server.internal.startup.NodeEntry;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -199,7 +200,9 @@ public final class ClusterOptions {
   private Optional<NodeConfig> stored() {
     try {
       final NodeConfig node = SettingsSources.read(config()).build();
-      return Optional.of(StoredMembership.read(node.dataDirectory()).applyTo(node));
+      return StoredMembership.exists(node.dataDirectory())
+          ? Optional.of(NodeEntry.withStoredIdentity(node))
+          : Optional.empty();
     } catch (final IllegalArgumentException | JournalException e) {
       // The file may belong to another host, or the directory to another user.
       return Optional.empty();

@@ -12,7 +12,7 @@ import io.synod.paxos.internal.VoteStore;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeIdentity;
 import io.synod.server.internal.journal.Journal;
-import io.synod.server.internal.journal.JournalSettings;
+import io.synod.server.internal.startup.PackageSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +44,7 @@ class JoinedNodeTest {
             .load(file)
             .build()
             .withIdentity(new NodeIdentity(7, self, origin, joined));
-    try (Journal journal = new Journal(JournalSettings.of(config))) {
+    try (Journal journal = new Journal(PackageSettings.journal(config))) {
       journal.recover(
           new VoteStore.Recovery() {
             @Override

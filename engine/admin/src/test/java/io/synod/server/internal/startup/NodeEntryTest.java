@@ -17,7 +17,6 @@ import io.synod.server.internal.admin.AdminResponse;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.OverruledSettings;
 import io.synod.server.internal.journal.Journal;
-import io.synod.server.internal.journal.JournalSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -108,7 +107,7 @@ class NodeEntryTest {
       final NodeConfig upgraded = observer.build().withDefaultApplicationVersion(2);
       final NodeConfig restarted = NodeEntry.resolve(upgraded, log::add);
       assertEquals(page.fingerprint(), restarted.fingerprint());
-      assertFalse(JournalSettings.of(restarted).enrollment().isBootstrapped());
+      assertFalse(PackageSettings.journal(restarted).enrollment().isBootstrapped());
 
       final NodeConfig foreign = observer.set("application.name", "other").build();
       assertSame(foreign, NodeEntry.resolve(foreign, log::add));
@@ -118,7 +117,7 @@ class NodeEntryTest {
   @Test
   void shouldIgnoreEditedSettingsAfterTheBootstrapAndSayHowToChangeThem() {
     final NodeConfig first = bootstrap().build();
-    new Journal(JournalSettings.of(first)).close();
+    new Journal(PackageSettings.journal(first)).close();
     final NodeConfig.Builder edited =
         bootstrap()
             .set("bootstrap", "false")

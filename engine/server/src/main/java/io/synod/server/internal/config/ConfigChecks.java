@@ -155,12 +155,12 @@ final class ConfigChecks {
     }
     final int longest =
         config.maxValueLength() + MessageKind.MAX_VALUE_HEAD + config.signatureLength();
-    if (config.termLength() / NodeConfig.MESSAGES_PER_TERM < longest) {
+    if (config.termLength() / NodeSettings.MESSAGES_PER_TERM < longest) {
       report(
           "a message with a value takes up to %d bytes and a term must hold %d of them: raise"
               + " term.length=%d, or lower max.command.length and mtu, which allow values of %d"
               + " bytes",
-          longest, NodeConfig.MESSAGES_PER_TERM, config.termLength(), config.maxValueLength());
+          longest, NodeSettings.MESSAGES_PER_TERM, config.termLength(), config.maxValueLength());
     }
     // With a smaller journal, all nodes would stop voting before a snapshot lets them compact it.
     final double minJournalBytes =

@@ -43,14 +43,9 @@ import org.agrona.concurrent.EpochNanoClock;
  * hot path.
  */
 public final class NodeConfig {
-  /** Aeron limits a message to this fraction of a term. */
-  public static final int MESSAGES_PER_TERM = 8;
-
-  /** The file that marks a directory as a node's data directory. */
-  public static final String MANIFEST_FILE_NAME = "manifest";
 
   private final Map<String, Object> values;
-  private final long indexableJournalBytes;
+
   private final int highestFormatVersion;
   private final List<ClusterMember> listedMembers;
   private final Set<String> statedNames;
@@ -65,6 +60,8 @@ public final class NodeConfig {
   private final Authoriser authoriser;
   private final EpochNanoClock wallClock;
   private final WarmUpWorkload warmUpWorkload;
+
+  private long indexableJournalBytes;
 
   /** Resolved on first use, because tools and the simulator must not look up host names. */
   private BindAddress bind;
@@ -201,7 +198,7 @@ public final class NodeConfig {
   private NodeConfig(final Builder builder) {
     final List<String> problems = new ArrayList<>(builder.fileProblems);
     values = SettingsParser.parse(Profile.apply(builder.texts), problems);
-    indexableJournalBytes = 0;
+
     highestFormatVersion = builder.highestFormatVersion;
     statedNames = Set.copyOf(builder.texts.keySet());
     listedMembers = members() == null ? List.of() : ClusterMember.parse(members(), problems);
@@ -243,15 +240,14 @@ public final class NodeConfig {
     final String path = get(NodeSettings.DATA_DIR);
     return path != null
         && Setting.checkPath(path) == null
-        && Files.exists(Path.of(path, MANIFEST_FILE_NAME));
+        && Files.exists(Path.of(path, NodeSettings.MANIFEST_FILE_NAME));
   }
 
-  private NodeConfig(
-      final NodeConfig other, final String applicationName, final long indexableJournalBytes) {
-    this.indexableJournalBytes = indexableJournalBytes;
+  private NodeConfig(final NodeConfig other) {
+    indexableJournalBytes = other.indexableJournalBytes;
     highestFormatVersion = other.highestFormatVersion;
     values = new LinkedHashMap<>(other.values);
-    values.put(NodeSettings.APPLICATION_NAME.name(), applicationName);
+
     listedMembers = other.listedMembers;
     statedNames = other.statedNames;
     identity = other.identity;
@@ -264,15 +260,22 @@ public final class NodeConfig {
     warmUpWorkload = other.warmUpWorkload;
   }
 
+  private <T> NodeConfig with(final Setting<T> setting, final T value) {
+    final NodeConfig copy = new NodeConfig(this);
+    copy.values.put(setting.name(), value);
+    return copy;
+  }
+
   private Authenticator chooseAuthenticator(
       final Authenticator custom, final List<String> problems) {
-    if (clientsFile().isEmpty()) {
+    final String file = get(NodeSettings.CLIENTS_FILE);
+    if (file.isEmpty()) {
       return custom == null ? Authenticator.ALLOW_ALL : custom;
     }
     if (custom != null) {
       problems.add(
           "clients.file="
-              + clientsFile()
+              + file
               + " cannot be combined with an authenticator: set only one of them");
       return custom;
     }
@@ -291,12 +294,14 @@ public final class NodeConfig {
 
   /** Returns a copy whose journal is limited to this length unless journal.max.bytes is set. */
   public NodeConfig withIndexableJournalBytes(final long bytes) {
-    return new NodeConfig(this, applicationName(), bytes);
+    final NodeConfig copy = new NodeConfig(this);
+    copy.indexableJournalBytes = bytes;
+    return copy;
   }
 
   /** Returns a copy with this application name, unless application.name is set. */
   public NodeConfig withDefaultApplicationName(final String name) {
-    return applicationName().isEmpty() ? new NodeConfig(this, name, indexableJournalBytes) : this;
+    return applicationName().isEmpty() ? with(NodeSettings.APPLICATION_NAME, name) : this;
   }
 
   /**
@@ -317,7 +322,7 @@ public final class NodeConfig {
    */
   public NodeConfig supporting(final Configuration agreed) {
     final ClusterTerms terms = agreed.terms();
-    final NodeConfig copy = new NodeConfig(this, applicationName(), indexableJournalBytes);
+    final NodeConfig copy = new NodeConfig(this);
     if (durability() == Durability.REPLICATED
         && terms.durability() == io.synod.codec.internal.peer.Durability.DURABLE) {
       copy.values.put(NodeSettings.DURABILITY.name(), Durability.DURABLE);
@@ -382,26 +387,21 @@ public final class NodeConfig {
 
   /** Returns a copy for a node whose identity comes from its data directory or from a seed. */
   public NodeConfig withIdentity(final NodeIdentity value) {
-    final NodeConfig copy = new NodeConfig(this, applicationName(), indexableJournalBytes);
+    final NodeConfig copy =
+        with(NodeSettings.CLUSTER_ID, value.clusterId())
+            .with(NodeSettings.NODE_ID, (long) value.self().id());
     copy.identity = value;
-    copy.values.put(NodeSettings.CLUSTER_ID.name(), value.clusterId());
-    copy.values.put(NodeSettings.NODE_ID.name(), (long) value.self().id());
     return copy;
   }
 
   /** Returns a copy with http.port=off. */
   public NodeConfig withoutHttp() {
-    final NodeConfig copy = new NodeConfig(this, applicationName(), indexableJournalBytes);
-    copy.values.put(NodeSettings.HTTP_PORT.name(), NodeSettings.OFF);
-    return copy;
+    return with(NodeSettings.HTTP_PORT, NodeSettings.OFF);
   }
 
   /** Returns a copy that restarts the node in the cluster to which it was promoted. */
   public NodeConfig promotedTo(final long clusterId) {
-    final NodeConfig copy = new NodeConfig(this, applicationName(), indexableJournalBytes);
-    copy.values.put(NodeSettings.CLUSTER_ID.name(), clusterId);
-    copy.values.put(NodeSettings.BOOTSTRAP.name(), false);
-    return copy;
+    return with(NodeSettings.CLUSTER_ID, clusterId).with(NodeSettings.BOOTSTRAP, false);
   }
 
   /** Returns false until {@link #withIdentity} if the settings do not describe a new cluster. */
@@ -529,7 +529,8 @@ public final class NodeConfig {
   private ClusterTerms bootstrapTerms(final int defaultVersion) {
     final int statedVersion = getInt(NodeSettings.APPLICATION_VERSION);
     return new ClusterTerms(
-        new LeaseTerms(TimeUnit.MILLISECONDS.toNanos(leaseMs()), leaseDriftPercent()),
+        new LeaseTerms(
+            TimeUnit.MILLISECONDS.toNanos(leaseMs()), getInt(NodeSettings.LEASE_DRIFT_PERCENT)),
         io.synod.codec.internal.peer.Durability.valueOf(durability().name()),
         maxCommandLength(),
         maxValueLength(),
@@ -705,14 +706,6 @@ public final class NodeConfig {
     return get(NodeSettings.LEASE_MS);
   }
 
-  public int leaseDriftPercent() {
-    return getInt(NodeSettings.LEASE_DRIFT_PERCENT);
-  }
-
-  public long maxClockSkewMs() {
-    return get(NodeSettings.MAX_CLOCK_SKEW_MS);
-  }
-
   public IdleStrategyType idleStrategy() {
     return get(NodeSettings.IDLE_STRATEGY);
   }
@@ -736,10 +729,6 @@ public final class NodeConfig {
 
   public DriverMode driverMode() {
     return get(NodeSettings.DRIVER_MODE);
-  }
-
-  public boolean crashHints() {
-    return get(NodeSettings.CRASH_HINTS);
   }
 
   public boolean driverTuning() {
@@ -766,21 +755,8 @@ public final class NodeConfig {
     return get(NodeSettings.SNAPSHOT_INTERVAL_BYTES);
   }
 
-  public long stateHashInterval() {
-    return get(NodeSettings.STATE_HASH_INTERVAL);
-  }
-
   public long determinismCheckInterval() {
     return get(NodeSettings.DETERMINISM_CHECK_INTERVAL);
-  }
-
-  public long snapshotIntervalMs() {
-    return get(NodeSettings.SNAPSHOT_INTERVAL_MS);
-  }
-
-  /** The number of compacted segments to reuse, because freeing disk blocks can stall a disk. */
-  public int recycledSegments() {
-    return profile() == Profile.SMALL ? 1 : 2;
   }
 
   public long diskReserveBytes() {
@@ -799,28 +775,12 @@ public final class NodeConfig {
     return get(NodeSettings.KEY_FILE);
   }
 
-  public String clientsFile() {
-    return get(NodeSettings.CLIENTS_FILE);
-  }
-
   public int sessionLimit() {
     return getInt(NodeSettings.SESSION_LIMIT);
   }
 
-  public int sessionLimitPerPrincipal() {
-    return getInt(NodeSettings.SESSION_LIMIT_PER_PRINCIPAL);
-  }
-
-  public int sessionWindow() {
-    return getInt(NodeSettings.SESSION_WINDOW);
-  }
-
   public long replyCacheBytes() {
     return get(NodeSettings.REPLY_CACHE_BYTES);
-  }
-
-  public long sessionTimeoutMs() {
-    return get(NodeSettings.SESSION_TIMEOUT_MS);
   }
 
   public int replyBufferLength() {

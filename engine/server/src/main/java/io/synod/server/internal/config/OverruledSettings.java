@@ -5,6 +5,7 @@ import io.synod.paxos.internal.LeaseTerms;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * Finds the settings that have no effect, because the cluster has agreed on other values. An
@@ -36,6 +37,15 @@ public final class OverruledSettings {
     }
     config.listedMembers().forEach(listed -> found.compare(listed, latest));
     return found.warnings;
+  }
+
+  /**
+   * Returns a function that finds the settings which were overruled at the node's start and still
+   * are. A change through the log does not make the settings of running nodes worth a warning.
+   */
+  public static Function<Configuration, List<String>> sinceStart(final NodeConfig config) {
+    final List<String> atStart = find(config, config.latestConfiguration());
+    return latest -> find(config, latest).stream().filter(atStart::contains).toList();
   }
 
   private void compare(final Setting<Long> setting, final long agreed, final String command) {

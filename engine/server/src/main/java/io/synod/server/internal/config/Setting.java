@@ -34,8 +34,7 @@ public record Setting<T>(
       final String unit,
       final Long defaultValue,
       final long min,
-      final long max,
-      final String help) {
+      final long max) {
     final String bounds = max == Long.MAX_VALUE ? "at least " + min : "from " + min + " to " + max;
     return new Setting<>(
         name,
@@ -43,12 +42,11 @@ public record Setting<T>(
         defaultValue,
         numberParser(unit),
         value -> value >= min && value <= max ? null : "must be " + bounds,
-        help);
+        "");
   }
 
   /** An integer that is at least {@code min}, or the default of 0, which disables a feature. */
-  static Setting<Long> optionalNumber(
-      final String name, final String unit, final long min, final String help) {
+  static Setting<Long> optionalNumber(final String name, final String unit, final long min) {
     final String bounds = "0 or at least " + min;
     return new Setting<>(
         name,
@@ -56,7 +54,7 @@ public record Setting<T>(
         0L,
         numberParser(unit),
         value -> value == 0 || value >= min ? null : "must be " + bounds,
-        help);
+        "");
   }
 
   static Setting<Long> powerOfTwo(
@@ -64,19 +62,17 @@ public record Setting<T>(
       final String unit,
       final long defaultValue,
       final long min,
-      final long max,
-      final String help) {
-    return number(name, unit, defaultValue, min, max, help)
+      final long max) {
+    return number(name, unit, defaultValue, min, max)
         .mustBe("a power of two", value -> BitUtil.isPowerOfTwo(value));
   }
 
-  static Setting<Boolean> flag(final String name, final boolean defaultValue, final String help) {
+  static Setting<Boolean> flag(final String name, final boolean defaultValue) {
     return new Setting<>(
-        name, "true or false", defaultValue, Setting::parseFlag, value -> null, help);
+        name, "true or false", defaultValue, Setting::parseFlag, value -> null, "");
   }
 
-  static <E extends Enum<E>> Setting<E> choice(
-      final String name, final E defaultValue, final String help) {
+  static <E extends Enum<E>> Setting<E> choice(final String name, final E defaultValue) {
     final E[] constants = defaultValue.getDeclaringClass().getEnumConstants();
     final String values =
         Arrays.stream(constants)
@@ -88,21 +84,24 @@ public record Setting<T>(
                 .filter(constant -> format(constant).equalsIgnoreCase(text))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("must be " + values));
-    return new Setting<>(name, values, defaultValue, parser, value -> null, help);
+    return new Setting<>(name, values, defaultValue, parser, value -> null, "");
   }
 
   static Setting<String> text(
       final String name,
       final String values,
       final String defaultValue,
-      final Function<String, String> check,
-      final String help) {
-    return new Setting<>(name, values, defaultValue, text -> text, check, help);
+      final Function<String, String> check) {
+    return new Setting<>(name, values, defaultValue, text -> text, check, "");
   }
 
   /** A path that is empty by default. */
-  static Setting<String> optionalPath(final String name, final String help) {
-    return text(name, "path", "", Setting::checkPath, help);
+  static Setting<String> optionalPath(final String name) {
+    return text(name, "path", "", Setting::checkPath);
+  }
+
+  Setting<T> withHelp(final String text) {
+    return new Setting<>(name, values, defaultValue, parser, check, text);
   }
 
   /** Returns a copy with a further requirement, which is checked after the existing ones. */
@@ -113,6 +112,25 @@ public record Setting<T>(
           return problem != null || isMet.test(value) ? problem : "must be " + requirement;
         };
     return new Setting<>(name, values + ", " + requirement, defaultValue, parser, both, help);
+  }
+
+  /**
+   * Converts and checks a value.
+   *
+   * @throws IllegalArgumentException with the name, the text and the violated requirement.
+   */
+  public T parse(final String text) {
+    String problem;
+    try {
+      final T value = parser.apply(text);
+      problem = check.apply(value);
+      if (problem == null) {
+        return value;
+      }
+    } catch (final IllegalArgumentException e) {
+      problem = e.getMessage();
+    }
+    throw new IllegalArgumentException(name + "=" + text + " " + problem);
   }
 
   /** Formats a value as it is written in a settings file. */

@@ -1,7 +1,7 @@
 package io.synod.server.internal.datadir;
 
 import io.synod.api.Durability;
-import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.config.Remedies;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -53,7 +53,7 @@ public record NodeManifest(
     long promised,
     String application) {
 
-  public static final String FILE_NAME = NodeConfig.MANIFEST_FILE_NAME;
+  public static final String FILE_NAME = NodeSettings.MANIFEST_FILE_NAME;
   public static final String NEW_FILE_NAME = "manifest.new";
 
   private static final int FORMAT = 3;

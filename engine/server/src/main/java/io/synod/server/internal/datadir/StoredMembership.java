@@ -4,14 +4,10 @@ import io.synod.client.internal.driver.HostLimits;
 import io.synod.paxos.internal.ClusterTerms;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
-import io.synod.server.internal.config.NodeConfig;
-import io.synod.server.internal.config.NodeIdentity;
-import io.synod.server.internal.config.NodeSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * The membership that a data directory records. Reading it takes no lock and writes nothing, so a
@@ -109,15 +105,6 @@ public record StoredMembership(
     }
   }
 
-  /**
-   * Returns a node's settings with the identity in its data directory, or unchanged if it has none.
-   *
-   * @throws JournalException as {@link #read} and {@link #applyTo} do.
-   */
-  public static NodeConfig resolve(final NodeConfig config) {
-    return exists(config.dataDirectory()) ? read(config.dataDirectory()).applyTo(config) : config;
-  }
-
   /** Returns the cluster's first configuration. */
   public Configuration origin() {
     return enrollment.origin();
@@ -138,20 +125,5 @@ public record StoredMembership(
     final List<Member> peers = latest().peers();
     final int index = Configuration.indexOf(peers, nodeId);
     return index >= 0 ? peers.get(index) : enrollment.joined().member(nodeId);
-  }
-
-  /**
-   * Returns a node's settings with the identity that this directory records.
-   *
-   * @throws JournalException if the settings name another cluster or node.
-   */
-  public NodeConfig applyTo(final NodeConfig config) {
-    DataDirectory.checkOwner(
-        config.dataDirectory(),
-        clusterId,
-        nodeId,
-        Objects.requireNonNullElse(config.get(NodeSettings.CLUSTER_ID), clusterId),
-        Objects.requireNonNullElse(config.get(NodeSettings.NODE_ID), (long) nodeId));
-    return config.withIdentity(new NodeIdentity(clusterId, self(), origin(), latest()));
   }
 }

@@ -3,8 +3,6 @@ package io.synod.server.internal.frontend;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
-import io.synod.server.internal.config.ClusterMember;
-import io.synod.server.internal.config.NodeConfig;
 import java.util.List;
 import java.util.stream.Stream;
 import org.agrona.collections.Int2ObjectHashMap;
@@ -22,16 +20,14 @@ final class AdvertisedEndpoints {
   record Listing(String text, int candidates) {}
 
   private final Int2ObjectHashMap<String> byId = new Int2ObjectHashMap<>();
-  private final NodeConfig config;
+  private final FrontendSettings settings;
   private int number = 1;
   private Listing forSessions;
   private Listing forReaders;
 
-  AdvertisedEndpoints(final NodeConfig config) {
-    this.config = config;
-    for (final ClusterMember each : config.clusterMembers()) {
-      byId.put(each.member().id(), each.endpoint().toString());
-    }
+  AdvertisedEndpoints(final FrontendSettings settings) {
+    this.settings = settings;
+    settings.members().forEach(each -> byId.put(each.id(), settings.endpointOf(each).toString()));
   }
 
   /** Adopts a configuration. Returns false if it is not newer than the current one. */
@@ -41,7 +37,7 @@ final class AdvertisedEndpoints {
     }
     number = latest.number();
     byId.clear();
-    latest.peers().forEach(peer -> byId.put(peer.id(), config.endpointOf(peer).toString()));
+    latest.peers().forEach(peer -> byId.put(peer.id(), settings.endpointOf(peer).toString()));
     final List<Member> members = latest.members();
     // Any member can name the leader, even if the client misses the change that promotes it.
     forSessions =
@@ -64,7 +60,7 @@ final class AdvertisedEndpoints {
 
   /** Returns the endpoint of this node, or an empty string if it is no longer known. */
   String own() {
-    return byId.getOrDefault(config.nodeId(), "");
+    return byId.getOrDefault(settings.nodeId(), "");
   }
 
   Listing listing(final boolean isReadOnly) {

@@ -4,7 +4,6 @@ import io.synod.codec.internal.client.Durability;
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.ClusterTerms;
 import io.synod.paxos.internal.Configuration;
-import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.latency.CommitTracer;
 import io.synod.server.internal.rsm.CommandApplier;
 import io.synod.server.internal.rsm.CommandProposer;
@@ -36,7 +35,7 @@ public final class ClientFrontend implements AutoCloseable {
   private final CachedNanoClock clock = new CachedNanoClock();
   private final FrontendCounts counts = new FrontendCounts();
   private final ToIntFunction<ClientConnection> server = this::serve;
-  private final NodeConfig config;
+  private final FrontendSettings settings;
   private final TunnelTransport transport;
   private final AdvertisedEndpoints advertised;
   private final Consumer<String> warnings;
@@ -56,18 +55,18 @@ public final class ClientFrontend implements AutoCloseable {
 
   /** Creates a frontend without clients. {@link #start} must be called before it is used. */
   public ClientFrontend(
-      final NodeConfig config,
+      final FrontendSettings settings,
       final ClientTransport transport,
       final CommitTracer tracer,
       final Consumer<String> warnings) {
-    this.config = config;
+    this.settings = settings;
     this.transport = new TunnelTransport(transport);
-    advertised = new AdvertisedEndpoints(config);
+    advertised = new AdvertisedEndpoints(settings);
     this.warnings = warnings;
-    connections = new ConnectionTable(config, this.transport, counts, warnings);
-    control = new ControlPublisher(config, advertised, counts);
-    batcher = new ReplyBatcher(config, connections, clock, tracer, counts);
-    pushes = new PushPublisher(config, connections, batcher, clock, counts);
+    connections = new ConnectionTable(settings, this.transport, counts, warnings);
+    control = new ControlPublisher(settings, advertised, counts);
+    batcher = new ReplyBatcher(settings, connections, clock, tracer, counts);
+    pushes = new PushPublisher(settings, connections, batcher, clock, counts);
   }
 
   /**
@@ -90,24 +89,24 @@ public final class ClientFrontend implements AutoCloseable {
     final SessionTable sessions = applier.sessions();
     admission =
         new SessionAdmission(
-            config, connections, transport, sessions, proposer, clock, counts, warnings);
+            settings, connections, transport, sessions, proposer, clock, counts, warnings);
     applier.sessionListener(admission);
     pushes.start(sessions);
-    final long timeoutNs = TimeUnit.MILLISECONDS.toNanos(config.sessionTimeoutMs());
+    final long timeoutNs = TimeUnit.MILLISECONDS.toNanos(settings.sessionTimeoutMs());
     expiry = new SessionExpiry(applier, proposer, clusterClock, admission::lastHeardNs, timeoutNs);
     tunnels =
         new TunnelTable(
-            ConnectionLimits.maxConnections(config.sessionLimit()) / 2,
-            config.maxValueLength(),
+            ConnectionLimits.maxConnections(settings.sessionLimit()) / 2,
+            settings.maxValueLength(),
             peers,
             random,
             clock,
             counts,
             tunnel -> transport.accept(tunnel, ingress));
-    relay = new ClientRelay(config, connections, tunnels, clock, counts);
+    relay = new ClientRelay(settings, connections, tunnels, clock, counts);
     ingress =
         new IngressAdapter(
-            config,
+            settings,
             transport,
             connections,
             admission,
@@ -164,7 +163,7 @@ public final class ClientFrontend implements AutoCloseable {
   /** Follows the latest configuration, and tells the clients its endpoints. */
   public void reconfigure(final Configuration latest) {
     if (advertised.update(latest)) {
-      admission.onConfiguration(latest.number(), latest.hasRemoved(config.nodeId()));
+      admission.onConfiguration(latest.number(), latest.hasRemoved(settings.nodeId()));
     }
   }
 

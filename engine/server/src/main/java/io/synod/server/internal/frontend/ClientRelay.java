@@ -2,7 +2,6 @@ package io.synod.server.internal.frontend;
 
 import io.synod.client.internal.protocol.MessageChannel;
 import io.synod.codec.internal.frame.ReplyBuilder;
-import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.wire.MessageKind;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
@@ -32,7 +31,7 @@ final class ClientRelay {
   private int target = -1;
 
   ClientRelay(
-      final NodeConfig config,
+      final FrontendSettings settings,
       final ConnectionTable connections,
       final TunnelTable tunnels,
       final NanoClock clock,
@@ -41,11 +40,11 @@ final class ClientRelay {
     this.tunnels = tunnels;
     this.clock = clock;
     this.counts = counts;
-    nodeId = config.nodeId();
+    nodeId = settings.nodeId();
     maxEgressLength =
         Math.max(
-            Math.max(MAX_CONTROL_LENGTH, config.mtu()),
-            ReplyBuilder.lengthOf(config.maxReplyLength()) + MessageKind.MAX_EXTENSION);
+            Math.max(MAX_CONTROL_LENGTH, settings.mtu()),
+            ReplyBuilder.lengthOf(settings.maxReplyLength()) + MessageKind.MAX_EXTENSION);
   }
 
   /** Follows the leader, which is negative if none is known. A change closes all tunnels. */

@@ -1,6 +1,5 @@
 package io.synod.server.internal.frontend;
 
-import io.synod.server.internal.config.NodeConfig;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -50,17 +49,17 @@ final class ConnectionTable implements ClientConnection.Listener {
   private int openedSinceSweep;
 
   ConnectionTable(
-      final NodeConfig config,
+      final FrontendSettings settings,
       final ClientTransport transport,
       final FrontendCounts counts,
       final Consumer<String> warnings) {
     this.transport = transport;
     this.counts = counts;
     this.warnings = warnings;
-    replyBufferLength = config.replyBufferLength();
+    replyBufferLength = settings.replyBufferLength();
     replyBudget = new ReplyChannel.Budget(ConnectionLimits.replyBufferBudget(replyBufferLength));
-    sessionLimit = config.sessionLimit();
-    sessionTimeoutNs = TimeUnit.MILLISECONDS.toNanos(config.sessionTimeoutMs());
+    sessionLimit = settings.sessionLimit();
+    sessionTimeoutNs = TimeUnit.MILLISECONDS.toNanos(settings.sessionTimeoutMs());
   }
 
   /** Returns all connections, oldest first. The caller must not change the list. */

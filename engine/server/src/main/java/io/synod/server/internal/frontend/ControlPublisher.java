@@ -11,7 +11,6 @@ import io.synod.codec.internal.client.RedirectEncoder;
 import io.synod.codec.internal.client.RejectCode;
 import io.synod.codec.internal.client.RejectedEncoder;
 import io.synod.codec.internal.frame.FrameWriter;
-import io.synod.server.internal.config.NodeConfig;
 import java.nio.charset.StandardCharsets;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -35,12 +34,14 @@ final class ControlPublisher {
   private Durability durability;
 
   ControlPublisher(
-      final NodeConfig config, final AdvertisedEndpoints advertised, final FrontendCounts counts) {
+      final FrontendSettings settings,
+      final AdvertisedEndpoints advertised,
+      final FrontendCounts counts) {
     this.advertised = advertised;
     this.counts = counts;
-    nodeId = config.nodeId();
-    maxCommandLength = config.maxCommandLength();
-    durability = Durability.valueOf(config.durability().name());
+    nodeId = settings.nodeId();
+    maxCommandLength = settings.maxCommandLength();
+    durability = Durability.valueOf(settings.durability().name());
   }
 
   /** Sets the agreed terms that a client learns when it connects. */

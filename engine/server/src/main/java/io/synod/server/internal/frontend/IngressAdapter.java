@@ -14,7 +14,6 @@ import io.synod.codec.internal.frame.ClientFrame;
 import io.synod.codec.internal.frame.DropReason;
 import io.synod.codec.internal.frame.MessageSigner;
 import io.synod.codec.internal.frame.SignatureCheck;
-import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.rsm.CommandProposer;
 import io.synod.server.internal.rsm.CommandRun;
 import io.synod.server.internal.rsm.QueryApplier;
@@ -70,7 +69,7 @@ final class IngressAdapter {
   private boolean isRelayed;
 
   IngressAdapter(
-      final NodeConfig config,
+      final FrontendSettings settings,
       final ClientTransport transport,
       final ConnectionTable connections,
       final SessionAdmission admission,
@@ -91,11 +90,11 @@ final class IngressAdapter {
     this.clock = clock;
     this.counts = counts;
     this.warnings = warnings;
-    authoriser = new RequestAuthoriser(config.authoriser(), proposer, counts, warnings);
+    authoriser = new RequestAuthoriser(settings.authoriser(), proposer, counts, warnings);
     signatures =
-        config.keys() == null ? null : new SignatureCheck(config.keys(), config.clusterId());
-    clusterId = config.clusterId();
-    commandCapacity = config.maxCommandLength();
+        settings.keys() == null ? null : new SignatureCheck(settings.keys(), settings.clusterId());
+    clusterId = settings.clusterId();
+    commandCapacity = settings.maxCommandLength();
     maxCommandLength = commandCapacity;
   }
 

@@ -3,7 +3,6 @@ package io.synod.server.internal.frontend;
 import io.synod.codec.internal.client.MessageHeaderEncoder;
 import io.synod.codec.internal.client.PushEncoder;
 import io.synod.codec.internal.frame.FrameWriter;
-import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.rsm.ClientSession;
 import io.synod.server.internal.rsm.PushSink;
 import io.synod.server.internal.rsm.SessionTable;
@@ -36,7 +35,7 @@ final class PushPublisher implements PushSink {
   private SessionTable sessions;
 
   PushPublisher(
-      final NodeConfig config,
+      final FrontendSettings settings,
       final ConnectionTable connections,
       final ReplyBatcher batcher,
       final NanoClock clock,
@@ -45,9 +44,9 @@ final class PushPublisher implements PushSink {
     this.batcher = batcher;
     this.clock = clock;
     this.counts = counts;
-    message = new UnsafeBuffer(new byte[OVERHEAD + config.maxReplyLength()]);
-    clusterId = config.clusterId();
-    maxQueuedBytes = config.replyBufferLength() / 2;
+    message = new UnsafeBuffer(new byte[OVERHEAD + settings.maxReplyLength()]);
+    clusterId = settings.clusterId();
+    maxQueuedBytes = settings.replyBufferLength() / 2;
   }
 
   /** Sets the table that numbers the pushes. */

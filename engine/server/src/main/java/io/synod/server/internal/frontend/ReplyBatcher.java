@@ -3,7 +3,6 @@ package io.synod.server.internal.frontend;
 import io.synod.codec.internal.client.Durability;
 import io.synod.codec.internal.client.ReplyKind;
 import io.synod.codec.internal.frame.ReplyBuilder;
-import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.latency.CommitTracer;
 import io.synod.server.internal.rsm.CommandApplier;
 import io.synod.server.internal.rsm.QueryApplier;
@@ -42,7 +41,7 @@ final class ReplyBatcher implements ReplySink, QueryApplier.Sink {
   private Durability durability;
 
   ReplyBatcher(
-      final NodeConfig config,
+      final FrontendSettings settings,
       final ConnectionTable connections,
       final CachedNanoClock clock,
       final CommitTracer tracer,
@@ -51,12 +50,12 @@ final class ReplyBatcher implements ReplySink, QueryApplier.Sink {
     this.clock = clock;
     this.tracer = tracer;
     this.counts = counts;
-    durability = Durability.valueOf(config.durability().name());
+    durability = Durability.valueOf(settings.durability().name());
     batch =
         new ReplyBuilder(
-            config.clusterId(),
-            Math.min(config.mtu() - FRAME_HEADER_LENGTH, config.replyBufferLength() / 2),
-            config.maxReplyLength());
+            settings.clusterId(),
+            Math.min(settings.mtu() - FRAME_HEADER_LENGTH, settings.replyBufferLength() / 2),
+            settings.maxReplyLength());
   }
 
   @Override

@@ -1,7 +1,6 @@
 package io.synod.server.internal.frontend;
 
 import io.synod.codec.internal.client.RejectCode;
-import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.frontend.ClientConnection.State;
 import io.synod.server.internal.rsm.ClientSession;
 import io.synod.server.internal.rsm.CommandProposer;
@@ -21,7 +20,7 @@ import org.agrona.concurrent.NanoClock;
 final class SessionAdmission implements SessionListener {
   private static final String OTHER_PRINCIPAL = "the session was opened by another principal";
 
-  private final NodeConfig config;
+  private final FrontendSettings settings;
   private final ConnectionTable connections;
   private final ConnectionAuthenticator authenticator;
   private final ClientTransport transport;
@@ -35,7 +34,7 @@ final class SessionAdmission implements SessionListener {
   private boolean isCatchingUp;
 
   SessionAdmission(
-      final NodeConfig config,
+      final FrontendSettings settings,
       final ConnectionTable connections,
       final ClientTransport transport,
       final SessionTable sessions,
@@ -43,20 +42,20 @@ final class SessionAdmission implements SessionListener {
       final NanoClock clock,
       final FrontendCounts counts,
       final Consumer<String> warnings) {
-    this.config = config;
+    this.settings = settings;
     this.connections = connections;
     this.transport = transport;
     this.sessions = sessions;
     this.proposer = proposer;
     this.clock = clock;
     this.counts = counts;
-    authenticator = new ConnectionAuthenticator(config.authenticator(), counts, warnings);
-    proposer.replyCacheBytes(config.replyCacheBytes());
+    authenticator = new ConnectionAuthenticator(settings.authenticator(), counts, warnings);
+    proposer.replyCacheBytes(settings.replyCacheBytes());
   }
 
   /** Handles a request from a client, or from an impostor who uses the client's id. */
   void onConnect(final ConnectRequest request) {
-    final RejectCode incompatibility = request.incompatibility(config.clusterId());
+    final RejectCode incompatibility = request.incompatibility(settings.clusterId());
     final ClientConnection current =
         incompatibility != null
             ? null
@@ -128,9 +127,9 @@ final class SessionAdmission implements SessionListener {
             ? proposer.openSession(
                 connection.sender().clientId(),
                 connection.sender().nonce(),
-                TimeUnit.MILLISECONDS.toNanos(config.sessionTimeoutMs()),
-                Math.min(connection.requestedWindow(), config.sessionWindow()),
-                config.sessionLimit(),
+                TimeUnit.MILLISECONDS.toNanos(settings.sessionTimeoutMs()),
+                Math.min(connection.requestedWindow(), settings.sessionWindow()),
+                settings.sessionLimit(),
                 connection.principal())
             : verifyClaim(connection)
                 && proposer.keepAlive(connection.claimedSessionId(), connection.epoch());
@@ -243,7 +242,7 @@ final class SessionAdmission implements SessionListener {
       connection.release();
       connection.redirect();
     } else if (connection.wantsReadOnly()) {
-      if (config.self().member().isLearner()) {
+      if (settings.self().isLearner()) {
         connection.admitReadOnly();
       } else {
         reject(connection, RejectCode.NO_STATE);
@@ -264,13 +263,13 @@ final class SessionAdmission implements SessionListener {
 
   private void startAdmission(final ClientConnection connection) {
     if (connection.claimedSessionId() == 0
-        && connections.admittedCount() >= config.sessionLimit()) {
+        && connections.admittedCount() >= settings.sessionLimit()) {
       reject(connection, RejectCode.SESSION_LIMIT);
     } else if (connection.claimedSessionId() == 0 && isPrincipalAtLimit(connection)) {
       connection.reject(
           RejectCode.SESSION_LIMIT,
           "this principal has session.limit.per.principal="
-              + config.sessionLimitPerPrincipal()
+              + settings.sessionLimitPerPrincipal()
               + " sessions; close some, or raise the limit");
     } else {
       connection.startProposing();
@@ -280,7 +279,7 @@ final class SessionAdmission implements SessionListener {
 
   /** Counts the open and the proposed sessions of the other clients with the same principal. */
   private boolean isPrincipalAtLimit(final ClientConnection connection) {
-    if (config.sessionLimitPerPrincipal() == 0) {
+    if (settings.sessionLimitPerPrincipal() == 0) {
       return false;
     }
     final String principal = connection.principal();
@@ -299,7 +298,7 @@ final class SessionAdmission implements SessionListener {
         count.increment();
       }
     }
-    return count.get() >= config.sessionLimitPerPrincipal();
+    return count.get() >= settings.sessionLimitPerPrincipal();
   }
 
   private void admit(
@@ -387,7 +386,7 @@ final class SessionAdmission implements SessionListener {
         switch (code) {
           case SESSION_LIMIT ->
               "session.limit="
-                  + config.sessionLimit()
+                  + settings.sessionLimit()
                   + " sessions are open; close some, or raise the limit";
           case SESSION_ENDED ->
               "the session was closed, was silent for session.timeout.ms (a client that is"

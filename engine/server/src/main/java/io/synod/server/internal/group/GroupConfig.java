@@ -1,19 +1,32 @@
 package io.synod.server.internal.group;
 
+import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.ReplicaSettings;
-import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.config.Capabilities;
+import io.synod.server.internal.frontend.FrontendSettings;
 import io.synod.server.internal.snapshot.SnapshotSettings;
 import io.synod.server.internal.wire.WireConfig;
+import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
- * The settings of a {@link ReplicaGroup}. A production node derives all of them from its {@link
- * NodeConfig}. The simulator also chooses values that no setting offers, such as tiny batches.
+ * The settings of a {@link ReplicaGroup} and its parts.
  *
  * @param batchLength the longest batch of several commands, in bytes.
+ * @param latest the newest configuration that is known at the start.
+ * @param locator gives a member the address that the node's settings impose on it, if any.
  */
 public record GroupConfig(
-    NodeConfig node,
+    FrontendSettings frontend,
     ReplicaSettings replica,
     SnapshotSettings snapshots,
     WireConfig wire,
-    int batchLength) {}
+    int batchLength,
+    Configuration latest,
+    Capabilities capabilities,
+    UnaryOperator<Member> locator,
+    List<Integer> preferredLeaders,
+    long maxClockSkewNs,
+    long stateHashInterval,
+    String application) {}

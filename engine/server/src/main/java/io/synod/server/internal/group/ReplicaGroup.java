@@ -12,7 +12,6 @@ import io.synod.paxos.internal.ValueView;
 import io.synod.server.common.Membership;
 import io.synod.server.common.StateHash;
 import io.synod.server.internal.config.Capabilities;
-import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.frontend.ClientFrontend;
 import io.synod.server.internal.frontend.ClientTransport;
 import io.synod.server.internal.health.ApplicationCheck;
@@ -70,7 +69,8 @@ public final class ReplicaGroup implements AutoCloseable {
 
   private final AdminCommandQueue<StateHash> stateHashRequests = new AdminCommandQueue<>();
   private final AdminCommandQueue<Long> snapshotRequests = new AdminCommandQueue<>();
-  private final NodeConfig config;
+  private final GroupConfig config;
+  private final int nodeId;
   private final boolean isDurable;
   private final boolean isLearner;
   private final PeerNetwork peers;
@@ -111,10 +111,11 @@ public final class ReplicaGroup implements AutoCloseable {
    * Assembles the group and registers its metrics. Nothing is read or sent before {@link #start}.
    */
   public ReplicaGroup(
-      final GroupConfig group, final StateMachine stateMachine, final Environment env) {
-    config = group.node();
-    isDurable = config.durability() == Durability.DURABLE;
-    isLearner = config.self().member().isLearner();
+      final GroupConfig config, final StateMachine stateMachine, final Environment env) {
+    this.config = config;
+    nodeId = config.frontend().nodeId();
+    isDurable = config.frontend().durability() == Durability.DURABLE;
+    isLearner = config.frontend().self().isLearner();
     peers = env.peers();
     clients = env.clients();
     store = env.store();
@@ -122,53 +123,54 @@ public final class ReplicaGroup implements AutoCloseable {
     tracer = env.tracer();
     log = env.log();
 
-    final Configuration members = group.replica().configuration();
+    final Configuration members = config.replica().configuration();
     final Interceptor interceptor = env.interceptor();
     final Listener listener = new Listener();
-    encoder = new PeerEncoder(group.wire(), store.incarnation(), env.signer(), peers);
+    encoder = new PeerEncoder(config.wire(), store.incarnation(), env.signer(), peers);
     replica =
         new Replica(
-            group.replica(), encoder, store, interceptor.replica(listener), env.random(), tracer);
-    termsCheck = new TermsCheck(config);
+            config.replica(), encoder, store, interceptor.replica(listener), env.random(), tracer);
+    termsCheck = new TermsCheck(nodeId, config.capabilities(), config.latest());
 
-    frontend = new ClientFrontend(config, clients, tracer, log::onWarning);
+    frontend = new ClientFrontend(config.frontend(), clients, tracer, log::onWarning);
     applier =
         new CommandApplier(
             stateMachine,
             interceptor.replies(frontend.replies()),
             interceptor.pushes(frontend.pushes()),
             env.events(),
-            config.maxReplyLength());
-    peerClocks = new PeerClocks(members, config.nodeId(), env.wallClock(), env.clock(), encoder);
-    final long maxSkewNs = TimeUnit.MILLISECONDS.toNanos(config.maxClockSkewMs());
-    clusterClock = new ClusterClock(peerClocks, maxSkewNs, applier::clusterTimeNs, log::onWarning);
-    proposer = createProposer(group);
+            config.frontend().maxReplyLength());
+    peerClocks = new PeerClocks(members, nodeId, env.wallClock(), env.clock(), encoder);
+
+    clusterClock =
+        new ClusterClock(
+            peerClocks, config.maxClockSkewNs(), applier::clusterTimeNs, log::onWarning);
+    proposer = createProposer();
     timers = new TimerService(applier.systemState().timers(), proposer, clusterClock);
-    snapshots = createSnapshotManager(group, stateMachine, env);
+    snapshots = createSnapshotManager(stateMachine, env);
     queries = createQueries(stateMachine, env);
     divergence = createDivergenceDetector(members, encoder, listener);
     transfer =
         new TransferCoordinator(
-            group.replica(), config.preferredLeaders(), replica, peers::isConnected, log);
-    health = new NodeHealth(group.replica(), replica, store, snapshots::isLoading, log);
-    roles = new RoleLog(replica, group.replica().electionTimeoutNs(), log);
+            config.replica(), config.preferredLeaders(), replica, peers::isConnected, log);
+    health = new NodeHealth(config.replica(), replica, store, snapshots::isLoading, log);
+    roles = new RoleLog(replica, config.replica().electionTimeoutNs(), log);
     crashes =
-        new CrashDetector(replica, peers, peerClocks, group.replica().electionTimeoutNs(), log);
+        new CrashDetector(replica, peers, peerClocks, config.replica().electionTimeoutNs(), log);
     decoder =
         new PeerDecoder(
-            group.wire(),
+            config.wire(),
             replica,
             snapshots,
             divergence,
             this::onClockProbe,
             peers.decoderListener());
     applicationCheck =
-        new ApplicationCheck(
-            config.applicationName(), members, config.nodeId(), encoder, log::onWarning);
+        new ApplicationCheck(config.application(), members, nodeId, encoder, log::onWarning);
     decoder.foreignHelloHandler(applicationCheck::onForeignHello);
-    changes = createChangeCoordinator(group.replica(), env.events());
-    peerSelection = new PeerSelection(config, replica, peers);
-    membership = new MembershipWatch(config.nodeId(), replica, metrics, log);
+    changes = createChangeCoordinator(config.replica(), env.events());
+    peerSelection = new PeerSelection(nodeId, config.locator(), replica, peers);
+    membership = new MembershipWatch(nodeId, replica, metrics, log);
     frontend.start(applier, proposer, queries, clusterClock, encoder, env.random());
     decoder.relayHandler(frontend.relayHandler());
     replicaMetrics = new ReplicaMetrics(metrics, replica);
@@ -182,11 +184,11 @@ public final class ReplicaGroup implements AutoCloseable {
     replica.sealCheck(termsCheck::checkFormat);
     final long restoredThrough = snapshots.restore();
     replica.start(nowNs, restoredThrough, applier.configuration());
-    membership.start(config.latestConfiguration(), nowNs);
+    membership.start(config.latest(), nowNs);
     onReconfigured();
     peerSelection.doWork(nowNs);
     queries.start();
-    catchUpTarget = replica.configuration().indexOf(config.nodeId()) < 0 ? -1 : 0;
+    catchUpTarget = replica.configuration().indexOf(nodeId) < 0 ? -1 : 0;
     checkCaughtUp();
     final int version = replica.latestConfiguration().terms().applicationVersion();
     if (isLearner && version > applier.supportedVersions().max()) {
@@ -384,7 +386,7 @@ public final class ReplicaGroup implements AutoCloseable {
 
   /** The target is fixed when the node's own addition takes effect, so that load cannot move it. */
   private void checkCaughtUp() {
-    if (catchUpTarget < 0 && replica.configuration().indexOf(config.nodeId()) >= 0) {
+    if (catchUpTarget < 0 && replica.configuration().indexOf(nodeId) >= 0) {
       catchUpTarget = replica.knownChosen();
     }
     frontend.isCatchingUp(catchUpTarget < 0 || replica.appliedThrough() < catchUpTarget);
@@ -414,15 +416,14 @@ public final class ReplicaGroup implements AutoCloseable {
               replica.appliedThrough(), applier.stateHash(), applier.supportedVersions().max()));
     } else {
       request.completeExceptionally(
-          new IllegalStateException(
-              "node " + config.nodeId() + " is a witness and has no state machine"));
+          new IllegalStateException("node " + nodeId + " is a witness and has no state machine"));
     }
   }
 
   private SnapshotManager createSnapshotManager(
-      final GroupConfig group, final StateMachine stateMachine, final Environment env) {
+      final StateMachine stateMachine, final Environment env) {
     return new SnapshotManager(
-        group.snapshots(),
+        config.snapshots(),
         env.snapshots(),
         stateMachine,
         applier,
@@ -436,11 +437,14 @@ public final class ReplicaGroup implements AutoCloseable {
         log);
   }
 
-  private CommandProposer createProposer(final GroupConfig group) {
+  private CommandProposer createProposer() {
     // Every node holds values of the first configuration's length, whatever its own mtu is.
-    final int maxLength = group.replica().configuration().terms().maxValueLength();
+    final int maxLength = config.replica().configuration().terms().maxValueLength();
     return new CommandProposer(
-        replica, clusterClock, Math.min(group.batchLength(), maxLength), config.maxCommandLength());
+        replica,
+        clusterClock,
+        Math.min(config.batchLength(), maxLength),
+        config.frontend().maxCommandLength());
   }
 
   private QueryApplier createQueries(final StateMachine stateMachine, final Environment env) {
@@ -451,8 +455,8 @@ public final class ReplicaGroup implements AutoCloseable {
         replica,
         env.clock(),
         snapshots::isSnapshotInProgress,
-        config.maxCommandLength(),
-        config.maxReplyLength());
+        config.frontend().maxCommandLength(),
+        config.frontend().maxReplyLength());
   }
 
   private ChangeCoordinator createChangeCoordinator(
@@ -483,12 +487,12 @@ public final class ReplicaGroup implements AutoCloseable {
         new MemberSurvey(settings, store.incarnation(), replica, encoder, report);
     decoder.memberHandler(survey);
     return new ChangeCoordinator(
-        settings, config.preferredLeaders(), config::located, replica, survey);
+        settings, config.preferredLeaders(), config.locator(), replica, survey);
   }
 
   private boolean isObserver() {
     final Configuration current = replica.configuration();
-    return current.indexOf(config.nodeId()) >= 0 && current.member(config.nodeId()).isObserver();
+    return current.indexOf(nodeId) >= 0 && current.member(nodeId).isObserver();
   }
 
   private DivergenceDetector createDivergenceDetector(
@@ -496,7 +500,7 @@ public final class ReplicaGroup implements AutoCloseable {
     final long interval = isLearner ? config.stateHashInterval() : 0;
     return new DivergenceDetector(
         members,
-        config.nodeId(),
+        nodeId,
         applier.supportedVersions().max(),
         interval,
         STATE_HASH_RESEND_NS,
@@ -521,7 +525,7 @@ public final class ReplicaGroup implements AutoCloseable {
     metrics.register(Metric.LEASE_QUERIES_ANSWERED, queries::answeredByLease);
     metrics.register(Metric.QUERIES_REJECTED, queries::rejected);
     metrics.register(Metric.SESSIONS, () -> applier.sessions().size());
-    metrics.register(Metric.SESSION_LIMIT, config::sessionLimit);
+    metrics.register(Metric.SESSION_LIMIT, config.frontend()::sessionLimit);
     metrics.register(Metric.SESSIONS_EXPIRED, applier::expired);
     metrics.register(Metric.REPLY_CACHE_BYTES, () -> applier.sessions().replyCache().bytes());
     metrics.register(Metric.REPLY_CACHE_LIMIT_BYTES, () -> applier.sessions().replyCache().limit());

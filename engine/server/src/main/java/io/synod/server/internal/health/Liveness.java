@@ -34,27 +34,25 @@ public final class Liveness {
         || Arrays.stream(failure.getSuppressed()).anyMatch(SafetyStopException.class::isInstance);
   }
 
-  /**
-   * Returns why a restart could help, or an empty string.
-   *
-   * @param failure the failure that has stopped the node, or null.
-   * @param stalledNs for how long a node that should be running has not run its duty cycle.
-   */
-  public static String notLiveReason(final Throwable failure, final long stalledNs) {
+  /** Returns why a restart could help, or an empty string. */
+  public static String notLiveReason(final HostState host) {
+    final Throwable failure = host.failure();
     if (failure != null) {
       return needsOperator(failure) || SafetyStop.isSafetyStop(failure)
           ? ""
           : describeFailure(failure);
     }
-    return stalledNs < STUCK_NS ? "" : describeStall(stalledNs);
+    return host.phase() == HostState.Phase.RUNNING && host.stalledNs() >= STUCK_NS
+        ? describeStall(host.stalledNs())
+        : "";
   }
 
   /** The probes need no token, so this omits the message, which may quote application data. */
-  public static String describeFailure(final Throwable failure) {
+  static String describeFailure(final Throwable failure) {
     return "has failed and no longer votes (" + failure.getClass().getSimpleName() + ")";
   }
 
-  public static String describeStall(final long stalledNs) {
+  static String describeStall(final long stalledNs) {
     return STALL
         + TimeUnit.NANOSECONDS.toSeconds(stalledNs)
         + " s: take a thread dump to see where it is blocked";

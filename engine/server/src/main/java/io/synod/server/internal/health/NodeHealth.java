@@ -62,7 +62,7 @@ public final class NodeHealth {
   }
 
   /** Returns why the journal will soon refuse votes, or an empty string if it has enough space. */
-  public String outOfSpaceReason() {
+  String outOfSpaceReason() {
     return outOfSpaceReason;
   }
 
@@ -99,7 +99,7 @@ public final class NodeHealth {
   }
 
   /** Describes a corrupt journal for an operator. */
-  public static String describeCorruption(final long firstCorrupt) {
+  static String describeCorruption(final long firstCorrupt) {
     return "its journal is corrupt from instance "
         + firstCorrupt
         + " on: it applies nothing from there until it has fetched the missing values from its peers; synod journal verify lists each corrupt record";

@@ -12,8 +12,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 
 /**
- * Decides whether a node is ready: it is a working member of a cluster that has a leader, and its
- * state is recent. Any thread may call {@link #notReadyReason} and {@link #warnings}.
+ * Decides whether a node is ready: its thread runs, it is a working member of a cluster that has a
+ * leader, and its state is recent. Any thread may call {@link #notReadyReason} and {@link
+ * #warnings}.
  *
  * <p>A leader steps down if it hears no quorum, so a node that knows a leader has a quorum. An
  * election leaves a node without a leader for a moment, which must not make it unready. The quorum
@@ -25,6 +26,9 @@ import java.util.function.IntPredicate;
 public final class Readiness {
   static final long MIN_GRACE_NS = TimeUnit.SECONDS.toNanos(2);
   static final long MAX_LAG_NS = TimeUnit.SECONDS.toNanos(5);
+
+  /** A node that has stalled for this long is not ready, whatever it has last published. */
+  static final long MAX_STALL_NS = TimeUnit.SECONDS.toNanos(5);
 
   /** A node becomes ready only well below the limit, so that it does not flap around it. */
   private static final long CAUGHT_UP_NS = TimeUnit.SECONDS.toNanos(1);
@@ -130,7 +134,16 @@ public final class Readiness {
   }
 
   /** Returns why the node is not ready, as a phrase that follows its name, or an empty string. */
-  public String notReadyReason() {
+  public String notReadyReason(final HostState host) {
+    if (host.failure() != null) {
+      return Liveness.describeFailure(host.failure());
+    }
+    if (host.phase() != HostState.Phase.RUNNING) {
+      return host.phase().text;
+    }
+    if (host.stalledNs() >= MAX_STALL_NS) {
+      return Liveness.describeStall(host.stalledNs());
+    }
     final State now = state;
     return switch (now) {
       case NO_QUORUM -> quorumLoss().toString();
@@ -145,7 +158,7 @@ public final class Readiness {
    *
    * @param isExplained tells by id whether the transport already warns that a member is down.
    */
-  public List<String> warnings(final IntPredicate isExplained) {
+  List<String> warnings(final IntPredicate isExplained) {
     final List<String> warnings = new ArrayList<>();
     final boolean namesVoters = isQuorumLost;
     if (namesVoters) {

@@ -7,6 +7,7 @@ import io.synod.server.common.DriverMode;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.frontend.ConnectionLimits;
 import io.synod.server.internal.ingress.AeronClientTransport;
+import io.synod.server.internal.startup.PackageSettings;
 import io.synod.server.internal.transport.AeronRuntime;
 import java.util.function.Consumer;
 
@@ -70,6 +71,6 @@ final class ClientResources {
   }
 
   private static long replyBytes(final NodeConfig config) {
-    return HostLimits.logLength(AeronClientTransport.termLength(config));
+    return HostLimits.logLength(AeronClientTransport.termLength(PackageSettings.frontend(config)));
   }
 }

@@ -12,7 +12,6 @@ import io.synod.server.internal.datadir.Directories;
 import io.synod.server.internal.datadir.SafetyStop;
 import io.synod.server.internal.group.DivergenceException;
 import io.synod.server.internal.group.Environment;
-import io.synod.server.internal.group.GroupConfig;
 import io.synod.server.internal.group.Interceptor;
 import io.synod.server.internal.group.ReplicaGroup;
 import io.synod.server.internal.group.TransferCoordinator;
@@ -30,11 +29,10 @@ import io.synod.server.internal.runtime.NodeLogger;
 import io.synod.server.internal.runtime.ThreadWorker;
 import io.synod.server.internal.snapshot.SnapshotDirectory;
 import io.synod.server.internal.snapshot.SnapshotManager;
-import io.synod.server.internal.snapshot.SnapshotSettings;
+import io.synod.server.internal.startup.PackageSettings;
 import io.synod.server.internal.transport.AeronRuntime;
 import io.synod.server.internal.transport.PeerTransport;
 import io.synod.server.internal.transport.TransportSettings;
-import io.synod.server.internal.wire.WireConfig;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -133,7 +131,7 @@ public final class NodeAgent implements Agent {
     try {
       final long startNs = System.nanoTime();
       safetyStop.check();
-      journal = journals.apply(JournalSettings.of(config), this::onRecovering);
+      journal = journals.apply(PackageSettings.journal(config), this::onRecovering);
       safetyStop.reserve();
       countersFile = CountersFile.create(config.dataDirectory().resolve(COUNTERS_FILE_NAME));
       metrics = new Metrics(countersFile);
@@ -141,13 +139,15 @@ public final class NodeAgent implements Agent {
       warmUp.run();
       feed = new NodeFeed(config, () -> group != null && group.health().role().isLeader(), log);
       final SnapshotDirectory snapshots = openSnapshots();
-      final TransportSettings transport = TransportSettings.of(config, journal.incarnation());
+      final TransportSettings transport = PackageSettings.transport(config, journal.incarnation());
       runtime = AeronRuntime.launch(transport, log);
       peers = new PeerTransport(runtime, log);
-      clients = new AeronClientTransport(config, runtime);
+      clients = new AeronClientTransport(PackageSettings.frontend(config), runtime);
       group =
           new ReplicaGroup(
-              groupConfig(transport.wireConfig()), stateMachine, environment(snapshots));
+              PackageSettings.group(config, transport.wireConfig()),
+              stateMachine,
+              environment(snapshots));
       peerCount = transport.configuration().members().size() - 1;
       ClientResources.apply(config, runtime, peers.headroomBytes(peerCount), log::onWarning);
       clients.start(group.frontend());
@@ -431,11 +431,6 @@ public final class NodeAgent implements Agent {
             config.snapshotRetainCount());
     directory.findNewest(log::onWarning);
     return directory;
-  }
-
-  private GroupConfig groupConfig(final WireConfig wire) {
-    return new GroupConfig(
-        config, config.replicaSettings(), SnapshotSettings.of(config), wire, config.batchLength());
   }
 
   private Environment environment(final SnapshotDirectory snapshots) {

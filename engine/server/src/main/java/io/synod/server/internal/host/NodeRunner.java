@@ -1,7 +1,6 @@
 package io.synod.server.internal.host;
 
 import io.synod.api.StateMachine;
-import io.synod.codec.internal.frame.PrivateFile;
 import io.synod.server.common.BackgroundAgent;
 import io.synod.server.common.DriverMode;
 import io.synod.server.common.Membership;
@@ -13,12 +12,12 @@ import io.synod.server.internal.admin.AdminSource;
 import io.synod.server.internal.admin.Promoter;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
+import io.synod.server.internal.config.OverruledSettings;
 import io.synod.server.internal.config.WarmUpMode;
-import io.synod.server.internal.datadir.Host;
 import io.synod.server.internal.datadir.StoredMembership;
+import io.synod.server.internal.health.HostState;
 import io.synod.server.internal.health.Liveness;
-import io.synod.server.internal.health.MembershipWarnings;
-import io.synod.server.internal.health.NodeHealth;
+import io.synod.server.internal.health.Warnings;
 import io.synod.server.internal.journal.Journal;
 import io.synod.server.internal.journal.JournalSettings;
 import io.synod.server.internal.journal.NativeLibraries;
@@ -29,7 +28,6 @@ import io.synod.server.internal.latency.Stage;
 import io.synod.server.internal.membership.ChangeRequest;
 import io.synod.server.internal.membership.MembershipWatch;
 import io.synod.server.internal.membership.Memberships;
-import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.rsm.DeterminismChecker;
 import io.synod.server.internal.rsm.SupportedVersions;
 import io.synod.server.internal.runtime.NodeEvent;
@@ -42,17 +40,16 @@ import io.synod.server.internal.startup.ConfigurationSearch;
 import io.synod.server.internal.startup.EndpointCheck;
 import io.synod.server.internal.startup.MemoryBudget;
 import io.synod.server.internal.startup.NodeEntry;
+import io.synod.server.internal.startup.PackageSettings;
 import io.synod.server.internal.startup.Promotion;
 import io.synod.server.internal.transport.PeerTransport;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -66,20 +63,15 @@ import org.agrona.concurrent.IdleStrategy;
  * agent. {@code SynodNode} is the public view of this class and documents its methods.
  */
 public final class NodeRunner implements AutoCloseable, AdminSource {
-  private static final String PROMOTED =
-      "was promoted by synod unsafe-promote and ends: its next start is in the new cluster";
 
   private static final String RECOVERING = "is recovering its journal";
-
-  /** A node that has stalled for this long is not ready, whatever it has last published. */
-  private static final long MAX_READY_STALL_NS = TimeUnit.SECONDS.toNanos(5);
 
   private final long startedMs = System.currentTimeMillis();
   private final NodeConfig config;
   private final Map<String, String> settings;
   private final NodeAgent agent;
   private final NodeLogger log;
-  private final MembershipWarnings membershipWarnings;
+
   private final CompletableFuture<Void> started = new CompletableFuture<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
@@ -94,6 +86,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   private ThreadWorker thread;
 
   private AdminService adminServer;
+  private Warnings warnings;
   private Promotion promotion;
   private ConfigurationSearch search;
   private volatile boolean hasLeft;
@@ -128,8 +121,8 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       EndpointCheck.check(config, log);
       listen(config, RECOVERING);
       logStart();
-      startupWarnings(config).forEach(log::onWarning);
-      membershipWarnings = new MembershipWarnings(config, log::onWarning);
+      Warnings.atStart(PackageSettings.health(config)).forEach(log::onWarning);
+      OverruledSettings.find(config, config.latestConfiguration()).forEach(log::onWarning);
     } catch (final RuntimeException | Error e) {
       CloseHelper.quietCloseAll(adminServer, log);
       throw e;
@@ -419,78 +412,8 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
 
   @Override
   public List<String> warnings() {
-    final List<String> warnings = new ArrayList<>(startupWarnings(config));
-    final long firstCorrupt = metric(Metric.FIRST_CORRUPT_INSTANCE.key(), 0);
-    if (firstCorrupt > 0) {
-      warnings.add(NodeHealth.describeCorruption(firstCorrupt));
-    }
-    final long cacheLimit = metric(Metric.REPLY_CACHE_LIMIT_BYTES.key(), 0);
-    final long sessions = metric(Metric.SESSIONS.key(), 0);
-    if (sessions > 0 && cacheLimit > config.replyCacheBytes()) {
-      warnings.add(exceedsSetting("reply.cache.bytes", cacheLimit));
-    }
-    if (sessions > config.sessionLimit()) {
-      warnings.add(exceedsSetting("session.limit", sessions));
-    }
-    final String outOfSpaceReason = agent.group().health().outOfSpaceReason();
-    if (!outOfSpaceReason.isEmpty()) {
-      warnings.add("has no disk space for the next journal segment: " + outOfSpaceReason);
-    }
-    warnings.addAll(hasLeft ? List.of(removal()) : membershipWarnings.of(watch().view()));
-    if (isPromoted) {
-      warnings.add(PROMOTED);
-    }
-    final String certificateWarning = adminServer == null ? "" : adminServer.warning();
-    if (!certificateWarning.isEmpty()) {
-      warnings.add(certificateWarning);
-    }
     final List<String> links = agent.transportWarnings();
-    if (failure == null && !hasLeft) {
-      warnings.addAll(
-          agent.group().health().readiness().warnings(id -> PeerTransport.reportsDown(links, id)));
-    }
-    warnings.addAll(links);
-    if (background != null && !background.problem().isEmpty()) {
-      warnings.add(background.problem());
-    }
-    if (!agent.feed().problem().isEmpty()) {
-      warnings.add(agent.feed().problem());
-    }
-    warnings.addAll(agent.group().clockWarnings());
-    warnings.addAll(agent.group().applicationWarnings());
-    return warnings;
-  }
-
-  /** Describes the valid settings and properties of the host that an operator should know about. */
-  public static List<String> startupWarnings(final NodeConfig config) {
-    final List<String> warnings = new ArrayList<>();
-
-    if (config.determinismCheckInterval() > 0) {
-      warnings.add(
-          "determinism.check.interval="
-              + config.determinismCheckInterval()
-              + " is a debugging aid: this node repeatedly saves and loads its state");
-    }
-    if (PrivateFile.isOpenToOthers(config.dataDirectory())) {
-      warnings.add(
-          "other users have access to data.dir, which holds the whole state: chmod 700 "
-              + config.dataDirectory());
-    }
-    if (Host.systemBootId().equals(Host.UNKNOWN_BOOT_ID)) {
-      warnings.add(
-          Host.BOOT_ID_FILE
-              + " cannot be read, so this node treats every unclean stop as a crash of its host;"
-              + " make the file visible (with systemd, remove ProcSubset=pid)");
-    }
-    return warnings;
-  }
-
-  private static String exceedsSetting(final String name, final long value) {
-    return "a leader has allowed "
-        + name
-        + "="
-        + value
-        + ", which exceeds this node's memory budget: use the same value on every node";
+    return warnings.list(hostState(), links, id -> PeerTransport.reportsDown(links, id));
   }
 
   @Override
@@ -500,28 +423,26 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
 
   @Override
   public String notReadyReason() {
-    if (failure != null) {
-      return Liveness.describeFailure(failure);
-    }
-    if (hasLeft) {
-      return "was removed from the cluster";
-    }
-    if (isPromoted || !isRunning) {
-      return isPromoted ? PROMOTED : "is stopping";
-    }
-    if (agent.hasDiverged()) {
-      return "has diverged from the other nodes, and is saving the evidence";
-    }
-    final long stalledNs = agent.stalledNs();
-    return stalledNs >= MAX_READY_STALL_NS
-        ? Liveness.describeStall(stalledNs)
-        : agent.group().health().readiness().notReadyReason();
+    return agent.group().health().readiness().notReadyReason(hostState());
   }
 
   @Override
   public String notLiveReason() {
-    final boolean hasStopped = !isRunning || hasLeft || isPromoted || agent.hasDiverged();
-    return Liveness.notLiveReason(failure, hasStopped ? 0 : agent.stalledNs());
+    return Liveness.notLiveReason(hostState());
+  }
+
+  private HostState hostState() {
+    return new HostState(phase(), failure, agent.stalledNs());
+  }
+
+  private HostState.Phase phase() {
+    if (hasLeft || isPromoted) {
+      return hasLeft ? HostState.Phase.REMOVED : HostState.Phase.PROMOTED;
+    }
+    if (!isRunning) {
+      return HostState.Phase.STOPPING;
+    }
+    return agent.hasDiverged() ? HostState.Phase.DIVERGED : HostState.Phase.RUNNING;
   }
 
   @Override
@@ -687,7 +608,18 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   }
 
   private void startServices() {
-
+    warnings =
+        new Warnings(
+            PackageSettings.health(config),
+            agent.group().health(),
+            watch(),
+            metric -> metric(metric.key(), 0),
+            List.of(
+                () -> List.of(adminServer == null ? "" : adminServer.warning()),
+                () -> List.of(background == null ? "" : background.problem()),
+                () -> List.of(agent.feed().problem()),
+                agent.group()::clockWarnings,
+                agent.group()::applicationWarnings));
     startAdminServer();
     search = new ConfigurationSearch(config, agent.group(), ended::isDone, log);
   }
@@ -711,7 +643,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   }
 
   private void onPromoted() {
-    log.onWarning(PROMOTED);
+    log.onWarning(HostState.Phase.PROMOTED.text);
     isPromoted = true;
   }
 

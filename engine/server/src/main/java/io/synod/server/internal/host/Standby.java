@@ -12,6 +12,7 @@ import io.synod.server.internal.runtime.NodeLogger;
 import io.synod.server.internal.startup.BootstrapPage;
 import io.synod.server.internal.startup.ClusterBootstrap;
 import io.synod.server.internal.startup.Discovery;
+import io.synod.server.internal.startup.NodeEntry;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -83,7 +84,7 @@ public final class Standby {
 
   /** Reports that a removed node is alive but not ready, until this thread is interrupted. */
   public static void stayRemoved(final NodeConfig settings) {
-    final NodeConfig config = StoredMembership.resolve(settings);
+    final NodeConfig config = NodeEntry.withStoredIdentity(settings);
     final boolean hasHttp = !config.httpPort().equals(NodeSettings.OFF);
     try (NodeLogger log = new NodeLogger()) {
       log.identify(config.nodeId());

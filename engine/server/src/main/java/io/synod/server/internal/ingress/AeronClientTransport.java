@@ -15,12 +15,12 @@ import io.synod.client.internal.protocol.MessageChannel;
 import io.synod.client.internal.protocol.SharedMemory;
 import io.synod.codec.internal.frame.MessageSigner;
 import io.synod.codec.internal.frame.ReplyBuilder;
-import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.frontend.ClientFrontend;
 import io.synod.server.internal.frontend.ClientTransport;
 import io.synod.server.internal.frontend.ConnectRequest;
 import io.synod.server.internal.frontend.ConnectionLimits;
 import io.synod.server.internal.frontend.FrontendCounts;
+import io.synod.server.internal.frontend.FrontendSettings;
 import io.synod.server.internal.transport.AeronRuntime;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
@@ -40,7 +40,7 @@ public final class AeronClientTransport implements ClientTransport {
 
   private static final int MIN_TERM_LENGTH = 1 << 16;
 
-  private final NodeConfig config;
+  private final FrontendSettings settings;
   private final AeronRuntime runtime;
   private final Aeron aeron;
   private final String localChannel;
@@ -62,37 +62,37 @@ public final class AeronClientTransport implements ClientTransport {
   private Throwable failure;
 
   /** Creates a transport that opens nothing until {@link #start} is called. */
-  public AeronClientTransport(final NodeConfig config, final AeronRuntime runtime) {
-    this.config = config;
+  public AeronClientTransport(final FrontendSettings settings, final AeronRuntime runtime) {
+    this.settings = settings;
     this.runtime = runtime;
     aeron = runtime.aeron();
-    localChannel = CommonContext.IPC_CHANNEL + "?" + channelSettings(config);
+    localChannel = CommonContext.IPC_CHANNEL + "?" + channelSettings(settings);
     signer =
-        config.keys() == null
+        settings.keys() == null
             ? null
-            : MessageSigner.withRandomEpoch(config.keys(), config.clusterId());
+            : MessageSigner.withRandomEpoch(settings.keys(), settings.clusterId());
     assembler =
         new BoundedFragmentAssembler(
             this::onMessage,
             this::isTrusted,
             ConnectionLimits.maxMessageLength(0),
-            ConnectionLimits.maxMessageLength(config.maxCommandLength()),
-            ConnectionLimits.maxConnections(config.sessionLimit()),
+            ConnectionLimits.maxMessageLength(settings.maxCommandLength()),
+            ConnectionLimits.maxConnections(settings.sessionLimit()),
             System::nanoTime,
             this::onDropped);
   }
 
   /** Returns the term length in bytes of the publications that carry replies. */
-  public static int termLength(final NodeConfig config) {
-    final int signature = config.keys() == null ? 0 : MessageSigner.LENGTH;
+  public static int termLength(final FrontendSettings settings) {
+    final int signature = settings.keys() == null ? 0 : MessageSigner.LENGTH;
     final int longest =
-        Math.max(config.mtu(), signature + ReplyBuilder.lengthOf(config.maxReplyLength()));
+        Math.max(settings.mtu(), signature + ReplyBuilder.lengthOf(settings.maxReplyLength()));
     return Math.max(
         MIN_TERM_LENGTH, BitUtil.findNextPositivePowerOfTwo(MESSAGES_PER_TERM * longest));
   }
 
-  static String channelSettings(final NodeConfig config) {
-    return "mtu=" + config.mtu() + "|term-length=" + termLength(config);
+  static String channelSettings(final FrontendSettings settings) {
+    return "mtu=" + settings.mtu() + "|term-length=" + termLength(settings);
   }
 
   /**
@@ -103,15 +103,15 @@ public final class AeronClientTransport implements ClientTransport {
   public void start(final ClientFrontend frontend) {
     this.frontend = frontend;
     counts = frontend.counts();
-    final Endpoint ingress = config.bindAddress();
+    final Endpoint ingress = runtime.settings().bindAddress();
     try {
       routes =
           new ResponseRoutes(
               aeron,
               runtime.responses(),
               ingress,
-              channelSettings(config),
-              config.sessionTimeoutMs(),
+              channelSettings(settings),
+              settings.sessionTimeoutMs(),
               counts,
               frontend::onConnect);
     } catch (final RegistrationException e) {
@@ -134,11 +134,11 @@ public final class AeronClientTransport implements ClientTransport {
           "check that the port is free and that the address belongs to this host.",
           e);
     }
-    reaper = new IdleImageReaper(subscription, routes, counts, config.sessionTimeoutMs());
+    reaper = new IdleImageReaper(subscription, routes, counts, settings.sessionTimeoutMs());
     localSubscription =
         aeron.addSubscription(
             CommonContext.IPC_CHANNEL,
-            SharedMemory.ingress(config.self().endpoint()),
+            SharedMemory.ingress(settings.endpointOf(settings.self())),
             null,
             this::onUnavailableImage);
   }
@@ -280,7 +280,7 @@ public final class AeronClientTransport implements ClientTransport {
       final String action, final String hint, final RegistrationException cause) {
     return new IllegalStateException(
         "node "
-            + config.nodeId()
+            + settings.nodeId()
             + " cannot "
             + action
             + ": "

@@ -2,11 +2,8 @@ package io.synod.server.internal.journal;
 
 import io.synod.api.Durability;
 import io.synod.paxos.internal.Configuration;
-import io.synod.paxos.internal.Member;
-import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.datadir.Enrollment;
-import io.synod.server.internal.datadir.StoredMembership;
 import java.nio.file.Path;
 
 /**
@@ -38,43 +35,6 @@ public record JournalSettings(
   public static final int STANDALONE_MAX_VALUE_LENGTH = 4 * 1024 * 1024;
 
   public static final int RECENT_INSTANCES = 1 << 16;
-
-  /** Derives the settings of a node's journal. */
-  public static JournalSettings of(final NodeConfig config) {
-    final Path directory = config.dataDirectory();
-    // A node that neither votes nor leads has nothing to forget, so it may start empty at any time.
-    // If it has been promoted meanwhile, the new disk id keeps it from voting.
-    final Member self = config.self().member();
-    final boolean isNewLearner =
-        !self.isAcceptor() && !self.isProposer() && !StoredMembership.exists(directory);
-    return of(config, directory, config.bootstrap() || isNewLearner, config.bootstrap());
-  }
-
-  /** Derives the settings of a node's journal in another directory. */
-  public static JournalSettings of(
-      final NodeConfig config, final Path directory, final boolean bootstrap) {
-    return of(config, directory, bootstrap, bootstrap);
-  }
-
-  private static JournalSettings of(
-      final NodeConfig config,
-      final Path directory,
-      final boolean isNew,
-      final boolean isBootstrapped) {
-    return new JournalSettings(
-        directory,
-        config.clusterId(),
-        config.nodeId(),
-        new Enrollment(config.configuration(), config.latestConfiguration(), isBootstrapped),
-        config.durability(),
-        isNew,
-        config.segmentLength(),
-        config.maxValueLength(),
-        RECENT_INSTANCES,
-        new DiskQuota(
-            config.diskReserveBytes(), config.journalLimitBytes(), config.recycledSegments()),
-        config.applicationName());
-  }
 
   /** Returns the default settings for a journal that is used without a node, as in benchmarks. */
   public static JournalSettings standalone(

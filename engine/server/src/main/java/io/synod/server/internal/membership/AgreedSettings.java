@@ -11,7 +11,6 @@ import io.synod.codec.internal.peer.Durability;
 import io.synod.paxos.internal.ClusterTerms;
 import io.synod.paxos.internal.LeaseTerms;
 import io.synod.server.internal.config.Capabilities;
-import io.synod.server.internal.config.NodeConfig;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
@@ -34,18 +33,17 @@ final class AgreedSettings {
    * @throws IllegalArgumentException if the name or the value is invalid.
    */
   static ClusterTerms with(final ClusterTerms terms, final String name, final String value) {
-    final NodeConfig.Builder text = NodeConfig.builder().set(name, value);
     final LeaseTerms lease = terms.lease();
     if (name.equals(LEASE_MS.name())) {
       return terms.withLease(
-          new LeaseTerms(MILLISECONDS.toNanos(text.parse(LEASE_MS)), lease.driftPercent()));
+          new LeaseTerms(MILLISECONDS.toNanos(LEASE_MS.parse(value)), lease.driftPercent()));
     }
     if (name.equals(LEASE_DRIFT_PERCENT.name())) {
       return terms.withLease(
-          new LeaseTerms(lease.durationNs(), text.parse(LEASE_DRIFT_PERCENT).intValue()));
+          new LeaseTerms(lease.durationNs(), LEASE_DRIFT_PERCENT.parse(value).intValue()));
     }
     if (name.equals(MAX_COMMAND_LENGTH.name())) {
-      return Capabilities.withMaxCommandLength(terms, text.parse(MAX_COMMAND_LENGTH).intValue());
+      return Capabilities.withMaxCommandLength(terms, MAX_COMMAND_LENGTH.parse(value).intValue());
     }
     if (!name.equals(DURABILITY.name())) {
       throw new IllegalArgumentException(
@@ -54,6 +52,6 @@ final class AgreedSettings {
               + new TreeSet<>(of(terms).keySet())
               + ": change a local setting in each node's file, and restart one node at a time");
     }
-    return terms.withDurability(Durability.valueOf(text.parse(DURABILITY).name()));
+    return terms.withDurability(Durability.valueOf(DURABILITY.parse(value).name()));
   }
 }

@@ -3,10 +3,10 @@ package io.synod.server.internal.membership;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.Replica;
-import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.wire.PeerNetwork;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 public final class PeerSelection {
   private static final long LINGER_NS = TimeUnit.SECONDS.toNanos(2);
 
-  private final NodeConfig config;
+  private final UnaryOperator<Member> locator;
   private final int nodeId;
   private final Replica replica;
   private final PeerNetwork network;
@@ -25,9 +25,13 @@ public final class PeerSelection {
   private boolean isLingering;
   private long unsettledNs;
 
-  public PeerSelection(final NodeConfig config, final Replica replica, final PeerNetwork network) {
-    this.config = config;
-    nodeId = config.nodeId();
+  public PeerSelection(
+      final int nodeId,
+      final UnaryOperator<Member> locator,
+      final Replica replica,
+      final PeerNetwork network) {
+    this.locator = locator;
+    this.nodeId = nodeId;
     this.replica = replica;
     this.network = network;
   }
@@ -70,7 +74,7 @@ public final class PeerSelection {
     network.connect(
         Stream.concat(connected.members().stream(), removed)
             .filter(member -> member.id() != nodeId)
-            .map(config::located)
+            .map(locator)
             .toList());
   }
 }

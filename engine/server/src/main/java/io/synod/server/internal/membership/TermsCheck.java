@@ -3,7 +3,6 @@ package io.synod.server.internal.membership;
 import io.synod.paxos.internal.ClusterTerms;
 import io.synod.paxos.internal.Configuration;
 import io.synod.server.internal.config.Capabilities;
-import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.runtime.ExplainedException;
 
 /**
@@ -30,10 +29,10 @@ public final class TermsCheck {
     }
   }
 
-  public TermsCheck(final NodeConfig config) {
-    nodeId = config.nodeId();
-    capabilities = config.capabilities();
-    startNumber = config.latestConfiguration().number();
+  public TermsCheck(final int nodeId, final Capabilities capabilities, final Configuration latest) {
+    this.nodeId = nodeId;
+    this.capabilities = capabilities;
+    startNumber = latest.number();
   }
 
   /**

@@ -1,7 +1,6 @@
 package io.synod.server.internal.snapshot;
 
 import io.synod.paxos.internal.Configuration;
-import io.synod.server.internal.config.NodeConfig;
 
 /**
  * The part of a node's validated settings that snapshots use. An interval of 0 never triggers.
@@ -27,22 +26,7 @@ public record SnapshotSettings(
     long retryNs,
     long reserveBytes,
     String application) {
-  private static final int PART_LENGTH = 256 * 1024;
-  private static final int CHUNK_LENGTH = 32 * 1024;
-  private static final long RETRY_NS = 250_000_000;
-
-  public static SnapshotSettings of(final NodeConfig config) {
-    return new SnapshotSettings(
-        config.clusterId(),
-        config.configuration(),
-        config.nodeId(),
-        config.snapshotIntervalBytes(),
-        config.snapshotIntervalMs() * 1_000_000,
-        PART_LENGTH,
-        // The receiver's buffers may be shorter than this node's, but not than the first terms.
-        Math.min(CHUNK_LENGTH, config.configuration().terms().maxValueLength()),
-        RETRY_NS,
-        config.diskReserveBytes(),
-        config.applicationName());
-  }
+  public static final int PART_LENGTH = 256 * 1024;
+  public static final int CHUNK_LENGTH = 32 * 1024;
+  public static final long RETRY_NS = 250_000_000;
 }

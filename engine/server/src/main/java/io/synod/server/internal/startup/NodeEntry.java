@@ -8,9 +8,12 @@ import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeIdentity;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.config.Remedies;
+import io.synod.server.internal.datadir.DataDirectory;
 import io.synod.server.internal.datadir.SafetyStop;
 import io.synod.server.internal.datadir.StoredMembership;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -68,6 +71,29 @@ public final class NodeEntry {
     }
   }
 
+  /**
+   * Returns a node's settings with the identity in its data directory, or unchanged if it has none.
+   *
+   * @throws JournalException if the directory is corrupt, or belongs to another cluster or node.
+   */
+  public static NodeConfig withStoredIdentity(final NodeConfig config) {
+    final Path directory = config.dataDirectory();
+    return StoredMembership.exists(directory)
+        ? withIdentity(config, StoredMembership.read(directory))
+        : config;
+  }
+
+  private static NodeConfig withIdentity(final NodeConfig config, final StoredMembership stored) {
+    DataDirectory.checkOwner(
+        config.dataDirectory(),
+        stored.clusterId(),
+        stored.nodeId(),
+        Objects.requireNonNullElse(config.get(NodeSettings.CLUSTER_ID), stored.clusterId()),
+        Objects.requireNonNullElse(config.get(NodeSettings.NODE_ID), (long) stored.nodeId()));
+    return config.withIdentity(
+        new NodeIdentity(stored.clusterId(), stored.self(), stored.origin(), stored.latest()));
+  }
+
   /** Tells an operator that a node was removed. The text follows the node's name. */
   public static String describeRemoval(final NodeConfig config) {
     return "was removed from cluster "
@@ -80,7 +106,7 @@ public final class NodeEntry {
 
   private static NodeConfig restart(final NodeConfig config) {
     final StoredMembership stored = StoredMembership.read(config.dataDirectory());
-    final NodeConfig resolved = stored.applyTo(config);
+    final NodeConfig resolved = withIdentity(config, stored);
     // If the seal does not even list the node as just removed, its removal has long been settled.
     if (stored.isRemoved() || Configuration.indexOf(stored.latest().peers(), stored.nodeId()) < 0) {
       throw new NodeRemovedException("node " + resolved.nodeId() + " " + describeRemoval(resolved));

@@ -69,7 +69,7 @@ public final class RestoredData {
     check(config, origin, directory);
     try {
       IoUtil.delete(part.toFile(), false);
-      createJournal(JournalSettings.of(config, part, true));
+      createJournal(PackageSettings.journal(config, part, true, true));
       final SnapshotMetadata head =
           origin.inNewCluster(config.clusterId(), config.applicationName());
       try (SnapshotReader reader = SnapshotReader.open(snapshot, origin.clusterId())) {

@@ -238,7 +238,7 @@ public final class AeronRuntime implements AutoCloseable {
     return worker;
   }
 
-  TransportSettings settings() {
+  public TransportSettings settings() {
     return settings;
   }
 

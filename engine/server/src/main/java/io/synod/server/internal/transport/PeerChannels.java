@@ -6,7 +6,7 @@ import io.synod.client.internal.protocol.Endpoint;
 import io.synod.paxos.internal.Member;
 import io.synod.server.internal.config.ClusterMember;
 import io.synod.server.internal.config.HostNames;
-import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.transport.PeerMonitor.Route;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
@@ -55,7 +55,7 @@ final class PeerChannels {
     final int share = settings.termBytes() / BitUtil.findNextPositivePowerOfTwo(Math.max(1, peers));
     final int needed =
         BitUtil.findNextPositivePowerOfTwo(
-            NodeConfig.MESSAGES_PER_TERM * settings.longestMessageBytes());
+            NodeSettings.MESSAGES_PER_TERM * settings.longestMessageBytes());
     return Math.min(
         settings.termBytes(), Math.max(share, Math.max(needed, MIN_BROADCAST_TERM_BYTES)));
   }

@@ -25,7 +25,7 @@ import org.agrona.CloseHelper;
  * moves to a thread that has a file descriptor table of its own, which the kernel closes as soon as
  * that thread exits. Without {@code close_range} (Linux 5.9), the socket stays in the shared table.
  */
-final class SentinelSocket implements AutoCloseable {
+public final class SentinelSocket implements AutoCloseable {
   /** A peer leaves a dead connection in the queue whenever it restarts. */
   private static final int BACKLOG = 4096;
 
@@ -78,7 +78,7 @@ final class SentinelSocket implements AutoCloseable {
   }
 
   /** Returns the TCP port of the socket of a node, given the node's first port. */
-  static int portOf(final Endpoint base) {
+  public static int portOf(final Endpoint base) {
     return base.port() + 1;
   }
 

@@ -9,9 +9,6 @@ import io.synod.paxos.internal.Member;
 import io.synod.server.common.DriverMode;
 import io.synod.server.common.IdleStrategyType;
 import io.synod.server.internal.config.HostNames;
-import io.synod.server.internal.config.NodeConfig;
-import io.synod.server.internal.config.Profile;
-import io.synod.server.internal.frontend.ConnectionLimits;
 import io.synod.server.internal.wire.MessageKind;
 import io.synod.server.internal.wire.WireConfig;
 import java.nio.file.Path;
@@ -83,36 +80,8 @@ public record TransportSettings(
             1 << 20, 2 << 20, 2 << 20, 2_000, 60_000, 1_000, 3_000, Integer.MAX_VALUE, 320L << 20);
 
     /** Leaves space for about three clients, and has Aeron's minimum of 8,192 counters. */
-    static final Limits SMALL =
+    public static final Limits SMALL =
         new Limits(256 << 10, 2 << 20, 2 << 20, 2_000, 60_000, 1_000, 3_000, 1 << 20, 24L << 20);
-  }
-
-  /** Derives the settings of one incarnation. This may block to resolve the bind address. */
-  public static TransportSettings of(final NodeConfig config, final long incarnation) {
-    // The stream of a client that has left lingers beside the stream of its successor.
-    final int maxSenders = 2 * ConnectionLimits.maxConnections(config.sessionLimit());
-    final Endpoint bindAddress = config.bindAddress();
-    return new TransportSettings(
-        config.clusterId(),
-        config.nodeId(),
-        incarnation,
-        config.latestConfiguration(),
-        config.fingerprint(),
-        Durability.valueOf(config.durability().name()),
-        config.keys(),
-        bindAddress,
-        HostNames.SYSTEM,
-        config.driverMode(),
-        config.driverTuning(),
-        config.aeronDirectory().isEmpty() ? null : Path.of(config.aeronDirectory()),
-        config.idleStrategy(),
-        config.mtu(),
-        config.termLength(),
-        config.maxValueLength(),
-        maxSenders,
-        config.crashHints()
-            && !config.httpPort().equals(Integer.toString(SentinelSocket.portOf(bindAddress))),
-        config.profile() == Profile.SMALL ? Limits.SMALL : Limits.DEFAULT);
   }
 
   /** The settings of the encoder and the decoder. */

@@ -15,6 +15,7 @@ import io.synod.server.internal.latency.CommitTracer;
 import io.synod.server.internal.rsm.CommandApplier;
 import io.synod.server.internal.rsm.CommandProposer;
 import io.synod.server.internal.rsm.QueryApplier;
+import io.synod.server.internal.startup.PackageSettings;
 import io.synod.server.internal.wire.RelaySegment;
 import java.io.IOException;
 import java.nio.ByteOrder;
@@ -104,7 +105,10 @@ class IngressAdapterTest {
   private ClientFrontend start(final NodeConfig.Builder settings) {
     final ClientFrontend frontend =
         new ClientFrontend(
-            settings.build(), new RecordingTransport(), CommitTracer.UNTIMED, warnings::add);
+            PackageSettings.frontend(settings.build()),
+            new RecordingTransport(),
+            CommitTracer.UNTIMED,
+            warnings::add);
     final CommandApplier applier = new CommandApplier(new EchoMachine(), frontend.replies(), 64);
     frontend.start(
         applier,

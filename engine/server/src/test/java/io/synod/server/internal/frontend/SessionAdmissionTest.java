@@ -19,6 +19,7 @@ import io.synod.server.internal.rsm.BatchBuilder;
 import io.synod.server.internal.rsm.CommandApplier;
 import io.synod.server.internal.rsm.CommandProposer;
 import io.synod.server.internal.rsm.SessionTable;
+import io.synod.server.internal.startup.PackageSettings;
 import java.util.List;
 import org.agrona.concurrent.CachedNanoClock;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,18 +46,19 @@ class SessionAdmissionTest {
 
   @BeforeEach
   void start() {
-    final NodeConfig config =
-        NodeConfig.builder()
-            .set(NodeSettings.CLUSTER_ID, 1)
-            .set(NodeSettings.NODE_ID, 1)
-            .set(NodeSettings.MEMBERS, "1=127.0.0.1:20000")
-            .set(NodeSettings.DATA_DIR, "unused")
-            .authenticator(
-                (credentials, challenge) -> {
-                  authenticatorCalls++;
-                  return verdict;
-                })
-            .build();
+    final FrontendSettings config =
+        PackageSettings.frontend(
+            NodeConfig.builder()
+                .set(NodeSettings.CLUSTER_ID, 1)
+                .set(NodeSettings.NODE_ID, 1)
+                .set(NodeSettings.MEMBERS, "1=127.0.0.1:20000")
+                .set(NodeSettings.DATA_DIR, "unused")
+                .authenticator(
+                    (credentials, challenge) -> {
+                      authenticatorCalls++;
+                      return verdict;
+                    })
+                .build());
     final RecordingTransport transport = new RecordingTransport();
     final FrontendCounts counts = new FrontendCounts();
     connections = new ConnectionTable(config, transport, counts, warning -> {});

@@ -13,15 +13,21 @@ class LivenessTest {
 
   @Test
   void shouldFailOnlyIfARestartCouldHelp() {
-    assertEquals("", Liveness.notLiveReason(null, STUCK - 1));
-    assertTrue(Liveness.notLiveReason(null, STUCK).contains("duty cycle for 60 s"));
+    assertEquals("", reason(null, STUCK - 1));
+    assertTrue(reason(null, STUCK).contains("duty cycle for 60 s"));
     assertEquals(
         "has failed and no longer votes (OutOfMemoryError)",
-        Liveness.notLiveReason(new OutOfMemoryError("application data"), 0));
+        reason(new OutOfMemoryError("application data"), 0));
+
+    assertEquals("", Liveness.notLiveReason(new HostState(HostState.Phase.STOPPING, null, STUCK)));
 
     // The thread of a failed node has ended, so it also looks stuck.
-    assertEquals("", Liveness.notLiveReason(new JournalException("I/O error"), STUCK));
-    assertEquals("", Liveness.notLiveReason(new StateDivergedException("differs"), STUCK));
-    assertEquals("", Liveness.notLiveReason(new SafetyViolationException("two values"), STUCK));
+    assertEquals("", reason(new JournalException("I/O error"), STUCK));
+    assertEquals("", reason(new StateDivergedException("differs"), STUCK));
+    assertEquals("", reason(new SafetyViolationException("two values"), STUCK));
+  }
+
+  private static String reason(final Throwable failure, final long stalledNs) {
+    return Liveness.notLiveReason(new HostState(HostState.Phase.RUNNING, failure, stalledNs));
   }
 }

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs the readiness of node 1 of three servers on a simulated clock. */
 class ReadinessTest implements Readiness.Probe {
+  private static final HostState RUNNING = new HostState(HostState.Phase.RUNNING, null, 0);
   private static final int STEP_MS = 10;
 
   private final NodeLogger log = new NodeLogger();
@@ -57,6 +58,22 @@ class ReadinessTest implements Readiness.Probe {
     assertEquals(
         List.of("has no contact with node 3 at 127.0.0.1:9200"), readiness.warnings(id -> false));
     assertEquals(List.of(), readiness.warnings(id -> id == 3));
+  }
+
+  @Test
+  void shouldNotBeReadyUnlessTheThreadRuns() {
+    leaderId = 2;
+    assertEquals("", run(100, 0, 0));
+
+    assertEquals(
+        "is stopping", readiness.notReadyReason(new HostState(HostState.Phase.STOPPING, null, 0)));
+    assertEquals(
+        Liveness.describeStall(Readiness.MAX_STALL_NS),
+        readiness.notReadyReason(
+            new HostState(HostState.Phase.RUNNING, null, Readiness.MAX_STALL_NS)));
+    assertEquals(
+        "has failed and no longer votes (Error)",
+        readiness.notReadyReason(new HostState(HostState.Phase.STOPPING, new Error(), 0)));
   }
 
   @Test
@@ -167,7 +184,7 @@ class ReadinessTest implements Readiness.Probe {
       contact.update(TimeUnit.MILLISECONDS.toNanos(STEP_MS));
       readiness.update(TimeUnit.MILLISECONDS.toNanos(STEP_MS));
     }
-    return readiness.notReadyReason();
+    return readiness.notReadyReason(RUNNING);
   }
 
   @Override

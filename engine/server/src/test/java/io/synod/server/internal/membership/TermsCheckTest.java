@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.synod.codec.internal.peer.Durability;
 import io.synod.paxos.internal.Configuration;
 import io.synod.server.internal.config.NodeConfig;
-import io.synod.server.internal.config.NodeIdentity;
 import org.junit.jupiter.api.Test;
 
 /** Which configurations stop a node that runs at durability=replicated. */
@@ -23,9 +22,7 @@ class TermsCheckTest {
     final Configuration first = settings.configuration();
     final Configuration origin = first.withTerms(first.terms().withDurability(Durability.DURABLE));
     final Configuration lowered = next(origin, Durability.REPLICATED);
-    final TermsCheck check =
-        new TermsCheck(
-            settings.withIdentity(new NodeIdentity(7, lowered.member(2), origin, lowered)));
+    final TermsCheck check = new TermsCheck(2, settings.capabilities(), lowered);
 
     check.checkEffective(origin);
     check.checkEffective(lowered);

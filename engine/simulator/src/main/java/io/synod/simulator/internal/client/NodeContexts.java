@@ -103,7 +103,6 @@ public final class NodeContexts {
         .authoriser(principals.authoriser())
         .set(NodeSettings.REPLY_CACHE_BYTES, plan.replyCacheBytes(node))
         .set(NodeSettings.SESSION_LIMIT, plan.sessionLimit())
-        .set(NodeSettings.SESSION_WINDOW, plan.clientWindow())
         .set(NodeSettings.SESSION_TIMEOUT_MS, plan.sessionTimeoutNs() / SimulationPlan.MILLISECOND)
         .build();
   }

@@ -4,7 +4,6 @@ import io.synod.paxos.internal.Replica;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.group.DivergenceException;
 import io.synod.server.internal.group.Environment;
-import io.synod.server.internal.group.GroupConfig;
 import io.synod.server.internal.group.ReplicaGroup;
 import io.synod.server.internal.latency.CommitTracer;
 import io.synod.server.internal.metrics.Metrics;
@@ -12,6 +11,7 @@ import io.synod.server.internal.rsm.UnsupportedVersionException;
 import io.synod.server.internal.runtime.ErrorLog;
 import io.synod.server.internal.runtime.NodeEvent;
 import io.synod.server.internal.snapshot.SnapshotDirectory;
+import io.synod.server.internal.startup.PackageSettings;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.check.SafetyChecker;
 import io.synod.simulator.internal.check.SimulatedMachine;
@@ -69,12 +69,13 @@ public final class GroupProcess implements NodeProcess, ErrorLog, CommitTracer {
     node.restored(snapshots.newestInstance());
     group =
         new ReplicaGroup(
-            new GroupConfig(
+            PackageSettings.group(
                 config,
                 node.settingsLike(plan.replica(node.origin().members().get(0).id())),
                 plan.snapshots(id),
                 node.peers().config(),
-                plan.batchLength()),
+                plan.batchLength(),
+                plan.clientWindow()),
             machine,
             new Environment(
                 node::monotonicNs,

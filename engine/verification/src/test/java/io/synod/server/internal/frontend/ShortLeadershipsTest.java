@@ -30,6 +30,7 @@ import io.synod.server.internal.latency.CommitTracer;
 import io.synod.server.internal.rsm.BatchBuilder;
 import io.synod.server.internal.rsm.CommandApplier;
 import io.synod.server.internal.rsm.CommandProposer;
+import io.synod.server.internal.startup.PackageSettings;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,7 +85,9 @@ class ShortLeadershipsTest implements ReplicaListener {
     replica =
         new Replica(
             config.replicaSettings(), acceptAll, new MemoryVoteStore(false), this, new Random(1));
-    frontend = new ClientFrontend(config, client, CommitTracer.UNTIMED, warning -> {});
+    frontend =
+        new ClientFrontend(
+            PackageSettings.frontend(config), client, CommitTracer.UNTIMED, warning -> {});
     proposer = new CommandProposer(replica, () -> nowNs, VALUE_LENGTH, LENGTH);
     applier = new CommandApplier(new EchoMachine(), frontend.replies(), LENGTH);
     frontend.start(applier, proposer, null, () -> nowNs, (to, segment) -> false, new Random(1));

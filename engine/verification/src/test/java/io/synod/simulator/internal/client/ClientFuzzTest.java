@@ -16,6 +16,7 @@ import io.synod.server.internal.latency.CommitTracer;
 import io.synod.server.internal.rsm.CommandApplier;
 import io.synod.server.internal.rsm.CommandProposer;
 import io.synod.server.internal.rsm.QueryApplier;
+import io.synod.server.internal.startup.PackageSettings;
 import io.synod.simulator.internal.cluster.ClientMessages;
 import io.synod.simulator.internal.cluster.MessageCorruptor;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
@@ -128,7 +129,7 @@ class ClientFuzzTest {
     final CounterMachine machine = new CounterMachine();
     final ClientFrontend frontend =
         new ClientFrontend(
-            new NodeContexts(plan).of(NODE),
+            PackageSettings.frontend(new NodeContexts(plan).of(NODE)),
             network.channels(NODE),
             CommitTracer.UNTIMED,
             warning -> {});

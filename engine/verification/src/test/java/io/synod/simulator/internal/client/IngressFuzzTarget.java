@@ -14,6 +14,7 @@ import io.synod.server.internal.rsm.CommandApplier;
 import io.synod.server.internal.rsm.CommandProposer;
 import io.synod.server.internal.rsm.QueryApplier;
 import io.synod.server.internal.rsm.SessionTable;
+import io.synod.server.internal.startup.PackageSettings;
 import io.synod.simulator.internal.cluster.SimulatedStore;
 import io.synod.simulator.internal.plan.Addresses;
 import io.synod.simulator.internal.plan.SeededRandom;
@@ -117,7 +118,11 @@ public final class IngressFuzzTarget implements FuzzTarget {
   /** The leader of a cluster of one. */
   private final class Server implements ReplicaListener {
     private final ClientFrontend frontend =
-        new ClientFrontend(config, network.channels(NODE), CommitTracer.UNTIMED, warning -> {});
+        new ClientFrontend(
+            PackageSettings.frontend(config),
+            network.channels(NODE),
+            CommitTracer.UNTIMED,
+            warning -> {});
     private final CounterMachine machine = new CounterMachine();
     private final CommandApplier applier =
         new CommandApplier(machine, frontend.replies(), MAX_LENGTH);

@@ -9,7 +9,7 @@ import io.synod.client.internal.driver.HostLimits;
 import io.synod.server.common.IdleStrategyType;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.datadir.JournalException;
-import io.synod.server.internal.datadir.StoredMembership;
+import io.synod.server.internal.startup.NodeEntry;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.FileStore;
@@ -109,7 +109,7 @@ public final class DoctorCommand implements Callable<Integer> {
   private NodeConfig load() {
     FileProblem.checkReadable("--config", config);
     try {
-      return StoredMembership.resolve(SettingsSources.read(config).build());
+      return NodeEntry.withStoredIdentity(SettingsSources.read(config).build());
     } catch (final IllegalArgumentException | JournalException e) {
       throw new UserException("--config=" + config + ": " + e.getMessage(), e);
     }

@@ -1,0 +1,25 @@
+package io.synod.server.internal.health;
+
+/**
+ * The state of the thread that runs a node, which the node's replica cannot see.
+ *
+ * @param failure the failure that has stopped the node, or null.
+ * @param stalledNs for how long the thread has not run its duty cycle.
+ */
+public record HostState(Phase phase, Throwable failure, long stalledNs) {
+  /** Whether the node should be running, or why not. */
+  public enum Phase {
+    RUNNING(""),
+    REMOVED(Readiness.State.REMOVED.text),
+    PROMOTED("was promoted by synod unsafe-promote and ends: its next start is in the new cluster"),
+    STOPPING("is stopping"),
+    DIVERGED("has diverged from the other nodes, and is saving the evidence");
+
+    /** Describes the phase in words that follow the node's name. */
+    public final String text;
+
+    Phase(final String text) {
+      this.text = text;
+    }
+  }
+}
