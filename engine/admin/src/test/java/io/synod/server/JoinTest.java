@@ -111,7 +111,8 @@ class JoinTest {
     }
     assertThrows(NodeRemovedException.class, () -> cluster.start(1, false, new EchoMachine()));
 
-    cluster.start(2, cluster.context(2).join(cluster.endpoint(5)), new EchoMachine());
+    // Node 2 knows neither of the members, so they must find it although they have a leader.
+    cluster.start(2, false, new EchoMachine());
     commit(cluster, 2, 5, 6);
     assertEquals(3, cluster.metric(2, Metric.VOTERS));
   }
@@ -149,7 +150,28 @@ class JoinTest {
     // No member listens to node 5 any more, so only HTTP can tell it.
     final SynodNode returned = cluster.join(5, 8, new EchoMachine());
     cluster.await("node 5 to learn of its removal", returned.terminationFuture()::isDone);
-    assertTrue(StoredMembership.read(directory.resolve("node-5")).isRemoved());
+    assertFalse(
+        StoredMembership.read(directory.resolve("node-5")).isRemoved(),
+        "its own log has not confirmed the removal");
+  }
+
+  @Test
+  void shouldElectALeaderWithAVoterWhoseKnownPeersAreGone() throws IOException {
+    try (TestCluster cluster = start("server", "server", "server")) {
+      commit(cluster, 1, 2, 3);
+      cluster.stop(3);
+      cluster.change(new MembershipChange().addObserver(cluster.endpoint(4)));
+      cluster.join(4, 1, new EchoMachine());
+      cluster.change(new MembershipChange().promote(4).remove(2));
+      cluster.await("node 2 to end", cluster.node(2).terminationFuture()::isDone);
+      cluster.stop(2);
+      assertTrue(StoredMembership.read(directory.resolve("node-2")).isRemoved());
+      cluster.stop(1);
+
+      cluster.start(3, false, new EchoMachine());
+
+      commit(cluster, 3, 4);
+    }
   }
 
   @Test

@@ -128,7 +128,7 @@ public final class PeerContact {
   }
 
   /** Returns the members that are down. Any thread may call this. */
-  List<Member> down() {
+  public List<Member> down() {
     return down;
   }
 

@@ -324,7 +324,10 @@ public final class NodeAgent implements Agent {
     group.doSlowWork(nowNs);
     if (!isRemoved && group.membership().isReleased()) {
       isRemoved = true;
-      journal.markRemoved();
+      // A removal that only a peer has reported may be false, so the next start asks again.
+      if (group.replica().configuration().hasRemoved(config.nodeId())) {
+        journal.markRemoved();
+      }
     }
     feed.reconfigure(group.replica().latestConfiguration());
     feed.onPublished(group.publishedEvents());

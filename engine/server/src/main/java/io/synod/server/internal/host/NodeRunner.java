@@ -631,7 +631,10 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       agent.feed().addTo(pages);
       pages.put(
           ConfigurationPage.PATH,
-          query -> ConfigurationPage.of(config, watch()).answer(query, config.keys()));
+          query -> {
+            ConfigurationPage.readCaller(query, config.keys(), watch()::onAsked);
+            return ConfigurationPage.of(config, watch()).answer(query, config.keys());
+          });
 
       adminServer.serve(this, pages);
     }

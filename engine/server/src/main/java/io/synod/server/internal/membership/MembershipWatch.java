@@ -1,22 +1,35 @@
 package io.synod.server.internal.membership;
 
 import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.Replica;
 import io.synod.server.internal.config.Remedies;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.metrics.Metrics;
 import io.synod.server.internal.runtime.ErrorLog;
 import io.synod.server.internal.runtime.NodeEvent;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.agrona.collections.IntHashSet;
 
 /**
  * Publishes a node's view of the membership to other threads, passes the configurations that they
  * have discovered to the replica, and decides when a removed node may end.
+ *
+ * <p>A node that has missed changes may have no stream to any current member, so the nodes also ask
+ * each other for their views outside the peer network. This class decides whom to ask. A request
+ * names its caller, which lets a member find a node that does not know it.
  */
 public final class MembershipWatch {
+  /** The interval between two calls of {@link #nextToAsk}. */
+  public static final long ASK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /** Asking allocates, so a node that has a leader asks only once in this many intervals. */
+  private static final int INTERVALS_WITH_LEADER = 10;
+
   /** The time that a removed node is given to redirect its clients and answer admin requests. */
   private static final long REDIRECT_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -36,14 +49,21 @@ public final class MembershipWatch {
 
   private record Discovered(Configuration configuration, boolean isSettled) {}
 
+  private static final Comparator<Discovered> NEWEST_LAST =
+      Comparator.comparingInt((Discovered each) -> each.configuration().number())
+          .thenComparing(Discovered::isSettled);
+
   private final int nodeId;
   private final Replica replica;
   private final ErrorLog log;
   private final AtomicReference<Discovered> discovered = new AtomicReference<>();
 
+  private final AtomicReference<Member> caller = new AtomicReference<>();
   private final IntHashSet heardIds = new IntHashSet();
   private volatile List<Integer> heard = List.of();
   private volatile View view;
+  private volatile boolean isLost;
+  private int intervals;
   private int settledNumber;
   private long neededNs;
   private boolean isReleased;
@@ -78,7 +98,44 @@ public final class MembershipWatch {
 
   /** Submits a chosen configuration of this cluster. Any thread may call this. */
   public void onDiscovered(final Configuration configuration, final boolean isSettled) {
-    discovered.set(new Discovered(configuration, isSettled));
+    discovered.accumulateAndGet(
+        new Discovered(configuration, isSettled),
+        (old, found) -> old != null && NEWEST_LAST.compare(old, found) > 0 ? old : found);
+  }
+
+  /**
+   * Notes that another node has asked for this node's view. The caller's claim only supplies an
+   * address to ask in turn. Any thread may call this.
+   *
+   * @param from the caller's id and address.
+   * @param number the number of the caller's latest configuration.
+   */
+  public void onAsked(final Member from, final int number) {
+    if (number > view.latest().number()) {
+      caller.set(from);
+    }
+  }
+
+  /** Returns true if this node has heard no leader for a while. Any thread may call this. */
+  public boolean isLost() {
+    return isLost;
+  }
+
+  /**
+   * Returns the nodes to ask now, which may include this one. A node without a leader asks all that
+   * it knows. Any other node asks the silent members, which may have missed a change. Only one
+   * thread may call this.
+   *
+   * @param silent the members with which this node has no contact.
+   */
+  public List<Member> nextToAsk(final List<Member> silent) {
+    final Configuration latest = view.latest();
+    if (isLost) {
+      return Stream.concat(latest.peers().stream(), Stream.ofNullable(caller.getAndSet(null)))
+          .toList();
+    }
+    intervals = (intervals + 1) % INTERVALS_WITH_LEADER;
+    return intervals == 0 && latest.number() > 1 ? silent : List.of();
   }
 
   /** Returns true if the cluster has removed this node and no longer needs it. */
@@ -114,6 +171,8 @@ public final class MembershipWatch {
               : settledNumber;
     }
     update();
+    isLost =
+        replica.leaderId() == Replica.NO_LEADER && replica.leaderSilenceNs() >= ASK_INTERVAL_NS;
     neededNs = isReleased ? neededNs : nowNs;
     mayEnd = nowNs - neededNs >= REDIRECT_NS;
   }

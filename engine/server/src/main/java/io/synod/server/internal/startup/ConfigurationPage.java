@@ -4,17 +4,23 @@ import io.synod.client.internal.protocol.Endpoint;
 import io.synod.codec.internal.frame.MessageKeys;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.ConfigurationCodec;
+import io.synod.paxos.internal.Member;
 import io.synod.server.internal.admin.AdminResponse;
 import io.synod.server.internal.admin.JsonCodec;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.membership.MembershipWatch;
 import java.net.HttpURLConnection;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.ObjIntConsumer;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -37,7 +43,10 @@ public record ConfigurationPage(
   public static final String PATH = "/configuration";
   static final String SIGNATURE_HEADER = "Synod-Signature";
 
-  private static final Pattern QUERY = Pattern.compile("nonce=[0-9a-f]{1,64}");
+  private static final Pattern QUERY =
+      Pattern.compile(
+          "nonce=[0-9a-f]{1,64}(?:(?<claim>&id=(?<id>\\d{1,5})&address=(?<address>[\\w.%-]+)"
+              + "&number=(?<number>\\d{1,7}))(?:&signature=(?<signature>[0-9a-f]{64}))?)?");
   private static final Pattern APPLICATION = Pattern.compile("[A-Za-z0-9._$-]*");
 
   /** The page as JSON. The configurations are Base64 of the SBE message Change. */
@@ -61,6 +70,49 @@ public record ConfigurationPage(
   }
 
   /**
+   * Returns the parameters with which a running node names itself in a request.
+   *
+   * @param number the number of the node's latest configuration.
+   */
+  static String caller(final NodeConfig config, final int number) {
+    final String address =
+        URLEncoder.encode(config.ownEndpoint().toString(), StandardCharsets.UTF_8);
+    final String claim = "&id=" + config.nodeId() + "&address=" + address + "&number=" + number;
+    return config.keys() == null
+        ? claim
+        : claim + "&signature=" + HexFormat.of().formatHex(config.keys().sign(signed(claim, "")));
+  }
+
+  /**
+   * Passes the caller that a request names, and the number of its configuration, to a listener. A
+   * claim that is invalid or not authentic is ignored.
+   *
+   * @param query the query string, or null if there is none.
+   * @param keys the cluster's keys, or null if it has none.
+   */
+  public static void readCaller(
+      final String query, final MessageKeys keys, final ObjIntConsumer<Member> listener) {
+    final Matcher match = QUERY.matcher(String.valueOf(query));
+    if (!match.matches() || match.group("claim") == null) {
+      return;
+    }
+    final byte[] signature =
+        HexFormat.of().parseHex(Objects.requireNonNullElse(match.group("signature"), ""));
+    if (keys != null && !keys.isAuthentic(signed(match.group("claim"), ""), signature)) {
+      return;
+    }
+    try {
+      final Endpoint address =
+          Endpoint.parse(URLDecoder.decode(match.group("address"), StandardCharsets.UTF_8));
+      listener.accept(
+          Member.server(Integer.parseInt(match.group("id"))).withAddress(address.toString()),
+          Integer.parseInt(match.group("number")));
+    } catch (final IllegalArgumentException ignored) {
+      // The page is public, so the request is answered anyway.
+    }
+  }
+
+  /**
    * Answers a request.
    *
    * @param query the query string, or null if there is none.
@@ -70,7 +122,7 @@ public record ConfigurationPage(
     if (query != null && !QUERY.matcher(query).matches()) {
       return AdminResponse.error(
           HttpURLConnection.HTTP_BAD_REQUEST,
-          "the only parameter of /configuration is nonce=HEX, with at most 64 digits");
+          "the query of /configuration must be empty, or nonce=HEX with at most 64 digits");
     }
     final String json =
         JsonCodec.get()

@@ -1,23 +1,22 @@
 package io.synod.server.internal.startup;
 
-import io.synod.paxos.internal.Replica;
+import io.synod.client.internal.protocol.Endpoint;
+import io.synod.paxos.internal.Member;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.group.ReplicaGroup;
 import io.synod.server.internal.membership.MembershipWatch;
 import io.synod.server.internal.runtime.NodeLogger;
 import io.synod.server.internal.runtime.ThreadWorker;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * Asks other nodes for the membership over HTTP while this node knows no leader. A node that has
- * missed changes may have no stream to any current member, and the members no longer listen to a
- * node that they have removed, so peer messages cannot tell either of them.
+ * Asks other nodes for the membership over HTTP, as {@link MembershipWatch#nextToAsk} directs. A
+ * node without a leader also asks the seeds in its settings.
  */
 public final class ConfigurationSearch implements AutoCloseable {
-  private static final long INTERVAL_MS = 500;
   private static final long TIMEOUT_MS = 1_000;
 
   private final NodeConfig config;
@@ -48,31 +47,36 @@ public final class ConfigurationSearch implements AutoCloseable {
 
   private void run() {
     final Discovery discovery = new Discovery(config);
-    boolean wasLeaderless = false;
     try {
       while (!hasEnded.getAsBoolean()) {
-        // This must not allocate while there is a leader, and Thread.sleep does on newer JVMs.
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(INTERVAL_MS));
+        // This must not allocate in a healthy cluster, and Thread.sleep does on newer JVMs.
+        LockSupport.parkNanos(MembershipWatch.ASK_INTERVAL_NS);
         if (Thread.interrupted()) {
           return;
         }
-        final boolean isLeaderless = group.health().role().leaderId() == Replica.NO_LEADER;
-        if (isLeaderless && wasLeaderless) {
-          search(discovery);
+        final List<Member> members = group.membership().nextToAsk(group.health().contact().down());
+        if (!members.isEmpty()) {
+          search(discovery, members);
         }
-        wasLeaderless = isLeaderless;
       }
     } catch (final InterruptedException e) {
       // The node is closing.
     }
   }
 
-  private void search(final Discovery discovery) throws InterruptedException {
+  private void search(final Discovery discovery, final List<Member> members)
+      throws InterruptedException {
     final MembershipWatch membership = group.membership();
-    final List<Discovery.Answer> answers =
-        discovery.ask(discovery.nodes(membership.view().latest()), TIMEOUT_MS);
-    for (final Discovery.Answer answer : answers) {
-      if (answer.page() != null && !answer.page().isOfCluster(config)) {
+    final Set<Endpoint> nodes = discovery.adminApis(members);
+    if (membership.isLost()) {
+      nodes.addAll(discovery.nodes(null));
+    }
+    final String caller = ConfigurationPage.caller(config, membership.view().latest().number());
+    for (final Discovery.Answer answer : discovery.ask(nodes, caller, TIMEOUT_MS)) {
+      final ConfigurationPage page = answer.page();
+      if (page != null && page.isOfCluster(config)) {
+        membership.onDiscovered(page.latest(), page.isSettled());
+      } else if (page != null) {
         log.onWarning(
             "ignores the node at "
                 + answer.node()
@@ -80,7 +84,5 @@ public final class ConfigurationSearch implements AutoCloseable {
                 + " wiped node must be started with synod node --join");
       }
     }
-    Discovery.newest(Discovery.pages(answers).filter(page -> page.isOfCluster(config)))
-        .ifPresent(page -> membership.onDiscovered(page.latest(), page.isSettled()));
   }
 }

@@ -2,6 +2,7 @@ package io.synod.server.internal.startup;
 
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.Member;
 import io.synod.server.internal.config.ClusterMember;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
@@ -64,11 +65,20 @@ public final class Discovery {
    * @param known a configuration whose nodes are asked too, or null.
    */
   Set<Endpoint> nodes(final Configuration known) {
-    final List<ClusterMember> members = new ArrayList<>(config.listedMembers());
-    if (known != null) {
-      known.peers().forEach(peer -> members.add(new ClusterMember(peer, config.endpointOf(peer))));
-    }
     final Set<Endpoint> nodes = new LinkedHashSet<>(config.seeds());
+    nodes.addAll(adminApisOf(config.listedMembers()));
+    nodes.addAll(adminApis(known == null ? List.of() : known.peers()));
+    return nodes;
+  }
+
+  /** Returns the admin APIs of members other than this node. */
+  Set<Endpoint> adminApis(final List<Member> members) {
+    return adminApisOf(
+        members.stream().map(each -> new ClusterMember(each, config.endpointOf(each))).toList());
+  }
+
+  private Set<Endpoint> adminApisOf(final List<ClusterMember> members) {
+    final Set<Endpoint> nodes = new LinkedHashSet<>();
     final Endpoint self = config.ownEndpoint();
     for (final ClusterMember member : members) {
       if (!config.httpPort().equals(NodeSettings.OFF) && !member.endpoint().equals(self)) {
@@ -80,8 +90,15 @@ public final class Discovery {
 
   /** Asks nodes in parallel, and returns one answer for each after at most the timeout. */
   List<Answer> ask(final Set<Endpoint> nodes, final long timeoutMs) throws InterruptedException {
+    return ask(nodes, "", timeoutMs);
+  }
+
+  /** Asks like {@link #ask(Set, long)}, with the parameters of {@link ConfigurationPage#caller}. */
+  List<Answer> ask(final Set<Endpoint> nodes, final String caller, final long timeoutMs)
+      throws InterruptedException {
     final long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
-    nodes.forEach(node -> pending.computeIfAbsent(node, this::start));
+    pending.entrySet().removeIf(each -> each.getValue().isDone() && !nodes.contains(each.getKey()));
+    nodes.forEach(node -> pending.computeIfAbsent(node, each -> start(each, caller)));
     final List<Answer> answers = new ArrayList<>();
     for (final Endpoint node : nodes) {
       try {
@@ -127,11 +144,11 @@ public final class Discovery {
     return answers.stream().map(Answer::page).filter(Objects::nonNull);
   }
 
-  private CompletableFuture<Answer> start(final Endpoint node) {
+  private CompletableFuture<Answer> start(final Endpoint node, final String caller) {
     final byte[] nonce = new byte[NONCE_LENGTH];
     random.nextBytes(nonce);
     return CompletableFuture.supplyAsync(
-        () -> fetch(node, "nonce=" + HexFormat.of().formatHex(nonce)),
+        () -> fetch(node, "nonce=" + HexFormat.of().formatHex(nonce) + caller),
         task -> new ThreadWorker(THREAD_NAME).start(task));
   }
 

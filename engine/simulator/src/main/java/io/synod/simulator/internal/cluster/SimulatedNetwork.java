@@ -76,7 +76,7 @@ public final class SimulatedNetwork {
   /** Decides whether a message gets through. */
   @FunctionalInterface
   public interface Filter {
-    /** Returns false if the message is to be lost. */
+    /** Returns false if the message is to be lost. The message is null for a TCP connection. */
     boolean passes(int from, int to, Message message);
   }
 
@@ -318,6 +318,15 @@ public final class SimulatedNetwork {
 
   void onArrived(final Envelope envelope) {
     arrivals.accept(envelope);
+  }
+
+  /** Returns true if a node could open a TCP connection to a member at the given address. */
+  public boolean connects(final int from, final Member to) {
+    return isListening(to)
+        && nodes.apply(to.id()).runs()
+        && filter.passes(from, to.id(), null)
+        && filter.passes(to.id(), from, null)
+        && !random.chance(loss);
   }
 
   boolean isUp(final int nodeId) {

@@ -99,7 +99,13 @@ final class ChangeNemesis {
             interrupt(leader);
           }
         }
-        case ABSENT_MEMBER -> changeInAbsence(leader);
+        case ABSENT_MEMBER -> {
+          if (random.nextBoolean()) {
+            changeInAbsence(leader);
+          } else {
+            replacePeersInAbsence(leader);
+          }
+        }
         case MIGRATION -> migrate(leader);
         default -> requestRiskily(leader);
       }
@@ -306,6 +312,37 @@ final class ChangeNemesis {
     }
     partition(Set.of(), (from, to, message) -> true);
     cluster.runFor(random.nextLong(TIMEOUTS * plan.electionNs()));
+  }
+
+  /** Replaces all that a member knows while it is cut off. Only the new members can find it. */
+  private void replacePeersInAbsence(final SimulatedNode leader) {
+    final Configuration old = leader.replica().configuration();
+    final SimulatedNode absent =
+        cluster.node(operator.drawMember(old, member -> member.id() != leader.id()));
+    partition(Set.of(absent.id()), (from, to, message) -> true);
+    final boolean isStarted =
+        absent != leader && operator.start(leader, operator.draft(leader).add(true).add(true));
+    final SimulatedNode next = isStarted ? awaitChange(old) : null;
+    if (next == null) {
+      return;
+    }
+    cluster.runFor(2 * plan.heartbeatNs());
+    final List<SimulatedNode> joiners =
+        cluster.members().stream().filter(node -> old.indexOf(node.id()) < 0).toList();
+    joiners.stream().filter(node -> !node.isUp()).forEach(node -> cluster.start(node.id()));
+    cluster.runFor(plan.electionNs());
+    final Draft swap = operator.draft(next).phase2(0);
+    joiners.forEach(node -> swap.promote(node.id()));
+    final List<SimulatedNode> leaving =
+        cluster.members().stream().filter(n -> n != absent && !joiners.contains(n)).toList();
+    leaving.forEach(node -> swap.remove(node.id()));
+    if (operator.start(next, swap) && awaitChange(swap.base()) != null) {
+      cluster.runUntil(
+          () -> leaving.stream().noneMatch(SimulatedNode::isUp), TIMEOUTS * plan.electionNs());
+      if (cluster.leader() != null && random.nextBoolean()) {
+        cluster.crash(cluster.leader().id());
+      }
+    }
   }
 
   /** Asks the nodes for snapshots just before, at or just after the change that follows. */

@@ -2,7 +2,6 @@ package io.synod.simulator.internal.fault;
 
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
-import io.synod.paxos.internal.Replica;
 import io.synod.server.internal.membership.MembershipWatch;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.check.SafetyChecker;
@@ -14,21 +13,16 @@ import io.synod.simulator.internal.plan.ChangeFeature;
 import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /**
  * Does for the simulated nodes what their hosts do in production. It starts a node that has been
  * added, ends one that has been removed, restarts one at its new address or with other code, and
- * stands in for the discovery of the configuration over HTTP.
+ * carries the HTTP requests with which nodes ask each other for the configuration.
  */
 public final class Supervisor {
-
-  /** Discovery is slow, so that it does not hide a fault in the peers' own messages. */
-  private static final int DISCOVERY_TIMEOUTS = 6;
 
   private final SimulationPlan plan;
   private final SimulatedCluster cluster;
@@ -37,7 +31,6 @@ public final class Supervisor {
   private final Set<Integer> lost;
   private final SeededRandom random;
   private final Set<SimulatedNode> joining = new LinkedHashSet<>();
-  private final Map<SimulatedNode, Long> leaderSeenNs = new HashMap<>();
 
   /** The nodes that stay down or unreachable, or null until the faults stop. */
   private Set<Integer> dead;
@@ -56,10 +49,11 @@ public final class Supervisor {
     random = new SeededRandom(SeededRandom.mix(plan.seed() ^ 0x5C0B));
     if (plan.has(Fault.RECONFIGURATION)) {
       clients.schedule(plan.heartbeatNs(), this::tick);
+      clients.schedule(MembershipWatch.ASK_INTERVAL_NS, this::discover);
     }
   }
 
-  /** Prepares the nodes that a change adds. They start once a running node knows the change. */
+  /** Prepares the nodes that a change adds. They start once a seed lists them. */
   void onChosen(final Configuration next) {
     for (final Member member : next.members()) {
       clients.contexts().bind(member);
@@ -128,7 +122,8 @@ public final class Supervisor {
     final Configuration known = newestKnown();
     for (final SimulatedNode node : cluster.nodes()) {
       final int index = known.indexOf(node.id());
-      if (index >= 0 && joining.remove(node)) {
+      if (joining.contains(node) && hasSeed(node)) {
+        joining.remove(node);
         node.inService(true);
         if (!isDead(node) && random.nextInt(4) > 0) {
           cluster.start(node.id());
@@ -155,30 +150,78 @@ public final class Supervisor {
   }
 
   private void watch(final SimulatedNode node) {
-    final MembershipWatch watch = GroupProcess.of(node).group().membership();
+    final MembershipWatch watch = watchOf(node);
     if (watch.isReleased()) {
       checkReleased(node);
       // An operator may switch the node off before it has ended by itself.
       if (watch.mayEnd() || random.nextInt(8) == 0) {
-        cluster.crash(node.id());
-        cluster.note("node " + node.id() + " has been removed and stays down");
-        node.inService(false);
+        switchOff(node);
       }
-    } else if (node.replica().leaderId() != Replica.NO_LEADER || !leaderSeenNs.containsKey(node)) {
-      leaderSeenNs.put(node, cluster.nowNs());
-    } else if (cluster.nowNs() - leaderSeenNs.get(node) > DISCOVERY_TIMEOUTS * plan.electionNs()) {
-      leaderSeenNs.remove(node);
-      final List<SimulatedNode> seeds =
-          cluster.nodes().stream().filter(each -> each.runs() && !isDead(each)).toList();
-      final MembershipWatch.View view =
-          GroupProcess.of(seeds.get(random.nextInt(seeds.size()))).group().membership().view();
-      cluster
-          .history()
-          .note(
-              ChangeFeature.REMOVED_NODE_RETURNED,
-              view.latest().hasRemoved(node.id()) && !watch.view().latest().hasRemoved(node.id()));
-      watch.onDiscovered(view.latest(), view.isSettled());
+    } else if (dead != null && isStranded(node)) {
+      switchOff(node);
     }
+  }
+
+  /** No member tells a node of its removal. If it knows none of them, the operator must stop it. */
+  private boolean isStranded(final SimulatedNode node) {
+    final Configuration latest = cluster.configuration();
+    return latest.hasRemoved(node.id())
+        && checker.isChosen(latest.instance() + 1)
+        && watchOf(node).view().latest().peers().stream()
+            .filter(peer -> latest.indexOf(peer.id()) >= 0 && !isDead(cluster.node(peer.id())))
+            .noneMatch(peer -> latest.member(peer.id()).address().equals(peer.address()));
+  }
+
+  private void switchOff(final SimulatedNode node) {
+    cluster.crash(node.id());
+    cluster.note("node " + node.id() + " has been removed and stays down");
+    node.inService(false);
+  }
+
+  /** Returns true if a joining node can reach a node whose configuration lists it. */
+  private boolean hasSeed(final SimulatedNode node) {
+    return cluster.nodes().stream()
+        .filter(seed -> seed.runs() && watchOf(seed).view().latest().indexOf(node.id()) >= 0)
+        .anyMatch(seed -> cluster.network().connects(node.id(), listed(seed)));
+  }
+
+  /** Does the work of {@code ConfigurationSearch}, for nodes whose settings name no seeds. */
+  private void discover() {
+    clients.schedule(MembershipWatch.ASK_INTERVAL_NS, this::discover);
+    for (final SimulatedNode node : cluster.nodes()) {
+      if (node.runs()) {
+        final List<Member> silent = GroupProcess.of(node).group().health().contact().down();
+        for (final Member asked : watchOf(node).nextToAsk(silent)) {
+          if (asked.id() != node.id() && cluster.network().connects(node.id(), asked)) {
+            ask(node, watchOf(cluster.node(asked.id())), asked.id());
+          }
+        }
+      }
+    }
+  }
+
+  private void ask(final SimulatedNode node, final MembershipWatch asked, final int askedId) {
+    final Configuration known = watchOf(node).view().latest();
+    final MembershipWatch.View answer = asked.view();
+    asked.onAsked(listed(node), known.number());
+    watchOf(node).onDiscovered(answer.latest(), answer.isSettled());
+    cluster
+        .history()
+        .note(
+            ChangeFeature.REMOVED_NODE_RETURNED,
+            answer.latest().hasRemoved(node.id()) && !known.hasRemoved(node.id()));
+    cluster
+        .history()
+        .note(
+            ChangeFeature.UNKNOWN_MEMBER_ASKED, Configuration.indexOf(known.peers(), askedId) < 0);
+  }
+
+  private static Member listed(final SimulatedNode node) {
+    return node.self().withAddress(node.address());
+  }
+
+  private static MembershipWatch watchOf(final SimulatedNode node) {
+    return GroupProcess.of(node).group().membership();
   }
 
   private void checkReleased(final SimulatedNode node) {
