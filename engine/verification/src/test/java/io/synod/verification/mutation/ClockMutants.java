@@ -6,26 +6,40 @@ import java.util.List;
 
 /** Breaks the rules that keep cluster time with the majority of the clocks. */
 final class ClockMutants {
+  private static final String LEFT = "has left the correct clocks";
+
   static final List<Mutant> ALL =
       List.of(
           mutant("clock ahead is trusted", "one clock cannot move cluster time ahead")
-              .edit("ClusterClock", "ownNs <= earliestNs + maxSkewNs", "true"),
+              .edit("ClusterClock", "ownNs <= minNs + maxSkewNs", "true")
+              .caughtBy(LEFT),
           mutant("clock behind is trusted", "one clock cannot hold cluster time back")
-              .edit("ClusterClock", "ownNs >= latestNs - maxSkewNs", "true"),
+              .edit("ClusterClock", "ownNs >= maxNs - maxSkewNs", "true")
+              .caughtBy(LEFT),
           mutant("fastest clock sets the time", "a majority must have reached cluster time")
-              .edit(
-                  "PeerClocks",
-                  "sortedMinsNs[sampledAcceptors - majority]",
-                  "sortedMinsNs[sampledAcceptors - 1]"),
+              .edit("PeerClocks", "isNearer ? rank : earliest", "sampledAcceptors - 1")
+              .caughtBy(LEFT),
           mutant(
                   "time does not catch up after an outage",
                   "cluster time follows the majority ahead")
               .edit(
                   "ClusterClock",
-                  "Math.max(earliestNs, Math.min(offsetNs, latestNs))",
-                  "Math.min(offsetNs, latestNs)"),
+                  "Math.max(minNs, Math.min(offsetNs, maxNs))",
+                  "Math.min(offsetNs, maxNs)"),
           mutant("reset clock holds a bare majority back", "a clock behind the log is ignored")
-              .edit("PeerClocks", "isOneWrong ? sortedMinsNs[1] : earliestNs()", "earliestNs()"),
+              .edit("PeerClocks", "isNearer ? rank : earliest", "earliest"),
+          mutant("time drifts between disputed clocks", "a monotonic clock only bridges samples")
+              .edit(
+                  "ClusterClock",
+                  "Math.min(offsetNs, maxNs)",
+                  "Math.min(offsetNs, clocks.latestNs())")
+              .caughtBy(LEFT),
+          mutant("time jumps with the monotonic clock", "only new samples confirm a long pause")
+              .edit("ClusterClock", "nowNs - updatedNs > 2 * UPDATE_INTERVAL_NS", "false")
+              .caughtBy(LEFT),
+          mutant("half of a clock's jump passes", "a long pause does not count as passed time")
+              .edit("ClusterClock", "Math.min(nowNs, lastUptimeNs + pauseNs)", "lastUptimeNs")
+              .caughtBy(LEFT),
           mutant("wrong clock is not reported", "a node reports its wrong clock")
               .edit("ClusterClock", "    warnings.update(nowNs, logOffsetNs);\n", ""));
 

@@ -133,7 +133,15 @@ final class ReconfigurationMutants {
                   "removed node exits before the change is settled",
                   "a removed node serves the log until then")
               .edit("MembershipWatch", "(isSettled || Configuration", "(true || Configuration")
-              .caughtBy("still needs it"));
+              .caughtBy("still needs it"),
+          mutant("caller is not asked in turn", "members find a node that has missed a change")
+              .edit("MembershipWatch", "caller.set(from);", "")
+              .needs(Fault.ABSENT_MEMBER)
+              .caughtBy("no progress"),
+          mutant("only leaderless nodes ask", "members with a leader look for a silent member")
+              .edit("MembershipWatch", "intervals == 0 && latest.number() > 1", "false")
+              .needs(Fault.ABSENT_MEMBER)
+              .caughtBy("no progress"));
 
   private static final List<Mutant> COORDINATOR =
       List.of(

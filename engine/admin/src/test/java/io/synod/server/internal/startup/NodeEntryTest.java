@@ -30,6 +30,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -134,6 +135,27 @@ class NodeEntryTest {
         OverruledSettings.find(restarted, restarted.latestConfiguration()).stream()
             .map(text -> text.replaceAll(".*synod (\\w+ \\w+).*", "$1"))
             .toList());
+  }
+
+  @Test
+  void shouldIgnoreACallerThatIsForgedOrMalformed() {
+    final NodeConfig config = bootstrap().keys(KEYS).build();
+    publish(config.configuration(), config.configuration(), List.of());
+    final String query = "nonce=1" + ConfigurationPage.caller(config, 5);
+    final String unsigned = query.substring(0, query.indexOf("&signature"));
+    final List<String> callers = new ArrayList<>();
+    final ObjIntConsumer<Member> listener =
+        (from, number) -> callers.add(from.id() + " " + from.address() + " " + number);
+
+    ConfigurationPage.readCaller(query, KEYS, listener);
+    ConfigurationPage.readCaller(query.replace("25510", "25511"), KEYS, listener);
+    ConfigurationPage.readCaller(unsigned, KEYS, listener);
+    ConfigurationPage.readCaller(unsigned.replace("id=1", "id=0"), null, listener);
+    ConfigurationPage.readCaller(unsigned.replace("%3A", "%"), null, listener);
+    ConfigurationPage.readCaller(null, null, listener);
+
+    assertEquals(List.of("1 127.0.0.1:25510 5"), callers);
+    assertEquals(200, page.answer(query, KEYS).status());
   }
 
   @Test

@@ -10,16 +10,17 @@ import org.agrona.concurrent.EpochNanoClock;
 /**
  * The time that a leader stamps on values: the monotonic clock plus an offset.
  *
- * <p>The offset is that of the local wall clock if a majority of the acceptors agrees with it
- * within the maximum skew. Otherwise the previous offset is kept, and corrected only as far as a
- * majority of the clocks demands. A minority of wrong clocks therefore cannot move cluster time.
- * Followers maintain the offset too, so it is ready when they are elected.
+ * <p>The offset is that of the local wall clock if it agrees with the reference clock within the
+ * maximum skew, and otherwise that of the reference clock. The reference is the latest clock that a
+ * majority of the acceptors has reached, so a minority of wrong clocks cannot move cluster time
+ * ahead. The local monotonic clock may be wrong as well, so it only bridges the time between two
+ * samples. Followers maintain the offset too, so it is ready when they are elected.
  *
  * <p>Cluster time never goes back. If the log is ahead, time passes at half speed until the clocks
  * have caught up, so timers and session timeouts keep running.
  */
 public final class ClusterClock implements EpochNanoClock {
-  /** Returned by {@link #nanoTime} until a majority of the acceptors has reported its clocks. */
+  /** Returned by {@link #nanoTime} while too few acceptors have reported their clocks. */
   public static final long UNKNOWN = Long.MIN_VALUE;
 
   private static final long UPDATE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -28,9 +29,15 @@ public final class ClusterClock implements EpochNanoClock {
   private final long maxSkewNs;
   private final LongSupplier appliedNs;
   private final ClockWarnings warnings;
+  private boolean hadMajority;
   private boolean isKnown;
   private long offsetNs;
+  private long updatedNs;
   private long updateDueNs;
+
+  /** The cluster time when a majority of the clocks was last sampled. */
+  private long agreedNs;
+
   private long lastNs;
   private long lastUptimeNs;
 
@@ -56,18 +63,9 @@ public final class ClusterClock implements EpochNanoClock {
   /** Compares the clocks if that is due. Call it at least every few milliseconds. */
   public void doWork() {
     final long nowNs = clocks.uptimeNs();
-    if (nowNs < updateDueNs && isKnown) {
-      return;
+    if (nowNs >= updateDueNs || !isKnown) {
+      update(nowNs);
     }
-    updateDueNs = nowNs + UPDATE_INTERVAL_NS;
-    clocks.update();
-    final long logOffsetNs = appliedNs.getAsLong() - clocks.uptimeNs();
-    offsetNs = Math.max(offsetNs, logOffsetNs);
-    if (clocks.hasMajority()) {
-      isKnown = true;
-      offsetNs = agreedOffsetNs(logOffsetNs);
-    }
-    warnings.update(nowNs, logOffsetNs);
   }
 
   /** Uses the clocks of another configuration's acceptors. Cluster time continues meanwhile. */
@@ -84,24 +82,53 @@ public final class ClusterClock implements EpochNanoClock {
 
   @Override
   public long nanoTime() {
+    final long nowNs = clocks.uptimeNs();
+    if (nowNs - updatedNs > 2 * UPDATE_INTERVAL_NS) {
+      update(nowNs);
+    }
     if (!isKnown) {
       return UNKNOWN;
     }
-    final long nowNs = clocks.uptimeNs();
+
     final long passedNs = nowNs - lastUptimeNs;
     lastNs = Math.max(nowNs + offsetNs, Math.max(lastNs + passedNs / 2, appliedNs.getAsLong()));
     lastUptimeNs = nowNs;
     return lastNs;
   }
 
-  private long agreedOffsetNs(final long logOffsetNs) {
-    // The log can be one skew ahead of the majority, and a correct clock one skew behind it.
-    final long earliestNs = clocks.earliestNs(logOffsetNs - 2 * maxSkewNs);
-    final long latestNs = clocks.latestNs();
+  private void update(final long nowNs) {
+    final long pauseNs = nowNs - updatedNs;
+    if (pauseNs >= PeerClocks.MAX_SAMPLE_AGE_NS) {
+      // Only new samples can tell a pause of this node from a jump of its monotonic clock.
+      offsetNs -= pauseNs;
+      lastUptimeNs = Math.min(nowNs, lastUptimeNs + pauseNs);
+    }
+    updatedNs = nowNs;
+    updateDueNs = nowNs + UPDATE_INTERVAL_NS;
+    clocks.update();
+
+    final long logOffsetNs = appliedNs.getAsLong() - nowNs;
+    offsetNs = Math.max(offsetNs, logOffsetNs);
+    if (clocks.hasMajority()) {
+      hadMajority = true;
+      offsetNs = agreedOffsetNs(Math.max(logOffsetNs, agreedNs - nowNs));
+      agreedNs = nowNs + offsetNs;
+    }
+    // With flexible quorums, a leader that can commit must continue without a majority.
+    isKnown = clocks.hasMajority() || (hadMajority && clocks.hasPhase2Quorum());
+    warnings.update(nowNs, logOffsetNs);
+  }
+
+  private long agreedOffsetNs(final long reachedNs) {
+    // Cluster time can be one skew and one sample's age ahead of the majority, and a correct clock
+    // one skew behind it.
+    final int rank = clocks.referenceRank(reachedNs, 2 * maxSkewNs + PeerClocks.MAX_SAMPLE_AGE_NS);
+    final long minNs = clocks.rankedMinNs(rank);
+    final long maxNs = clocks.rankedMaxNs(rank);
     final long ownNs = clocks.minOffsetNs(clocks.ownIndex());
-    if (ownNs <= earliestNs + maxSkewNs && ownNs >= latestNs - maxSkewNs) {
+    if (ownNs <= minNs + maxSkewNs && ownNs >= maxNs - maxSkewNs) {
       return ownNs;
     }
-    return Math.max(earliestNs, Math.min(offsetNs, latestNs));
+    return Math.max(minNs, Math.min(offsetNs, maxNs));
   }
 }

@@ -27,8 +27,8 @@ public final class PeerClocks implements ClockHandler {
   /** An older sample is discarded, and its node counts as unreachable. */
   public static final long MAX_SAMPLE_AGE_NS = 8 * PROBE_INTERVAL_NS;
 
-  /** A leader proposes nothing until a majority has answered once, so the first probes are fast. */
-  private static final long FIRST_PROBE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
+  /** A leader proposes nothing until a majority has answered, so it then probes faster. */
+  private static final long FAST_PROBE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /** The year 2225. Later readings are capped so that differences cannot overflow. */
   private static final long MAX_WALL_NS = Long.MAX_VALUE - (1L << 60);
@@ -53,7 +53,6 @@ public final class PeerClocks implements ClockHandler {
   private int ownIndex;
   private int majority;
   private long probeDueNs;
-  private boolean hadMajority;
   private int sampledAcceptors;
 
   /** Creates a sampler that has no samples yet. */
@@ -92,7 +91,6 @@ public final class PeerClocks implements ClockHandler {
     ownIndex = Configuration.indexOf(nodes, nodeId);
     majority = quorums.acceptors() / 2 + 1;
     probeDueNs = 0;
-    hadMajority = false;
   }
 
   /**
@@ -156,7 +154,6 @@ public final class PeerClocks implements ClockHandler {
         insert(sortedMaxesNs, sampledAcceptors++, maxOffsetsNs[i]);
       }
     }
-    hadMajority |= hasMajority();
     if (nowNs >= probeDueNs) {
       probe(nowNs, wallNs);
     }
@@ -167,21 +164,42 @@ public final class PeerClocks implements ClockHandler {
     return sampledAcceptors >= majority;
   }
 
+  boolean hasPhase2Quorum() {
+    return sampledAcceptors >= quorums.phase2();
+  }
+
   /** Returns the highest offset that a majority of the clocks has reached. Requires a majority. */
   long earliestNs() {
     return sortedMinsNs[sampledAcceptors - majority];
   }
 
   /**
-   * Like {@link #earliestNs()}, but ignores one clock that is known to be wrong. This lets time
-   * catch up after an outage if a bare majority is up and one of its clocks was reset.
+   * Returns the rank of the clock that cluster time follows, counting from the earliest. Requires a
+   * majority.
    *
-   * @param wrongBelowNs the offset below which a clock is known to be wrong.
+   * <p>This is normally the clock of {@link #earliestNs}. If some acceptors are down, that clock
+   * may be a wrong one. It is passed over if it is far behind a time that the cluster has already
+   * reached, and a later clock is nearer to that time.
+   *
+   * @param reachedNs the offset of the time that the cluster has reached.
+   * @param toleranceNs how far a correct clock can be behind that time.
    */
-  long earliestNs(final long wrongBelowNs) {
-    final boolean isOneWrong =
-        sampledAcceptors == majority && majority > 1 && sortedMaxesNs[0] < wrongBelowNs;
-    return isOneWrong ? sortedMinsNs[1] : earliestNs();
+  int referenceRank(final long reachedNs, final long toleranceNs) {
+    final int earliest = sampledAcceptors - majority;
+    int rank = earliest;
+    while (rank < majority - 1 && sortedMaxesNs[rank] < reachedNs - toleranceNs) {
+      rank++;
+    }
+    final boolean isNearer = sortedMinsNs[rank] - reachedNs < reachedNs - sortedMaxesNs[earliest];
+    return isNearer ? rank : earliest;
+  }
+
+  long rankedMinNs(final int rank) {
+    return sortedMinsNs[rank];
+  }
+
+  long rankedMaxNs(final int rank) {
+    return sortedMaxesNs[rank];
   }
 
   /**
@@ -212,7 +230,7 @@ public final class PeerClocks implements ClockHandler {
   }
 
   private void probe(final long nowNs, final long wallNs) {
-    probeDueNs = nowNs + (hadMajority ? PROBE_INTERVAL_NS : FIRST_PROBE_INTERVAL_NS);
+    probeDueNs = nowNs + (hasMajority() ? PROBE_INTERVAL_NS : FAST_PROBE_INTERVAL_NS);
     for (int i = 0; i < isSampled.length; i++) {
       if (i != ownIndex && nodes.get(i).isAcceptor()) {
         peers.clockProbe(nodes.get(i).id(), false, startNs + nowNs, wallNs);

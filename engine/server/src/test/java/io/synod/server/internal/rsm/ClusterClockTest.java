@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.Member;
+import io.synod.paxos.internal.Quorums;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +33,7 @@ class ClusterClockTest {
     final PeerClocks peers;
     final ClusterClock clock;
     long errorNs;
+    long monotonicErrorNs;
     boolean isUp = true;
 
     Node(final Configuration configuration, final int id) {
@@ -39,7 +42,7 @@ class ClusterClockTest {
               configuration,
               id,
               () -> trueNs() + errorNs,
-              () -> nowNs - id * YEAR,
+              () -> nowNs - id * YEAR + monotonicErrorNs,
               (to, isReply, originNs, wallNs) -> {
                 if (node(to).isUp) {
                   node(to).peers.onClockProbe(id, isReply, originNs, wallNs);
@@ -119,16 +122,72 @@ class ClusterClockTest {
   }
 
   @Test
-  void shouldNotTrustItsOwnStepWhileNoOtherNodeAnswers() {
+  void shouldNotFollowItsOwnFastClocksWhileOneNodeIsDown() {
     start(3);
+    node(3).isUp = false;
+    node(1).errorNs = YEAR;
+
+    for (int i = 0; i < 600; i++) {
+      node(1).monotonicErrorNs += 10 * MS;
+      pass(100 * MS);
+    }
+
+    assertEquals(0, appliedNs - trueNs(), SKEW_NS);
+  }
+
+  @Test
+  void shouldNotFollowAWallClockThatDriftsAheadWhileOneNodeIsDown() {
+    start(3);
+    node(3).isUp = false;
+
+    for (int i = 0; i < 600; i++) {
+      node(1).errorNs += 10 * MS;
+      pass(100 * MS);
+    }
+
+    assertEquals(trueNs(), appliedNs);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldIgnoreAJumpOfBothItsClocks(final boolean areAllUp) {
+    start(3);
+    node(3).isUp = areAllUp;
+    pass(SECOND);
+
+    node(1).errorNs = YEAR;
+    node(1).monotonicErrorNs = YEAR;
+
+    assertEquals(ClusterClock.UNKNOWN, node(1).clock.nanoTime());
+    pass(MS);
+    assertEquals(trueNs(), appliedNs);
+  }
+
+  @Test
+  void shouldNotLeapToAFarClockIfTheLogIsALittleAhead() {
+    appliedNs = trueNs() + 10 * SECOND;
+    start(3);
+    node(3).isUp = false;
+    node(1).errorNs = YEAR;
+
+    pass(30 * SECOND);
+
+    assertEquals(trueNs(), appliedNs);
+  }
+
+  @Test
+  void shouldKeepItsPaceIfItNeedsNoOtherNodeToCommit() {
+    final List<Member> members = Configuration.servers(1, 2, 3).members();
+    start(new Configuration(1, members, new Quorums(3, 3, 1)));
     pass(SECOND);
     node(2).isUp = false;
     node(3).isUp = false;
     pass(5 * SECOND);
     node(1).errorNs = YEAR;
+    node(1).monotonicErrorNs = YEAR;
     pass(SECOND);
 
-    assertEquals(trueNs(), appliedNs);
+    assertEquals(0, appliedNs - trueNs(), SKEW_NS);
   }
 
   @ParameterizedTest
@@ -169,9 +228,11 @@ class ClusterClockTest {
   }
 
   private void start(final int size) {
-    final Configuration configuration =
-        Configuration.servers(IntStream.rangeClosed(1, size).toArray());
-    for (int id = 1; id <= size; id++) {
+    start(Configuration.servers(IntStream.rangeClosed(1, size).toArray()));
+  }
+
+  private void start(final Configuration configuration) {
+    for (int id = 1; id <= configuration.members().size(); id++) {
       nodes.add(new Node(configuration, id));
     }
   }

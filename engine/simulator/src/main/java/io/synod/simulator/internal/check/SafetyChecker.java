@@ -92,6 +92,7 @@ public final class SafetyChecker {
   private final PushCheck pushes = new PushCheck();
   private final FeedCheck feed = new FeedCheck();
   private final StateHistory states = new StateHistory();
+  private final ClusterTimeCheck clusterTime;
   private final VoteRecoveryCheck voteRecovery;
   private final PromiseCheck promises;
   private final ProposalCheck proposals;
@@ -109,6 +110,7 @@ public final class SafetyChecker {
     promises = new PromiseCheck(votes, chosen);
     proposals = new ProposalCheck(cluster, promisers, votes, proposed, recorded, chosen);
     voteRecovery = new VoteRecoveryCheck(votes, chosen, bases);
+    clusterTime = new ClusterTimeCheck(cluster);
     leaseGrant = new LeaseGrantCheck(cluster);
     cluster.forEachNode(
         node -> {
@@ -147,6 +149,10 @@ public final class SafetyChecker {
 
   public ExecutionCheck executions() {
     return executions;
+  }
+
+  public ClusterTimeCheck clusterTime() {
+    return clusterTime;
   }
 
   /** Returns the state hashes of a user's state machine. */
@@ -545,6 +551,7 @@ public final class SafetyChecker {
         Arrays.equals(decided.value, value),
         () -> "applied another value than the chosen one: " + at(instance, ballot));
     executions.onApplied(node.id(), instance, value);
+    clusterTime.onApplied(instance, value, executions.timeNs(instance));
     mine.everApplied = Math.max(mine.everApplied, instance);
   }
 

@@ -1,5 +1,7 @@
 package io.synod.simulator.internal.cluster;
 
+import io.synod.server.internal.rsm.PeerClocks;
+
 /**
  * The clocks of one node: a monotonic clock that may run fast or slow and jump forwards, and a wall
  * clock that may jump in either direction.
@@ -11,6 +13,13 @@ public final class SimulatedClock {
   private long trueNs;
   private long monotonicNs;
   private long wallOffsetNs;
+
+  // The errors so far, for the check of cluster time.
+  private long minOffsetNs;
+  private long maxOffsetNs;
+  private long shortJumpsNs;
+  private long driftGainNs;
+  private long rateSinceNs;
 
   /**
    * Reads the monotonic clock, which never decreases.
@@ -39,12 +48,52 @@ public final class SimulatedClock {
   /** Sets the rate of the monotonic clock from now on. A rate of 1 is accurate. */
   public void rate(final long nowNs, final double rate) {
     monotonicNs(nowNs);
+    driftGainNs = driftGainNs(nowNs);
+    rateSinceNs = nowNs;
     this.rate = rate;
   }
 
+  /** Advances the monotonic clock, and sets how far the wall clock is from the simulated time. */
   public void jump(final long nowNs, final long aheadNs, final long wallOffsetNs) {
     monotonicNs(nowNs);
     monotonicNs += aheadNs;
     this.wallOffsetNs = wallOffsetNs;
+    minOffsetNs = Math.min(minOffsetNs, wallOffsetNs);
+    maxOffsetNs = Math.max(maxOffsetNs, wallOffsetNs);
+    shortJumpsNs += aheadNs < PeerClocks.MAX_SAMPLE_AGE_NS ? aheadNs : 0;
+  }
+
+  /** Returns how far the wall clock is ahead of the simulated time. */
+  public long offsetNs() {
+    return wallOffsetNs;
+  }
+
+  /** Returns the lowest {@link #offsetNs} so far. */
+  public long minOffsetNs() {
+    return minOffsetNs;
+  }
+
+  /** Returns the highest {@link #offsetNs} so far. */
+  public long maxOffsetNs() {
+    return maxOffsetNs;
+  }
+
+  /** Returns the sum of the monotonic clock's jumps that are too short to expire a sample. */
+  public long shortJumpsNs() {
+    return shortJumpsNs;
+  }
+
+  /** Returns the time that the monotonic clock has gained while it ran fast. */
+  public long driftGainNs(final long nowNs) {
+    return driftGainNs + (long) (Math.max(0, rate - 1) * (nowNs - rateSinceNs));
+  }
+
+  /** Starts the record of this clock's errors again. */
+  public void forgetErrors(final long nowNs) {
+    minOffsetNs = wallOffsetNs;
+    maxOffsetNs = wallOffsetNs;
+    shortJumpsNs = 0;
+    driftGainNs = 0;
+    rateSinceNs = nowNs;
   }
 }

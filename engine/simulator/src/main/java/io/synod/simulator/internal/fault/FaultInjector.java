@@ -13,9 +13,7 @@ import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /**
@@ -37,7 +35,7 @@ public final class FaultInjector {
   private final SafetyChecker checker;
   private final SeededRandom random;
   private final Set<Integer> lost;
-  private final Map<Integer, Long> jumpedNs = new HashMap<>();
+  private final ClockFaults clocks;
   private final boolean replaysFetches;
   private final PartitionedLeader partitionedLeader;
   private final DoubleRestart doubleRestart;
@@ -66,6 +64,7 @@ public final class FaultInjector {
     replaysFetches = random.nextBoolean();
     partitionedLeader = new PartitionedLeader(plan, cluster, clients, random.split());
     doubleRestart = new DoubleRestart(plan, cluster, clients, random.split());
+    clocks = new ClockFaults(plan, cluster);
     admin = new AdminRequests(plan, cluster);
     sectorError = new LatentSectorError(plan, cluster);
     corruptVote = new CorruptVote(plan, cluster);
@@ -88,7 +87,7 @@ public final class FaultInjector {
     changeNetwork();
     for (final SimulatedNode node : cluster.nodes()) {
       changeDisk(node);
-      changeClock(node);
+      clocks.change(node);
       final boolean isPaused = node.isUp() && !node.runs();
       cluster.pause(node.id(), plan.has(Fault.PAUSE) && random.nextInt(isPaused ? 2 : 8) == 0);
     }
@@ -128,7 +127,7 @@ public final class FaultInjector {
     if (plan.has(Fault.PARTITIONED_LEADER) && random.nextInt(3) == 0) {
       partitionedLeader.attempt();
       changeNetwork();
-      cluster.nodes().forEach(this::changeClock);
+      cluster.nodes().forEach(clocks::change);
     }
     if (plan.has(Fault.DOUBLE_RESTART) && random.nextInt(6) == 0) {
       doubleRestart.attempt();
@@ -349,36 +348,6 @@ public final class FaultInjector {
     } else {
       node.disk().syncDelayNs(MILLISECOND / 20, 2 * MILLISECOND);
     }
-  }
-
-  private void changeClock(final SimulatedNode node) {
-    if (plan.has(Fault.CLOCK_DRIFT)) {
-      // With leases, part of the drift bound is reserved for jumps.
-      final double range = plan.lease().durationNs() > 0 ? 0.4 : 0.5;
-      node.clock().rate(cluster.nowNs(), 1 - range + 2 * range * random.nextDouble());
-    }
-    if (plan.has(Fault.CLOCK_JUMP) && random.nextInt(6) == 0) {
-      node.clock()
-          .jump(
-              cluster.nowNs(),
-              drawJump(node.id()),
-              (random.nextLong(2_000_000) - 1_000_000) * MILLISECOND);
-    }
-  }
-
-  /** With leases, clocks must stay within the drift bound, so jumps are rare and small. */
-  private long drawJump(final int node) {
-    final long leaseNs = plan.lease().durationNs();
-    if (leaseNs == 0) {
-      return random.nextLong(2 * plan.electionNs());
-    }
-    final long nowNs = cluster.nowNs();
-    final Long before = jumpedNs.get(node);
-    if (before != null && nowNs - before < 2 * leaseNs) {
-      return 0;
-    }
-    jumpedNs.put(node, nowNs);
-    return random.nextLong(leaseNs / 16);
   }
 
   /** Corrupts the newest record, which is the hard case because no later record refers to it. */

@@ -91,7 +91,6 @@ public final class UnreachableLeader {
     clients.all().forEach(client -> client.keepSession(true));
     load.commit(1, "the clients began to keep their sessions");
     final List<SessionProcess> before = processes();
-    final long offsetNs = clusterTimeOffsetNs(leader);
     block((client, node) -> node == leader.id());
     final String event = "the clients were partitioned from the leader";
     load.commit(COMMANDS, event);
@@ -103,12 +102,7 @@ public final class UnreachableLeader {
       throw new SimulationFailure("a client is still relayed although it can reach the leader");
     }
     load.commit(COMMANDS, "the clients returned to the direct path");
-    // If the clocks disagree, cluster time may jump when a dead node's sample expires.
-    final boolean hasTimeJumped =
-        clusterTimeOffsetNs(leader) - offsetNs > plan.sessionTimeoutNs() / 2;
-    if (!hasTimeJumped
-        && plan.clientRetryNs() >= MIN_CLIENT_TIMEOUT_NS
-        && !processes().equals(before)) {
+    if (plan.clientRetryNs() >= MIN_CLIENT_TIMEOUT_NS && !processes().equals(before)) {
       throw new SimulationFailure("a client lost its session although it could reach a follower");
     }
     clients.all().forEach(client -> client.keepSession(false));
@@ -132,10 +126,6 @@ public final class UnreachableLeader {
     return leader.replica().configuration().members().stream()
         .filter(member -> SimulationPlan.serves(member) && member.id() != leader.id())
         .anyMatch(member -> !dead.contains(member.id()) && cluster.node(member.id()).isUp());
-  }
-
-  private long clusterTimeOffsetNs(final SimulatedNode leader) {
-    return GroupProcess.of(leader).group().applier().clusterTimeNs() - cluster.nowNs();
   }
 
   private List<SessionProcess> processes() {

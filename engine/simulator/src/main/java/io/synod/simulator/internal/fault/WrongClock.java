@@ -2,7 +2,9 @@ package io.synod.simulator.internal.fault;
 
 import io.synod.server.internal.rsm.PeerClocks;
 import io.synod.simulator.SimulationFailure;
+import io.synod.simulator.internal.check.ClusterTimeCheck;
 import io.synod.simulator.internal.check.ExecutionCheck;
+import io.synod.simulator.internal.check.SafetyChecker;
 import io.synod.simulator.internal.client.ClientLoad;
 import io.synod.simulator.internal.cluster.SimulatedClock;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
@@ -17,16 +19,19 @@ import java.util.concurrent.TimeUnit;
 /**
  * Checks cluster time against one wrong wall clock, at the end of one run in {@value #RUNS}.
  *
- * <p>All clocks are first stepped to the same time. Then the clock of one node, usually the leader,
- * steps an hour ahead or back. In half of these runs the whole cluster also restarts after an
- * outage. Cluster time must stay with the correct clocks, and the node must report the problem.
+ * <p>All clocks are first stepped to the same time. Then the wall clock of one node, usually the
+ * leader, steps ahead or back. The whole cluster may also restart after an outage, or the leader's
+ * monotonic clock may jump or run fast. Cluster time must stay with the correct clocks, even if
+ * only a bare majority is up, and the node must report the problem.
  */
 public final class WrongClock {
   private static final int RUNS = 8;
   private static final int COMMANDS = 2;
 
-  /** Later than any wall clock that {@code Fault.CLOCK_JUMP} sets. */
-  private static final long COMMON_OFFSET_NS = TimeUnit.SECONDS.toNanos(2000);
+  private static final double FAST_RATE = 1.4;
+
+  /** A fast clock gains more than a sample's age in this time. */
+  private static final long DRIFT_NS = 3 * PeerClocks.MAX_SAMPLE_AGE_NS;
 
   private static final long ERROR_NS = TimeUnit.HOURS.toNanos(1);
   private static final long OUTAGE_NS = TimeUnit.MINUTES.toNanos(10);
@@ -36,16 +41,17 @@ public final class WrongClock {
   private final Set<Integer> dead;
   private final ClientLoad commands;
   private final SeededRandom random;
-  private final SimulatedClock correct = new SimulatedClock();
+  private final ClusterTimeCheck check;
 
   public WrongClock(
       final SimulationPlan plan,
       final SimulatedCluster cluster,
-      final ExecutionCheck executions,
+      final SafetyChecker checker,
       final Set<Integer> dead,
       final ClientLoad commands) {
     this.cluster = cluster;
-    this.executions = executions;
+    executions = checker.executions();
+    check = checker.clusterTime();
     this.dead = dead;
     this.commands = commands;
     random = new SeededRandom(SeededRandom.mix(plan.seed() ^ 0xC10C));
@@ -55,8 +61,10 @@ public final class WrongClock {
     if (random.nextInt(RUNS) != 0 || cluster.configuration().quorums().acceptors() == 1) {
       return;
     }
-    setClocks(COMMON_OFFSET_NS);
-    cluster.runFor(2 * PeerClocks.PROBE_INTERVAL_NS);
+    final long commonNs = check.maxOffsetNs() + OUTAGE_NS;
+    setClocks(commonNs);
+    cluster.runFor(PeerClocks.MAX_SAMPLE_AGE_NS + PeerClocks.PROBE_INTERVAL_NS);
+    check.restart(commonNs);
     commitOnTime("all clocks stepped ahead");
 
     final List<SimulatedNode> live =
@@ -65,16 +73,17 @@ public final class WrongClock {
         cluster.leader() != null && random.nextInt(3) > 0
             ? cluster.leader()
             : live.get(random.nextInt(live.size()));
-    final boolean restarts = random.nextBoolean();
-    final long offsetNs = COMMON_OFFSET_NS + (restarts ? OUTAGE_NS : 0);
-    setClocks(offsetNs);
-    wrong
-        .clock()
-        .jump(cluster.nowNs(), 0, offsetNs + (random.nextBoolean() ? ERROR_NS : -ERROR_NS));
-    if (restarts) {
+    final long errorNs = random.nextBoolean() ? ERROR_NS : -ERROR_NS;
+    if (random.nextInt(3) == 0) {
       live.forEach(node -> cluster.crash(node.id()));
+      setClocks(commonNs + OUTAGE_NS);
+      check.restart(commonNs + OUTAGE_NS);
+      wrong.clock().jump(cluster.nowNs(), 0, commonNs + OUTAGE_NS + errorNs);
       live.forEach(node -> cluster.start(node.id()));
+    } else {
+      step(wrong, errorNs);
     }
+
     final String event = "the clock of node " + wrong.id() + " went wrong";
     commands.commit(COMMANDS, event);
     cluster.runFor(5 * PeerClocks.PROBE_INTERVAL_NS);
@@ -86,30 +95,38 @@ public final class WrongClock {
     }
   }
 
+  /** Only the leader's monotonic clock goes wrong, because a follower's would break its lease. */
+  private void step(final SimulatedNode wrong, final long errorNs) {
+    final SimulatedClock clock = wrong.clock();
+    final boolean isAheadAndLeads = errorNs > 0 && wrong == cluster.leader();
+    final boolean jumps = isAheadAndLeads && random.nextBoolean();
+    clock.jump(cluster.nowNs(), jumps ? errorNs : 0, clock.offsetNs() + errorNs);
+    if (isAheadAndLeads && !jumps) {
+      clock.rate(cluster.nowNs(), FAST_RATE);
+      cluster.runFor(DRIFT_NS);
+      clock.rate(cluster.nowNs(), 1);
+    }
+  }
+
   private static boolean isReported(final SimulatedNode wrong) {
     return GroupProcess.of(wrong).group().clockWarnings().stream()
         .anyMatch(text -> text.contains("clock of node " + wrong.id()));
   }
 
   /**
-   * Cluster time never decreases, so a value that was stamped too late is still visible at the end.
+   * {@link ClusterTimeCheck} allows a bare majority to fall behind, but one step must not do it.
    */
   private void commitOnTime(final String event) {
-    final long earliestNs = correct.wallNs(cluster.nowNs()) - SimulationPlan.MAX_CLOCK_SKEW_NS;
+    final long trueNs = check.trueNs();
     commands.commit(COMMANDS, event);
-    final long nowNs = correct.wallNs(cluster.nowNs());
-    final long timeNs = executions.timeNs();
-    if (timeNs < earliestNs || timeNs > nowNs + SimulationPlan.MAX_CLOCK_SKEW_NS) {
+    final long behindNs = trueNs - executions.timeNs();
+    if (behindNs > SimulationPlan.MAX_CLOCK_SKEW_NS) {
       throw new SimulationFailure(
-          "cluster time is off by "
-              + (timeNs - nowNs) / SimulationPlan.MILLISECOND
-              + " ms after "
-              + event);
+          "cluster time is " + behindNs / SimulationPlan.MILLISECOND + " ms behind after " + event);
     }
   }
 
   private void setClocks(final long offsetNs) {
-    correct.jump(cluster.nowNs(), 0, offsetNs);
-    cluster.members().forEach(node -> node.clock().jump(cluster.nowNs(), 0, offsetNs));
+    cluster.nodes().forEach(node -> node.clock().jump(cluster.nowNs(), 0, offsetNs));
   }
 }

@@ -12,6 +12,7 @@ import io.synod.server.internal.rsm.PushSink;
 import io.synod.server.internal.rsm.QueryApplier;
 import io.synod.server.internal.rsm.ReplySink;
 import io.synod.simulator.SimulationFailure;
+import io.synod.simulator.internal.check.ClusterTimeCheck;
 import io.synod.simulator.internal.check.CounterCheck;
 import io.synod.simulator.internal.check.LeaderCheck;
 import io.synod.simulator.internal.check.ReactionCheck;
@@ -44,6 +45,7 @@ final class GroupObserver implements Interceptor {
   private ReactionCheck reactions;
   private LeaderCheck leadership;
   private CounterCheck counters;
+  private final ClusterTimeCheck.Process clusterTime;
   private int position;
   private long chosenAtStart;
   private boolean isDiverged;
@@ -64,6 +66,7 @@ final class GroupObserver implements Interceptor {
     this.checker = checker;
     this.machine = machine;
     this.onFollowing = onFollowing;
+    clusterTime = checker.clusterTime().of(node);
   }
 
   void attach(final ReplicaGroup group) {
@@ -73,7 +76,7 @@ final class GroupObserver implements Interceptor {
     reactions = new ReactionCheck(node, group.replica());
     leadership = new LeaderCheck(node, group.replica(), plan, checker.cluster());
     counters = new CounterCheck(node.id(), group.replica().counts(), checker.cluster().history());
-    node.peers().observers(reactions, leadership, counters);
+    node.peers().observers(reactions, leadership, counters, clusterTime);
   }
 
   void onStarted(final long nowNs) {
@@ -91,6 +94,10 @@ final class GroupObserver implements Interceptor {
     leadership.onCycleEnd();
     counters.onCycleEnd();
     checker.changes().onCycleEnd(node);
+  }
+
+  void onProposing(final long instance) {
+    clusterTime.onProposing(instance);
   }
 
   void onProposed(final long instance) {

@@ -175,6 +175,11 @@ public final class GroupProcess implements NodeProcess, ErrorLog, CommitTracer {
   }
 
   @Override
+  public void onProposing(final long instance) {
+    observer.onProposing(instance);
+  }
+
+  @Override
   public void onWritten(final long instance) {
     observer.onProposed(instance);
   }

@@ -386,7 +386,7 @@ public final class SimulationRun {
     crashHints.check(dead, this::commit);
     new PartialPartition(plan, cluster, faults, dead, this::commit).attempt();
     await(this::isCaughtUp, "the partial partition ended");
-    new WrongClock(plan, cluster, checker.executions(), dead, this::commit).attempt();
+    new WrongClock(plan, cluster, checker, dead, this::commit).attempt();
     DivergedNode.attempt(plan, cluster, clients, dead);
     if (plan.has(Fault.RECONFIGURATION)) {
       faults.operator().makeMistake();
