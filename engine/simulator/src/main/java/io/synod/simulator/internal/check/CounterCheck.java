@@ -47,7 +47,8 @@ public final class CounterCheck implements PeerEndpoint.Observer {
     } else if (message instanceof Message.Resend) {
       count(ReplicaCounter.RESENDS_REQUESTED);
     } else if (message instanceof Message.Resign resign
-        && !history.isChange(resign.chosenThrough())) {
+        && (!history.isChange(resign.chosenThrough())
+            || history.ofBallot(resign.ballot()).instance() == resign.chosenThrough())) {
       count(ReplicaCounter.LEADERSHIP_TRANSFERS);
     } else if (message instanceof Message.Accept && to != PeerOutput.FOLLOWERS) {
       count(ReplicaCounter.RESENT);

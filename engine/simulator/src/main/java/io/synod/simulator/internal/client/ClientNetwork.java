@@ -228,13 +228,24 @@ public final class ClientNetwork {
     return collected == null && random.chance(refusal);
   }
 
+  /** Opens a link to a node at its current address. */
+  Link open(final int client, final int node, final String endpoint, final Receiver receiver) {
+    return open(client, node, cluster.node(node).address(), endpoint, receiver);
+  }
+
   /**
    * Opens a link.
    *
+   * @param target the address at which the client expects the node.
    * @param endpoint the name by which the client's Connect messages ask for replies on this link.
    */
-  Link open(final int client, final int node, final String endpoint, final Receiver receiver) {
-    final Link link = new Link(client, node, endpoint, receiver);
+  Link open(
+      final int client,
+      final int node,
+      final String target,
+      final String endpoint,
+      final Receiver receiver) {
+    final Link link = new Link(client, node, target, endpoint, receiver);
     links.put(endpoint, link);
     return link;
   }
@@ -281,7 +292,7 @@ public final class ClientNetwork {
       collected.add(parcel);
       return;
     }
-    final boolean isLost = !passes(link.client, link.node) || random.chance(loss);
+    final boolean isLost = !link.isPassable() || random.chance(loss);
     final boolean isCorrupted = !isLost && random.chance(corruption);
     trace(stream, isLost || isCorrupted);
     if (isCorrupted) {
@@ -487,6 +498,7 @@ public final class ClientNetwork {
   final class Link {
     private final int client;
     private final int node;
+    private final String targetPort;
     private final String endpoint;
     private final Receiver receiver;
     private final Stream ingress = new Stream(this);
@@ -503,7 +515,13 @@ public final class ClientNetwork {
     private boolean isClosed;
     private boolean isEndedAtNode;
 
-    private Link(final int client, final int node, final String endpoint, final Receiver receiver) {
+    private Link(
+        final int client,
+        final int node,
+        final String target,
+        final String endpoint,
+        final Receiver receiver) {
+      targetPort = target.substring(target.indexOf(':'));
       this.client = client;
       this.node = node;
       this.endpoint = endpoint;
@@ -533,7 +551,12 @@ public final class ClientNetwork {
 
     /** Returns true if the link has reached its node, or could do so now. */
     boolean isEstablished() {
-      return transport != null || (cluster.node(node).isUp() && passes(client, node));
+      return transport != null || (cluster.node(node).isUp() && isPassable());
+    }
+
+    /** A node that has moved no longer listens at its old port. */
+    private boolean isPassable() {
+      return cluster.node(node).address().endsWith(targetPort) && passes(client, node);
     }
 
     /** Closes the client's end. The node notices after the messages in flight have arrived. */

@@ -21,9 +21,7 @@ public final class NodeContexts {
   private final Principals principals;
   private final Map<Integer, NodeConfig> contexts = new HashMap<>();
 
-  /**
-   * The node that last had each port. A node that has moved still serves clients at its old one.
-   */
+  /** The node that last had each port. */
   private final Map<Integer, Integer> owners = new HashMap<>();
 
   private final Map<Integer, Integer> ports = new HashMap<>();

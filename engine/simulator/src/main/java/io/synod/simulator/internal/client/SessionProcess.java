@@ -54,7 +54,7 @@ public final class SessionProcess extends ClientProcess implements ReplyListener
   private long expectedOutcome;
   private long pushedThrough;
   private int node;
-  private List<Integer> learnedServers = List.of();
+  private List<Member> learnedServers = List.of();
   private boolean hasSuccessor;
 
   /** The last command that had been applied when a successor was admitted. */
@@ -78,7 +78,7 @@ public final class SessionProcess extends ClientProcess implements ReplyListener
   }
 
   /** Returns the servers of the configuration in which this process was admitted last. */
-  List<Integer> learnedServers() {
+  List<Member> learnedServers() {
     return learnedServers;
   }
 
@@ -138,7 +138,6 @@ public final class SessionProcess extends ClientProcess implements ReplyListener
     learnedServers =
         environment.cluster().history().ofBallot(ballot).members().stream()
             .filter(SimulationPlan::serves)
-            .map(Member::id)
             .toList();
     if (core().connectionCount() > 1) {
       return;

@@ -4,6 +4,7 @@ import io.synod.client.internal.core.ClientConfig;
 import io.synod.client.internal.core.LeaderHintCache;
 import io.synod.client.internal.core.SessionToken;
 import io.synod.codec.internal.frame.CommandEntry;
+import io.synod.paxos.internal.Member;
 import io.synod.simulator.internal.plan.Addresses;
 import io.synod.simulator.internal.plan.ClientFeature;
 import io.synod.simulator.internal.plan.SeededRandom;
@@ -12,7 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.agrona.BitUtil;
 
@@ -49,7 +50,7 @@ public final class SimulatedClient {
   private long highestStartNs;
 
   /** The nodes whose endpoints the process was started with. */
-  private List<Integer> seeds;
+  private List<Member> seeds;
 
   private long quietUntilNs;
   private int budget;
@@ -101,12 +102,12 @@ public final class SimulatedClient {
   /**
    * Restarts the process if none of its seeds and none of the servers that it was told of is left.
    */
-  void rescue(final IntPredicate isLiveMember) {
+  void rescue(final Predicate<Member> isLiveMember) {
     if (process != null
         && !process.isStopped()
         && !process.core().isConnected()
         && Stream.concat(seeds.stream(), process.learnedServers().stream())
-            .noneMatch(isLiveMember::test)) {
+            .noneMatch(isLiveMember)) {
       restart(0, true);
     }
   }
@@ -301,7 +302,7 @@ public final class SimulatedClient {
         new ArrayList<>(environment.nodes(member -> knowsAll || SimulationPlan.serves(member)));
     final int first = firstNode == 0 ? random.nextInt(nodes.size()) : nodes.indexOf(firstNode);
     Collections.rotate(nodes, -first);
-    seeds = nodes;
+    seeds = nodes.stream().map(environment.cluster().configuration()::member).toList();
     final String host = random.nextInt(8) == 0 ? "localhost" : Addresses.HOST;
     return nodes.stream().map(node -> host + ":" + environment.contexts().port(node)).toList();
   }

@@ -1,6 +1,7 @@
 package io.synod.simulator.internal.client;
 
 import io.synod.client.internal.core.LeaderHintCache;
+import io.synod.paxos.internal.Member;
 import io.synod.simulator.CommandSource;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
 import io.synod.simulator.internal.cluster.TraceEvent;
@@ -13,7 +14,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 
 /** Creates the clients and readers of a simulated cluster, and schedules their duty cycles. */
 public final class SimulatedClients implements SimulatedCluster.EventSource {
@@ -141,7 +142,7 @@ public final class SimulatedClients implements SimulatedCluster.EventSource {
   }
 
   /** Gives the current endpoints to each client that cannot have heard of any live member. */
-  public void rescue(final IntPredicate isLiveMember) {
+  public void rescue(final Predicate<Member> isLiveMember) {
     clients.forEach(client -> client.rescue(isLiveMember));
   }
 

@@ -91,7 +91,7 @@ final class SimulatedConnector implements Connector, ClientNetwork.Receiver {
   public Route open(final String endpoint) {
     final String name = "route " + network.newId();
     final SimulatedRoute route =
-        new SimulatedRoute(network.open(client, contexts.nodeAt(endpoint), name, this));
+        new SimulatedRoute(network.open(client, contexts.nodeAt(endpoint), endpoint, name, this));
     routes.add(route);
     return route;
   }

@@ -145,7 +145,7 @@ public final class Supervisor {
       }
     }
     if (cluster.configuration().number() > 1) {
-      clients.rescue(id -> cluster.configuration().indexOf(id) >= 0 && !isDead(cluster.node(id)));
+      clients.rescue(this::isLiveMember);
     }
   }
 
@@ -167,9 +167,15 @@ public final class Supervisor {
     final Configuration latest = cluster.configuration();
     return latest.hasRemoved(node.id())
         && checker.isChosen(latest.instance() + 1)
-        && watchOf(node).view().latest().peers().stream()
-            .filter(peer -> latest.indexOf(peer.id()) >= 0 && !isDead(cluster.node(peer.id())))
-            .noneMatch(peer -> latest.member(peer.id()).address().equals(peer.address()));
+        && watchOf(node).view().latest().peers().stream().noneMatch(this::isLiveMember);
+  }
+
+  /** Returns true if a node is still a member, has the same address, and will run. */
+  private boolean isLiveMember(final Member known) {
+    final Configuration latest = cluster.configuration();
+    return latest.indexOf(known.id()) >= 0
+        && latest.member(known.id()).address().equals(known.address())
+        && !isDead(cluster.node(known.id()));
   }
 
   private void switchOff(final SimulatedNode node) {
