@@ -1,5 +1,7 @@
 package io.synod.server;
 
+import io.synod.server.internal.config.Setting;
+
 import io.synod.api.Authenticator;
 import io.synod.api.Authoriser;
 import io.synod.api.Durability;
@@ -103,8 +105,7 @@ public final class NodeContext {
    * share.
    */
   public NodeContext clusterId(final long value) {
-    builder().set(NodeSettings.CLUSTER_ID, value);
-    return this;
+    return with(NodeSettings.CLUSTER_ID, value);
   }
 
   /**
@@ -115,14 +116,12 @@ public final class NodeContext {
    * @param value 1 to 128 ASCII letters, digits and the characters {@code . _ - $}.
    */
   public NodeContext applicationName(final String value) {
-    builder().set(NodeSettings.APPLICATION_NAME, value);
-    return this;
+    return with(NodeSettings.APPLICATION_NAME, value);
   }
 
   /** Sets {@code node.id}, this node's id in {@link #members}, from 1 to 65535. */
   public NodeContext nodeId(final int value) {
-    builder().set(NodeSettings.NODE_ID, value);
-    return this;
+    return with(NodeSettings.NODE_ID, value);
   }
 
   /**
@@ -143,8 +142,7 @@ public final class NodeContext {
    *     roles are server (the default), witness, observer and proposer.
    */
   public NodeContext members(final String value) {
-    builder().set(NodeSettings.MEMBERS, value);
-    return this;
+    return with(NodeSettings.MEMBERS, value);
   }
 
   /**
@@ -154,8 +152,7 @@ public final class NodeContext {
    * @param seeds the admin APIs of some members, such as {@code a:9000,b:9000}.
    */
   public NodeContext join(final String seeds) {
-    builder().set(NodeSettings.JOIN, seeds);
-    return this;
+    return with(NodeSettings.JOIN, seeds);
   }
 
   /**
@@ -163,14 +160,12 @@ public final class NodeContext {
    * #join}, and for its first start after it was moved.
    */
   public NodeContext address(final String value) {
-    builder().set(NodeSettings.ADDRESS, value);
-    return this;
+    return with(NodeSettings.ADDRESS, value);
   }
 
   /** Sets {@code data.dir}, the directory of this node's journal and snapshots. */
   public NodeContext dataDirectory(final Path value) {
-    builder().set(NodeSettings.DATA_DIR, value.toString());
-    return this;
+    return with(NodeSettings.DATA_DIR, value.toString());
   }
 
   /** Returns {@code data.dir}, or null if it is not set. */
@@ -184,8 +179,7 @@ public final class NodeContext {
    * voting member refuses an empty data directory, because it may have lost its votes.
    */
   public NodeContext bootstrap(final boolean value) {
-    builder().set(NodeSettings.BOOTSTRAP, value);
-    return this;
+    return with(NodeSettings.BOOTSTRAP, value);
   }
 
   /**
@@ -193,8 +187,7 @@ public final class NodeContext {
    * on which its cluster has agreed if that is stronger.
    */
   public NodeContext durability(final Durability value) {
-    builder().set(NodeSettings.DURABILITY, value);
-    return this;
+    return with(NodeSettings.DURABILITY, value);
   }
 
   /**
@@ -202,14 +195,12 @@ public final class NodeContext {
    * capacity of this node's buffers. {@link MembershipChange#set} changes the limit.
    */
   public NodeContext maxCommandLength(final int value) {
-    builder().set(NodeSettings.MAX_COMMAND_LENGTH, value);
-    return this;
+    return with(NodeSettings.MAX_COMMAND_LENGTH, value);
   }
 
   /** Sets {@code max.reply.length}, the maximum length of a reply, push or event in bytes. */
   public NodeContext maxReplyLength(final int value) {
-    builder().set(NodeSettings.MAX_REPLY_LENGTH, value);
-    return this;
+    return with(NodeSettings.MAX_REPLY_LENGTH, value);
   }
 
   /**
@@ -217,8 +208,7 @@ public final class NodeContext {
    * this node starts an election.
    */
   public NodeContext electionTimeoutMs(final long value) {
-    builder().set(NodeSettings.ELECTION_TIMEOUT_MS, value);
-    return this;
+    return with(NodeSettings.ELECTION_TIMEOUT_MS, value);
   }
 
   /**
@@ -226,8 +216,7 @@ public final class NodeContext {
    * session expires.
    */
   public NodeContext sessionTimeoutMs(final long value) {
-    builder().set(NodeSettings.SESSION_TIMEOUT_MS, value);
-    return this;
+    return with(NodeSettings.SESSION_TIMEOUT_MS, value);
   }
 
   /**
@@ -235,8 +224,7 @@ public final class NodeContext {
    * no such trigger.
    */
   public NodeContext snapshotIntervalBytes(final long value) {
-    builder().set(NodeSettings.SNAPSHOT_INTERVAL_BYTES, value);
-    return this;
+    return with(NodeSettings.SNAPSHOT_INTERVAL_BYTES, value);
   }
 
   /**
@@ -244,14 +232,12 @@ public final class NodeContext {
    * event feed.
    */
   public NodeContext feedMaxBytes(final long value) {
-    builder().set(NodeSettings.FEED_MAX_BYTES, value);
-    return this;
+    return with(NodeSettings.FEED_MAX_BYTES, value);
   }
 
   /** Sets {@code idle.strategy}, which determines how the node's thread waits for work. */
   public NodeContext idleStrategy(final IdleStrategyType value) {
-    builder().set(NodeSettings.IDLE_STRATEGY, value);
-    return this;
+    return with(NodeSettings.IDLE_STRATEGY, value);
   }
 
   /**
@@ -265,8 +251,7 @@ public final class NodeContext {
 
   /** Sets {@code driver.mode}, which determines where Aeron's media driver runs. */
   public NodeContext driverMode(final DriverMode value) {
-    builder().set(NodeSettings.DRIVER_MODE, value);
-    return this;
+    return with(NodeSettings.DRIVER_MODE, value);
   }
 
   /**
@@ -274,8 +259,7 @@ public final class NodeContext {
    * in shared memory.
    */
   public NodeContext aeronDirectory(final Path value) {
-    builder().set(NodeSettings.AERON_DIR, value.toString());
-    return this;
+    return with(NodeSettings.AERON_DIR, value.toString());
   }
 
   /**
@@ -283,8 +267,7 @@ public final class NodeContext {
    * access to it. By default messages are not signed.
    */
   public NodeContext keyFile(final Path value) {
-    builder().set(NodeSettings.KEY_FILE, value.toString());
-    return this;
+    return with(NodeSettings.KEY_FILE, value.toString());
   }
 
   /**
@@ -322,6 +305,10 @@ public final class NodeContext {
       config = builder.build();
     }
     return this;
+  }
+
+  private NodeContext with(final Setting<?> setting, final Object value) {
+    return set(setting.name(), Setting.format(Objects.requireNonNull(value, setting.name())));
   }
 
   NodeConfig config() {

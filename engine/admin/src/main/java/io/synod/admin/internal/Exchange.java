@@ -67,10 +67,6 @@ public final class Exchange {
     return request.getHttpURI().getQuery();
   }
 
-  /** Returns the value of a request header, or null if there is none. */
-  public String header(final String name) {
-    return request.getHeaders().get(name);
-  }
 
   /**
    * Returns N of the query {@code after=N}, or 0 if there is no query.

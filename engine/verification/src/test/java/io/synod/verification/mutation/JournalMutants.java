@@ -76,7 +76,7 @@ final class JournalMutants {
           mutant("older copy accepted", "a manifest older than its segments is refused")
               .edit(
                   "JournalDirectory",
-                  "if (incarnationOf(incarnation) > previous.incarnation()) {",
+                  "if (DataDirectory.incarnationOf(incarnation) > previous.incarnation()) {",
                   "if (false) {"),
           mutant("blank disk accepted", "a node that lost its disk does not vote")
               .edit("JournalDirectory", "if (!settings.bootstrap()) {", "if (false) {")

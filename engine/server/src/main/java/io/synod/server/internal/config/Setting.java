@@ -134,7 +134,7 @@ public record Setting<T>(
   }
 
   /** Formats a value as it is written in a settings file. */
-  static String format(final Object value) {
+  public static String format(final Object value) {
     return value instanceof Enum<?> constant
         ? constant.name().toLowerCase(Locale.ROOT).replace('_', '-')
         : value.toString();

@@ -67,58 +67,20 @@ public record NodeManifest(
    * application name adopts one.
    */
   public NodeManifest started(final boolean mayNowHaveLostVotes, final String name) {
-    return new NodeManifest(
-        clusterId,
-        nodeId,
-        membership,
-        salt,
-        incarnation + 1,
-        bootId,
-        durability,
-        mayNowHaveLostVotes,
-        segment,
-        isCleanShutdown,
-        nextRecord,
-        highestInstance,
-        promised,
-        application.isEmpty() ? name : application);
+    return with(membership, incarnation + 1, mayNowHaveLostVotes, application.isEmpty() ? name : application);
   }
 
   /** Returns a copy with the lost-votes flag set or cleared. */
   public NodeManifest withMayHaveLostVotes(final boolean value) {
-    return new NodeManifest(
-        clusterId,
-        nodeId,
-        membership,
-        salt,
-        incarnation,
-        bootId,
-        durability,
-        value,
-        segment,
-        isCleanShutdown,
-        nextRecord,
-        highestInstance,
-        promised,
-        application);
+    return with(membership, incarnation, value, application);
   }
 
   public NodeManifest with(final ManifestMembership value) {
-    return new NodeManifest(
-        clusterId,
-        nodeId,
-        value,
-        salt,
-        incarnation,
-        bootId,
-        durability,
-        mayHaveLostVotes,
-        segment,
-        isCleanShutdown,
-        nextRecord,
-        highestInstance,
-        promised,
-        application);
+    return with(value, incarnation, mayHaveLostVotes, application);
+  }
+
+  private NodeManifest with(final ManifestMembership members, final long start, final boolean isLost, final String name) {
+    return new NodeManifest(clusterId, nodeId, members, salt, start, bootId, durability, isLost, segment, isCleanShutdown, nextRecord, highestInstance, promised, name);
   }
 
   /** Returns the manifest after the recovered segments and a new first segment have been synced. */

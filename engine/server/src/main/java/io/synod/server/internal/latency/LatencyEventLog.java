@@ -32,12 +32,9 @@ public final class LatencyEventLog {
   private final AtomicLongArray slots = new AtomicLongArray(CAPACITY * SLOT);
   private final AtomicLong last = new AtomicLong();
 
-  /** Creates an empty log. Flight Recorder events carry the node id. */
-  public LatencyEventLog(final int nodeId) {
-    this(nodeId, null);
-  }
+  
 
-  /** Creates an empty log that also reports long pauses to the node's log, unless that is null. */
+  /** Creates an empty log that also reports long pauses to the node's log. */
   public LatencyEventLog(final int nodeId, final ErrorLog log) {
     this.nodeId = nodeId;
     this.log = log;
@@ -60,7 +57,7 @@ public final class LatencyEventLog {
     slots.set(at + DETAIL, detail);
     slots.set(at, number);
     final boolean isGc = kind == LatencyEvent.Kind.GC;
-    if (durationNs >= LOGGED_PAUSE_NS && (isGc || kind == LatencyEvent.Kind.PAUSE) && log != null) {
+    if (durationNs >= LOGGED_PAUSE_NS && (isGc || kind == LatencyEvent.Kind.PAUSE) ) {
       log.onInfo(
           NodeEvent.Kind.PAUSE,
           "was paused for {} ms by {}",

@@ -1,5 +1,7 @@
 package io.synod.server.internal.latency;
 
+import io.synod.server.internal.runtime.NodeLogger;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 class LatencyEventLogTest {
-  private final LatencyEventLog log = new LatencyEventLog(1);
+  private final LatencyEventLog log = new LatencyEventLog(1, NodeLogger.silent());
 
   @Test
   void shouldReturnOnlyLaterEvents() {
