@@ -2,7 +2,7 @@ package io.synod.bench.compare;
 
 import io.synod.bench.report.Report;
 import io.synod.cli.internal.Durations;
-import io.synod.cli.internal.Progress;
+import io.synod.cli.internal.TaskProgress;
 import io.synod.cli.internal.UserException;
 import java.io.IOException;
 import java.util.HashMap;
@@ -32,7 +32,7 @@ final class Comparison {
         "%d trials, about %d min"
             .formatted(trials, Math.max(1, Math.round(plan.estimatedMs() / 60e3))));
     int done = 0;
-    try (Progress progress = Progress.ofSteps("trials", trials)) {
+    try (TaskProgress progress = TaskProgress.ofSteps("trials", trials)) {
       for (int round = 1; round <= plan.rounds(); round++) {
         String part = "";
         for (final Trial trial : plan.trials(round)) {

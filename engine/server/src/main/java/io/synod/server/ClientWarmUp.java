@@ -3,7 +3,7 @@ package io.synod.server;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.host.WarmUp;
-import io.synod.server.internal.journal.JvmFlags;
+import io.synod.server.internal.journal.RequiredJvmFlags;
 import io.synod.server.internal.runtime.NodeLogger;
 import java.time.Duration;
 
@@ -24,7 +24,7 @@ public final class ClientWarmUp {
    * @throws IllegalStateException if the JVM lacks flags that a node needs; the message lists them.
    */
   public static void run(final Duration timeout) {
-    JvmFlags.check();
+    RequiredJvmFlags.check();
     // No node starts with these settings. They only select the defaults for the temporary cluster.
     final NodeConfig config =
         NodeConfig.builder()

@@ -10,7 +10,7 @@ import io.synod.server.common.DriverMode;
 import io.synod.server.common.IdleStrategyType;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
-import io.synod.server.internal.journal.JvmFlags;
+import io.synod.server.internal.journal.RequiredJvmFlags;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
@@ -47,7 +47,7 @@ public final class NodeContext {
    * @throws IllegalStateException if the JVM lacks flags that a node needs; the message lists them.
    */
   public NodeContext() {
-    JvmFlags.check();
+    RequiredJvmFlags.check();
     builder = NodeConfig.builder();
   }
 

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.api.Durability;
 import io.synod.server.common.IdleStrategyType;
 import io.synod.server.internal.config.NodeConfig;
-import io.synod.server.internal.health.Warnings;
+import io.synod.server.internal.health.NodeWarnings;
 import io.synod.server.internal.startup.PackageSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,11 +31,11 @@ class NodeContextTest {
       throws IOException {
     final NodeContext context = valid().dataDirectory(directory);
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
-    assertEquals(List.of(), Warnings.atStart(PackageSettings.health(context.config())));
+    assertEquals(List.of(), NodeWarnings.atStart(PackageSettings.health(context.config())));
 
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-x---"));
 
-    final List<String> warnings = Warnings.atStart(PackageSettings.health(context.config()));
+    final List<String> warnings = NodeWarnings.atStart(PackageSettings.health(context.config()));
     assertTrue(warnings.get(0).endsWith("chmod 700 " + directory), warnings::toString);
   }
 

@@ -12,7 +12,7 @@ import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.host.InProcessCluster;
 import io.synod.server.internal.host.InProcessCluster.Mode;
 import io.synod.server.internal.host.NodeInternals;
-import io.synod.server.internal.journal.JvmFlags;
+import io.synod.server.internal.journal.RequiredJvmFlags;
 import io.synod.server.internal.metrics.Metric;
 import java.nio.file.Path;
 import java.util.List;
@@ -108,7 +108,7 @@ public final class LocalCluster implements AutoCloseable {
       final int size,
       final Supplier<? extends StateMachine> machines,
       final Consumer<NodeContext> settings) {
-    JvmFlags.check();
+    RequiredJvmFlags.check();
     if (size < 1 || size > MAX_SIZE) {
       throw new IllegalArgumentException("size=" + size + " must be from 1 to " + MAX_SIZE);
     }

@@ -179,6 +179,6 @@ final class AdminAccess {
             + request.getHttpURI().getPath()
             + " from "
             + caller(request).getHostAddress());
-    return Json.error(status, reason);
+    return JsonResponses.error(status, reason);
   }
 }

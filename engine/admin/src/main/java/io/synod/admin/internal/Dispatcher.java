@@ -75,7 +75,7 @@ final class Dispatcher extends Handler.Abstract {
     // Load balancers probe with HEAD. Jetty omits the body of the response.
     final boolean isHeadProbe = request.getMethod().equals("HEAD") && PROBES.contains(path);
     final Routes.Route route = routes.find(isHeadProbe ? "GET" : request.getMethod(), path);
-    final Exchange exchange = new Exchange(request, response, done, budget, node, route);
+    final AdminExchange exchange = new AdminExchange(request, response, done, budget, node, route);
     CrossSitePolicy.protect(response.getHeaders());
     try {
       final CrossSitePolicy.Origin origin = access.share(request, node, response.getHeaders());
@@ -101,7 +101,7 @@ final class Dispatcher extends Handler.Abstract {
   static boolean handleError(final Request request, final Response response, final Callback done) {
     final int status = response.getStatus();
     final AdminResponse answer =
-        Json.error(
+        JsonResponses.error(
             status,
             HttpStatus.isServerError(status)
                 ? FAILED
@@ -113,9 +113,9 @@ final class Dispatcher extends Handler.Abstract {
     return true;
   }
 
-  private void fail(final Request request, final Exchange exchange, final Throwable error) {
+  private void fail(final Request request, final AdminExchange exchange, final Throwable error) {
     if (error instanceof BadRequestException) {
-      exchange.send(Json.error(BAD_REQUEST_400, error.getMessage()));
+      exchange.send(JsonResponses.error(BAD_REQUEST_400, error.getMessage()));
     } else {
       warn.accept(
           "could not answer "
@@ -124,7 +124,7 @@ final class Dispatcher extends Handler.Abstract {
               + request.getHttpURI().getPath()
               + ": "
               + error);
-      exchange.send(Json.error(INTERNAL_SERVER_ERROR_500, FAILED));
+      exchange.send(JsonResponses.error(INTERNAL_SERVER_ERROR_500, FAILED));
     }
   }
 
@@ -145,7 +145,7 @@ final class Dispatcher extends Handler.Abstract {
 
   /** Reads the arguments of an authorised admin request, logs it, and calls its handler. */
   private void handleAdmin(
-      final Request request, final Routes.Route route, final Exchange exchange) {
+      final Request request, final Routes.Route route, final AdminExchange exchange) {
     try {
       final String body = route.hasJsonBody() ? " " + exchange.readBody() : "";
       audit.accept(
@@ -184,16 +184,16 @@ final class Dispatcher extends Handler.Abstract {
         return new AdminResponse(NO_CONTENT_204, Map.of(), new byte[0]);
       }
       response.getHeaders().put(HttpHeader.ALLOW, methods);
-      return Json.error(METHOD_NOT_ALLOWED_405, "the methods of this path are " + methods);
+      return JsonResponses.error(METHOD_NOT_ALLOWED_405, "the methods of this path are " + methods);
     }
     // The data pages are not known yet, and 404 would tell a subscriber that there is no feed.
     return node == null
         ? withoutNode()
-        : Json.error(NOT_FOUND_404, "there is no such path; /v1/openapi.yaml lists the paths");
+        : JsonResponses.error(NOT_FOUND_404, "there is no such path; /v1/openapi.yaml lists the paths");
   }
 
   private AdminResponse withoutNode() {
-    return Json.error(
+    return JsonResponses.error(
         SERVICE_UNAVAILABLE_503, "the node is not ready: it " + reasonWithoutNode.get());
   }
 }

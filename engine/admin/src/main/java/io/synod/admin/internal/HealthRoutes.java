@@ -30,23 +30,23 @@ final class HealthRoutes {
     return reasonWithoutNode;
   }
 
-  private static void health(final Exchange exchange) {
+  private static void health(final AdminExchange exchange) {
     final AdminSource node = exchange.node();
     answer(exchange, "live", node == null ? "" : node.notLiveReason());
   }
 
-  private void ready(final Exchange exchange) {
+  private void ready(final AdminExchange exchange) {
     final AdminSource node = exchange.node();
     answer(exchange, "ready", node == null ? reasonWithoutNode : node.notReadyReason());
   }
 
-  private static void answer(final Exchange exchange, final String field, final String reason) {
+  private static void answer(final AdminExchange exchange, final String field, final String reason) {
     exchange.sendJson(
         reason.isEmpty() ? OK_200 : SERVICE_UNAVAILABLE_503,
         json -> json.name(field).value(reason.isEmpty()).name("reason").value(reason));
   }
 
-  private static void events(final Exchange exchange) {
+  private static void events(final AdminExchange exchange) {
     final List<NodeEvent> events = exchange.node().events(exchange.after());
     exchange.sendJson(
         OK_200,

@@ -31,7 +31,7 @@ final class MembersJson {
     for (final Membership.Member member : membership.members()) {
       json.beginObject();
       json.name("id").value(member.id());
-      json.name("role").value(Json.name(member.role()));
+      json.name("role").value(JsonResponses.name(member.role()));
       json.name("address").value(member.address());
       json.name("upstream").value(member.upstream());
       json.endObject();
@@ -64,11 +64,11 @@ final class MembersJson {
           case OUTCOME_UNKNOWN -> HttpStatus.GATEWAY_TIMEOUT_504;
         };
     final Optional<Membership.Member> leader = node.knownMembership().member(failure.leaderId());
-    return Json.response(
+    return JsonResponses.response(
         status,
         json -> {
           json.name("error").value(failure.getMessage());
-          json.name("reason").value(Json.name(failure.reason()));
+          json.name("reason").value(JsonResponses.name(failure.reason()));
           if (leader.isPresent()) {
             json.name("leaderId").value(leader.get().id());
             json.name("leader").value(adminApi(node.settings(), leader.get()));
@@ -110,7 +110,7 @@ final class MembersJson {
     json.name("minApplicationVersion").value(status.minApplicationVersion());
     json.name("maxApplicationVersion").value(status.maxApplicationVersion());
     json.name("maxFormatVersion").value(status.maxFormatVersion());
-    json.name("durability").value(Json.name(status.durability()));
+    json.name("durability").value(JsonResponses.name(status.durability()));
     json.name("maxCommandLength").value(status.maxCommandLength());
     json.endObject();
   }

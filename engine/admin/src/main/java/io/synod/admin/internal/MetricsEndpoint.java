@@ -26,7 +26,7 @@ final class MetricsEndpoint implements Routes.Handler {
   private NodeMetrics metrics;
 
   @Override
-  public void handle(final Exchange exchange) throws IOException {
+  public void handle(final AdminExchange exchange) throws IOException {
     exchange.send(new AdminResponse(HttpStatus.OK_200, HEADERS, scrape(exchange.node())));
   }
 

@@ -50,7 +50,7 @@ final class NodeRoutes {
     routes.upload("/v1/promotion", NodeRoutes::promote);
   }
 
-  private static void describe(final Exchange exchange) throws IOException {
+  private static void describe(final AdminExchange exchange) throws IOException {
     try (InputStream text = NodeRoutes.class.getResourceAsStream("openapi.yaml")) {
       exchange.send(
           new AdminResponse(
@@ -58,21 +58,21 @@ final class NodeRoutes {
     }
   }
 
-  private static void status(final Exchange exchange) {
+  private static void status(final AdminExchange exchange) {
     exchange.sendJson(OK_200, json -> StatusJson.status(json, exchange.node()));
   }
 
-  private static void latency(final Exchange exchange) {
+  private static void latency(final AdminExchange exchange) {
     final long after = exchange.after();
     exchange.sendJson(OK_200, json -> StatusJson.latency(json, exchange.node(), after));
   }
 
-  private static void recentLatency(final Exchange exchange) {
+  private static void recentLatency(final AdminExchange exchange) {
     final long afterMs = exchange.after();
     exchange.sendJson(OK_200, json -> StatusJson.recentLatency(json, exchange.node(), afterMs));
   }
 
-  private static void listMembers(final Exchange exchange) {
+  private static void listMembers(final AdminExchange exchange) {
     final AdminSource node = exchange.node();
     if (exchange.query() == null) {
       exchange.sendLater(
@@ -88,7 +88,7 @@ final class NodeRoutes {
     }
   }
 
-  private static void changeMembers(final Exchange exchange) {
+  private static void changeMembers(final AdminExchange exchange) {
     final AdminSource node = exchange.node();
     exchange.sendLater(
         node.changeMembership(ChangeJson.parse(exchange.body())),
@@ -106,7 +106,7 @@ final class NodeRoutes {
                             + " request")));
   }
 
-  private static void transfer(final Exchange exchange) {
+  private static void transfer(final AdminExchange exchange) {
     final JsonFields body = exchange.body();
     final int transferee = body.has("leader") ? body.count("leader") : AdminSource.ANY;
     body.rejectOthers();
@@ -120,7 +120,7 @@ final class NodeRoutes {
           known.member(transferee).map(Membership.Member::role).orElse(null);
       if (role != Membership.Role.SERVER) {
         exchange.send(
-            Json.error(
+            JsonResponses.error(
                 CONFLICT_409,
                 "node "
                     + transferee
@@ -137,7 +137,7 @@ final class NodeRoutes {
         NodeRoutes::unavailable);
   }
 
-  private void takeSnapshot(final Exchange exchange) {
+  private void takeSnapshot(final AdminExchange exchange) {
     exchange.body().rejectOthers();
     exchange.sendLater(
         snapshot(exchange.node()),
@@ -145,7 +145,7 @@ final class NodeRoutes {
         instance -> json -> json.name("instance").value(instance),
         error ->
             error instanceof TimeoutException
-                ? Json.response(ACCEPTED_202, json -> {})
+                ? JsonResponses.response(ACCEPTED_202, json -> {})
                 : unavailable(error));
   }
 
@@ -157,16 +157,16 @@ final class NodeRoutes {
     return snapshot;
   }
 
-  private static void sendSnapshot(final Exchange exchange) throws IOException {
-    final long instance = Exchange.number("the instance", exchange.argument());
+  private static void sendSnapshot(final AdminExchange exchange) throws IOException {
+    final long instance = AdminExchange.number("the instance", exchange.argument());
     try {
       exchange.sendFile(exchange.node().snapshotFile(instance));
     } catch (final NoSuchFileException e) {
-      exchange.send(Json.error(NOT_FOUND_404, "there is no snapshot of instance " + instance));
+      exchange.send(JsonResponses.error(NOT_FOUND_404, "there is no snapshot of instance " + instance));
     }
   }
 
-  private static void stateHash(final Exchange exchange) {
+  private static void stateHash(final AdminExchange exchange) {
     exchange.sendLater(
         exchange.node().stateHash(),
         HASH_TIMEOUT,
@@ -174,13 +174,13 @@ final class NodeRoutes {
         NodeRoutes::unavailable);
   }
 
-  private static void promote(final Exchange exchange) {
+  private static void promote(final AdminExchange exchange) {
     final Promoter promoter = exchange.node().promoter();
     exchange.send(promoter.receive(exchange.query(), exchange.upload(promoter::onAnswered)));
   }
 
   private static AdminResponse unavailable(final Throwable error) {
-    return Json.error(
+    return JsonResponses.error(
         SERVICE_UNAVAILABLE_503,
         error instanceof TimeoutException
             ? "the node did not answer in time"

@@ -2,7 +2,7 @@ package io.synod.console.internal;
 
 import io.synod.admin.internal.Access;
 import io.synod.admin.internal.AdminExtension;
-import io.synod.admin.internal.Json;
+import io.synod.admin.internal.JsonResponses;
 import io.synod.admin.internal.Routes;
 import io.synod.server.internal.admin.AdminResponse;
 import java.io.IOException;
@@ -62,7 +62,7 @@ public final class ConsoleFiles implements AdminExtension {
             ? owner.getResourceAsStream(LIBRARIES.getOrDefault(name, name))
             : null) {
       if (content == null) {
-        return Json.error(HttpURLConnection.HTTP_NOT_FOUND, "the console has no such file");
+        return JsonResponses.error(HttpURLConnection.HTTP_NOT_FOUND, "the console has no such file");
       }
       final Map<String, String> headers =
           Map.of(

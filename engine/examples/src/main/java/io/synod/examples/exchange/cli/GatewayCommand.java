@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
     description = "Accept orders over FIX 4.4, and print the settings for a FIX client.")
 final class GatewayCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
-  @Mixin private ClusterOptions cluster;
+  @Mixin private ExchangeOptions cluster;
 
   @Option(
       names = "--store",

@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
     description = "Publish ITCH 5.0 over MoldUDP64, and answer requests for missed messages.")
 final class MarketDataCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
-  @Mixin private ClusterOptions cluster;
+  @Mixin private ExchangeOptions cluster;
 
   @Option(
       names = "--to",

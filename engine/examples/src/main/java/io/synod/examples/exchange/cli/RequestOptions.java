@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 final class RequestOptions {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  @Mixin private ClusterOptions cluster;
+  @Mixin private ExchangeOptions cluster;
 
   @Option(
       names = "--secret",

@@ -125,20 +125,20 @@ public final class ExchangeMachine implements StateMachine {
 
   @Override
   public void saveSnapshot(final SnapshotOutput output) {
-    new SnapshotWriter(output).write(exchange, maxHeapBytes);
+    new StateWriter(output).write(exchange, maxHeapBytes);
   }
 
   @Override
   public void loadSnapshot(final SnapshotInput input) {
     // The old state goes first, so that the heap need not hold both. A failed load stops the node.
     reset();
-    new SnapshotReader(input, exchange).read(maxHeapBytes);
+    new StateReader(input, exchange).read(maxHeapBytes);
     metrics.setOpenOrders(exchange.accounts.stream().mapToLong(Account::openOrders).sum());
   }
 
   @Override
   public long stateHash() {
-    return StateHash.of(exchange);
+    return StateHasher.of(exchange);
   }
 
   @Override

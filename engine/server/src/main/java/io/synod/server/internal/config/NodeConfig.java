@@ -617,7 +617,7 @@ public final class NodeConfig {
 
   /** Returns the wall clock. The default one has state, so each call creates another. */
   public EpochNanoClock wallClock() {
-    return wallClock == null ? new WallClock() : wallClock;
+    return wallClock == null ? new HostWallClock() : wallClock;
   }
 
   /** The local address of all listening sockets. The first call may look up host names. */

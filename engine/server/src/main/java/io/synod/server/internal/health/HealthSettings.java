@@ -6,7 +6,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * The settings of a node and the facts about its host that {@link Warnings} needs.
+ * The settings of a node and the facts about its host that {@link NodeWarnings} needs.
  *
  * @param address the address at which the node runs.
  * @param isDataOpen tells whether other users have access to the data directory.

@@ -17,7 +17,7 @@ import io.synod.server.internal.config.WarmUpMode;
 import io.synod.server.internal.datadir.StoredMembership;
 import io.synod.server.internal.health.HostState;
 import io.synod.server.internal.health.Liveness;
-import io.synod.server.internal.health.Warnings;
+import io.synod.server.internal.health.NodeWarnings;
 import io.synod.server.internal.journal.Journal;
 import io.synod.server.internal.journal.JournalSettings;
 import io.synod.server.internal.journal.NativeLibraries;
@@ -86,7 +86,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   private ThreadWorker thread;
 
   private AdminService adminServer;
-  private Warnings warnings;
+  private NodeWarnings warnings;
   private Promotion promotion;
   private ConfigurationSearch search;
   private volatile boolean hasLeft;
@@ -121,7 +121,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       EndpointCheck.check(config, log);
       listen(config, RECOVERING);
       logStart();
-      Warnings.atStart(PackageSettings.health(config)).forEach(log::onWarning);
+      NodeWarnings.atStart(PackageSettings.health(config)).forEach(log::onWarning);
       OverruledSettings.find(config, config.latestConfiguration()).forEach(log::onWarning);
     } catch (final RuntimeException | Error e) {
       CloseHelper.quietCloseAll(adminServer, log);
@@ -609,7 +609,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
 
   private void startServices() {
     warnings =
-        new Warnings(
+        new NodeWarnings(
             PackageSettings.health(config),
             agent.group().health(),
             watch(),

@@ -93,7 +93,7 @@ public final class Journal implements LogStore, AutoCloseable {
 
   /** Like {@link #Journal(JournalSettings, RecoveryProgress)}, but on the given host. */
   public Journal(final JournalSettings settings, final RecoveryProgress progress, final Host host) {
-    JvmFlags.check();
+    RequiredJvmFlags.check();
     NativeLibraries.load();
     this.settings = settings;
     this.progress = progress;

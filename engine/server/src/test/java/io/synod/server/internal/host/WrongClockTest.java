@@ -8,7 +8,7 @@ import io.synod.server.NodeContext;
 import io.synod.server.SynodNode;
 import io.synod.server.TestCluster;
 import io.synod.server.TickerMachine;
-import io.synod.server.internal.config.WallClock;
+import io.synod.server.internal.config.HostWallClock;
 import io.synod.server.internal.metrics.Metric;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -51,7 +51,7 @@ class WrongClockTest {
       cluster.awaitHashes(1, 2, 3);
       assertEquals(0, machine.fired);
       assertTrue(
-          cluster.metric(1, Metric.CLUSTER_TIME_NANOSECONDS) < new WallClock().nanoTime() + DAY_NS);
+          cluster.metric(1, Metric.CLUSTER_TIME_NANOSECONDS) < new HostWallClock().nanoTime() + DAY_NS);
 
       errorsNs[leader % 3 + 1] = 365 * DAY_NS;
       cluster.await("the timer", () -> machine.fired == 1);
@@ -62,7 +62,7 @@ class WrongClockTest {
   }
 
   private void useClock(final NodeContext context) {
-    final WallClock clock = new WallClock();
+    final HostWallClock clock = new HostWallClock();
     context.wallClock(() -> clock.nanoTime() + errorsNs[context.nodeId()]);
   }
 

@@ -1,7 +1,7 @@
 package io.synod.cli.internal.backup;
 
 import io.synod.cli.internal.FileProblem;
-import io.synod.cli.internal.SnapshotCheck;
+import io.synod.cli.internal.SnapshotVerifier;
 import io.synod.cli.internal.UserException;
 import io.synod.server.internal.datadir.Checksum;
 import io.synod.server.internal.snapshot.SnapshotException;
@@ -132,7 +132,7 @@ record Backup(
     final SnapshotMetadata head;
     final int found;
     try {
-      head = SnapshotCheck.verify(file());
+      head = SnapshotVerifier.verify(file());
       found = checksumOf(file());
     } catch (final SnapshotException e) {
       throw new UserException(e.getMessage(), e);

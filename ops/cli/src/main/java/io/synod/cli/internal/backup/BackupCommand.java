@@ -7,7 +7,7 @@ import io.synod.cli.internal.ApplicationOptions;
 import io.synod.cli.internal.Arguments;
 import io.synod.cli.internal.FileProblem;
 import io.synod.cli.internal.Json;
-import io.synod.cli.internal.SnapshotCheck;
+import io.synod.cli.internal.SnapshotVerifier;
 import io.synod.cli.internal.Termination;
 import io.synod.cli.internal.UserException;
 import io.synod.cli.internal.status.ClusterFinder;
@@ -183,7 +183,7 @@ public final class BackupCommand implements Callable<Integer> {
     public Integer call() {
       final Backup backup = Backup.read(directory);
       try (ApplicationLoader loader = applications.open()) {
-        SnapshotCheck.checkLoads(backup.file(), backup.verify(), loader);
+        SnapshotVerifier.checkLoads(backup.file(), backup.verify(), loader);
       }
       print(spec, backup, json, "intact: ");
       return 0;

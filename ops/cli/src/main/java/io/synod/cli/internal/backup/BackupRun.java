@@ -2,8 +2,8 @@ package io.synod.cli.internal.backup;
 
 import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.FileProblem;
-import io.synod.cli.internal.Progress;
-import io.synod.cli.internal.SnapshotCheck;
+import io.synod.cli.internal.TaskProgress;
+import io.synod.cli.internal.SnapshotVerifier;
 import io.synod.cli.internal.UserException;
 import io.synod.cli.internal.status.NodeStatus;
 import io.synod.client.internal.driver.OwnedDirectory;
@@ -148,7 +148,7 @@ final class BackupRun {
       OwnedDirectory.make(part);
       final Path file = part.resolve(Backup.SNAPSHOT);
       download(node, instance, file);
-      final SnapshotMetadata head = SnapshotCheck.verify(file);
+      final SnapshotMetadata head = SnapshotVerifier.verify(file);
       if (head.instance() != instance) {
         throw new IOException("it sent the wrong snapshot: instance=" + head.instance());
       }
@@ -177,7 +177,7 @@ final class BackupRun {
   private void download(final Endpoint node, final long instance, final Path file)
       throws IOException, InterruptedException {
     try (AdminClient.Download download = client.openSnapshot(node, instance);
-        Progress progress = new Progress("backup", download.length());
+        TaskProgress progress = new TaskProgress("backup", download.length());
         OutputStream output = output(file)) {
       final InputStream input = download.input();
       final byte[] bytes = new byte[PART_LENGTH];

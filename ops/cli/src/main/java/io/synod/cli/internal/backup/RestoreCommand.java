@@ -1,7 +1,7 @@
 package io.synod.cli.internal.backup;
 
 import io.synod.cli.internal.JvmSetup;
-import io.synod.cli.internal.Progress;
+import io.synod.cli.internal.TaskProgress;
 import io.synod.cli.internal.UserException;
 import io.synod.cli.internal.node.SettingsOptions;
 import io.synod.server.internal.config.NodeConfig;
@@ -72,7 +72,7 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   private static SnapshotMetadata restored(final NodeConfig config, final Path file) {
-    try (Progress progress = new Progress("restoring", 2 * file.toFile().length())) {
+    try (TaskProgress progress = new TaskProgress("restoring", 2 * file.toFile().length())) {
       JvmSetup.allowNativeLibrariesIn(config.dataDirectory());
       return RestoredData.create(config, file, progress::to);
     }

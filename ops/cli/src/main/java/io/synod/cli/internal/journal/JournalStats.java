@@ -1,7 +1,7 @@
 package io.synod.cli.internal.journal;
 
 import io.synod.cli.internal.Choice;
-import io.synod.cli.internal.Progress;
+import io.synod.cli.internal.TaskProgress;
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.VoteRanges;
@@ -29,7 +29,7 @@ final class JournalStats implements JournalVisitor {
   private static final double[] PERCENTILES = {50, 90, 99, 100};
 
   private final RecordFilter filter;
-  private final Progress progress;
+  private final TaskProgress progress;
   private final Map<RecordKind, Sum> kinds = new EnumMap<>(RecordKind.class);
   private final Map<JournalCorruption.Kind, Long> corruptions =
       new EnumMap<>(JournalCorruption.Kind.class);
@@ -55,7 +55,7 @@ final class JournalStats implements JournalVisitor {
     private long bytes;
   }
 
-  JournalStats(final RecordFilter filter, final Progress progress) {
+  JournalStats(final RecordFilter filter, final TaskProgress progress) {
     this.filter = filter;
     this.progress = progress;
   }

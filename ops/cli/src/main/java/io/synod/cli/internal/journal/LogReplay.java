@@ -1,8 +1,8 @@
 package io.synod.cli.internal.journal;
 
 import io.synod.api.StateMachine;
-import io.synod.cli.internal.Progress;
-import io.synod.cli.internal.SnapshotCheck;
+import io.synod.cli.internal.TaskProgress;
+import io.synod.cli.internal.SnapshotVerifier;
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.ValueView;
@@ -31,7 +31,7 @@ final class LogReplay implements JournalVisitor {
 
   private final JournalReader journal;
   private final JournalFiles files;
-  private final Progress progress;
+  private final TaskProgress progress;
   private final StateMachine machine;
   private final CommandApplier applier;
   private final long until;
@@ -53,7 +53,7 @@ final class LogReplay implements JournalVisitor {
       final StateMachine machine,
       final ReplySink replies,
       final long until,
-      final Progress progress) {
+      final TaskProgress progress) {
     this.journal = journal;
     this.files = files;
     this.until = until;
@@ -71,7 +71,7 @@ final class LogReplay implements JournalVisitor {
   /** Loads a verified snapshot, so that the replay continues after its instance. */
   void load(final Path snapshot, final String application) {
     final SnapshotMetadata head = SnapshotReader.head(snapshot);
-    SnapshotCheck.load(snapshot, head, application, machine, applier.systemState());
+    SnapshotVerifier.load(snapshot, head, application, machine, applier.systemState());
     appliedThrough = head.instance();
     restoredThrough = head.instance();
     chosenThrough = head.instance();

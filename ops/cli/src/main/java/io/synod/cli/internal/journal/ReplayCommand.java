@@ -8,8 +8,8 @@ import io.synod.cli.internal.ApplicationOptions;
 import io.synod.cli.internal.Arguments;
 import io.synod.cli.internal.Json;
 import io.synod.cli.internal.MessageText;
-import io.synod.cli.internal.Progress;
-import io.synod.cli.internal.SnapshotCheck;
+import io.synod.cli.internal.TaskProgress;
+import io.synod.cli.internal.SnapshotVerifier;
 import io.synod.cli.internal.UserException;
 import io.synod.server.internal.journal.tools.JournalReader;
 import io.synod.server.internal.rsm.ReplySink;
@@ -103,7 +103,7 @@ final class ReplayCommand implements Callable<Integer> {
       formatState(formatter, machine);
       final LogReplay replay;
       final Path snapshot = beginning.isStart ? null : startingSnapshot();
-      try (Progress progress = new Progress("replay", journal.totalBytes())) {
+      try (TaskProgress progress = new TaskProgress("replay", journal.totalBytes())) {
         replay =
             new LogReplay(journal, files, machine, new ReplyPrinter(formatter), until, progress);
         if (snapshot != null) {
@@ -150,7 +150,7 @@ final class ReplayCommand implements Callable<Integer> {
     for (final Path file : files.snapshots()) {
       try {
         if (SnapshotReader.head(file).instance() <= until) {
-          SnapshotCheck.verify(file);
+          SnapshotVerifier.verify(file);
           return file;
         }
       } catch (final SnapshotException e) {
@@ -163,7 +163,7 @@ final class ReplayCommand implements Callable<Integer> {
   private void checkSnapshot(final Path file) {
     final long instance;
     try {
-      instance = SnapshotCheck.verify(file).instance();
+      instance = SnapshotVerifier.verify(file).instance();
     } catch (final SnapshotException e) {
       throw new UserException(e.getMessage(), e);
     }

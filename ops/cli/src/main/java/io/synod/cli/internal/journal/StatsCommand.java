@@ -1,7 +1,7 @@
 package io.synod.cli.internal.journal;
 
 import io.synod.cli.internal.Json;
-import io.synod.cli.internal.Progress;
+import io.synod.cli.internal.TaskProgress;
 import io.synod.server.internal.journal.tools.JournalReader;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
@@ -34,7 +34,7 @@ final class StatsCommand implements Callable<Integer> {
     final PrintWriter out = spec.commandLine().getOut();
     try (JournalReader journal = files.open()) {
       final JournalStats stats;
-      try (Progress progress = new Progress("stats", journal.totalBytes())) {
+      try (TaskProgress progress = new TaskProgress("stats", journal.totalBytes())) {
         stats = new JournalStats(filter, progress);
         journal.read(stats);
       }

@@ -1,7 +1,7 @@
 package io.synod.cli.internal.journal;
 
 import io.synod.cli.internal.Json;
-import io.synod.cli.internal.Progress;
+import io.synod.cli.internal.TaskProgress;
 import io.synod.server.internal.journal.tools.JournalCorruption;
 import io.synod.server.internal.journal.tools.JournalReader;
 import io.synod.server.internal.journal.tools.JournalRecord;
@@ -55,7 +55,7 @@ final class VerifyCommand implements Callable<Integer>, JournalVisitor {
   private final Set<JournalCorruption> takenAsLost = new HashSet<>();
   private JournalCorruption newest;
   private PrintWriter out;
-  private Progress progress;
+  private TaskProgress progress;
   private long corruptionCount;
   private long repairedCount;
   private long records;
@@ -65,7 +65,7 @@ final class VerifyCommand implements Callable<Integer>, JournalVisitor {
   public Integer call() {
     out = spec.commandLine().getOut();
     try (JournalReader journal = files.open()) {
-      try (Progress bar = new Progress("verify", journal.totalBytes())) {
+      try (TaskProgress bar = new TaskProgress("verify", journal.totalBytes())) {
         progress = bar;
         journal.read(this);
       }

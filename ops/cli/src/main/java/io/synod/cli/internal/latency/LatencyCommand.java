@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
 /** {@code synod latency}: shows the latency of each stage of a running cluster's commits. */
 @Command(
     name = "latency",
-    subcommands = CompareCommand.class,
+    subcommands = CompareRunsCommand.class,
     description = {
       "Shows the latency of each stage of a running cluster's commits, and the events that"
           + " delayed them. Ctrl-C stops early and still writes the results.",

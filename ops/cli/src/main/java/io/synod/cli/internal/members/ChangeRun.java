@@ -2,7 +2,7 @@ package io.synod.cli.internal.members;
 
 import com.google.gson.JsonObject;
 import io.synod.cli.internal.AdminClient;
-import io.synod.cli.internal.Progress;
+import io.synod.cli.internal.TaskProgress;
 import io.synod.cli.internal.UserException;
 import io.synod.cli.internal.status.ClusterFinder;
 import io.synod.cli.internal.status.ClusterView;
@@ -30,7 +30,7 @@ final class ChangeRun implements AutoCloseable {
   private final PrintWriter err;
   private Membership shown;
   private String obstacle = "";
-  private Progress catchUp;
+  private TaskProgress catchUp;
 
   /** Whether an earlier attempt may have been proposed. */
   private boolean isInDoubt;
@@ -164,7 +164,7 @@ final class ChangeRun implements AutoCloseable {
   }
 
   private void showCatchUp(final long percent) {
-    catchUp = catchUp == null ? Progress.ofSteps("catch-up", PERCENT) : catchUp;
+    catchUp = catchUp == null ? TaskProgress.ofSteps("catch-up", PERCENT) : catchUp;
     catchUp.to(percent);
   }
 

@@ -5,7 +5,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.synod.cli.internal.AdminClient;
-import io.synod.cli.internal.Progress;
+import io.synod.cli.internal.TaskProgress;
 import io.synod.cli.internal.UserException;
 import io.synod.cli.internal.status.NodeStatus;
 import io.synod.client.internal.protocol.Endpoint;
@@ -189,7 +189,7 @@ final class SurvivingSite {
     for (final NodeStatus node : order) {
       try (AdminClient.Download snapshot =
               client.openSnapshot(source.endpoint(), decision.instance());
-          Progress progress = new Progress("promoting", snapshot.length())) {
+          TaskProgress progress = new TaskProgress("promoting", snapshot.length())) {
         client.upload(node.endpoint(), path, reporting(snapshot.input(), progress));
       } catch (final IOException e) {
         throw failure(node, "was not promoted", e);
@@ -341,7 +341,7 @@ final class SurvivingSite {
         cause);
   }
 
-  private static InputStream reporting(final InputStream input, final Progress progress) {
+  private static InputStream reporting(final InputStream input, final TaskProgress progress) {
     return new FilterInputStream(input) {
       private long total;
 

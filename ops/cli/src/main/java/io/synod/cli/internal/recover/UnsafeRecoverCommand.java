@@ -1,7 +1,7 @@
 package io.synod.cli.internal.recover;
 
 import io.synod.cli.internal.JvmSetup;
-import io.synod.cli.internal.SnapshotCheck;
+import io.synod.cli.internal.SnapshotVerifier;
 import io.synod.cli.internal.UserException;
 import io.synod.server.common.SafetyStopException;
 import io.synod.server.internal.datadir.JournalException;
@@ -112,7 +112,7 @@ public final class UnsafeRecoverCommand implements Callable<Integer> {
   private long coveredThrough() throws IOException {
     for (final Path file : SnapshotDirectory.list(directory.resolve("snapshots"))) {
       try {
-        return SnapshotCheck.verify(file).instance();
+        return SnapshotVerifier.verify(file).instance();
       } catch (final SnapshotException corrupt) {
         // An older snapshot may be intact.
       }

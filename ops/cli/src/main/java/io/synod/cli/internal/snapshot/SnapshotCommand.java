@@ -7,5 +7,5 @@ import picocli.CommandLine.Command;
     name = "snapshot",
     synopsisSubcommandLabel = "COMMAND",
     description = "Takes, lists and verifies snapshots.",
-    subcommands = {TakeCommand.class, ListCommand.class, VerifyCommand.class})
+    subcommands = {TakeCommand.class, ListSnapshotsCommand.class, VerifySnapshotCommand.class})
 public final class SnapshotCommand {}

@@ -13,7 +13,7 @@ import io.synod.server.internal.datadir.SyncWatermark;
 import io.synod.server.internal.datadir.TruncationMark;
 import io.synod.server.internal.journal.BlockIndex;
 import io.synod.server.internal.journal.JournalDirectory;
-import io.synod.server.internal.journal.JvmFlags;
+import io.synod.server.internal.journal.RequiredJvmFlags;
 import io.synod.server.internal.journal.NativeLibraries;
 import io.synod.server.internal.journal.RecordKind;
 import io.synod.server.internal.journal.RecordView;
@@ -71,7 +71,7 @@ public final class JournalReader implements AutoCloseable {
    * @throws JournalException if the path is not a data directory or cannot be read.
    */
   public JournalReader(final Path directory) {
-    JvmFlags.check();
+    RequiredJvmFlags.check();
     NativeLibraries.load();
     this.directory = directory;
     try {

@@ -8,8 +8,8 @@ import net.openhft.chronicle.core.Jvm;
  * for Agrona's buffers. A missing flag is then reported by name at start-up, instead of causing an
  * obscure failure inside a library.
  */
-public final class JvmFlags {
-  private JvmFlags() {}
+public final class RequiredJvmFlags {
+  private RequiredJvmFlags() {}
 
   /**
    * Checks the running JVM without initialising any library class.

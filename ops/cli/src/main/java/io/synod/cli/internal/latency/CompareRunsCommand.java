@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "compare",
     description = "Compares two runs that were recorded with latency --hlog.")
-final class CompareCommand implements Callable<Integer> {
+final class CompareRunsCommand implements Callable<Integer> {
   private static final String COMMIT = "commit";
   private static final double[] PERCENTILES = {50, 99, 99.9, 100};
   private static final String[] LABELS = {"p50", "p99", "p99.9", "max"};

@@ -11,12 +11,12 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class JvmFlagsTest {
+class RequiredJvmFlagsTest {
   @TempDir Path temp;
 
   @Test
   void shouldPassInAJvmWithAllFlags() {
-    JvmFlags.check();
+    RequiredJvmFlags.check();
   }
 
   @Test

@@ -10,8 +10,8 @@ import io.synod.examples.exchange.protocol.InstrumentSpec;
  * hashes incrementally, so the cost does not depend on the number of orders. Every change of an
  * order or a position has a report, which the account's digest covers.
  */
-final class StateHash {
-  private StateHash() {}
+final class StateHasher {
+  private StateHasher() {}
 
   static long of(final Exchange exchange) {
     long hash =

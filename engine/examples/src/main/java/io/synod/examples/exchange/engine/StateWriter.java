@@ -9,8 +9,8 @@ import io.synod.examples.exchange.protocol.InstrumentSpec;
 import io.synod.examples.exchange.protocol.Messages;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Writes the state in the format that {@link SnapshotReader} reads. */
-final class SnapshotWriter {
+/** Writes the state in the format that {@link StateReader} reads. */
+final class StateWriter {
   /** The first eight bytes of a snapshot, which are "EXCHANGE" in ASCII. */
   static final long MAGIC = 0x4547_4E41_4843_5845L;
 
@@ -20,7 +20,7 @@ final class SnapshotWriter {
   private final SnapshotOutput output;
   private int length;
 
-  SnapshotWriter(final SnapshotOutput output) {
+  StateWriter(final SnapshotOutput output) {
     this.output = output;
   }
 
@@ -78,12 +78,12 @@ final class SnapshotWriter {
     }
   }
 
-  private SnapshotWriter put(final long value) {
+  private StateWriter put(final long value) {
     chunk.putLong(claim(Long.BYTES), value, LITTLE_ENDIAN);
     return this;
   }
 
-  private SnapshotWriter putEnum(final short value) {
+  private StateWriter putEnum(final short value) {
     chunk.putByte(claim(1), (byte) value);
     return this;
   }

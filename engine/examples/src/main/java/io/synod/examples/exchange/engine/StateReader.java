@@ -19,11 +19,11 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Reads the output of {@link SnapshotWriter}, and rebuilds the books and the totals from the open
+ * Reads the output of {@link StateWriter}, and rebuilds the books and the totals from the open
  * orders. The node verifies the snapshot's checksum and state hash, so this class checks only that
  * the snapshot is one of an equally configured exchange.
  */
-final class SnapshotReader {
+final class StateReader {
   private final UnsafeBuffer field = new UnsafeBuffer(new byte[ClientOrderId.LENGTH]);
   private final ClientOrderId id = new ClientOrderId();
   private final List<Order> openOrders = new ArrayList<>();
@@ -31,7 +31,7 @@ final class SnapshotReader {
   private final Exchange exchange;
 
   /** Creates a reader that fills an empty exchange. */
-  SnapshotReader(final SnapshotInput input, final Exchange exchange) {
+  StateReader(final SnapshotInput input, final Exchange exchange) {
     this.input = input;
     this.exchange = exchange;
   }
@@ -63,7 +63,7 @@ final class SnapshotReader {
   }
 
   private void checkHeader(final long maxHeapBytes) {
-    if (get() != SnapshotWriter.MAGIC) {
+    if (get() != StateWriter.MAGIC) {
       throw new IllegalArgumentException("this is not a snapshot of the exchange");
     }
     final long saved = get();

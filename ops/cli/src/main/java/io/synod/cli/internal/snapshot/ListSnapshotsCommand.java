@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
       "1:a header is corrupt, or there is no snapshot",
       "2:invalid arguments"
     })
-final class ListCommand implements Callable<Integer> {
+final class ListSnapshotsCommand implements Callable<Integer> {
   private static final int SOME_CORRUPT = 1;
 
   @Spec private CommandSpec spec;

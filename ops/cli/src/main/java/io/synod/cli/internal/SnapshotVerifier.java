@@ -12,8 +12,8 @@ import io.synod.server.internal.snapshot.SnapshotReader;
 import java.nio.file.Path;
 
 /** Verifies and loads snapshot files, with a progress bar. */
-public final class SnapshotCheck {
-  private SnapshotCheck() {}
+public final class SnapshotVerifier {
+  private SnapshotVerifier() {}
 
   /**
    * Verifies all checksums of a snapshot.
@@ -21,7 +21,7 @@ public final class SnapshotCheck {
    * @throws SnapshotException if it is corrupt.
    */
   public static SnapshotMetadata verify(final Path file) {
-    try (Progress progress = new Progress("checking", file.toFile().length())) {
+    try (TaskProgress progress = new TaskProgress("checking", file.toFile().length())) {
       return SnapshotReader.verify(file, progress::to);
     }
   }

@@ -7,7 +7,7 @@ import me.tongfei.progressbar.ProgressBarBuilder;
 import me.tongfei.progressbar.ProgressBarStyle;
 
 /** Shows the progress of a task: a bar on a terminal, and otherwise one line every 30 seconds. */
-public final class Progress implements AutoCloseable {
+public final class TaskProgress implements AutoCloseable {
   private static final int UPDATE_MS = 200;
   private static final long MIB = 1024 * 1024;
   private static final long LINE_NS = TimeUnit.SECONDS.toNanos(30);
@@ -18,11 +18,11 @@ public final class Progress implements AutoCloseable {
   private long lastTimestampNs = System.nanoTime();
 
   /** Starts a task that is measured in bytes. Its name should be one word. */
-  public Progress(final String task, final long totalBytes) {
+  public TaskProgress(final String task, final long totalBytes) {
     this(task, totalBytes, " MiB", MIB);
   }
 
-  private Progress(final String task, final long total, final String unit, final long unitSize) {
+  private TaskProgress(final String task, final long total, final String unit, final long unitSize) {
     this.task = task;
     this.total = total;
     final int columns = Terminal.columns();
@@ -41,8 +41,8 @@ public final class Progress implements AutoCloseable {
   }
 
   /** Starts a task that is measured in steps. */
-  public static Progress ofSteps(final String task, final long total) {
-    return new Progress(task, total, "", 1);
+  public static TaskProgress ofSteps(final String task, final long total) {
+    return new TaskProgress(task, total, "", 1);
   }
 
   /** Sets the number of bytes or steps that are done. */

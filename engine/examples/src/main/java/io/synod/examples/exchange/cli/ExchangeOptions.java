@@ -13,7 +13,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** The options that identify the exchange's cluster. */
-final class ClusterOptions {
+final class ExchangeOptions {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
 

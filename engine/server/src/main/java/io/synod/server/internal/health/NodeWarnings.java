@@ -15,7 +15,7 @@ import java.util.function.ToLongFunction;
  * The one list of the conditions that need an operator's attention. Each text follows the node's
  * name. Any thread may call this class.
  */
-public final class Warnings {
+public final class NodeWarnings {
   private final HealthSettings settings;
   private final NodeHealth health;
   private final MembershipWatch membership;
@@ -28,7 +28,7 @@ public final class Warnings {
    * @param metrics returns the published value of a metric.
    * @param parts the parts of the node that describe their own problems. Empty texts are ignored.
    */
-  public Warnings(
+  public NodeWarnings(
       final HealthSettings settings,
       final NodeHealth health,
       final MembershipWatch membership,

@@ -3,7 +3,7 @@ package io.synod.cli.internal.snapshot;
 import io.synod.cli.internal.ApplicationLoader;
 import io.synod.cli.internal.ApplicationOptions;
 import io.synod.cli.internal.Json;
-import io.synod.cli.internal.SnapshotCheck;
+import io.synod.cli.internal.SnapshotVerifier;
 import io.synod.server.internal.snapshot.SnapshotException;
 import io.synod.server.internal.snapshot.SnapshotMetadata;
 import java.io.PrintWriter;
@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
       "1:a snapshot is corrupt or cannot be loaded, or there is none",
       "2:invalid arguments"
     })
-final class VerifyCommand implements Callable<Integer> {
+final class VerifySnapshotCommand implements Callable<Integer> {
   private static final int SOME_CORRUPT = 1;
 
   @Spec private CommandSpec spec;
@@ -66,8 +66,8 @@ final class VerifyCommand implements Callable<Integer> {
       fields.put("file", file.toString());
       String line;
       try {
-        final SnapshotMetadata head = SnapshotCheck.verify(file);
-        final boolean isCompared = SnapshotCheck.checkLoads(file, head, loader);
+        final SnapshotMetadata head = SnapshotVerifier.verify(file);
+        final boolean isCompared = SnapshotVerifier.checkLoads(file, head, loader);
         fields.putAll(SnapshotFiles.fields(head));
         fields.put("stateHashChecked", isCompared);
         final String unchecked =

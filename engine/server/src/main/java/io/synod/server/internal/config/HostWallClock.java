@@ -8,7 +8,7 @@ import org.agrona.concurrent.OffsetEpochNanoClock;
  * The host's wall clock in nanoseconds, read without allocation. Unlike a plain {@link
  * OffsetEpochNanoClock}, which samples the wall clock once an hour, it follows a step at once.
  */
-public final class WallClock implements EpochNanoClock {
+public final class HostWallClock implements EpochNanoClock {
   private static final long MAX_ERROR_MS = 2;
 
   private final OffsetEpochNanoClock clock = new OffsetEpochNanoClock();

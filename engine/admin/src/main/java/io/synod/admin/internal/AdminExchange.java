@@ -26,7 +26,7 @@ import org.eclipse.jetty.util.Callback;
  * One request and its response, as the handler of a route sees them. The handler must call exactly
  * one of the send methods, none of which waits for the caller.
  */
-public final class Exchange {
+public final class AdminExchange {
   private static final int MAX_BODY_BYTES = 64 * 1024;
 
   private final Request request;
@@ -37,7 +37,7 @@ public final class Exchange {
   private final Routes.Route route;
   private JsonFields body;
 
-  Exchange(
+  AdminExchange(
       final Request request,
       final Response response,
       final Callback done,
@@ -112,8 +112,8 @@ public final class Exchange {
   }
 
   /** Sends a JSON object. */
-  public void sendJson(final int status, final Json.Fields fields) {
-    send(Json.response(status, fields));
+  public void sendJson(final int status, final JsonResponses.Fields fields) {
+    send(JsonResponses.response(status, fields));
   }
 
   /** Sends a complete response. Its body must not be changed afterwards. */
@@ -139,11 +139,11 @@ public final class Exchange {
   <T> void sendLater(
       final CompletableFuture<T> result,
       final Duration timeout,
-      final Function<T, Json.Fields> onResult,
+      final Function<T, JsonResponses.Fields> onResult,
       final Function<Throwable, AdminResponse> onError) {
     result
         .thenApplyAsync(
-            value -> Json.response(HttpStatus.OK_200, onResult.apply(value)), request.getContext())
+            value -> JsonResponses.response(HttpStatus.OK_200, onResult.apply(value)), request.getContext())
         .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
         .whenCompleteAsync(
             (answer, error) ->

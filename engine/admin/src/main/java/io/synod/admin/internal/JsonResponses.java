@@ -11,7 +11,7 @@ import java.util.Locale;
  * Creates JSON responses with Gson's streaming writer, which builds no tree and so leaves little
  * garbage in the node's heap.
  */
-public final class Json {
+public final class JsonResponses {
   /** Writes the fields of a JSON object. */
   @FunctionalInterface
   public interface Fields {
@@ -22,7 +22,7 @@ public final class Json {
   private static final ThreadLocal<StringWriter> BUFFER =
       ThreadLocal.withInitial(StringWriter::new);
 
-  private Json() {}
+  private JsonResponses() {}
 
   /** Returns a response whose body is one JSON object. */
   public static AdminResponse response(final int status, final Fields fields) {
