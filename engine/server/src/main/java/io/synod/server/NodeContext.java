@@ -1,7 +1,5 @@
 package io.synod.server;
 
-import io.synod.server.internal.config.Setting;
-
 import io.synod.api.Authenticator;
 import io.synod.api.Authoriser;
 import io.synod.api.Durability;
@@ -10,6 +8,7 @@ import io.synod.server.common.DriverMode;
 import io.synod.server.common.IdleStrategyType;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
+import io.synod.server.internal.config.Setting;
 import io.synod.server.internal.journal.RequiredJvmFlags;
 import java.nio.file.Path;
 import java.util.Map;

@@ -67,7 +67,6 @@ public final class AdminExchange {
     return request.getHttpURI().getQuery();
   }
 
-
   /**
    * Returns N of the query {@code after=N}, or 0 if there is no query.
    *
@@ -143,7 +142,8 @@ public final class AdminExchange {
       final Function<Throwable, AdminResponse> onError) {
     result
         .thenApplyAsync(
-            value -> JsonResponses.response(HttpStatus.OK_200, onResult.apply(value)), request.getContext())
+            value -> JsonResponses.response(HttpStatus.OK_200, onResult.apply(value)),
+            request.getContext())
         .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
         .whenCompleteAsync(
             (answer, error) ->

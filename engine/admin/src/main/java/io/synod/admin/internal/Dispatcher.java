@@ -189,7 +189,8 @@ final class Dispatcher extends Handler.Abstract {
     // The data pages are not known yet, and 404 would tell a subscriber that there is no feed.
     return node == null
         ? withoutNode()
-        : JsonResponses.error(NOT_FOUND_404, "there is no such path; /v1/openapi.yaml lists the paths");
+        : JsonResponses.error(
+            NOT_FOUND_404, "there is no such path; /v1/openapi.yaml lists the paths");
   }
 
   private AdminResponse withoutNode() {

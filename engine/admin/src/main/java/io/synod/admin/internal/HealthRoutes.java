@@ -40,7 +40,8 @@ final class HealthRoutes {
     answer(exchange, "ready", node == null ? reasonWithoutNode : node.notReadyReason());
   }
 
-  private static void answer(final AdminExchange exchange, final String field, final String reason) {
+  private static void answer(
+      final AdminExchange exchange, final String field, final String reason) {
     exchange.sendJson(
         reason.isEmpty() ? OK_200 : SERVICE_UNAVAILABLE_503,
         json -> json.name(field).value(reason.isEmpty()).name("reason").value(reason));

@@ -162,7 +162,8 @@ final class NodeRoutes {
     try {
       exchange.sendFile(exchange.node().snapshotFile(instance));
     } catch (final NoSuchFileException e) {
-      exchange.send(JsonResponses.error(NOT_FOUND_404, "there is no snapshot of instance " + instance));
+      exchange.send(
+          JsonResponses.error(NOT_FOUND_404, "there is no snapshot of instance " + instance));
     }
   }
 

@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
  * The table of the requests that an {@link AdminServer} answers. It is filled before the server
  * starts, and does not change afterwards.
  *
- * <p>A path that ends with {@code /*} matches every path below it, and {@code AdminExchange.argument()}
- * returns the remainder. The first route that matches is used.
+ * <p>A path that ends with {@code /*} matches every path below it, and {@code
+ * AdminExchange.argument()} returns the remainder. The first route that matches is used.
  */
 public final class Routes {
   /** Answers one request, at once or later. Several threads call a handler at the same time. */
@@ -44,7 +44,10 @@ public final class Routes {
     routes.add(new Route("POST", path, Access.ADMIN, true, handler));
   }
 
-  /** Adds a route for POST requests whose body the handler reads with {@code AdminExchange.upload()}. */
+  /**
+   * Adds a route for POST requests whose body the handler reads with {@code
+   * AdminExchange.upload()}.
+   */
   void upload(final String path, final Handler handler) {
     routes.add(new Route("POST", path, Access.ADMIN, false, handler));
   }

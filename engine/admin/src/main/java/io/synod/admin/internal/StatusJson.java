@@ -104,6 +104,9 @@ final class StatusJson {
   }
 
   private static String role(final AdminSource node, final int id) {
-    return node.knownMembership().member(id).map(self -> JsonResponses.name(self.role())).orElse("removed");
+    return node.knownMembership()
+        .member(id)
+        .map(self -> JsonResponses.name(self.role()))
+        .orElse("removed");
   }
 }

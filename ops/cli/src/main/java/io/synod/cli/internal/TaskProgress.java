@@ -22,7 +22,8 @@ public final class TaskProgress implements AutoCloseable {
     this(task, totalBytes, " MiB", MIB);
   }
 
-  private TaskProgress(final String task, final long total, final String unit, final long unitSize) {
+  private TaskProgress(
+      final String task, final long total, final String unit, final long unitSize) {
     this.task = task;
     this.total = total;
     final int columns = Terminal.columns();

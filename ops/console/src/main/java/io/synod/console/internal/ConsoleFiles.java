@@ -62,7 +62,8 @@ public final class ConsoleFiles implements AdminExtension {
             ? owner.getResourceAsStream(LIBRARIES.getOrDefault(name, name))
             : null) {
       if (content == null) {
-        return JsonResponses.error(HttpURLConnection.HTTP_NOT_FOUND, "the console has no such file");
+        return JsonResponses.error(
+            HttpURLConnection.HTTP_NOT_FOUND, "the console has no such file");
       }
       final Map<String, String> headers =
           Map.of(

@@ -131,7 +131,8 @@ public final class NodeConfig {
      *     missing.
      */
     public <T> T parse(final Setting<T> setting) {
-      final List<String> problems = new ArrayList<>(fileProblems); return unlessInvalid(
+      final List<String> problems = new ArrayList<>(fileProblems);
+      return unlessInvalid(
           SettingsParser.parse(setting, texts.get(setting.name()), problems), problems);
     }
 

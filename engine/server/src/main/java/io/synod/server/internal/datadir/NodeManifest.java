@@ -67,7 +67,11 @@ public record NodeManifest(
    * application name adopts one.
    */
   public NodeManifest started(final boolean mayNowHaveLostVotes, final String name) {
-    return with(membership, incarnation + 1, mayNowHaveLostVotes, application.isEmpty() ? name : application);
+    return with(
+        membership,
+        incarnation + 1,
+        mayNowHaveLostVotes,
+        application.isEmpty() ? name : application);
   }
 
   /** Returns a copy with the lost-votes flag set or cleared. */
@@ -79,8 +83,23 @@ public record NodeManifest(
     return with(value, incarnation, mayHaveLostVotes, application);
   }
 
-  private NodeManifest with(final ManifestMembership members, final long start, final boolean isLost, final String name) {
-    return new NodeManifest(clusterId, nodeId, members, salt, start, bootId, durability, isLost, segment, isCleanShutdown, nextRecord, highestInstance, promised, name);
+  private NodeManifest with(
+      final ManifestMembership members, final long start, final boolean isLost, final String name) {
+    return new NodeManifest(
+        clusterId,
+        nodeId,
+        members,
+        salt,
+        start,
+        bootId,
+        durability,
+        isLost,
+        segment,
+        isCleanShutdown,
+        nextRecord,
+        highestInstance,
+        promised,
+        name);
   }
 
   /** Returns the manifest after the recovered segments and a new first segment have been synced. */

@@ -32,8 +32,6 @@ public final class LatencyEventLog {
   private final AtomicLongArray slots = new AtomicLongArray(CAPACITY * SLOT);
   private final AtomicLong last = new AtomicLong();
 
-  
-
   /** Creates an empty log that also reports long pauses to the node's log. */
   public LatencyEventLog(final int nodeId, final ErrorLog log) {
     this.nodeId = nodeId;
@@ -57,7 +55,7 @@ public final class LatencyEventLog {
     slots.set(at + DETAIL, detail);
     slots.set(at, number);
     final boolean isGc = kind == LatencyEvent.Kind.GC;
-    if (durationNs >= LOGGED_PAUSE_NS && (isGc || kind == LatencyEvent.Kind.PAUSE) ) {
+    if (durationNs >= LOGGED_PAUSE_NS && (isGc || kind == LatencyEvent.Kind.PAUSE)) {
       log.onInfo(
           NodeEvent.Kind.PAUSE,
           "was paused for {} ms by {}",

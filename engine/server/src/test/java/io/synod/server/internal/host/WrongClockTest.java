@@ -51,7 +51,8 @@ class WrongClockTest {
       cluster.awaitHashes(1, 2, 3);
       assertEquals(0, machine.fired);
       assertTrue(
-          cluster.metric(1, Metric.CLUSTER_TIME_NANOSECONDS) < new HostWallClock().nanoTime() + DAY_NS);
+          cluster.metric(1, Metric.CLUSTER_TIME_NANOSECONDS)
+              < new HostWallClock().nanoTime() + DAY_NS);
 
       errorsNs[leader % 3 + 1] = 365 * DAY_NS;
       cluster.await("the timer", () -> machine.fired == 1);

@@ -1,10 +1,9 @@
 package io.synod.server.internal.latency;
 
-import io.synod.server.internal.runtime.NodeLogger;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.server.internal.runtime.NodeLogger;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;

@@ -2,8 +2,8 @@ package io.synod.cli.internal.backup;
 
 import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.FileProblem;
-import io.synod.cli.internal.TaskProgress;
 import io.synod.cli.internal.SnapshotVerifier;
+import io.synod.cli.internal.TaskProgress;
 import io.synod.cli.internal.UserException;
 import io.synod.cli.internal.status.NodeStatus;
 import io.synod.client.internal.driver.OwnedDirectory;

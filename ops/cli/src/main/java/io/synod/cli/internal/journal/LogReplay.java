@@ -1,8 +1,8 @@
 package io.synod.cli.internal.journal;
 
 import io.synod.api.StateMachine;
-import io.synod.cli.internal.TaskProgress;
 import io.synod.cli.internal.SnapshotVerifier;
+import io.synod.cli.internal.TaskProgress;
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.ValueView;
