@@ -13,7 +13,9 @@ import io.synod.simulator.internal.report.Shrinker;
 import io.synod.simulator.internal.run.CounterMachine;
 import io.synod.verification.workload.StandardWorkload;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,8 +44,10 @@ class PlanChangesTest {
             .commands((random, client, sequence) -> new byte[1])
             .invariant("never above 10", machine -> machine.count <= 10);
     final SimulationPlan drawn = StandardWorkload.plan(7);
+    final List<String> steps = new ArrayList<>();
     final SimulationPlan small =
-        new Shrinker(simulation::prepare, false, Duration.ofSeconds(1), step -> {})
+        new Shrinker(simulation::prepare, false, Duration.ofHours(1), steps::add)
+            .stopWhen(() -> steps.size() >= 3)
             .shrink(drawn)
             .orElseThrow();
 

@@ -78,14 +78,17 @@ class TailLossTest {
   void shouldBackOffAndAdaptOnASlowLink() {
     start();
     repeat(this::command, WARM_UP_REQUESTS);
+    repeat(this::query, WARM_UP_REQUESTS);
     cluster.network().delayNs(SLOW_LINK_NS, SLOW_LINK_NS);
 
+    repeat(this::query, 3);
+    final long ofQueries = clientProbes();
     repeat(this::command, 3);
-    final List<Long> probes = List.of(clientProbes(), leaderProbes());
+    final List<Long> probes = List.of(ofQueries, clientProbes() - ofQueries, leaderProbes());
     repeat(this::command, 20);
 
     assertTrue(probes.stream().allMatch(count -> count > 0 && count <= 6), probes::toString);
-    assertEquals(probes, List.of(clientProbes(), leaderProbes()));
+    assertEquals(probes, List.of(ofQueries, clientProbes() - ofQueries, leaderProbes()));
   }
 
   private void start() {
