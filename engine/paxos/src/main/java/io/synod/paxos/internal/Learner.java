@@ -186,7 +186,7 @@ final class Learner {
     }
     if (instance > log.chosenThrough()
         && Ballot.configuration(ballot) > log.configuration().number()) {
-      // A corrupt record hides the change that precedes this value, and must be repaired first.
+      // A corrupt record delays the seal that precedes this value, and must be repaired first.
       return;
     }
     if (log.learn(instance, ballot, value, offset, length)) {
@@ -358,7 +358,7 @@ final class Learner {
   }
 
   private long firstMissing() {
-    if (knownChosen() > log.chosenThrough() && !isChangeHidden()) {
+    if (knownChosen() > log.chosenThrough() && !awaitsRepairToSeal()) {
       return log.chosenThrough() + 1;
     }
     return firstCorrupt();
@@ -368,8 +368,8 @@ final class Learner {
     return log.heldThrough() < log.chosenThrough() ? log.heldThrough() + 1 : 0;
   }
 
-  /** Returns true if a corrupt chosen record may hold a change that has not taken effect. */
-  private boolean isChangeHidden() {
+  /** Returns true if a corrupt chosen record keeps a known change from taking effect. */
+  private boolean awaitsRepairToSeal() {
     return latestChange > log.configuration().instance() && log.heldThrough() < log.chosenThrough();
   }
 
@@ -379,7 +379,8 @@ final class Learner {
     }
     int count = 0;
     while (!isPaused && applied < log.chosenThrough() && count < settings.applyLimit()) {
-      final long held = log.read(applied + 1, view);
+      final long held =
+          log.isSealDelayed(applied + 1) ? VoteStore.NOT_HELD : log.read(applied + 1, view);
       if (held <= VoteStore.NOT_HELD) {
         break;
       }

@@ -11,10 +11,8 @@ import org.agrona.DirectBuffer;
  * <p>A corrupt record is tracked as faulty and is never treated as absent, because it may have been
  * a vote (Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage").
  *
- * <p>The log also determines the effective configuration, which is the newest one in the chosen
- * prefix. When the prefix reaches a change, the log seals the previous configuration before the
- * call returns. No promise of that configuration therefore reports the change as chosen, and no
- * leader can skip over it.
+ * <p>The log also determines the effective configuration, which is the newest one in the held
+ * prefix: the chosen instances before the first corrupt record. See {@link #sealHeldChanges}.
  */
 final class Log {
   /**
@@ -40,6 +38,9 @@ final class Log {
 
   /** No record above this instance holds a change, so later values need not be read to find one. */
   private long lastPossibleChange;
+
+  /** Every change up to this instance is sealed. */
+  private long searchedThrough;
 
   Log(final VoteStore store, final Configuration first) {
     this.store = store;
@@ -84,22 +85,30 @@ final class Log {
   }
 
   /**
-   * Seals the changes above an instance that are chosen but not effective. There is one if the node
-   * crashed after it had marked a change as chosen, and there may be several if its seal was lost.
-   * A change is the last value of its ballot, so only the end of a range can hold one.
+   * Seals the changes that the held prefix has reached. There are several only if a seal was lost.
+   * This must be called before the node's next promise, because a leader would skip over a change
+   * that a promise reports as held.
+   *
+   * <p>A corrupt record before a change delays the seal until it is repaired. The quorum that
+   * settles the next configuration therefore holds every earlier value on stable storage, and the
+   * removed nodes take no needed copy with them.
    */
-  void sealChosenChanges(final long above) {
-    long instance = Math.max(above, configuration.instance());
-    while (instance < chosenThrough) {
-      final int index = records.indexAtOrAfter(instance + 1);
-      if (index == records.size() || records.first(index) > chosenThrough) {
-        return;
+  void sealHeldChanges() {
+    while (searchedThrough < Math.min(heldThrough(), lastPossibleChange)) {
+      // A change is the last value of its ballot, so only the end of a range can hold one.
+      final long instance =
+          Math.min(records.last(records.indexAtOrAfter(searchedThrough + 1)), heldThrough());
+      if (instance > configuration.instance() && holdsChange(instance)) {
+        seal(ConfigurationCodec.decode(duplicate.buffer(), duplicate.offset(), duplicate.length()));
       }
-      instance = Math.min(records.last(index), chosenThrough);
-      if (records.state(index) == VoteRanges.VOTE && (instance == chosenThrough || isSealLost())) {
-        sealIfChange(instance);
-      }
+      // The read may have found the record corrupt.
+      searchedThrough = Math.min(instance, heldThrough());
     }
+  }
+
+  /** Returns true if a chosen instance holds a change whose seal waits for a repair. */
+  boolean isSealDelayed(final long instance) {
+    return firstFaulty < instance && instance > configuration.instance() && holdsChange(instance);
   }
 
   /** Returns true if a recovered record belongs to a later configuration than the effective one. */
@@ -137,12 +146,6 @@ final class Log {
   private void dropSealedVotes() {
     records.removeOlder(Math.max(chosenThrough, configuration.instance()), sealedBallot);
     firstFaulty = records.firstFaulty();
-  }
-
-  private void sealIfChange(final long instance) {
-    if (holdsChange(instance)) {
-      seal(ConfigurationCodec.decode(duplicate.buffer(), duplicate.offset(), duplicate.length()));
-    }
   }
 
   /** Returns true if an instance has an intact record whose value is a change. */
@@ -208,6 +211,7 @@ final class Log {
       store.installed(instance);
     }
     compactedThrough = instance;
+    searchedThrough = Math.max(searchedThrough, instance);
     records.truncateBelow(instance + 1);
     firstFaulty = records.firstFaulty();
   }
@@ -373,13 +377,7 @@ final class Log {
     }
     lastPosition = position;
     record(instance, ballot, VoteRanges.VOTE);
-    if (ConfigurationCodec.isChange(value, offset, length)) {
-      lastPossibleChange = Math.max(lastPossibleChange, instance);
-      if (instance <= chosenThrough) {
-        // A leader's re-proposal has repaired the corrupt record that hid a chosen change.
-        seal(ConfigurationCodec.decode(value, offset, length));
-      }
-    }
+    noteIfChange(instance, value, offset, length);
     return true;
   }
 
@@ -409,26 +407,24 @@ final class Log {
       record(instance, ballot, VoteRanges.VOTE);
     }
     if (instance == chosenThrough + 1) {
-      markChosen(instance);
+      chosen(instance);
     }
-    if (ConfigurationCodec.isChange(value, offset, length)) {
-      seal(ConfigurationCodec.decode(value, offset, length));
-      sealChosenChanges(instance);
-    }
+    noteIfChange(instance, value, offset, length);
     return true;
+  }
+
+  private void noteIfChange(
+      final long instance, final DirectBuffer value, final int offset, final int length) {
+    if (ConfigurationCodec.isChange(value, offset, length)) {
+      lastPossibleChange = Math.max(lastPossibleChange, instance);
+    }
   }
 
   /**
    * Extends the chosen prefix. The newest record of every instance up to {@code through} must hold
-   * the chosen value, and all new instances must have one ballot. A leader proposes nothing after a
-   * change, so only the last of them can hold one.
+   * the chosen value.
    */
   void chosen(final long through) {
-    markChosen(through);
-    sealIfChange(through);
-  }
-
-  private void markChosen(final long through) {
     if (through < chosenThrough || through > records.tail()) {
       throw new SafetyViolationException(
           "the chosen prefix must not shrink or pass the last record: chosenThrough="

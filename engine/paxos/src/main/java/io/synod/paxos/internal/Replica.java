@@ -1,5 +1,6 @@
 package io.synod.paxos.internal;
 
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -138,20 +139,20 @@ public final class Replica implements PeerHandler {
     if (restored != null) {
       log.seal(restored);
     }
-    log.sealChosenChanges(restoredThrough);
-    final boolean hasEntered = hasSealed();
-    buildRoles();
     final long voted = Math.min(restoredThrough, log.records().tail());
-    if (isAcceptor
-        && settings.configuration().quorums().acceptors() == 1
+    if (ownMember().isAcceptor()
+        && log.configuration().quorums().acceptors() == 1
         && voted > log.chosenThrough()
-        && log.chosenThrough() >= settings.configuration().instance()) {
+        && log.chosenThrough() >= log.configuration().instance()) {
       // This node is the only acceptor, so its votes are chosen, and no other node could supply the
       // values.
       log.chosen(voted);
     }
     log.raiseCompactedThrough(restoredThrough);
     log.markUnheldAsFaulty();
+    log.sealHeldChanges();
+    final boolean hasEntered = hasSealed();
+    buildRoles();
 
     learner.restored(restoredThrough);
     voteRecovery.start(isAcceptor);
@@ -352,7 +353,7 @@ public final class Replica implements PeerHandler {
     return settings.applies();
   }
 
-  /** Returns the effective configuration, which is the newest one in this node's chosen prefix. */
+  /** Returns the effective configuration, which is the newest one that this node has sealed. */
   public Configuration configuration() {
     return settings.configuration();
   }
@@ -547,6 +548,7 @@ public final class Replica implements PeerHandler {
       return false;
     }
     log.raiseCompactedThrough(through);
+    enterIfSealed();
     return true;
   }
 
@@ -817,11 +819,10 @@ public final class Replica implements PeerHandler {
     election.postpone(nowNs);
     if (successor == settings.nodeId()) {
       successorAfter = chosenThrough;
-      if (!hasSealed() && blockingReason().isEmpty()) {
-        transitions.campaign(TransitionCause.TRANSFER, nowNs);
-      }
     }
-    enterIfSealed();
+    if (!enterIfSealed() && successor == settings.nodeId() && blockingReason().isEmpty()) {
+      transitions.campaign(TransitionCause.TRANSFER, nowNs);
+    }
   }
 
   @Override
@@ -907,12 +908,16 @@ public final class Replica implements PeerHandler {
   }
 
   /**
-   * Must follow every step that can extend the chosen prefix, before another message is handled.
+   * Seals and enters the next configuration if that is due, and returns true if it did. This must
+   * follow every step that can extend the held prefix, before another message is handled.
    */
-  private void enterIfSealed() {
-    if (hasSealed()) {
-      enter();
+  private boolean enterIfSealed() {
+    log.sealHeldChanges();
+    if (!hasSealed()) {
+      return false;
     }
+    enter();
+    return true;
   }
 
   private boolean hasSealed() {
@@ -939,14 +944,19 @@ public final class Replica implements PeerHandler {
     }
   }
 
+  /** Returns this node with the roles that the log's configuration gives to its disk. */
+  private Member ownMember() {
+    final List<Member> members = log.configuration().members();
+    final int index = Configuration.indexOf(members, settings.nodeId());
+    return index >= 0 && log.isDiskOf(members.get(index)) && !log.isSealLost()
+        ? members.get(index)
+        : new Member(settings.nodeId(), Set.of());
+  }
+
   private void buildRoles() {
     final Configuration configuration = log.configuration();
-    final int index = configuration.indexOf(settings.nodeId());
     settings = settings.with(configuration);
-    own =
-        index >= 0 && log.isDiskOf(configuration.members().get(index)) && !log.isSealLost()
-            ? configuration.members().get(index)
-            : new Member(settings.nodeId(), Set.of());
+    own = ownMember();
     isAcceptor = own.isAcceptor();
     leaseGrant.enter(settings.lease());
     acceptor = new Acceptor(log, peers, counts, voteRecovery, leaseGrant);

@@ -84,7 +84,7 @@ public class MemoryVoteStore implements VoteStore {
   }
 
   /** Corrupts the newest record of an instance. */
-  void corrupt(final long instance) {
+  public void corrupt(final long instance) {
     corrupt.add(newest(instance));
   }
 

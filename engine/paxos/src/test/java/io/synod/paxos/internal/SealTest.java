@@ -50,6 +50,75 @@ class SealTest {
     assertEquals(2, cluster.store(2).sealed().number());
   }
 
+  /** The removed nodes leave once the configuration is settled, and their copies with them. */
+  @Test
+  void shouldNotSettleAConfigurationWhoseQuorumLacksAChosenValue() {
+    corruptNode3AndPreventItsRepair();
+    cluster.proposeServers(1, 3);
+
+    cluster.pass(4 * TIMEOUT_NS);
+    assertEquals(2, cluster.replica(3).firstFaulty());
+    assertFalse(cluster.replica(3).isSettled());
+
+    cluster.heal();
+    cluster.until(() -> cluster.replica(3).isSettled());
+    cluster.kill(1, 2);
+    cluster.restart(3);
+    cluster.commit("b");
+  }
+
+  /** The node would no longer count as failed, although the value has one copy fewer. */
+  @Test
+  void shouldNotEndVoteRecoveryAtAChangeWhileItLacksAChosenValue() {
+    corruptNode3AndPreventItsRepair();
+    cluster.store(3).crashHost();
+    cluster.restart(3);
+    cluster.proposeSame(1);
+
+    cluster.pass(4 * TIMEOUT_NS);
+    assertTrue(cluster.store(3).mayHaveLostVotes());
+
+    cluster.heal();
+    cluster.commit("b");
+    assertFalse(cluster.store(3).mayHaveLostVotes());
+  }
+
+  /** A snapshot that covered the change would keep the node from ever finding it in the log. */
+  @Test
+  void shouldApplyAChangeOnlyAfterItsOwnSnapshotHasReplacedACorruptRecord() {
+    cluster.commit("a");
+    cluster.store(3).corrupt(2);
+    cluster.lose(message -> message.is("learn"));
+    cluster.replica(3).onFetchChosen(1, 2, 2);
+    cluster.proposeSame(1);
+    cluster.pass(TIMEOUT_NS / 2);
+    assertEquals(3, cluster.replica(3).chosenThrough());
+    assertEquals(2, cluster.replica(3).appliedThrough());
+
+    cluster.compact(3, 2);
+
+    assertEquals(2, cluster.replica(3).configuration().number());
+  }
+
+  /** Node 2 knows that the change is chosen, but only a new leader can repair its log. */
+  @Test
+  void shouldKeepServingTheOldConfigurationUntilItHoldsTheLog() {
+    cluster.lose(message -> message.to() == 3 && !message.is("accept"));
+    cluster.propose(1, "a");
+    cluster.pass(ReplicaFixture.HEARTBEAT_NS + 1);
+    cluster.store(2).corrupt(2);
+    cluster.replica(2).onFetchChosen(3, 2, 2);
+    cluster.lose(message -> message.to() == 3);
+    cluster.proposeSame(1);
+    cluster.drain();
+    cluster.kill(1);
+    cluster.heal();
+
+    cluster.commit("b");
+
+    assertEquals(List.of("", "a", "C2", "", "b"), cluster.log());
+  }
+
   /**
    * The promises report no chosen prefix, but the seal shows that the first instances are chosen.
    */
@@ -233,6 +302,17 @@ class SealTest {
 
     assertEquals(4, cluster.replica(4).compactedThrough());
     assertEquals(2, cluster.replica(4).configuration().number());
+  }
+
+  /** Node 3 knows that instance 2 is chosen, but its record is corrupt. */
+  private void corruptNode3AndPreventItsRepair() {
+    // The store's mark of the chosen prefix moves past the record.
+    for (int i = 0; i < 8; i++) {
+      cluster.commit("a");
+    }
+    cluster.store(3).corrupt(2);
+    cluster.restart(3);
+    cluster.lose(message -> message.is("learn"));
   }
 
   /** Nodes 1 and 2 know that the change is chosen. Node 3 has only voted for it. */

@@ -328,8 +328,9 @@ public final class ChangeCoordinator {
       }
     } else if (effective.number() > next.number()) {
       pending.answer.completeExceptionally(unknown("another change has followed"));
-    } else if (effective.number() == next.number() || replica.chosenThrough() >= next.instance()) {
-      // Another value was chosen instead.
+    } else if (effective.number() == next.number() || replica.appliedThrough() >= next.instance()) {
+      // Another value was chosen instead. A change is never applied before its seal, but it can be
+      // in the chosen prefix.
       beginStep(pending, nowNs);
     } else if (!hasTimedOut(nowNs)) {
       return;

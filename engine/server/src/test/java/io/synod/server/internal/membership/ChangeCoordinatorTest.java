@@ -199,6 +199,22 @@ class ChangeCoordinatorTest {
   }
 
   @Test
+  void shouldNotRejectAChosenChangeWhoseSealWaitsForARepair() {
+    final long tail = replica(1).tail();
+    final CompletableFuture<Membership> result = submit(1, ChangeRequest.of(7, new Edit.Remove(1)));
+    runUntil(() -> replica(1).tail() > tail);
+    isLost = packet -> packet.kind() == MessageKind.LEARN;
+    nodes.get(1).store.corrupt(tail);
+    replica(1).onFetchChosen(2, tail, tail);
+
+    run(4 * ELECTION_TIMEOUT_STEPS);
+    assertEquals(1, replica(1).configuration().number());
+    isLost = packet -> false;
+
+    assertEquals(2, await(result).number());
+  }
+
+  @Test
   void shouldAnswerEveryRequestWhenItIsClosed() {
     final long tail = replica(1).tail();
     final CompletableFuture<Membership> proposed =
@@ -259,6 +275,7 @@ class ChangeCoordinatorTest {
 
   private final class Node implements PeerOutput, ReplicaListener {
     private final UnsafeBuffer claimed = new UnsafeBuffer(0, 0);
+    private final MemoryVoteStore store = new MemoryVoteStore(false);
     private final int id;
     private final PeerEncoder encoder;
     private final PeerDecoder decoder;
@@ -272,7 +289,7 @@ class ChangeCoordinatorTest {
       final WireConfig wire =
           new WireConfig(1, ORIGIN, id, Durability.REPLICATED, MAX_LENGTH, null);
       encoder = new PeerEncoder(wire, 0, null, this);
-      replica = new Replica(settings, encoder, new MemoryVoteStore(false), this, new Random(id));
+      replica = new Replica(settings, encoder, store, this, new Random(id));
       decoder =
           new PeerDecoder(
               wire,
