@@ -60,6 +60,7 @@ VARIABLES
     disk,       \* disk[n]: the state that survives a crash: promised, records and chosen
     sealed,     \* sealed[n]: n's effective configuration; it survives every crash
     recovering, \* recovering[n]: n may have lost votes that it acknowledged
+    holes,      \* holes[n][i]: 0, or the number of n's configuration when record i became corrupt
     life        \* life[n]: how often n has crashed
 
 (***************************************************************************)
@@ -84,7 +85,7 @@ VARIABLE cast   \* <<node, instance, ballot, value>>
 
 memory   == <<promised, records, chosen, role>>
 messages == <<prepares, promises, base, led, plan, proposed, accepted, announced, known>>
-vars     == <<memory, disk, sealed, recovering, life, messages, cast>>
+vars     == <<memory, disk, sealed, recovering, holes, life, messages, cast>>
 
 Init ==
     /\ promised  = [n \in Nodes |-> NoBallot]
@@ -95,6 +96,7 @@ Init ==
                       [promised |-> NoBallot, records |-> [i \in Instances |-> NoRecord], chosen |-> 0]]
     /\ sealed    = [n \in Nodes |-> 1]
     /\ recovering = [n \in Nodes |-> FALSE]
+    /\ holes     = [n \in Nodes |-> [i \in Instances |-> 0]]
     /\ life      = [n \in Nodes |-> 0]
     /\ prepares  = {}
     /\ promises  = {}
@@ -124,6 +126,20 @@ Serves(n, b)  == Follows(n, b) /\ n \in Effective(n).servers /\ ~recovering[n]
 \* The instance of the change that made n's configuration effective, or 0 for the origin.
 SealedAt(n) ==
     Max({0} \union {i \in 1 .. chosen[n] : records[n][i].value = Change(sealed[n])})
+
+\* The chosen instances whose records n has lost, and the end of its log before the first.
+Holes(n) == {i \in Instances : holes[n][i] # 0}
+Held(n)  == Min({chosen[n] + 1} \union Holes(n)) - 1
+
+\* n may seal a change in its chosen prefix only if it holds all earlier values.
+MaySeal(n) == Broken # "no seal" /\ (Holes(n) = {} \/ Broken = "seal with holes")
+
+\* The last hole before a chosen change has just been repaired.
+IsSealDue(n) ==
+    /\ chosen[n] > 0
+    /\ IsChange(records[n][chosen[n]].value)
+    /\ records[n][chosen[n]].value # Change(sealed[n])
+    /\ MaySeal(n)
 
 \* The end of n's unbroken run of records in ballot b that starts at instance from.
 VotedThrough(n, from, b) ==
@@ -168,7 +184,7 @@ Persist(n) ==
     /\ Ask(n)
     /\ cast' = cast \union Votes(n)
     /\ <<disk', accepted', prepares'>> # <<disk, accepted, prepares>>
-    /\ UNCHANGED <<memory, sealed, recovering, life, promises, base, led, plan, proposed,
+    /\ UNCHANGED <<memory, sealed, recovering, holes, life, promises, base, led, plan, proposed,
                    announced, known>>
 
 -----------------------------------------------------------------------------
@@ -186,7 +202,7 @@ Campaign(n, b) ==
     /\ role' = [role EXCEPT ![n] = "CANDIDATE"]
     /\ prepares' = prepares \union
          (IF Broken = "own ballot not synced" THEN {<<b, life[n]>>} ELSE {})
-    /\ UNCHANGED <<records, chosen, disk, sealed, recovering, life, promises, base, led, plan,
+    /\ UNCHANGED <<records, chosen, disk, sealed, recovering, holes, life, promises, base, led, plan,
                    proposed, accepted, announced, known, cast>>
 
 \* An acceptor receives a Prepare and writes its promise.
@@ -195,24 +211,31 @@ HearPrepare(n, b) ==
     /\ Serves(n, b)
     /\ b > promised[n]
     /\ Raise(n, b)
-    /\ UNCHANGED <<records, chosen, disk, sealed, recovering, life, messages, cast>>
+    /\ UNCHANGED <<records, chosen, disk, sealed, recovering, holes, life, messages, cast>>
 
-\* The acceptor answers once the promise is durable. It reports its chosen prefix and the
-\* ballots of its records above that, whichever instance the candidate asked for.
+\* The acceptor answers once the promise is durable. It reports the prefix that it holds and
+\* the ballots of its records above that, whichever instance the candidate asked for.
 Promise(n) ==
     LET b == promised[n] IN
     /\ b # NoBallot
     /\ Prepared(b)
     /\ Serves(n, b)
+    /\ ~IsSealDue(n)
     /\ disk[n].promised = b \/ Broken = "promise not synced"
     /\ promises' = promises \union
-         {[from |-> n, ballot |-> b, held |-> chosen[n],
-           votes |-> [i \in Instances |-> IF i > chosen[n] THEN records[n][i].ballot ELSE NoBallot]]}
+         {[from |-> n, ballot |-> b, held |-> Held(n), faulty |-> Holes(n),
+           votes |-> [i \in Instances |-> IF i > Held(n) THEN records[n][i].ballot ELSE NoBallot]]}
     /\ promises' # promises
-    /\ UNCHANGED <<memory, disk, sealed, recovering, life, prepares, base, led, plan, proposed,
+    /\ UNCHANGED <<memory, disk, sealed, recovering, holes, life, prepares, base, led, plan, proposed,
                    accepted, announced, known, cast>>
 
 FREE == -1
+
+\* The ballots of the intact votes that some promises report in an instance.
+Intact(S, i) == {p.votes[i] : p \in {q \in S : i \notin q.faulty}} \ {NoBallot}
+
+\* A promise does not count for an instance if its corrupt record could hide a higher vote.
+Certain(S, i) == {p \in S : i \in p.faulty => \E b \in Intact(S, i) : b >= p.votes[i]}
 
 \* The proposals that a quorum of promises requires, starting after the longest reported
 \* chosen prefix. An instance gets its highest-ballot vote, or a no-op if it has no vote and
@@ -220,7 +243,7 @@ FREE == -1
 Plan(S, first, own) ==
     LET heard == IF Broken = "tail left out of phase 1" THEN {p \in S : p.from = own} ELSE S
         last  == Max({0} \union {i \in Instances : \E p \in heard : p.votes[i] # NoBallot})
-        seen(i) == {p.votes[i] : p \in heard} \ {NoBallot}
+        seen(i) == Intact(heard, i)
     IN [i \in Instances |->
           IF i < first \/ i > last THEN FREE
           ELSE IF seen(i) = {} THEN NoBallot
@@ -234,13 +257,15 @@ Lead(n) ==
     /\ \E S \in SUBSET {p \in promises : p.ballot = b} :
          /\ Cardinality(S) >= IF Broken = "quorum off by one" THEN quorum - 1 ELSE quorum
          /\ \A p, q \in S : p.from = q.from => p = q
-         /\ LET first == Max({p.held : p \in S}) + 1 IN
+         /\ LET first == Max({p.held : p \in S} \union {SealedAt(n)}) + 1 IN
+              /\ \A i \in first .. LastInstance :
+                   Certain(S, i) = S \/ Cardinality(Certain(S, i)) >= quorum
               /\ base' = [base EXCEPT ![b] = first]
               /\ plan' = [plan EXCEPT ![b] = Plan(S, first, n)]
               /\ announced' = [announced EXCEPT ![b] = first - 1]
     /\ led' = [led EXCEPT ![b] = sealed[n]]
     /\ role' = [role EXCEPT ![n] = "LEADER"]
-    /\ UNCHANGED <<promised, records, chosen, disk, sealed, recovering, life, prepares,
+    /\ UNCHANGED <<promised, records, chosen, disk, sealed, recovering, holes, life, prepares,
                    promises, proposed, accepted, known, cast>>
 
 -----------------------------------------------------------------------------
@@ -296,7 +321,7 @@ MayPropose(b, i) ==
       [] OTHER                 -> Adopted(b, i)
 
 \* The leader writes its own vote and then sends the Accept. Like any other vote, it counts
-\* only once it is durable.
+\* only once it is durable. A re-proposal repairs the leader's own record.
 Propose(n) ==
     LET b == promised[n]
         i == Next(b)
@@ -307,6 +332,7 @@ Propose(n) ==
     /\ \E v \in MayPropose(b, i) :
          /\ Write(n, i, b, v, "vote")
          /\ proposed' = proposed \union {[ballot |-> b, instance |-> i, value |-> v]}
+    /\ holes' = [holes EXCEPT ![n][i] = 0]
     /\ UNCHANGED <<promised, chosen, role, disk, sealed, recovering, life, prepares, promises,
                    base, led, plan, accepted, announced, known, cast>>
 
@@ -321,7 +347,7 @@ Vote(n, p) ==
     /\ p.ballot > records[n][p.instance].ballot
     /\ Write(n, p.instance, p.ballot, p.value, "vote")
     /\ Raise(n, Higher(p.ballot, promised[n]))
-    /\ UNCHANGED <<chosen, disk, sealed, recovering, life, messages, cast>>
+    /\ UNCHANGED <<chosen, disk, sealed, recovering, holes, life, messages, cast>>
 
 \* The leader counts each node once, only in its own ballot, and not beyond its last
 \* proposal. It resigns once its change is chosen.
@@ -339,7 +365,7 @@ Count(n) ==
     /\ c > announced[b]
     /\ announced' = [announced EXCEPT ![b] = c]
     /\ role' = [role EXCEPT ![n] = IF \E p \in Stops(b) : p.instance = c THEN "FOLLOWER" ELSE @]
-    /\ UNCHANGED <<promised, records, chosen, disk, sealed, recovering, life, prepares, promises,
+    /\ UNCHANGED <<promised, records, chosen, disk, sealed, recovering, holes, life, prepares, promises,
                    base, led, plan, proposed, accepted, known, cast>>
 
 -----------------------------------------------------------------------------
@@ -347,7 +373,7 @@ Count(n) ==
 (* Learning. A value is applied as soon as it is known to be chosen, which *)
 (* is the earliest that an implementation can apply it.                    *)
 (***************************************************************************)
-\* In the step in which its chosen prefix reaches a change, a node seals its configuration:
+\* In the step in which its intact prefix reaches a change, a node seals its configuration:
 \* it syncs its records, drops those after the change, and stops leading or campaigning.
 Seal(n, s, held) ==
     LET kept == [i \in Instances |-> IF i > s /\ Broken # "rounds only" THEN NoRecord ELSE held[i]]
@@ -367,12 +393,12 @@ Know(n, through, held, next) ==
     /\ known' = known \union
          {[instance |-> i, ballot |-> held[i].ballot, value |-> held[i].value] :
             i \in (chosen[n] + 1) .. through}
-    /\ IF IsChange(held[through].value) /\ Broken # "no seal"
+    /\ IF IsChange(held[through].value) /\ MaySeal(n)
        THEN Seal(n, through, held)
        ELSE /\ records' = [records EXCEPT ![n] = held]
             /\ role' = [role EXCEPT ![n] = next]
             /\ UNCHANGED <<promised, disk, sealed, cast>>
-    /\ UNCHANGED <<recovering, life, prepares, promises, base, led, plan, proposed, accepted,
+    /\ UNCHANGED <<recovering, holes, life, prepares, promises, base, led, plan, proposed, accepted,
                    announced>>
 
 \* A node applies the watermark of b only to its own records in b, at or after b's base.
@@ -395,6 +421,7 @@ Learn(n, k) ==
                 ELSE [records[n] EXCEPT ![i] = [ballot |-> k.ballot, value |-> k.value, kind |-> "learned"]]
     IN
     /\ i = chosen[n] + 1
+    /\ Holes(n) # {} => Number[k.ballot] <= Effective(n).number
     /\ Know(n, i, held, IF k.ballot > promised[n] THEN "FOLLOWER" ELSE role[n])
 
 -----------------------------------------------------------------------------
@@ -406,12 +433,12 @@ Learn(n, k) ==
 Crash(n) ==
     /\ promised' = [promised EXCEPT ![n] = disk[n].promised]
     /\ records' = [records EXCEPT ![n] = disk[n].records]
-    /\ \E mark \in SealedAt(n) ..
+    /\ \E mark \in Max({SealedAt(n)} \union Holes(n)) ..
             (IF Broken = "mark ahead of its records" THEN chosen[n] ELSE disk[n].chosen) :
          chosen' = [chosen EXCEPT ![n] = mark]
     /\ role' = [role EXCEPT ![n] = "FOLLOWER"]
     /\ life' = [life EXCEPT ![n] = @ + 1]
-    /\ UNCHANGED <<disk, sealed, recovering, messages, cast>>
+    /\ UNCHANGED <<disk, sealed, recovering, holes, messages, cast>>
 
 (***************************************************************************)
 (* At replicated durability, a crash of the host also loses votes that     *)
@@ -428,8 +455,36 @@ LoseVotes(n) ==
     /\ disk' = [disk EXCEPT ![n].records = kept, ![n].chosen = s]
     /\ role' = [role EXCEPT ![n] = "FOLLOWER"]
     /\ recovering' = [recovering EXCEPT ![n] = TRUE]
+    /\ holes' = [holes EXCEPT ![n] = [i \in Instances |-> IF i > s THEN 0 ELSE @[i]]]
     /\ life' = [life EXCEPT ![n] = @ + 1]
     /\ UNCHANGED <<sealed, messages, cast>>
+
+(***************************************************************************)
+(* A node restarts with a hole in its chosen prefix. Either the record has *)
+(* become corrupt, or a host crash has lost it and kept later ones. The    *)
+(* second cause cannot affect the records that a seal has synced.          *)
+(***************************************************************************)
+LoseRecord(n) ==
+    /\ disk[n] = [promised |-> promised[n], records |-> records[n], chosen |-> chosen[n]]
+    /\ \E i \in (1 .. chosen[n]) \ Holes(n) :
+         /\ holes' = [holes EXCEPT ![n][i] = Effective(n).number]
+         /\ \E lost \in {FALSE, i > SealedAt(n)} :
+              recovering' = [recovering EXCEPT ![n] = @ \/ lost]
+    /\ role' = [role EXCEPT ![n] = "FOLLOWER"]
+    /\ life' = [life EXCEPT ![n] = @ + 1]
+    /\ UNCHANGED <<promised, records, chosen, disk, sealed, messages, cast>>
+
+\* n fetches the value of its first hole from a node that holds it.
+Repair(n) ==
+    /\ Holes(n) # {}
+    /\ \E m \in Nodes : Held(m) > Held(n)
+    /\ holes' = [holes EXCEPT ![n][Held(n) + 1] = 0]
+    /\ UNCHANGED <<memory, disk, sealed, recovering, life, messages, cast>>
+
+SealAfterRepair(n) ==
+    /\ IsSealDue(n)
+    /\ Seal(n, chosen[n], records[n])
+    /\ UNCHANGED <<chosen, recovering, holes, life, messages>>
 
 \* n durably holds all that the leader of b has proposed or announced, after that leader has
 \* re-proposed all values or a change. The implementation uses the tail of a heartbeat that
@@ -437,7 +492,7 @@ LoseVotes(n) ==
 HoldsTheLogOf(n, b) ==
     /\ base[b] # 0 /\ b >= promised[n] /\ Follows(n, b)
     /\ Next(b) > Planned(b) \/ Stops(b) # {}
-    /\ chosen[n] >= announced[b]
+    /\ Held(n) >= announced[b]
     /\ AcceptedThrough(n, b) >= Next(b) - 1
     /\ disk[n].records = records[n]
 
@@ -449,7 +504,7 @@ Recover(n) ==
        \/ /\ Effective(n).number > 1
           /\ Number[promised[n]] < Effective(n).number \/ Broken = "any seal ends recovery"
     /\ recovering' = [recovering EXCEPT ![n] = FALSE]
-    /\ UNCHANGED <<memory, disk, sealed, life, messages, cast>>
+    /\ UNCHANGED <<memory, disk, sealed, holes, life, messages, cast>>
 
 RECURSIVE Sum(_, _)
 Sum(f, S) == IF S = {} THEN 0 ELSE LET x == CHOOSE x \in S : TRUE IN f[x] + Sum(f, S \ {x})
@@ -460,7 +515,7 @@ Unsynced(n) ==
     /\ \/ Broken = "vote not synced" /\ Answer(n, Ballots)
        \/ Broken = "own vote counted early" /\ Answer(n, {b \in Ballots : Owner[b] = n})
     /\ accepted' # accepted
-    /\ UNCHANGED <<memory, disk, sealed, recovering, life, prepares, promises, base, led, plan,
+    /\ UNCHANGED <<memory, disk, sealed, recovering, holes, life, prepares, promises, base, led, plan,
                    proposed, announced, known, cast>>
 
 \* The steps of a running node.
@@ -475,10 +530,15 @@ Step(n) ==
     \/ Count(n)
     \/ \E b \in Ballots : TrustOwnRecords(n, b)
     \/ \E k \in known : Learn(n, k)
+    \/ Repair(n)
+    \/ SealAfterRepair(n)
     \/ Recover(n)
     \/ Unsynced(n)
 
-Act == \E n \in Nodes : Step(n) \/ (Sum(life, Nodes) < MaxCrashes /\ (Crash(n) \/ LoseVotes(n)))
+Act ==
+    \E n \in Nodes :
+        \/ Step(n)
+        \/ Sum(life, Nodes) < MaxCrashes /\ (Crash(n) \/ LoseVotes(n) \/ LoseRecord(n))
 
 Spec == Init /\ [][Act]_vars
 
@@ -538,6 +598,27 @@ NothingAfterAChange ==
 NothingBeforeAChange ==
     \A p \in proposed : Number[p.ballot] > 1 =>
         \E s \in 1 .. (p.instance - 1) : Change(led[p.ballot]) \in ChosenValues(s)
+
+\* The newest configuration that has chosen a value. All other nodes may have left with their
+\* disks. A node that has left takes no steps, so leaving needs no action of its own.
+Settled ==
+    LET decided == {p \in proposed : IsChosen(p)}
+        early == {p.value[2] : p \in {q \in decided : IsChange(q.value)}}
+    IN Max({1} \union {led[p.ballot] : p \in decided}
+               \union IF Broken = "removed nodes leave early" THEN early ELSE {})
+
+\* A phase-2 quorum of the nodes that remain holds every chosen value on disk. A missing copy
+\* is excused only by an unrepaired fault that has struck in this configuration.
+EnoughCopies ==
+    LET c == Configurations[Settled]
+        stores(n, i) ==
+            LET r == disk[n].records[i] IN
+            r.kind # "none" /\ r.value \in ChosenValues(i) /\ holes[n][i] = 0
+        failed(n, i) ==
+            \/ holes[n][i] >= c.number
+            \/ recovering[n] /\ Effective(n).number = c.number /\ i > SealedAt(n)
+    IN \A i \in Instances : ChosenValues(i) # {} =>
+           Cardinality({n \in c.servers : stores(n, i) \/ failed(n, i)}) >= c.quorum2
 
 \* A leader serves reads once it has re-proposed all values, unless one was a change.
 ServesReads(n) ==

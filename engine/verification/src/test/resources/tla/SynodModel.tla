@@ -15,24 +15,28 @@
 (* - Only a node in Learners learns chosen values; the others lag. This is *)
 (*   a bound of the model, like the number of instances.                   *)
 (* - Only a node in Forgetful may lose acknowledged votes.                 *)
+(* - Only a node in Fragile may lose a record of its chosen prefix.        *)
 (* - Only a node in Voters receives Accepts. A leader always votes.        *)
 (* - Nodes learn only through the instance LastLearned.                    *)
-(* - The leader of a ballot in Changers is asked for a change first. The   *)
-(*   other leaders are asked only for commands. In a model with changes, a *)
-(*   leader proposes as soon as it can, and a node takes part only in the  *)
+(* - The leader of a ballot in Changers is asked for a change in instance  *)
+(*   ChangeAt or the first one after it that is free. The other leaders    *)
+(*   are asked only for commands. In a model with changes, a leader        *)
+(*   proposes as soon as it can, and a node takes part only in the         *)
 (*   election of its configuration's first ballot that has no leader.      *)
 (***************************************************************************)
 EXTENDS Synod
 
-CONSTANTS Frail, Forgetful, Voters, Learners, LastLearned, Changers
+CONSTANTS Frail, Forgetful, Fragile, Voters, Learners, LastLearned, Changers, ChangeAt
 
 \* Overrides Requests.
-BoundedRequests(b) == IF b \in Changers /\ Stops(b) = {} THEN Changes(b) ELSE Fresh(b)
+BoundedRequests(b) ==
+    IF b \in Changers /\ Stops(b) = {} /\ Next(b) >= ChangeAt THEN Changes(b) ELSE Fresh(b)
 
 MayCrash(n) == n \in Frail /\ Sum(life, Nodes) < MaxCrashes
 
 Send(n) ==
     \/ promised[n] # NoBallot /\ base[promised[n]] = 0 /\ Promise(n)
+    \/ SealAfterRepair(n)
     \/ Count(n)
     \/ Changers # {} /\ Propose(n)
     \/ ~MayCrash(n) /\ Persist(n)
@@ -53,6 +57,8 @@ Run(n) ==
        /\ chosen'[n] <= LastLearned
     \/ MayCrash(n) /\ (Persist(n) \/ Crash(n))
     \/ n \in Forgetful /\ Sum(life, Nodes) < MaxCrashes /\ LoseVotes(n)
+    \/ n \in Fragile /\ Sum(life, Nodes) < MaxCrashes /\ LoseRecord(n)
+    \/ Repair(n)
     \/ Recover(n)
 
 ModelAct ==
@@ -70,6 +76,7 @@ Led ==
                       [promised |-> First, records |-> [i \in Instances |-> NoRecord], chosen |-> 0]]
     /\ sealed    = [n \in Nodes |-> 1]
     /\ recovering = [n \in Nodes |-> FALSE]
+    /\ holes     = [n \in Nodes |-> [i \in Instances |-> 0]]
     /\ life      = [n \in Nodes |-> 0]
     /\ prepares  = {<<First, 0>>}
     /\ promises  = {}
@@ -89,6 +96,7 @@ FromALeader  == Led /\ [][ModelAct]_vars
 TwoBallots    == << <<1, 1>>, <<1, 2>> >>
 ThreeBallots  == << <<1, 1>>, <<1, 2>>, <<1, 1>> >>
 TwoThenOne    == << <<1, 1>>, <<1, 2>>, <<2, 3>> >>
+OneThenOne    == << <<1, 1>>, <<2, 3>> >>
 OneThenTwo    == << <<1, 1>>, <<2, 2>>, <<2, 3>> >>
 OrderedByRound == << <<2, 3>>, <<1, 1>>, <<1, 2>> >>
 

@@ -53,7 +53,8 @@ Reached(e) ==
          /\ e.synced[i] # 0 => disk[n].records[i].ballot = e.synced[i]
     /\ \A b \in e.prepares : Prepared(b)
     /\ \A p \in e.promises :
-         [from |-> n, ballot |-> p.ballot, held |-> p.held, votes |-> p.votes] \in promises
+         [from |-> n, ballot |-> p.ballot, held |-> p.held, faulty |-> {}, votes |-> p.votes]
+            \in promises
     /\ \A a \in e.accepts :
          /\ base[a.ballot] = a.base
          /\ [ballot |-> a.ballot, instance |-> a.instance, value |-> a.value] \in proposed

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * turn, which a random run rarely produces.
  */
 @Tag("slow")
+@Tag("models")
 class BrokenChangesTest {
   @ParameterizedTest
   @CsvSource({

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
  * checker must find the violation.
  */
 @Tag("slow")
+@Tag("models")
 class BrokenRulesTest {
   /** Intercepts a call to the wrapped object. Returning {@link #PASS} lets the call through. */
   private interface Instead {
@@ -100,6 +101,7 @@ class BrokenRulesTest {
   }
 
   @Test
+  @Tag("core")
   void shouldFindQuorumsThatDoNotIntersect() {
     final Hooks hooks =
         new Hooks() {

@@ -13,8 +13,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
+@Tag("models")
 class ModelCheckerTest {
   private static final long MAX_STATES = 1L << 29;
   private static final int WALKS = 500;
@@ -42,6 +44,13 @@ class ModelCheckerTest {
   @ParameterizedTest
   @MethodSource("sizes")
   void shouldSatisfyEveryInvariantInEveryState(final String size) {
+    explore(size);
+  }
+
+  @ParameterizedTest
+  @Tag("core")
+  @ValueSource(strings = {"2,0,0,0,WHOLE", "1,0,0,0,WHOLE,REMOVE_LEADER"})
+  void shouldSatisfyEveryInvariantInTheSmallestModels(final String size) {
     explore(size);
   }
 

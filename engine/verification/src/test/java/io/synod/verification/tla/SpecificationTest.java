@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,11 +20,15 @@ import org.junit.jupiter.params.provider.ValueSource;
  * violates one of them.
  */
 @Tag("slow")
+@Tag("models")
 class SpecificationTest {
   private static final long DEADLINE_SECONDS = 900;
   private static final String INVARIANTS =
       "OneValuePerBallot OneChosenValue ChosenOnlyByQuorumInOneBallot AppliedNeverPastChosen"
           + " PromiseNeverBack AcceptedOnlyWhenDurable BallotsUnique RecordsAreSound";
+
+  private static final String CHANGE_INVARIANTS =
+      INVARIANTS + " NothingAfterAChange NothingBeforeAChange ReadsAreCurrent EnoughCopies";
 
   /** The models with a configuration change, by the situation that they contain. */
   private static final Map<String, String> CHANGES =
@@ -32,7 +37,9 @@ class SpecificationTest {
           "lost votes", change("OneThenTwo", "Grow", 1, "1, 2, 3", "2, 3", 1, "3"),
           "overtaken", change("ThreeBallots", "Shrink", 1, "3", "", 2, ""),
           "stale votes", change("ThreeBallots", "Shrink", 2, "3", "", 2, ""),
-          "rounds only", change("OrderedByRound", "Shrink", 3, "3", "1, 3", 2, ""));
+          "rounds only", change("OrderedByRound", "Shrink", 3, "3", "1, 3", 2, ""),
+          "holes", holes("OneThenOne", "2, 3", "1, 3"),
+          "election with holes", holes("TwoThenOne", "3", "3"));
 
   private Tlc tlc;
 
@@ -107,14 +114,9 @@ class SpecificationTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"move", "lost votes", "overtaken", "stale votes"})
+  @ValueSource(strings = {"move", "lost votes", "overtaken", "stale votes", "election with holes"})
   void shouldKeepItsInvariantsAcrossAChange(final String model) throws Exception {
-    final Outcome outcome =
-        check(
-            "FromALeader",
-            CHANGES.get(model),
-            "none",
-            INVARIANTS + " NothingAfterAChange NothingBeforeAChange ReadsAreCurrent");
+    final Outcome outcome = check("FromALeader", CHANGES.get(model), "none", CHANGE_INVARIANTS);
     assertTrue(outcome.complete(), outcome::output);
     System.out.println(
         "every invariant holds: " + model + " states=" + outcome.states() + " complete");
@@ -138,6 +140,32 @@ class SpecificationTest {
     System.out.println("rejected as expected: " + broken + " breaks " + invariant);
   }
 
+  @Test
+  @Tag("core")
+  void shouldKeepEnoughCopiesWhenRemovedNodesLeave() throws Exception {
+    shouldKeepItsInvariantsAcrossAChange("holes");
+  }
+
+  @ParameterizedTest
+  @Tag("core")
+  @ValueSource(strings = {"seal with holes", "removed nodes leave early"})
+  void shouldLoseCopiesWithoutTheRule(final String broken) throws Exception {
+    shouldRefuseAChangeWithoutTheRule(broken, "EnoughCopies", "holes");
+  }
+
+  /**
+   * Returns the constants of a model in which node 3 may lose a record, and becomes the only
+   * server. The three instances hold a command, the change and the value that settles it.
+   */
+  private static String holes(final String ballots, final String voters, final String learners) {
+    return """
+        Ballot <- %s Configurations <- Shrink LastInstance = 3 Changers = {1} ChangeAt = 2
+        Voters = {%s} Learners = {%s} LastLearned = 2
+        MaxCrashes = 1 Frail = {} Forgetful = {} Fragile = {3}
+        """
+        .formatted(ballots, voters, learners);
+  }
+
   /** Returns the constants of a model with two instances. SynodModel.tla explains them. */
   private static String change(
       final String ballots,
@@ -150,6 +178,7 @@ class SpecificationTest {
     return """
         Ballot <- %s Configurations <- %s LastInstance = 2 Changers = {%d} Voters = {%s}
         Learners = {%s} LastLearned = %d MaxCrashes = 1 Frail = {} Forgetful = {%s}
+        Fragile = {} ChangeAt = 1
         """
         .formatted(ballots, configurations, changer, voters, learners, lastLearned, forgetful);
   }
@@ -168,6 +197,7 @@ class SpecificationTest {
         """
         Ballot <- %s Configurations <- Fixed LastInstance = %d Changers = {} Voters = {1, 2, 3}
         Learners = %s LastLearned = %d MaxCrashes = %d Frail = %s Forgetful = {}
+        Fragile = {} ChangeAt = 1
         """
             .formatted(ballots, instances, learners, instances, crashes, frail);
     return check(start, constants, broken, invariants);

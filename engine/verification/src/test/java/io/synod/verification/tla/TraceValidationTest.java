@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * which break a rule are not.
  */
 @Tag("slow")
+@Tag("models")
 class TraceValidationTest {
   private static final long DEADLINE_SECONDS = 300;
 
@@ -62,6 +63,7 @@ class TraceValidationTest {
   }
 
   @Test
+  @Tag("core")
   void shouldAcceptAnAdoptedChange() throws Exception {
     final List<Turn> turns = RecordedRun.adoptedChange();
     assertEquals(List.of("1.1 b", "2.2 C2", "3.3 C2"), proposals(turns, 3));
@@ -93,6 +95,7 @@ class TraceValidationTest {
 
   /** The recording is changed so that Accepted is sent before the vote is durable. */
   @Test
+  @Tag("core")
   void shouldRefuseARunInWhichAVoteWasNotDurable() throws Exception {
     final List<Turn> turns = RecordedRun.steady();
     final int at = first(turns, TraceValidationTest::answersForAVote);
