@@ -40,8 +40,8 @@ final class VoteRecovery {
   /**
    * Starts or continues recovery in a configuration, if this node votes in it and the store may
    * have lost votes. No recovery is needed if the seal is the node's highest promise. The node has
-   * then never voted in this configuration, and it held every earlier value when it synced
-   * its log for the seal.
+   * then never voted in this configuration, and it held every earlier value when it synced its log
+   * for the seal.
    */
   void start(final boolean isAcceptor) {
     active = isAcceptor && log.mayHaveLostVotes();

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -469,6 +470,11 @@ final class DiskLedger {
   byte[] value(final long instance) {
     final Entry entry = newest.get(instance);
     return entry == null ? null : entry.value.clone();
+  }
+
+  boolean holds(final long instance, final byte[] value) {
+    final Entry entry = newest.get(instance);
+    return entry != null && !entry.isCorrupt && Arrays.equals(entry.value, value);
   }
 
   private void requireNoFormerLife(final boolean isInOrder) {

@@ -372,6 +372,11 @@ final class JournalDisk implements SimulatedDisk {
   }
 
   @Override
+  public boolean holds(final long instance, final byte[] value) {
+    return ledger.holds(instance, value);
+  }
+
+  @Override
   public long snapshotThrough() {
     return snapshotFiles.newest(files, directory());
   }

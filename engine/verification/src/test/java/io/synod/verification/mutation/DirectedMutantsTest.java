@@ -51,7 +51,7 @@ class DirectedMutantsTest {
               "value learned past a hidden change",
               "a corrupt change is repaired before later values are learned")
           .edit("Learner", "Ballot.configuration(ballot) > log.configuration().number()", "false")
-          .edit("Learner", "&& !isChangeHidden()", "")
+          .edit("Learner", "&& !awaitsRepairToSeal()", "")
           .edit("Learner", "&& log.isReadableIfChange(through)", "");
 
   /** Each mutant with the method of {@code TailLossTest} that must catch it. */

@@ -28,7 +28,10 @@ final class LeadershipMutants {
               .edit("Election", "!leads && !hearsLeader(nowNs)", "!hearsLeader(nowNs)")
               .caughtBy("granted a pre-vote"),
           mutant("transferee waits for a timeout", "the transferee campaigns at once")
-              .edit("Replica", "!hasSealed() && blockingReason().isEmpty()", "false")
+              .edit(
+                  "Replica",
+                  "successor == settings.nodeId() && blockingReason().isEmpty()",
+                  "false")
               .caughtBy("did not campaign"),
           mutant("grant kept after a transfer", "a resignation ends the lease grant")
               .needs(Fault.LEADERSHIP_TRANSFER)

@@ -10,6 +10,8 @@ import java.util.stream.Stream;
  * Breaks the rules of configuration changes. Only runs that make changes can catch these mutants.
  */
 final class ReconfigurationMutants {
+  private static final String LOST_QUORUM = "has cost the cluster its quorum";
+
   private static final List<Mutant> PROTOCOL =
       List.of(
           mutant("value proposed after a change", "a change is the last value of its ballot")
@@ -18,7 +20,23 @@ final class ReconfigurationMutants {
           mutant(
                   "chosen change not sealed",
                   "a node leaves a configuration as soon as it knows its end")
-              .edit("Log", "markChosen(through); sealIfChange(through);", "markChosen(through);"),
+              .edit(
+                  "Log",
+                  "VoteRanges.VOTE); noteIfChange(instance, value, offset, length);",
+                  "VoteRanges.VOTE);"),
+          mutant("sealed with holes in the log", "a node holds every earlier value when it seals")
+              .edit(
+                  "Log",
+                  "void sealHeldChanges() {",
+                  "void sealHeldChanges() { if (isSealDelayed(chosenThrough)) {"
+                      + " seal(ConfigurationCodec.decode(duplicate.buffer(), duplicate.offset(), duplicate.length())); }")
+              .caughtBy("fewer copies than a quorum")
+              .needs(Fault.HOLES_BEFORE_CHANGE),
+          mutant(
+                  "change applied before its seal",
+                  "the applied configuration is never ahead of the effective one")
+              .edit("Learner", "log.isSealDelayed(applied + 1)", "false")
+              .needs(Fault.HOLES_BEFORE_CHANGE),
           mutant(
                   "values adopted after an adopted change",
                   "an adopted change is the last value of its ballot")
@@ -65,7 +83,7 @@ final class ReconfigurationMutants {
                   ""),
           mutant("disk id ignored", "only the disk that a change names may vote")
               .needs(Fault.WIPED_DISK, Fault.MIGRATION)
-              .edit("Replica", "&& log.isDiskOf(configuration.members().get(index))", "")
+              .edit("Replica", "&& log.isDiskOf(members.get(index))", "")
               .caughtBy("took a role"),
           mutant(
                   "next configuration served early",
@@ -78,7 +96,7 @@ final class ReconfigurationMutants {
                   "seal not completed at a start",
                   "a restart enters the newest chosen configuration")
               .needs(Fault.INTERRUPTED_CHANGE)
-              .edit("Replica", "log.sealChosenChanges(restoredThrough);", ""),
+              .edit("Log", "lastPossibleChange = records.tail();", ""),
           mutant(
                   "heartbeat after resigning for a change",
                   "a leader that has resigned sends nothing more")
@@ -91,8 +109,8 @@ final class ReconfigurationMutants {
           mutant("learned change not sealed", "a fetched change takes effect like a voted one")
               .edit(
                   "Log",
-                  "seal(ConfigurationCodec.decode(value, offset, length)); sealChosenChanges(instance);",
-                  ""),
+                  "chosen(instance); } noteIfChange(instance, value, offset, length);",
+                  "chosen(instance); }"),
           mutant("successor of a change waits for a timeout", "the successor campaigns at once")
               .edit("Replica", "successorAfter == configuration().instance() &&", "false &&")
               .caughtBy("did not campaign"),
@@ -150,7 +168,34 @@ final class ReconfigurationMutants {
                   "ChangeCheck",
                   "Math.max(next.quorums().phase1(), next.quorums().phase2())",
                   "next.quorums().phase2()")
-              .caughtBy("nodes that are down"),
+              .caughtBy(LOST_QUORUM)
+              .needs(Fault.RISKY_REQUEST),
+          mutant("voter with a full disk counted", "a change needs voters that can store votes")
+              .edit("Reports", "if (!report.hasCapacity()) {", "if (false) {")
+              .caughtBy(LOST_QUORUM)
+              .needs(Fault.RISKY_REQUEST),
+          mutant("voter with a wiped disk counted", "a change needs voters that may vote")
+              .edit("Reports", "if (report.hasForeignDisk()) {", "if (false) {")
+              .caughtBy(LOST_QUORUM)
+              .needs(Fault.RISKY_REQUEST),
+          mutant("lagging voter counted", "a change needs voters that hold the whole log")
+              .edit(
+                  "ChangeCheck",
+                  "lag > (isDrained ? 0 : reports.maxLag())",
+                  "lag > reports.maxLag()")
+              .caughtBy(LOST_QUORUM)
+              .needs(Fault.RISKY_REQUEST),
+          mutant("links between the next voters ignored", "a successor must reach a quorum")
+              .edit("ChangeCheck", "return reached >= neededVoters(plan.next());", "return true;")
+              .caughtBy(LOST_QUORUM)
+              .needs(Fault.RISKY_REQUEST),
+          mutant("silent voter counted", "a change needs voters that answer")
+              .edit(
+                  "ChangeCheck",
+                  "\"the change would cost the cluster its quorum\", this::problem",
+                  "\"\", member -> reports.of(member.id()) == null ? null : problem(member)")
+              .caughtBy(LOST_QUORUM)
+              .needs(Fault.RISKY_REQUEST),
           mutant(
                   "number of a request ignored",
                   "a request changes only the configuration that it names")
@@ -169,7 +214,7 @@ final class ReconfigurationMutants {
               .needs(Fault.INTERRUPTED_CHANGE)
               .edit(
                   "ChangeCoordinator",
-                  "|| replica.chosenThrough() >= next.instance()",
+                  "|| replica.appliedThrough() >= next.instance()",
                   "|| !replica.isLeader()")
               .caughtBy("rejected change has taken effect"),
           mutant(

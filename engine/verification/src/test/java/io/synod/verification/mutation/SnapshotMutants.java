@@ -45,8 +45,8 @@ final class SnapshotMutants {
                   "the log is truncated only below a durable snapshot")
               .edit(
                   "Replica",
-                  "    log.raiseCompactedThrough(through);\n    return true;",
-                  "    log.raiseCompactedThrough(log.chosenThrough());\n    return true;"),
+                  "    log.raiseCompactedThrough(through); enterIfSealed();",
+                  "    log.raiseCompactedThrough(log.chosenThrough()); enterIfSealed();"),
           mutant(
                   "snapshot left out of a promise",
                   "a promise reports compacted instances as chosen")

@@ -158,10 +158,14 @@ public final class ConfigurationCheck {
     }
   }
 
-  /** Checks that a node has entered the newest configuration of its chosen prefix. */
+  /** Checks that a node has entered the newest configuration that its intact log holds. */
   public void onCycleEnd(final SimulatedNode node) {
     final Replica replica = node.replica();
     final Configuration newest = history.governing(replica.chosenThrough() + 1);
+    history.note(
+        ChangeFeature.SEAL_DELAYED,
+        replica.configuration().number() < newest.number()
+            && replica.firstFaulty() < newest.instance());
     require(
         replica.configuration().number() >= newest.number()
             || replica.firstFaulty() <= newest.instance(),

@@ -94,6 +94,7 @@ public final class SafetyChecker {
   private final StateHistory states = new StateHistory();
   private final ClusterTimeCheck clusterTime;
   private final VoteRecoveryCheck voteRecovery;
+  private final DurabilityCheck durability;
   private final PromiseCheck promises;
   private final ProposalCheck proposals;
   private final LeaseGrantCheck leaseGrant;
@@ -111,6 +112,7 @@ public final class SafetyChecker {
     proposals = new ProposalCheck(cluster, promisers, votes, proposed, recorded, chosen);
     voteRecovery = new VoteRecoveryCheck(votes, chosen, bases);
     clusterTime = new ClusterTimeCheck(cluster);
+    durability = new DurabilityCheck(cluster, chosen, plan.fragile());
     leaseGrant = new LeaseGrantCheck(cluster);
     cluster.forEachNode(
         node -> {
@@ -187,6 +189,7 @@ public final class SafetyChecker {
     @Override
     public void onSealed(final Configuration configuration) {
       changes.onSealed(node, configuration);
+      durability.onSealed(node, configuration);
       node.onSealed(configuration);
     }
 
@@ -215,6 +218,7 @@ public final class SafetyChecker {
                   + node.id()
                   + " instance="
                   + volatileInstance);
+      durability.check(highestChosen);
     }
   }
 
@@ -278,9 +282,14 @@ public final class SafetyChecker {
     if (before == null || ballot < before.ballot) {
       chosen.put(instance, new Chosen(ballot, value));
     }
+    final boolean settles =
+        highestChosen <= history.latest().instance() && instance > history.latest().instance();
     highestChosen = Math.max(highestChosen, instance);
     while (chosen.containsKey(chosenPrefix + 1)) {
       chosenPrefix++;
+    }
+    if (settles) {
+      durability.check(instance);
     }
     changes.onChosen(instance, ballot, value);
   }
@@ -550,6 +559,9 @@ public final class SafetyChecker {
     require(
         Arrays.equals(decided.value, value),
         () -> "applied another value than the chosen one: " + at(instance, ballot));
+    require(
+        history.governing(instance + 1).number() <= node.sealedNumber(),
+        () -> "applied a change before its seal: node=" + node.id() + " instance=" + instance);
     executions.onApplied(node.id(), instance, value);
     clusterTime.onApplied(instance, value, executions.timeNs(instance));
     mine.everApplied = Math.max(mine.everApplied, instance);

@@ -246,7 +246,7 @@ public final class PeerEndpoint extends MessageOutput
 
   @Override
   public boolean isConnected(final int nodeId) {
-    return Configuration.indexOf(connected, nodeId) >= 0 && network.isUp(nodeId);
+    return Configuration.indexOf(connected, nodeId) >= 0 && network.isConnected(nodeId(), nodeId);
   }
 
   /** Tells the node that a peer's process has died, whether or not it has. */

@@ -137,6 +137,9 @@ public interface SimulatedDisk extends LogStore, AutoCloseable {
   /** Returns a copy of the value in an instance's newest record, or null if there is none. */
   byte[] value(long instance);
 
+  /** Returns true if the newest record of an instance is intact and has the given value. */
+  boolean holds(long instance, byte[] value);
+
   /** Releases the disk's resources at the end of the run. */
   @Override
   default void close() {}

@@ -78,6 +78,11 @@ public final class SimulatedNetwork {
   public interface Filter {
     /** Returns false if the message is to be lost. The message is null for a TCP connection. */
     boolean passes(int from, int to, Message message);
+
+    /** Returns false if a link has been down for so long that the transport reports it. */
+    default boolean isLinkUp(final int from, final int to) {
+      return true;
+    }
   }
 
   /** Decides how long a link holds its messages back. */
@@ -329,8 +334,8 @@ public final class SimulatedNetwork {
         && !random.chance(loss);
   }
 
-  boolean isUp(final int nodeId) {
-    return nodes.apply(nodeId) != null && nodes.apply(nodeId).isUp();
+  boolean isConnected(final int from, final int to) {
+    return nodes.apply(to) != null && nodes.apply(to).isUp() && filter.isLinkUp(from, to);
   }
 
   /** Forgets all messages for a node, because its disk is replaced, which outlasts any delay. */

@@ -247,6 +247,12 @@ public class SimulatedStore implements SimulatedDisk {
   }
 
   @Override
+  public boolean holds(final long instance, final byte[] value) {
+    final Integer at = newest.get(instance);
+    return at != null && !corrupt.contains(at) && Arrays.equals(entries.get(at).value(), value);
+  }
+
+  @Override
   public Deletion truncate(final long through) {
     if (through > snapshotThrough()) {
       throw new SimulationFailure("the log is truncated beyond the snapshots: instance=" + through);

@@ -30,11 +30,13 @@ final class ChangeNemesis {
   private static final int ATTEMPTS_PER_SCRIPT = 4;
   private static final int TIMEOUTS = 4;
   private static final int COMMANDS_PER_TURN = 8;
+  private static final int AVAILABILITY_CHECKS = 4;
   private static final int MAX_CAMPAIGNS = 50;
   private static final List<Fault> SCRIPTS =
       List.of(
           Fault.COMPETING_CHANGES,
           Fault.INTERRUPTED_CHANGE,
+          Fault.HOLES_BEFORE_CHANGE,
           Fault.ABSENT_MEMBER,
           Fault.MIGRATION,
           Fault.RISKY_REQUEST);
@@ -99,6 +101,7 @@ final class ChangeNemesis {
             interrupt(leader);
           }
         }
+        case HOLES_BEFORE_CHANGE -> changeWithHoles(leader);
         case ABSENT_MEMBER -> {
           if (random.nextBoolean()) {
             changeInAbsence(leader);
@@ -180,9 +183,8 @@ final class ChangeNemesis {
                             && (reached >>> to & 1) != 0));
     if (turn == Turn.COMMANDS_TO_NONE || turn == Turn.LATER_COMMANDS_TO_ALL) {
       hide.run();
-      for (int i = 0; i < COMMANDS_PER_TURN && leader.runs() && leader.replica().isLeader(); i++) {
-        // No session has this id, so the entry has no effect.
-        cluster.act(leader, () -> GroupProcess.of(leader).group().proposer().expireSession(1));
+      for (int i = 0; i < COMMANDS_PER_TURN; i++) {
+        operator.proposeFiller(leader);
       }
     } else if (leader.runs()) {
       operator.propose(leader, operator.draw(leader), hide);
@@ -258,6 +260,59 @@ final class ChangeNemesis {
       }
     }
     cluster.runFor(random.nextLong(3 * plan.electionNs()));
+  }
+
+  /**
+   * Leaves holes in a voter's log, and makes a change before they can be repaired. Only a bare
+   * quorum has received the values.
+   */
+  private void changeWithHoles(final SimulatedNode leader) {
+    final Configuration base = leader.replica().configuration();
+    final SimulatedNode victim =
+        base.indexOf(plan.fragile()) >= 0
+            ? cluster.node(plan.fragile())
+            : cluster.node(
+                operator.drawMember(base, each -> each.isAcceptor() && each.id() != leader.id()));
+    final List<SimulatedNode> others = shuffled(cluster.members());
+    others.remove(victim);
+    others.add(0, victim);
+    final Set<Integer> side = quorumWith(leader, others, base);
+    final SimulatedNetwork.Filter withoutRepairs =
+        (from, to, message) ->
+            !(to == victim.id()
+                && message instanceof Message.Learn learn
+                && victim.isUp()
+                && learn.instance() <= victim.replica().chosenThrough());
+    partition(side, withoutRepairs);
+    if (!plan.isDurable()) {
+      victim.disk().syncDelayNs(plan.electionNs(), 2 * plan.electionNs());
+    }
+    for (int i = 0; i < 2 * COMMANDS_PER_TURN; i++) {
+      operator.proposeFiller(leader);
+      cluster.runFor(SimulationPlan.MILLISECOND);
+    }
+    if (victim.id() == plan.fragile()) {
+      corruptApplied(victim, victim == leader ? others.get(others.size() - 1) : leader);
+    } else {
+      crash(victim, false);
+      partition(Set.of(), withoutRepairs);
+    }
+    final SimulatedNode next = awaitLeader();
+    if (next != null) {
+      final Draft draft = operator.draft(next).add(true);
+      operator.propose(next, operator.allows(draft) ? draft : operator.draw(next), () -> {});
+      cluster.runFor(random.nextLong(3 * plan.electionNs()));
+    }
+  }
+
+  /** Corrupts a record that a node no longer reads, and lets another node's fetch reveal it. */
+  private void corruptApplied(final SimulatedNode victim, final SimulatedNode asking) {
+    final long instance = victim.isUp() ? victim.replica().appliedThrough() : 0;
+    if (victim.disk().value(instance) != null && asking != victim && asking.runs()) {
+      victim.disk().corrupt(instance);
+      cluster.act(
+          asking, () -> asking.peers().newEncoder().fetchChosen(victim.id(), instance, instance));
+    }
   }
 
   /** Crashes a node's host if the budget allows it, and otherwise its process. */
@@ -395,7 +450,7 @@ final class ChangeNemesis {
   /** Sends requests that the coordinator must reject, or of which it may accept only one. */
   private void requestRiskily(final SimulatedNode leader) {
     final Configuration base = leader.replica().configuration();
-    switch (random.nextInt(3)) {
+    switch (random.nextInt(5)) {
       case 0 -> {
         // A partitioned leader is asked to shrink the cluster to itself.
         partition(Set.of(leader.id()), (from, to, message) -> true);
@@ -406,21 +461,22 @@ final class ChangeNemesis {
         operator.start(leader, alone);
       }
       case 1 -> {
-        // The leader keeps a phase 2 quorum, which may be too small for an election.
-        shuffled(cluster.members()).stream()
-            .filter(node -> node != leader && node.isUp() && node.memberOf(base).isAcceptor())
-            .limit(base.quorums().acceptors() - base.quorums().phase2())
-            .forEach(node -> cluster.crash(node.id()));
-        operator.request(
-            leader,
-            random.nextBoolean() ? operator.draft(leader).add(true) : operator.draw(leader));
-      }
-      default -> {
         operator.request(leader, operator.draw(leader));
         operator.request(leader, operator.draw(leader));
       }
+      default -> checkAvailability(leader);
     }
     cluster.runFor(3 * plan.electionNs());
+  }
+
+  private void checkAvailability(final SimulatedNode first) {
+    final AvailabilityCheck check = new AvailabilityCheck(plan, cluster, operator, random);
+    SimulatedNode leader = first;
+    for (int i = 0; i < AVAILABILITY_CHECKS && leader != null; i++) {
+      check.attempt(leader);
+      calm();
+      leader = awaitLeader();
+    }
   }
 
   /** Sends reads to all nodes, some of which may still serve an old configuration. */

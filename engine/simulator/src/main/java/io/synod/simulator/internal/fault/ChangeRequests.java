@@ -16,23 +16,19 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * Sends changes to the production coordinator, and checks its decisions against what has really
  * happened. A rejected change must never take effect, a settled one must be settled, and a change
- * must not be proposed if it depends on nodes that are down or lack the code for it.
+ * must not be proposed if a node lacks the code for it. {@link AvailabilityCheck} covers its
+ * quorum.
  */
 public final class ChangeRequests {
   /** A request, with what is known about all attempts to send it. */
   private static final class Sent {
     private final ChangeRequest request;
-
-    /** The incarnation of each node that was down when the request was first sent. */
-    private final Map<SimulatedNode, Long> down = new HashMap<>();
-
     private int attempts;
     private int rejections;
 
@@ -68,9 +64,6 @@ public final class ChangeRequests {
   void send(final SimulatedNode node, final ChangeRequest request) {
     last = new Sent(request);
     sent.put(request.id(), last);
-    cluster.nodes().stream()
-        .filter(each -> !each.isUp())
-        .forEach(each -> last.down.put(each, each.incarnation()));
     attempt(node, last);
   }
 
@@ -105,13 +98,8 @@ public final class ChangeRequests {
     if (request == null) {
       return;
     }
-    int available = 0;
     for (final Member member : next.members()) {
       final SimulatedNode node = cluster.node(member.id());
-      final boolean wasDown =
-          node == null
-              || (!node.isUp() && Objects.equals(request.down.get(node), node.incarnation()));
-      available += member.isAcceptor() && !wasDown ? 1 : 0;
       final int active =
           cluster.history().from(next.number() - 1).get(0).terms().applicationVersion();
       if (member.isLearner()
@@ -123,10 +111,6 @@ public final class ChangeRequests {
                 + " instance="
                 + next.instance());
       }
-    }
-    if (available < Math.max(next.quorums().phase1(), next.quorums().phase2())) {
-      throw new SimulationFailure(
-          "proposed a change whose quorum needs nodes that are down: instance=" + next.instance());
     }
   }
 

@@ -161,11 +161,19 @@ public final class Operator {
 
   /** Sends a change to a node's coordinator, and returns false if the budget does not allow it. */
   boolean request(final SimulatedNode node, final Draft draft) {
+    final boolean isSent = send(node, draft);
+    if (isSent) {
+      clients.supply(COMMANDS_PER_CHANGE);
+    }
+    return isSent;
+  }
+
+  /** Like {@link #request}, but gives the clients no commands to send during the change. */
+  boolean send(final SimulatedNode node, final Draft draft) {
     if (!node.isUp() || !allows(draft)) {
       return false;
     }
     budget.onRequested(draft.build(0, 0));
-    clients.supply(COMMANDS_PER_CHANGE);
     requests.send(node, draft.request(++lastRequestId));
     return true;
   }
@@ -203,12 +211,21 @@ public final class Operator {
     return true;
   }
 
-  /** Wipes a node's disk if the budget allows it. */
-  void wipe(final int id) {
-    if (wipes < MAX_DRAWS && budget.mayWipe(id)) {
+  /** Lets a node that leads propose an entry that has no effect, because no session has its id. */
+  void proposeFiller(final SimulatedNode leader) {
+    if (leader.runs() && leader.replica().isLeader()) {
+      cluster.act(leader, () -> GroupProcess.of(leader).group().proposer().expireSession(1));
+    }
+  }
+
+  /** Wipes a node's disk, and returns false if the budget does not allow it. */
+  boolean wipe(final int id) {
+    final boolean mayWipe = wipes < MAX_DRAWS && budget.mayWipe(id);
+    if (mayWipe) {
       wipes++;
       supervisor.wipe(cluster.node(id));
     }
+    return mayWipe;
   }
 
   /** Draws a member that matches a filter, or any member if none does. */

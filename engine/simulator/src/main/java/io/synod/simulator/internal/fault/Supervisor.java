@@ -132,9 +132,11 @@ public final class Supervisor {
       if (!node.isInService() || isDead(node)) {
         continue;
       }
-      if (index >= 0 && !known.members().get(index).address().equals(node.address())) {
+      // A removed node is still needed, and the change before its removal may have moved it.
+      final int peer = Configuration.indexOf(known.peers(), node.id());
+      if (peer >= 0 && !known.peers().get(peer).address().equals(node.address())) {
         cluster.history().note(ChangeFeature.NODE_MOVED, true);
-        node.address(known.members().get(index).address());
+        node.address(known.peers().get(peer).address());
         restart(node);
       }
       if (dead != null && !node.isUp()) {

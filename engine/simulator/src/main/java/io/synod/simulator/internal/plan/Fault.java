@@ -104,6 +104,8 @@ public enum Fault {
   COMPETING_CHANGES(RECONFIGURATION),
   /** The leader stops, a host crashes or a record is corrupted at some step of a change. */
   INTERRUPTED_CHANGE(RECONFIGURATION),
+  /** A change is made while a voter has corrupt or lost records that few other nodes hold. */
+  HOLES_BEFORE_CHANGE(RECONFIGURATION),
   /** A member is promoted or removed while it is cut off, and misses further changes. */
   ABSENT_MEMBER(RECONFIGURATION),
   /** New nodes join and take the place of some or all of the old ones. */

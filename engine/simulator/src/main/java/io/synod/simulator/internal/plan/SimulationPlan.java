@@ -190,6 +190,9 @@ public record SimulationPlan(
     if (Math.max(quorums.phase1(), quorums.phase2()) == quorums.acceptors()) {
       faults.removeAll(Set.of(Fault.CRASH_HOST, Fault.LAGGING_SUCCESSOR));
     }
+    if (fragile == 0 && (isDurable || !faults.contains(Fault.CRASH_HOST))) {
+      faults.remove(Fault.HOLES_BEFORE_CHANGE);
+    }
     if (fragile == 0) {
       faults.removeAll(
           Set.of(
