@@ -258,6 +258,7 @@ class PeerDecoderTest {
     final MessageKind[] kinds = MessageKind.values();
     for (int i = 0; i < FUZZ_RUNS; i++) {
       final byte[] whole = messages.message(kinds[random.nextInt(kinds.length)]);
+      decoder.agreedDurability(i % 2 == 0 ? Durability.REPLICATED : Durability.DURABLE);
       deliver(Messages.seal(corrupt(whole, random)), random.nextInt(9));
     }
     for (final MessageKind kind : kinds) {

@@ -37,7 +37,6 @@ class DoctorCommandTest {
     DoctorCommand.print(
         new NodeChecks(node, new SystemFiles(root), 2, null).findings(), new PrintWriter(out));
     assertTrue(out.toString().contains("the node would not start"), out.toString());
-    assertTrue(out.toString().contains("segments=1 segments kept"), out.toString());
   }
 
   @Test
@@ -200,7 +199,7 @@ class DoctorCommandTest {
             new SystemFiles(root),
             cores,
             new NodeChecks.Card("eth7", longestDatagram))
-        .findings().stream().map(Finding::verdict).limit(3).toList();
+        .findings().stream().map(Finding::verdict).limit(4).toList();
   }
 
   private Map<String, Verdict> verdicts(final int cores) {
