@@ -29,8 +29,8 @@ public interface Application {
   }
 
   /**
-   * Returns the workload with which a node warms up this application's code before it starts. By
-   * default there is none, and a node warms up only the engine.
+   * Returns the workload with which a node warms up this application's code, if the setting {@code
+   * warm.up} is on. By default there is none, and a node warms up only the engine.
    */
   default Optional<WarmUpWorkload> warmUpWorkload() {
     return Optional.empty();

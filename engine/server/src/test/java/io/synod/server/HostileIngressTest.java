@@ -26,6 +26,7 @@ import io.synod.server.internal.metrics.Metric;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.Random;
+import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -51,13 +52,7 @@ class HostileIngressTest {
   @Test
   @Timeout(120)
   void shouldCountAndDropWhenMessagesAreHostile(@TempDir final Path directory) {
-    // The raw client sends no keep-alives, and its session must last on a busy host.
-    try (TestCluster cluster =
-            new TestCluster(
-                directory,
-                TestPorts.reserve(),
-                context -> context.sessionTimeoutMs(600_000),
-                "server");
+    try (TestCluster cluster = TestCluster.ofServers(directory, TestPorts.reserve(), 1);
         MediaDriver driver =
             MediaDriver.launchEmbedded(
                 new MediaDriver.Context()
@@ -69,14 +64,12 @@ class HostileIngressTest {
                     .aeronDirectoryName(driver.aeronDirectoryName())
                     .useConductorAgentInvoker(true)
                     .driverAgentInvoker(driver.sharedAgentInvoker()))) {
-      cluster.startAll(1);
       cluster.awaitLeader();
       // The media driver lets only an authenticated stream carry this much data.
       final ExclusivePublication publication = RawClient.open(aeron, cluster.endpoint(1)).ingress();
       final IngressPublisher publisher =
           new IngressPublisher(new SessionToken(TestCluster.CLUSTER_ID, 5, 6, 0, 0), 8, false);
-      cluster.await(
-          "the Connect to leave",
+      final BooleanSupplier connect =
           () ->
               driver.sharedAgentInvoker().invoke() >= 0
                   && publisher.connect(
@@ -86,12 +79,17 @@ class HostileIngressTest {
                           0,
                           new byte[0],
                           Purpose.CONNECT)
-                      > 0);
+                      > 0;
+      cluster.await("the Connect to leave", connect);
       cluster.await(
           "a session",
           () ->
               driver.sharedAgentInvoker().invoke() >= 0 && cluster.metric(1, Metric.SESSIONS) == 1);
       while (sent < MESSAGES) {
+        // The node closes a connection that sends nothing valid for seconds, as on a busy host.
+        if (sent % 500 == 499) {
+          cluster.await("the Connect to leave", connect);
+        }
         final int length = next();
         cluster.await(
             "the message to leave",
