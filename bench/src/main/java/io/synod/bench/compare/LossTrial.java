@@ -64,7 +64,7 @@ final class LossTrial extends SituationTrial {
     final long clientProbes = clientProbes();
     final Measurement.Result<Long> result = run(lossPercent, 0, workload.measuredMs());
     final LossyLoopback.Counts datagrams = network.counts();
-    final double thousands = result.report().latencies().getTotalCount() / 1e3;
+    final double thousands = Math.max(1, result.report().latencies().getTotalCount()) / 1e3;
     outcome
         .sample("Commit latency with lost datagrams", row)
         .latencies(result.report().latencies())
@@ -72,7 +72,7 @@ final class LossTrial extends SituationTrial {
         .pauses(result.pauses());
     outcome
         .sample("Traffic per 1,000 commands", row)
-        .ratio("datagrams", (double) datagrams.sent(), thousands)
+        .count("datagrams", datagrams.sent() / thousands)
         .ratio("dropped", (double) datagrams.dropped(), thousands)
         .ratio("client's probes", (double) (clientProbes() - clientProbes), thousands)
         .ratio("leader's probes", (double) (result.after() - result.before()), thousands);

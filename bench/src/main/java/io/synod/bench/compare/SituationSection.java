@@ -85,6 +85,7 @@ final class SituationSection {
                 row.replace(SYNOD, SYNOD + " / " + AERON_CLUSTER), ratios(samples, reference));
           }
         });
+    texts.values().removeIf(Map::isEmpty);
     final List<String> columns =
         texts.values().stream().flatMap(row -> row.keySet().stream()).distinct().toList();
     final Table table = new Table(Stream.concat(Stream.of(""), columns.stream()).toList());
