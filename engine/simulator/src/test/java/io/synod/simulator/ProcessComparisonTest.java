@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the detection of behaviour that differs only between processes. */
 @Tag("slow")
+@Tag("simulation")
 class ProcessComparisonTest {
   private static final int SEEDS = 1;
 

@@ -20,6 +20,7 @@ class SimulationPrincipalTest {
 
   @Test
   @Tag("slow")
+  @Tag("simulation")
   void shouldCheckAQueryWithThePrincipalOfItsClient() {
     final Simulation<?> simulation =
         Simulation.of(PrincipalEcho::new)

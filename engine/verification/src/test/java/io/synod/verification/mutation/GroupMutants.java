@@ -9,6 +9,14 @@ import java.util.List;
 final class GroupMutants {
   static final List<Mutant> ALL =
       List.of(
+          mutant("transfer not answered at a shutdown", "a closed node answers its requests")
+              .needs(Fault.SHUTDOWN)
+              .edit("ReplicaGroup", "transfer::close,", "")
+              .caughtBy("not answered at a shutdown"),
+          mutant("change not answered at a shutdown", "a closed node answers its requests")
+              .needs(Fault.INTERRUPTED_REQUEST)
+              .edit("ReplicaGroup", "changes::close,", "")
+              .caughtBy("not answered at a shutdown"),
           mutant("fsync never requested", "the duty cycle syncs the journal")
               .edit("ReplicaGroup", "work += store.doWork();", ""),
           mutant(

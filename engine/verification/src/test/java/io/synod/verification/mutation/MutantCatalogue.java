@@ -4,7 +4,7 @@ import io.synod.simulator.internal.plan.Fault;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The mutants that a search among random runs must catch. */
+/** The list of all mutants. */
 final class MutantCatalogue {
   /** The unchanged code, in which the simulator must find no violation. */
   static final Mutant NO_BUG = Mutant.mutant("no bug", "every rule is kept");
@@ -30,6 +30,7 @@ final class MutantCatalogue {
             ClientMutants.ALL,
             ClientCoreMutants.ALL,
             PrincipalMutants.ALL,
+            ScriptedMutants.ALL,
             needing(Fault.UNREACHABLE_LEADER, RelayMutants.ALL),
             needing(Fault.CRASH_HINTS, CrashHintMutants.ALL),
             needing(Fault.RECONFIGURATION, ReconfigurationMutants.IN_MEMORY),

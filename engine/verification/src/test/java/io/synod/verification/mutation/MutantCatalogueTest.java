@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -18,16 +17,7 @@ class MutantCatalogueTest {
   }
 
   private static Stream<Mutant> mutants() {
-    return Stream.of(
-            MutantCatalogue.all(),
-            CatchUpMutantsTest.ALL,
-            DirectedMutantsTest.TAIL_LOSS.stream().map(Map.Entry::getKey).toList(),
-            List.of(
-                DirectedMutantsTest.REJECTS_IGNORED,
-                DirectedMutantsTest.TORN_TAIL_IGNORED,
-                DirectedMutantsTest.EARLY_BASE,
-                DirectedMutantsTest.HIDDEN_CHANGE))
-        .flatMap(List::stream);
+    return MutantCatalogue.all().stream();
   }
 
   @Test

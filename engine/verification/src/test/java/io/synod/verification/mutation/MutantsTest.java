@@ -29,6 +29,8 @@ import org.junit.jupiter.api.TestFactory;
 @Tag("mutants")
 class MutantsTest {
   private static final int SEEDS = Integer.getInteger("synod.test.mutantSeeds", 2000);
+
+  /** Selects mutants by their names, or by the names of the classes that they change. */
   private static final Pattern NAMES =
       Pattern.compile(System.getProperty("synod.test.mutants", ""));
 
@@ -59,7 +61,7 @@ class MutantsTest {
   @TestFactory
   List<DynamicTest> shouldCatchEachMutant() {
     final List<Mutant> mutants =
-        MutantCatalogue.all().stream().filter(each -> NAMES.matcher(each.name()).find()).toList();
+        MutantCatalogue.all().stream().filter(MutantsTest::isSelected).toList();
     final List<DynamicTest> tests = new ArrayList<>();
     for (final Mutant mutant : mutants) {
       final Future<Finding> search = EXECUTOR.submit(() -> SeedSearch.run(mutant, SEEDS));
@@ -69,6 +71,11 @@ class MutantsTest {
               mutant.name(), () -> check(search.get(TIMEOUT_MINUTES, TimeUnit.MINUTES), progress)));
     }
     return tests;
+  }
+
+  private static boolean isSelected(final Mutant mutant) {
+    return NAMES.matcher(mutant.name()).find()
+        || mutant.edits().stream().anyMatch(edit -> NAMES.matcher(edit.type()).matches());
   }
 
   private static void check(final Finding finding, final String progress) {

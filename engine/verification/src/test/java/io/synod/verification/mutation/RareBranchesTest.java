@@ -4,8 +4,8 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPac
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.tngtech.archunit.core.domain.JavaClass;
+import io.synod.simulator.internal.run.CountedRuns;
 import io.synod.verification.MainCode;
-import io.synod.verification.scenario.DrawnRuns;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -14,16 +14,20 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ObjIntConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -39,6 +43,7 @@ import org.jacoco.core.runtime.LoggerRuntime;
 import org.jacoco.core.runtime.RuntimeData;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * Counts the seeds of a default campaign that execute each line of the deterministic code. It lists
@@ -49,6 +54,12 @@ import org.junit.jupiter.api.Test;
 @Tag("simulation")
 class RareBranchesTest {
   private static final int SEEDS = Integer.getInteger("synod.test.coverageSeeds", 400);
+
+  /**
+   * If a branch is still unreached, the campaign continues up to this seed. Otherwise every change
+   * of the simulator could fail the test by chance.
+   */
+  private static final int MAX_SEEDS = Integer.getInteger("synod.test.maxCoverageSeeds", 4 * SEEDS);
 
   /** Faults that every run has, for work on one situation. */
   private static final List<String> FAULTS =
@@ -66,13 +77,24 @@ class RareBranchesTest {
 
   private record Line(String packageName, String type, int number) {}
 
+  /** A branch or a situation, with the reason why no run can reach it or null. */
+  private record Branch(String text, int seeds, String excuse) {
+    boolean isMissed() {
+      return seeds == 0 && excuse == null;
+    }
+  }
+
+  private final Map<String, Integer> seedsBySituation = new ConcurrentSkipListMap<>();
   private final Map<String, byte[]> classes = new HashMap<>();
   private final Map<Line, Integer> seedsByLine = new ConcurrentHashMap<>();
   private final AtomicLong lastSeed = new AtomicLong();
+  private final AtomicLong seedsDone = new AtomicLong();
+  private volatile boolean isComplete;
   private final List<String> report = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
 
   @Test
+  @Timeout(value = 1, unit = TimeUnit.HOURS)
   void shouldReachEveryRareBranch() throws Exception {
     readClasses();
     final int threads = Runtime.getRuntime().availableProcessors();
@@ -85,7 +107,7 @@ class RareBranchesTest {
     } finally {
       executor.shutdownNow();
     }
-    ProtocolArea.ALL.forEach(this::reportRareBranches);
+    rareBranches().forEach(this::report);
     reportPackages();
     report.addAll(problems);
     Files.write(Files.createDirectories(Path.of("target")).resolve("RareBranchesTest.txt"), report);
@@ -114,10 +136,12 @@ class RareBranchesTest {
     final RuntimeData data = new RuntimeData();
     runtime.startup(data);
     try {
+      final ObjIntConsumer<String> situations =
+          (name, count) -> seedsBySituation.merge(name, count, Integer::sum);
       final SeedRunner runner =
-          new SeedRunner(new MutantLoader(instrumented), DrawnRuns.class, FAULTS, false);
+          new SeedRunner(new MutantLoader(instrumented), CountedRuns.class, FAULTS, situations);
       for (long seed = lastSeed.incrementAndGet();
-          seed <= SEEDS;
+          seed <= MAX_SEEDS && !isComplete;
           seed = lastSeed.incrementAndGet()) {
         final String violation = runner.violation(seed);
         if (violation != null) {
@@ -125,8 +149,8 @@ class RareBranchesTest {
         }
         count(data);
         data.reset();
-        if (seed % 50 == 0) {
-          System.out.println(seed + "/" + SEEDS + " seeds");
+        if (seedsDone.incrementAndGet() % 50 == 0) {
+          checkProgress();
         }
       }
     } finally {
@@ -157,31 +181,56 @@ class RareBranchesTest {
     }
   }
 
-  /** Consecutive lines that the same number of seeds reach are one branch. */
-  private void reportRareBranches(final ProtocolArea area) {
+  private void checkProgress() {
+    final long missed =
+        rareBranches().values().stream().flatMap(List::stream).filter(Branch::isMissed).count();
+    System.out.println(seedsDone + "/" + SEEDS + " seeds, " + missed + " branches not reached");
+    isComplete = missed == 0 && seedsDone.get() >= SEEDS;
+  }
+
+  private Map<String, List<Branch>> rareBranches() {
+    final Map<String, List<Branch>> areas = new LinkedHashMap<>();
+    for (final ProtocolArea area : ProtocolArea.ALL) {
+      areas.put(
+          area.name(),
+          area.types().stream().flatMap(type -> branchesOf(area, type).stream()).toList());
+    }
+    areas.put(
+        "situations",
+        seedsBySituation.entrySet().stream()
+            .map(each -> new Branch(each.getKey(), each.getValue(), null))
+            .toList());
+    areas.replaceAll(
+        (name, all) ->
+            all.stream().filter(each -> each.seeds() <= RARE_SHARE * seedsDone.get()).toList());
+    return areas;
+  }
+
+  /** Consecutive lines of a method that the same number of seeds reach are one branch. */
+  private List<Branch> branchesOf(final ProtocolArea area, final String type) {
+    final Source source = new Source(type);
+    final List<Branch> branches = new ArrayList<>();
+    String previous = "";
+    for (final Line line : linesOf(type)) {
+      final int seeds = seedsByLine.get(line);
+      final String text = source.describe(line.number());
+      final String key = seeds + text.substring(0, text.indexOf(':'));
+      if (!key.equals(previous) && source.isBranch(line.number())) {
+        branches.add(new Branch(text, seeds, area.whyUnreachable(text)));
+      }
+      previous = key;
+    }
+    return branches;
+  }
+
+  private void report(final String area, final List<Branch> branches) {
     report.add(
-        String.format(
-            Locale.ROOT, "%n%s: seeds of %d that reach each rare branch", area.name(), SEEDS));
-    for (final String type : area.types()) {
-      final Source source = new Source(type);
-      int previous = -1;
-      for (final Line line : linesOf(type)) {
-        final int seeds = seedsByLine.get(line);
-        final String branch = source.describe(line.number());
-        if (seeds != previous && seeds <= RARE_SHARE * SEEDS && source.isBranch(line.number())) {
-          final String excuse = area.whyUnreachable(branch);
-          report.add(
-              String.format(
-                  Locale.ROOT,
-                  "%5d  %s%s",
-                  seeds,
-                  branch,
-                  excuse == null ? "" : "  (" + excuse + ")"));
-          if (seeds == 0 && excuse == null) {
-            fail("no seed reaches " + branch);
-          }
-        }
-        previous = seeds;
+        "\n" + area + ": the rare branches, and how many of " + seedsDone + " seeds reach each");
+    for (final Branch branch : branches) {
+      final String excuse = branch.excuse() == null ? "" : "  (" + branch.excuse() + ")";
+      report.add(String.format(Locale.ROOT, "%5d  %s%s", branch.seeds(), branch.text(), excuse));
+      if (branch.isMissed()) {
+        fail("no seed reaches " + branch.text());
       }
     }
   }

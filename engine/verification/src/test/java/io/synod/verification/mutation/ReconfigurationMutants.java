@@ -204,14 +204,14 @@ final class ReconfigurationMutants {
           mutant(
                   "change reported before it is settled",
                   "a request succeeds after its configuration has chosen a value")
-              .needs(Fault.INTERRUPTED_CHANGE)
+              .needs(Fault.INTERRUPTED_REQUEST)
               .edit(
                   "ChangeCoordinator",
                   "isSettled = replica.chosenThrough() > next.instance();",
                   "isSettled = true;")
               .caughtBy("reported as settled"),
           mutant("proposed change reported as rejected", "a proposed change may still take effect")
-              .needs(Fault.INTERRUPTED_CHANGE)
+              .needs(Fault.INTERRUPTED_REQUEST)
               .edit(
                   "ChangeCoordinator",
                   "|| replica.appliedThrough() >= next.instance()",

@@ -33,6 +33,7 @@ class CampaignTest {
 
   @Test
   @Tag("slow")
+  @Tag("simulation")
   void shouldCountRunsWithAnUndecidedHistory() throws InterruptedException {
     long hard = 1;
     while (!SeededRuns.DEFAULT.of(hard).run().isInconclusive()) {

@@ -40,7 +40,7 @@ public final class AdminRequests {
   }
 
   void attempt() {
-    if (plan.has(Fault.LEADERSHIP_TRANSFER)) {
+    if (plan.has(Fault.LEADERSHIP_TRANSFER) || plan.has(Fault.PREFERRED_LEADER)) {
       requestTransfer();
     }
     final SimulatedNode node = drawNode(member -> true);
@@ -49,6 +49,32 @@ public final class AdminRequests {
     }
     if (node.isUp()) {
       requestStateHash(node);
+    }
+    if (plan.has(Fault.SHUTDOWN) && random.nextInt(ATTEMPTS_PER_REQUEST) == 0) {
+      shutDownDuringRequests(cluster.leader() == null ? node : cluster.leader());
+    }
+  }
+
+  private void shutDownDuringRequests(final SimulatedNode node) {
+    for (int i = 0; i < 2 && node.runs(); i++) {
+      requestTransfer();
+      requestSnapshot(node);
+      requestStateHash(node);
+      cluster.runFor(random.nextLong(plan.retryNs()));
+    }
+    if (node.runs()) {
+      cluster.act(node, () -> GroupProcess.of(node).shutDown(() -> checkAnswered(node)));
+    }
+  }
+
+  private void checkAnswered(final SimulatedNode node) {
+    if (requests.stream()
+        .anyMatch(
+            each ->
+                each.node == node
+                    && each.incarnation == node.incarnation()
+                    && !each.answer.isDone())) {
+      throw new SimulationFailure("a request was not answered at a shutdown: node=" + node.id());
     }
   }
 

@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
  */
 final class ChangeNemesis {
   private static final int MAX_SCRIPTS = 4;
-  private static final int ATTEMPTS_PER_SCRIPT = 4;
+  private static final int ATTEMPTS_PER_SCRIPT = 6;
   private static final int TIMEOUTS = 4;
   private static final int COMMANDS_PER_TURN = 8;
   private static final int AVAILABILITY_CHECKS = 4;
@@ -36,6 +36,7 @@ final class ChangeNemesis {
       List.of(
           Fault.COMPETING_CHANGES,
           Fault.INTERRUPTED_CHANGE,
+          Fault.INTERRUPTED_REQUEST,
           Fault.HOLES_BEFORE_CHANGE,
           Fault.ABSENT_MEMBER,
           Fault.MIGRATION,
@@ -83,10 +84,11 @@ final class ChangeNemesis {
 
   /** Sometimes runs a script, and returns true if it has changed the conditions of the network. */
   boolean attempt() {
-    final Fault script = any(SCRIPTS);
-    if (!plan.has(script) || scripts == MAX_SCRIPTS || random.nextInt(ATTEMPTS_PER_SCRIPT) != 0) {
+    final List<Fault> drawn = SCRIPTS.stream().filter(plan::has).toList();
+    if (drawn.isEmpty() || scripts == MAX_SCRIPTS || random.nextInt(ATTEMPTS_PER_SCRIPT) != 0) {
       return false;
     }
+    final Fault script = any(drawn);
     scripts++;
     calm();
     final SimulatedNode leader = awaitLeader();
@@ -101,6 +103,7 @@ final class ChangeNemesis {
             interrupt(leader);
           }
         }
+        case INTERRUPTED_REQUEST -> new InterruptedRequest(plan, cluster, operator, random).run();
         case HOLES_BEFORE_CHANGE -> changeWithHoles(leader);
         case ABSENT_MEMBER -> {
           if (random.nextBoolean()) {
@@ -490,13 +493,7 @@ final class ChangeNemesis {
   }
 
   private void calm() {
-    cluster
-        .network()
-        .delayNs(10_000, 100_000)
-        .faults(0, 0, 0, 0)
-        .corrupts(0, 0)
-        .clog((from, to, message) -> 0)
-        .filter((from, to, message) -> true);
+    cluster.network().calm();
     for (final SimulatedNode node : cluster.nodes()) {
       cluster.pause(node.id(), false);
       node.disk().refuses(false);

@@ -86,6 +86,15 @@ public final class ChangeRequests {
     return attempts.stream().allMatch(each -> excluded.contains(each.node.id()));
   }
 
+  /**
+   * Throws {@link SimulationFailure} if a node that is shutting down has not answered a request.
+   */
+  void checkAnswered(final SimulatedNode node) {
+    if (attempts.stream().anyMatch(each -> each.node == node && each.isOpen())) {
+      throw new SimulationFailure("a change was not answered at a shutdown: node=" + node.id());
+    }
+  }
+
   /** Throws {@link SimulationFailure} if any answer so far was wrong. */
   public void checkAnswers() {
     if (violation != null) {

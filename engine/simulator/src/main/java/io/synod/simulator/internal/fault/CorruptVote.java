@@ -4,7 +4,6 @@ import io.synod.paxos.internal.Configuration;
 import io.synod.simulator.internal.cluster.Message;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
 import io.synod.simulator.internal.cluster.SimulatedNode;
-import io.synod.simulator.internal.node.GroupProcess;
 import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
@@ -19,9 +18,11 @@ import java.util.Set;
 final class CorruptVote {
   private final SimulationPlan plan;
   private final SimulatedCluster cluster;
+  private final Operator operator;
   private final SeededRandom random;
 
-  CorruptVote(final SimulationPlan plan, final SimulatedCluster cluster) {
+  CorruptVote(final SimulationPlan plan, final SimulatedCluster cluster, final Operator operator) {
+    this.operator = operator;
     this.plan = plan;
     this.cluster = cluster;
     random = plan.random("corrupt vote");
@@ -89,10 +90,7 @@ final class CorruptVote {
 
   /** Makes a leader propose an entry that has no effect, and returns the end of its log. */
   private long propose(final SimulatedNode leader) {
-    if (leader.runs() && leader.replica().isLeader()) {
-      // No session has this id.
-      cluster.act(leader, () -> GroupProcess.of(leader).group().proposer().expireSession(1));
-    }
+    operator.proposeFiller(leader);
     cluster.runFor(plan.retryNs());
     return leader.isUp() ? leader.replica().tail() : 0;
   }

@@ -67,7 +67,7 @@ public final class FaultInjector {
     clocks = new ClockFaults(plan, cluster);
     admin = new AdminRequests(plan, cluster);
     sectorError = new LatentSectorError(plan, cluster);
-    corruptVote = new CorruptVote(plan, cluster);
+    corruptVote = new CorruptVote(plan, cluster, operator);
     laggingSuccessor = new LaggingSuccessor(plan, cluster, clients);
     tornTail = new TornTailFault(plan, cluster, clients);
     cluster.network().rangesPerPage(1 + random.nextInt(3));

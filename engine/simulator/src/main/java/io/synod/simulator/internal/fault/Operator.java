@@ -17,10 +17,12 @@ import io.synod.simulator.internal.node.VersionedMachine;
 import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * Changes the configuration at random while the other faults occur. Most changes go through the
@@ -101,21 +103,26 @@ public final class Operator {
     }
   }
 
-  /** Sends an invalid request to a quiet cluster, which must keep its configuration. */
+  /** Sends needless and invalid requests to a quiet cluster, which must keep its configuration. */
   public void makeMistake() {
     final SimulatedNode leader = cluster.leader();
     if (leader == null || !leader.runs()) {
       return;
     }
     final Configuration base = cluster.configuration();
-    final List<List<Edit>> mistakes = mistakes(base, base.member(leader.id()));
-    final List<Edit> edits = mistakes.get(random.nextInt(mistakes.size()));
-    requests.send(leader, new ChangeRequest(++lastRequestId, base.number(), 0, edits));
+    for (final List<Edit> edits : mistakes(base, base.member(leader.id()))) {
+      final CompletableFuture<Membership> unused =
+          GroupProcess.of(leader)
+              .group()
+              .changeMembership(new ChangeRequest(++lastRequestId, base.number(), 0, edits));
+    }
     final CompletableFuture<Membership> listed = GroupProcess.of(leader).group().listMembers();
     cluster.runFor(2 * plan.electionNs());
 
     if (cluster.configuration().number() != base.number()) {
-      throw new SimulationFailure("an invalid request has taken effect: edits=" + edits);
+      throw new SimulationFailure(
+          "a needless or invalid request has taken effect: instance="
+              + cluster.configuration().instance());
     }
     if (listed.isDone()
         && !listed.isCompletedExceptionally()
@@ -218,6 +225,13 @@ public final class Operator {
     }
   }
 
+  /** Shuts a node down, which must first answer all requests for changes. */
+  void shutDown(final SimulatedNode node) {
+    if (node.runs()) {
+      cluster.act(node, () -> GroupProcess.of(node).shutDown(() -> requests.checkAnswered(node)));
+    }
+  }
+
   /** Wipes a node's disk, and returns false if the budget does not allow it. */
   boolean wipe(final int id) {
     final boolean mayWipe = wipes < MAX_DRAWS && budget.mayWipe(id);
@@ -237,19 +251,48 @@ public final class Operator {
   }
 
   private static List<List<Edit>> mistakes(final Configuration base, final Member leader) {
-    final int unknown = base.highestId() + 1;
-    return List.of(
-        List.of(new Edit.Promote(unknown)),
-        List.of(new Edit.Remove(unknown)),
-        List.of(new Edit.Replace(unknown, "")),
-        List.of(new Edit.Replace(leader.id(), leader.address())),
-        List.of(new Edit.Replace(leader.id(), ""), new Edit.Demote(leader.id())),
-        List.of(new Edit.Add(leader.address(), false, Member.NO_UPSTREAM)),
-        List.of(new Edit.Move(leader.id(), "0.0.0.0:9000")),
-        List.of(new Edit.Move(leader.id(), "elsewhere:65535")),
-        List.of(new Edit.Setting("mtu", "8192")),
-        List.of(new Edit.ApplicationVersion(base.terms().applicationVersion() - 1)),
-        base.members().stream().<Edit>map(member -> new Edit.Remove(member.id())).toList());
+    final int unknown = base.highestId() + Configuration.MAX_MEMBERS + 1;
+    final List<List<Edit>> mistakes =
+        new ArrayList<>(
+            List.of(
+                List.of(new Edit.FormatVersion(base.terms().formatVersion())),
+                List.of(
+                    new Edit.Add("new:9000", false, Member.NO_UPSTREAM),
+                    new Edit.Add("new:9000", false, leader.id()),
+                    new Edit.Promote(unknown)),
+                IntStream.range(0, Configuration.MAX_MEMBERS)
+                    .<Edit>mapToObj(
+                        i -> new Edit.Add("new" + i + ":9000", false, Member.NO_UPSTREAM))
+                    .toList(),
+                List.of(new Edit.Promote(unknown)),
+                List.of(new Edit.Remove(unknown)),
+                List.of(new Edit.Replace(unknown, "")),
+                List.of(new Edit.Replace(leader.id(), leader.address())),
+                List.of(new Edit.Replace(leader.id(), ""), new Edit.Demote(leader.id())),
+                List.of(new Edit.Add(leader.address(), false, Member.NO_UPSTREAM)),
+                List.of(new Edit.Move(leader.id(), "0.0.0.0:9000")),
+                List.of(new Edit.Move(leader.id(), "elsewhere:65535")),
+                List.of(new Edit.Setting("mtu", "8192")),
+                List.of(new Edit.ApplicationVersion(base.terms().applicationVersion() - 1)),
+                base.members().stream()
+                    .<Edit>map(member -> new Edit.Remove(member.id()))
+                    .toList()));
+    // These replacements have already been made, or name the address of a member that is needed.
+    for (int id = 1; id <= base.highestId(); id++) {
+      if (base.indexOf(id) < 0) {
+        mistakes.add(List.of(new Edit.Replace(id, leader.address())));
+      }
+    }
+    if (!base.quorums().equals(Quorums.majority(base.quorums().acceptors()))) {
+      // These quorums need more than one voter.
+      mistakes.add(
+          base.members().stream()
+              .filter(Member::isAcceptor)
+              .skip(1)
+              .<Edit>map(member -> new Edit.Demote(member.id()))
+              .toList());
+    }
+    return mistakes;
   }
 
   private void edit(final Draft draft, final SimulatedNode leader) {
@@ -322,7 +365,7 @@ public final class Operator {
   private void replace(final SimulatedNode leader) {
     final Configuration base = leader.replica().configuration();
     final boolean isLost = budget.lost().stream().anyMatch(id -> base.indexOf(id) >= 0);
-    final int id = isLost ? plan.fragile() : drawMember(base, Member::isAcceptor);
+    final int id = isLost ? plan.fragile() : drawMember(base, member -> true);
     final boolean hasMajorities =
         base.quorums().equals(Quorums.majority(base.quorums().acceptors()));
     if (hasMajorities

@@ -107,6 +107,17 @@ public final class GroupProcess implements NodeProcess, ErrorLog, CommitTracer {
     return group;
   }
 
+  /** Shuts the process down from within an action of its node. This method always throws. */
+  public void shutDown(final Runnable check) {
+    try {
+      group.close();
+    } catch (final RuntimeException e) {
+      throw translate(e);
+    }
+    check.run();
+    throw new CrashSignal();
+  }
+
   /** Makes this node report wrong state hashes, so that it must stop. */
   public void diverge() {
     isDiverged = true;

@@ -78,6 +78,8 @@ public enum Fault {
   UNREACHABLE_LEADER(0.15),
   /** An operator asks for leadership transfers. */
   LEADERSHIP_TRANSFER(0.3),
+  /** Nodes are shut down while they work on an operator's requests, which they must answer. */
+  SHUTDOWN(0.2),
   /** The settings prefer one server as the leader. */
   PREFERRED_LEADER(0.08),
   /** A lagging server is elected, and proposes again values that it then learns are chosen. */
@@ -104,6 +106,8 @@ public enum Fault {
   COMPETING_CHANGES(RECONFIGURATION),
   /** The leader stops, a host crashes or a record is corrupted at some step of a change. */
   INTERRUPTED_CHANGE(RECONFIGURATION),
+  /** The leader is cut off or shut down while its coordinator carries out a request. */
+  INTERRUPTED_REQUEST(RECONFIGURATION),
   /** A change is made while a voter has corrupt or lost records that few other nodes hold. */
   HOLES_BEFORE_CHANGE(RECONFIGURATION),
   /** A member is promoted or removed while it is cut off, and misses further changes. */

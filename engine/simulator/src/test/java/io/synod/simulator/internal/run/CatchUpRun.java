@@ -8,7 +8,6 @@ import io.synod.simulator.internal.cluster.Message;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import java.util.Locale;
-import java.util.function.LongConsumer;
 
 /**
  * Node 3 of three catches up over a 100 Mbit/s link, and the transfer is interrupted once for 100
@@ -16,13 +15,6 @@ import java.util.function.LongConsumer;
  * takes much longer than the link needs for them.
  */
 public final class CatchUpRun {
-  /** Runs each of the numbered runs. */
-  public static final class Runs implements LongConsumer {
-    @Override
-    public void accept(final long number) {
-      new CatchUpRun(number).run();
-    }
-  }
 
   /** The number of distinct runs. Seeds from 1 enumerate them. */
   public static final int RUNS = 48;

@@ -38,6 +38,7 @@ class SimulatedQueriesTest {
 
   @Test
   @Tag("slow")
+  @Tag("simulation")
   void shouldHaveQueriesAnswered() {
     final AtomicInteger asked = new AtomicInteger();
     final Simulation<QueryableMachine> simulation =

@@ -87,6 +87,7 @@ class WorkloadTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 4, 32})
   @Tag("slow")
+  @Tag("simulation")
   void shouldDecideTheHistoriesOfItsClients(final int keys) {
     final StandardWorkload workload = new StandardWorkload(keys);
     final Map<Verdict, Integer> verdicts = new EnumMap<>(Verdict.class);

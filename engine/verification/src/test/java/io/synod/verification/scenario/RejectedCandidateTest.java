@@ -1,27 +1,26 @@
 package io.synod.verification.scenario;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Replica;
 import io.synod.paxos.internal.ReplicaSettings;
-import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
-import java.util.function.LongConsumer;
+import org.junit.jupiter.api.Test;
 
 /**
  * An acceptor has promised a very high ballot to a candidate that then died. Another candidate must
  * overtake that ballot after one rejection, instead of counting up to it.
  */
-public final class RejectedCandidateRun implements LongConsumer {
-  public static final String VIOLATION =
-      "a candidate does not overtake the ballot that it was rejected for";
+class RejectedCandidateTest {
 
-  @Override
-  public void accept(final long seed) {
+  @Test
+  void shouldOvertakeTheBallotOfARejection() {
     final Configuration configuration = Configuration.servers(1, 2, 3);
     final SimulatedCluster cluster =
         new SimulatedCluster(
-            configuration, id -> ReplicaSettings.defaults(id, configuration), false, seed);
+            configuration, id -> ReplicaSettings.defaults(id, configuration), false, 1);
 
     cluster.startAll();
     cluster.crash(3);
@@ -31,8 +30,6 @@ public final class RejectedCandidateRun implements LongConsumer {
       candidate.campaign();
       cluster.settle();
     }
-    if (!candidate.isLeader()) {
-      throw new SimulationFailure(VIOLATION);
-    }
+    assertTrue(candidate.isLeader());
   }
 }

@@ -1,0 +1,82 @@
+package io.synod.verification.mutation;
+
+import static io.synod.verification.mutation.Mutant.mutant;
+
+import java.util.List;
+
+/**
+ * Mutants that random runs cannot catch, because they only cost time or bandwidth, or need more
+ * damage than a run allows.
+ */
+final class ScriptedMutants {
+  private static final String SEAL = "paxos.internal.SealTest";
+  private static final String TAIL_LOSS = "simulator.internal.run.TailLossTest";
+  private static final String CATCH_UP = "simulator.internal.run.CatchUpTest";
+
+  static final List<Mutant> ALL =
+      List.of(
+          mutant("rejects ignored in the next ballot", "the next ballot exceeds a rejected one")
+              .edit("Replica", "election.onSeen(promised);", "")
+              .failsTest(
+                  "verification.scenario.RejectedCandidateTest",
+                  "shouldOvertakeTheBallotOfARejection"),
+          mutant("torn tail not noticed", "a torn tail may have been a vote")
+              .edit("JournalRecovery", "isTorn |= found == ", "isTorn |= false && found == ")
+              .edit(
+                  "Journal",
+                  "if (isTorn || directory.isSyncedLost(state.nextRecord)) {",
+                  "if (false) {")
+              .failsTest(
+                  "server.internal.journal.JournalCorruptionTest",
+                  "shouldDiscardATornTailAndReportLostVotes"),
+          mutant(
+                  "leader starts before its configuration",
+                  "a leader's first instance follows its change")
+              .edit("Leader", "settings.configuration().instance());", "0);")
+              .failsTest(
+                  SEAL, "shouldLeadAfterTheChangeEvenIfEveryPromiseHasACorruptRecordBeforeIt"),
+          mutant(
+                  "value learned past a hidden change",
+                  "a corrupt change is repaired before later values are learned")
+              .edit(
+                  "Learner", "Ballot.configuration(ballot) > log.configuration().number()", "false")
+              .edit("Learner", "&& !awaitsRepairToSeal()", "")
+              .edit("Learner", "&& log.isReadableIfChange(through)", "")
+              .failsTest(SEAL, "shouldRepairACorruptChangeBeforeItLearnsLaterValues"),
+          mutant("leader never probes", "a lost Accept or vote does not wait for a heartbeat")
+              .edit("Leader", "isProbe = sendsProbes &&", "isProbe = false &&")
+              .failsTest(TAIL_LOSS, "shouldRepairALossBetweenNodes"),
+          mutant("commands not probed", "a lost command or reply does not wait for a keep-alive")
+              .edit("ClientCore", "commands.probe(nowNs) +", "")
+              .failsTest(TAIL_LOSS, "shouldRepairALostCommandOrReply"),
+          mutant("queries not probed", "a lost query or result does not wait for a keep-alive")
+              .edit("ClientCore", "+ queries.probe(nowNs)", "")
+              .failsTest(TAIL_LOSS, "shouldRepairALostQueryOrResult"),
+          mutant("probes while idle", "only an unanswered request causes a probe")
+              .edit("ProbeTimer", "answered >= sent ||", "")
+              .failsTest(TAIL_LOSS, "shouldNotProbeWithoutLoss"),
+          mutant("probes never back off", "the probe timeout doubles")
+              .edit("ProbeTimer", "timeoutNs *= 2;", "")
+              .failsTest(TAIL_LOSS, "shouldBackOffAndAdaptOnASlowLink"),
+          mutant("round trip measured once", "the probe timeout follows the round trip")
+              .edit(
+                  "ProbeTimer", "smoothedNs += (roundTripNs - smoothedNs) / 8;", "variationNs = 0;")
+              .failsTest(TAIL_LOSS, "shouldBackOffAndAdaptOnASlowLink"),
+          mutant("fetch window always open", "the window grows with the values received")
+              .edit("FetchWindow", "received / GROWTH_DIVISOR", "MAX_INSTANCES")
+              .failsTest(CATCH_UP, "shouldNotAmplifyCatchUpAfterAnInterruption"),
+          mutant("timeout requests the whole window", "a timeout requests one value")
+              .edit(
+                  "FetchWindow",
+                  "range(Request.PROBE, missing, limit, 1)",
+                  "range(Request.PROBE, missing, limit, size())")
+              .failsTest(CATCH_UP, "shouldNotAmplifyCatchUpAfterAnInterruption"),
+          mutant("held votes fetched again", "only the gap is fetched")
+              .edit(
+                  "Learner",
+                  "Math.min(announced, log.firstVoteFrom(Math.max(base, missing + 1), ballot) - 1)",
+                  "announced")
+              .failsTest(CATCH_UP, "shouldNotAmplifyCatchUpAfterAnInterruption"));
+
+  private ScriptedMutants() {}
+}
