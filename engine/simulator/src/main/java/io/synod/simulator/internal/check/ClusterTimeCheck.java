@@ -80,7 +80,7 @@ public final class ClusterTimeCheck {
   }
 
   /** Returns true if a majority of the clocks of some configuration has been wrong. */
-  public boolean hasWrongMajority() {
+  private boolean hasWrongMajority() {
     return configurations().stream().anyMatch(each -> isMajority(each, id -> !isCorrect(id)));
   }
 

@@ -1,5 +1,6 @@
 package io.synod.simulator.internal.fault;
 
+import io.synod.paxos.internal.Quorums;
 import io.synod.server.internal.rsm.PeerClocks;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.check.ClusterTimeCheck;
@@ -10,14 +11,16 @@ import io.synod.simulator.internal.cluster.SimulatedClock;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
 import io.synod.simulator.internal.cluster.SimulatedNode;
 import io.synod.simulator.internal.node.GroupProcess;
+import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
- * Checks cluster time against one wrong wall clock, at the end of one run in {@value #RUNS}.
+ * Checks cluster time against one node with wrong clocks, after the other faults have stopped.
  *
  * <p>All clocks are first stepped to the same time. Then the wall clock of one node, usually the
  * leader, steps ahead or back. The whole cluster may also restart after an outage, or the leader's
@@ -25,7 +28,6 @@ import java.util.concurrent.TimeUnit;
  * only a bare majority is up, and the node must report the problem.
  */
 public final class WrongClock {
-  private static final int RUNS = 8;
   private static final int COMMANDS = 2;
 
   private static final double FAST_RATE = 1.4;
@@ -36,6 +38,7 @@ public final class WrongClock {
   private static final long ERROR_NS = TimeUnit.HOURS.toNanos(1);
   private static final long OUTAGE_NS = TimeUnit.MINUTES.toNanos(10);
 
+  private final SimulationPlan plan;
   private final SimulatedCluster cluster;
   private final ExecutionCheck executions;
   private final Set<Integer> dead;
@@ -49,16 +52,17 @@ public final class WrongClock {
       final SafetyChecker checker,
       final Set<Integer> dead,
       final ClientLoad commands) {
+    this.plan = plan;
     this.cluster = cluster;
     executions = checker.executions();
     check = checker.clusterTime();
     this.dead = dead;
     this.commands = commands;
-    random = new SeededRandom(SeededRandom.mix(plan.seed() ^ 0xC10C));
+    random = plan.random("wrong clock");
   }
 
   public void attempt() {
-    if (random.nextInt(RUNS) != 0 || cluster.configuration().quorums().acceptors() == 1) {
+    if (!plan.has(Fault.WRONG_CLOCK) || cluster.configuration().quorums().acceptors() == 1) {
       return;
     }
     final long commonNs = check.maxOffsetNs() + OUTAGE_NS;
@@ -67,8 +71,8 @@ public final class WrongClock {
     check.restart(commonNs);
     commitOnTime("all clocks stepped ahead");
 
-    final List<SimulatedNode> live =
-        cluster.members().stream().filter(node -> !dead.contains(node.id())).toList();
+    final List<SimulatedNode> stopped = random.nextBoolean() ? stopSpareAcceptors() : List.of();
+    final List<SimulatedNode> live = live().filter(node -> !stopped.contains(node)).toList();
     final SimulatedNode wrong =
         cluster.leader() != null && random.nextInt(3) > 0
             ? cluster.leader()
@@ -93,6 +97,26 @@ public final class WrongClock {
         && !cluster.runUntil(() -> isReported(wrong), PeerClocks.MAX_SAMPLE_AGE_NS)) {
       throw new SimulationFailure("a wrong clock is not reported: node=" + wrong.id());
     }
+    stopped.stream().filter(node -> !node.isUp()).forEach(node -> cluster.start(node.id()));
+  }
+
+  /** Leaves the leader and just enough acceptors for both quorums, and returns the other nodes. */
+  private List<SimulatedNode> stopSpareAcceptors() {
+    final Quorums quorums = cluster.configuration().quorums();
+    final List<SimulatedNode> acceptors =
+        live().filter(node -> cluster.member(node.id()).isAcceptor()).toList();
+    final SimulatedNode leader = cluster.leader();
+    final List<SimulatedNode> spare =
+        acceptors.stream()
+            .filter(node -> leader != null && node != leader)
+            .limit(acceptors.size() - Math.max(quorums.phase1(), quorums.phase2()))
+            .toList();
+    spare.forEach(node -> cluster.crash(node.id()));
+    return spare;
+  }
+
+  private Stream<SimulatedNode> live() {
+    return cluster.members().stream().filter(node -> !dead.contains(node.id()));
   }
 
   /** Only the leader's monotonic clock goes wrong, because a follower's would break its lease. */

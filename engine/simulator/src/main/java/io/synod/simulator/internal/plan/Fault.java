@@ -94,6 +94,8 @@ public enum Fault {
   PARTIAL_PARTITION(0.25),
   /** After the other faults, the state hashes of one node are wrong. */
   DIVERGED_NODE(0.25),
+  /** After the other faults, the clocks of one node are wrong, and often a bare majority is up. */
+  WRONG_CLOCK(0.15),
   /** An operator changes the members, the quorums, the addresses and the agreed settings. */
   RECONFIGURATION(0.4),
   /** Changes are proposed without the coordinator's checks of their availability. */

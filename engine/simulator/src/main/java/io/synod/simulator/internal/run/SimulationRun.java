@@ -387,6 +387,7 @@ public final class SimulationRun {
     new PartialPartition(plan, cluster, faults, dead, this::commit).attempt();
     await(this::isCaughtUp, "the partial partition ended");
     new WrongClock(plan, cluster, checker, dead, this::commit).attempt();
+    await(this::isCaughtUp, "a clock went wrong");
     DivergedNode.attempt(plan, cluster, clients, dead);
     if (plan.has(Fault.RECONFIGURATION)) {
       faults.operator().makeMistake();
