@@ -31,6 +31,8 @@ public final class SnapshotDirectory {
   private final int kept;
   private final SnapshotDisk disk;
   private final List<SnapshotMetadata> verified = new ArrayList<>();
+  private long newestLength;
+  private int count;
 
   /**
    * Opens the directory, creating it if necessary, and deletes any partly written local snapshot.
@@ -88,7 +90,9 @@ public final class SnapshotDirectory {
    */
   public boolean findNewest(final Consumer<String> warnings) {
     try {
-      for (final Path file : list(disk, directory)) {
+      final List<Path> files = list(disk, directory);
+      count = files.size();
+      for (final Path file : files) {
         try {
           final SnapshotMetadata head = SnapshotReader.verify(disk, file, clusterId);
           if (!file.equals(file(head.instance()))) {
@@ -98,6 +102,7 @@ public final class SnapshotDirectory {
                     + " instance="
                     + head.instance());
           }
+          newestLength = length(file);
           verified.add(head);
           return true;
         } catch (final SnapshotException ex) {
@@ -141,8 +146,8 @@ public final class SnapshotDirectory {
   }
 
   /** Returns the number of snapshot files. After a start, only the newest has been verified. */
-  public int count() throws IOException {
-    return list(disk, directory).size();
+  public int count() {
+    return count;
   }
 
   /** Returns the path of the snapshot at an instance. The file need not exist. */
@@ -229,11 +234,13 @@ public final class SnapshotDirectory {
                 + " expected= "
                 + instance);
       }
+      final long length = length(part);
       disk.move(part, file(instance));
       disk.sync(directory);
       verified.removeIf(each -> each.instance() == instance);
       verified.add(head);
       verified.sort(Comparator.comparingLong(SnapshotMetadata::instance));
+      newestLength = instance == newestInstance() ? length : newestLength;
       deleteOldest();
       return head;
     } catch (final IOException ex) {
@@ -246,23 +253,33 @@ public final class SnapshotDirectory {
     return disk;
   }
 
-  /** Returns the length of a snapshot's file in bytes. */
-  long length(final long instance) throws IOException {
-    try (SeekableByteChannel channel = disk.open(file(instance), StandardOpenOption.READ)) {
+  /** Returns the length in bytes of the newest verified snapshot. */
+  long newestLength() {
+    return newestLength;
+  }
+
+  private long length(final Path file) throws IOException {
+    try (SeekableByteChannel channel = disk.open(file, StandardOpenOption.READ)) {
       return channel.size();
     }
   }
 
-  private void deleteOldest() throws IOException {
+  /** This must not fail, or the caller would keep offering a snapshot that has been deleted. */
+  private void deleteOldest() {
     while (verified.size() > kept) {
       verified.remove(0);
     }
-    if (verified.size() == kept) {
-      for (final Path file : list(disk, directory)) {
-        if (file.compareTo(file(verified.get(0).instance())) < 0) {
+    try {
+      final List<Path> files = list(disk, directory);
+      count = files.size();
+      for (final Path file : files) {
+        if (file.compareTo(file(coveredThrough())) < 0) {
           disk.delete(file);
+          count--;
         }
       }
+    } catch (final IOException ex) {
+      // The next snapshot deletes the remaining files.
     }
   }
 

@@ -14,8 +14,6 @@ import io.synod.server.internal.rsm.SystemState;
 import io.synod.server.internal.runtime.ErrorLog;
 import io.synod.server.internal.runtime.NodeEvent.Kind;
 import io.synod.server.internal.runtime.Worker;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -167,7 +165,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     if (directory.newestInstance() > 0) {
       onNewest(stored());
       if (isLearner) {
-        load(directory.newestInstance(), head -> installWaiting());
+        load(directory.newest(), head -> installWaiting());
       }
     }
   }
@@ -439,7 +437,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     replica.stepDown();
     if (isLearner && instance > replica.appliedThrough()) {
       load(
-          instance,
+          toInstall,
           head -> {
             resumeAfter(head);
             installed(head);
@@ -485,15 +483,11 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
    * Starts to load a snapshot. The file is opened immediately, because a newer snapshot may arrive
    * and cause its deletion before the worker reads it.
    */
-  private void load(final long instance, final Consumer<SnapshotMetadata> loaded) {
+  private void load(final SnapshotMetadata head, final Consumer<SnapshotMetadata> loaded) {
+    checkUsable(head);
+    final long instance = head.instance();
     final SnapshotReader snapshot =
         SnapshotReader.open(directory.disk(), directory.file(instance), settings.clusterId());
-    try {
-      checkUsable(snapshot.head());
-    } catch (final RuntimeException e) {
-      snapshot.close();
-      throw e;
-    }
     final SystemState systemState = new SystemState();
     log.onInfo(Kind.RECOVERY, "is loading the snapshot of instance {}", instance);
     isLoading = true;
@@ -597,15 +591,11 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
 
   /** Summarizes the directory. Only the thread that currently owns the directory may call this. */
   private Stored stored() {
-    try {
-      return new Stored(
-          directory.newestInstance(),
-          directory.length(directory.newestInstance()),
-          directory.count(),
-          directory.coveredThrough());
-    } catch (final IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return new Stored(
+        directory.newestInstance(),
+        directory.newestLength(),
+        directory.count(),
+        directory.coveredThrough());
   }
 
   private record Stored(long newest, long bytes, int count, long coveredThrough) {}

@@ -255,6 +255,23 @@ class SnapshotDirectoryTest {
     assertEquals(0, snapshots.coveredThrough());
   }
 
+  /** Otherwise the node would not learn of the new snapshot, and would offer a deleted one. */
+  @Test
+  void shouldAdmitASnapshotEvenIfAnOldOneCannotBeDeleted() throws IOException {
+    final SnapshotDirectory snapshots = open(1);
+    final Path obstacle = Files.createDirectories(snapshots.file(5).resolve("obstacle"));
+
+    snapshots.save(head(9), state(bytes(100)), state(new byte[0]));
+
+    assertEquals(Files.size(snapshots.file(9)), snapshots.newestLength());
+    assertEquals(2, snapshots.count());
+
+    Files.delete(obstacle);
+    snapshots.save(head(10), state(bytes(100)), state(new byte[0]));
+
+    assertEquals(1, snapshots.count());
+  }
+
   @Test
   void shouldDeleteThePartialFileIfAWriteFails() {
     final SnapshotDirectory snapshots = open(1);
