@@ -1,6 +1,7 @@
 package io.synod.server.internal.snapshot;
 
 import io.synod.server.internal.datadir.Directories;
+import io.synod.server.internal.datadir.FreeSpaceProbe;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.SeekableByteChannel;
@@ -56,6 +57,11 @@ public interface SnapshotDisk {
   /** Renames a file atomically, replacing the target. */
   default void move(final Path source, final Path target) throws IOException {
     Files.move(source, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+  }
+
+  /** Returns the number of usable bytes on the file system that holds a directory. */
+  default long freeBytes(final Path directory) throws IOException {
+    return FreeSpaceProbe.SYSTEM.freeBytes(directory);
   }
 
   /** Deletes a file if it exists. */

@@ -3,7 +3,6 @@ package io.synod.server.internal.snapshot;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.SnapshotSender;
-import io.synod.server.internal.datadir.FreeSpaceProbe;
 import io.synod.server.internal.runtime.Worker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -216,9 +215,7 @@ final class SnapshotFetcher implements AutoCloseable {
       // out.
       requestedNs = nowNs;
     } else if (nowNs - requestedNs >= retryNs * backoff) {
-      if (!nextSource()) {
-        return 0;
-      }
+      nextSource();
       // Treat the requests in flight as lost, and repeat them to the next source.
       askedThrough = received;
       receivedAtSwitch = received;
@@ -363,7 +360,7 @@ final class SnapshotFetcher implements AutoCloseable {
 
   private void checkSpace(final long neededBytes) throws IOException {
     if (reserveBytes > 0
-        && FreeSpaceProbe.SYSTEM.freeBytes(file.getParent()) - neededBytes < reserveBytes) {
+        && disk.freeBytes(file.getParent()) - neededBytes < reserveBytes) {
       throw new IOException(
           "the disk is full: neededBytes=" + neededBytes + " reserveBytes=" + reserveBytes);
     }

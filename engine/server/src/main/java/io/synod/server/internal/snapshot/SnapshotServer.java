@@ -48,6 +48,7 @@ final class SnapshotServer {
   private static final class Peer {
     private final int id;
     private long askedInstance;
+    private long askedTotal;
     private long askedFrom;
     private long askedThrough;
     private boolean needsOffer;
@@ -140,6 +141,7 @@ final class SnapshotServer {
       if (firstByte < total) {
         if (instance != peer.askedInstance || firstByte != peer.askedThrough) {
           peer.askedInstance = instance;
+          peer.askedTotal = total;
           peer.askedFrom = firstByte;
         }
         peer.askedThrough = Math.min(total, firstByte + partLength);
@@ -179,16 +181,10 @@ final class SnapshotServer {
   }
 
   private void begin(final Peer peer) {
-    final long total = totalOf(peer.askedInstance);
-    if (peer.askedFrom >= total) {
-      // The snapshot has been replaced since the request.
-      peer.askedThrough = peer.askedFrom;
-      return;
-    }
     final Part part = part(partsBegun++);
     part.to = peer;
     part.instance = peer.askedInstance;
-    part.total = total;
+    part.total = peer.askedTotal;
     part.position = peer.askedFrom;
     part.length = (int) Math.min(partLength, peer.askedThrough - part.position);
     part.sent = 0;
