@@ -27,6 +27,8 @@ public final class JournalRun {
   public static SimulationPlan adapt(final SimulationPlan whole) {
     final Set<Fault> faults = EnumSet.copyOf(whole.faults());
     faults.addAll(Set.of(Fault.CRASH, Fault.CRASH_IN_STEP, Fault.SLOW_SYNC));
+    // These disks have their own errors and workers.
+    faults.remove(Fault.SNAPSHOT_ERROR);
     if (whole.fragile() > 0) {
       faults.add(Fault.FAILED_SYNC);
     }

@@ -20,7 +20,7 @@ public final class StandardWorkload implements Workload {
 
   private static final int[] KEY_COUNTS = {1, 2, 4, MANY_KEYS};
   private static final int MAX_SHORT_READ = 256;
-  private static final int MAX_LONG_READ = 8 * 1024;
+  private static final int MAX_LONG_READ = SimulationPlan.MAX_WORKLOAD_REPLY_LENGTH;
   private static final long MIN_SEARCH_STEPS = 50_000;
   private static final long STEPS_PER_COMMAND = 4;
 
@@ -65,6 +65,13 @@ public final class StandardWorkload implements Workload {
   public CommandSource queries() {
     return (random, client, sequence) ->
         Text.encode(random.nextInt(4) == 0 ? read(key(random), random) : "get " + key(random));
+  }
+
+  @Override
+  public CommandSource longReplies() {
+    return (random, client, sequence) ->
+        Text.encode(
+            "read " + key(random) + " " + (MAX_LONG_READ - random.nextInt(MAX_LONG_READ / 4)));
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.synod.verification.mutation;
 
 import static io.synod.verification.mutation.Mutant.mutant;
 
+import io.synod.simulator.internal.plan.Fault;
 import java.util.List;
 
 /** Breaks the rules of authentication and authorisation. */
@@ -34,6 +35,13 @@ final class PrincipalMutants {
                   "RequestAuthoriser",
                   "if (authoriser == null) {",
                   "if (authoriser == null || connection.admission().appliedThrough() > 0) {"),
+          mutant("principal without a session limit", "one principal cannot use up the sessions")
+              .edit(
+                  "SessionAdmission",
+                  "count.get() >= config.sessionLimitPerPrincipal()",
+                  "count.get() > config.sessionLimitPerPrincipal()")
+              .needs(Fault.GREEDY_CLIENT)
+              .caughtBy("more sessions than its limit"),
           mutant("query not authorised", "a query is authorised before it runs")
               .edit("RequestAuthoriser", "authoriser == null ? null", "authoriser != null ? null"),
           mutant("rejected command applied", "a rejected command is not applied")

@@ -51,7 +51,18 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
           new ProtocolArea(
               "snapshot installation",
               List.of("SnapshotManager", "SnapshotFetcher", "SnapshotServer", "LogCompactor"),
-              Map.ofEntries()),
+              Map.of(
+                  "SnapshotManager.saveTo:", "only the host calls it, after a divergence",
+                  "SnapshotManager.onLoaded: LangUtil.rethrowUnchecked",
+                      "JaCoCo does not count a call that throws",
+                  "SnapshotManager.load: } catch (final IllegalArgumentException",
+                      "needs a defective state machine",
+                  "SnapshotFetcher.reconfigure: state = State.IDLE",
+                      "needs changes that remove and forget every peer during one fetch",
+                  "SnapshotFetcher.execute: } catch (final ClosedChannelException",
+                      "needs the interrupt of a thread",
+                  "SnapshotFetcher.execute: } catch (final RuntimeException",
+                      "needs a defect or a lack of memory")),
           new ProtocolArea(
               "sessions",
               List.of(
@@ -61,7 +72,17 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
                   "SessionReplies",
                   "ReplyCache",
                   "CommandApplier"),
-              Map.ofEntries()),
+              Map.of(
+                  "SessionAdmission.reject: \"the client's protocol version",
+                      "all simulated clients have the current version",
+                  "ReplyCache.maxMemory:", "only the host's memory budget calls it",
+                  "ReplyCache.allocatedBytes:", "only tests call it",
+                  "ReplyCache.allocate:", "only selects the kind of memory",
+                  "CommandApplier.CommandApplier: this(", "only offline tools and tests call it",
+                  "CommandApplier.apply: versions.check",
+                      "JaCoCo does not count a call that throws",
+                  "CommandApplier.firstCached: return 0",
+                      "a slow client is evicted long before its session can expire")),
           new ProtocolArea(
               "reads",
               List.of("ReadBarrier", "ReadIndexServer", "Lease", "LeaseGrant", "QueryApplier"),

@@ -96,6 +96,15 @@ final class ReadMutants {
                   "RoleTransitions",
                   "if (follower.ballot() < ballot) {\n      follower.unfollow();\n    }",
                   ""),
+          mutant("read-only client at a witness", "a node without a state serves no reads")
+              .edit("SessionAdmission", "config.self().member().isLearner()", "true")
+              .needs(Fault.GREEDY_CLIENT),
+          mutant("long query executed", "a query is at most as long as a command")
+              .edit("QueryApplier", "if (length > maxQueryLength) {", "if (false) {")
+              .needs(Fault.GREEDY_CLIENT),
+          mutant("postponed query loses its principal", "a query runs as the client that sent it")
+              .edit("QueryApplier", "ringPrincipals.addLast(principal);", "")
+              .needs(Fault.GREEDY_CLIENT),
           mutant("lease grant shorter than the lease", "a lease grant lasts as long as the lease")
               .edit("LeaseGrant", ">= terms.durationNs()", ">= terms.durationNs() / 4"));
 

@@ -90,6 +90,16 @@ final class SnapshotMutants {
               .needs(Fault.LAGGING_SUCCESSOR)
               .edit("Replica", "stepDown(); if (restored != null) {", "if (restored != null) {")
               .edit("SnapshotManager", "replica.stepDown();", ""),
+          mutant("failed deletion forgotten", "the deletion of compacted segments is retried")
+              .edit(
+                  "LogCompactor", "if (!hasFailed) {", "pendingDeletion = null; if (!hasFailed) {")
+              .needs(Fault.SNAPSHOT_ERROR),
+          mutant("failed fetch never ends", "a fetch starts again after an error")
+              .edit(
+                  "SnapshotFetcher",
+                  "if (transferId == transfer && state != State.IDLE) {",
+                  "if (false) {")
+              .needs(Fault.SNAPSHOT_ERROR),
           mutant("snapshot without the sessions' times", "a session ends only by its silence")
               .edit("SessionTable", ".lastActiveNs(session.lastActiveNs())", ".lastActiveNs(0)"));
 

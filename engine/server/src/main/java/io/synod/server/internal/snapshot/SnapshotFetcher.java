@@ -359,8 +359,7 @@ final class SnapshotFetcher implements AutoCloseable {
   }
 
   private void checkSpace(final long neededBytes) throws IOException {
-    if (reserveBytes > 0
-        && disk.freeBytes(file.getParent()) - neededBytes < reserveBytes) {
+    if (reserveBytes > 0 && disk.freeBytes(file.getParent()) - neededBytes < reserveBytes) {
       throw new IOException(
           "the disk is full: neededBytes=" + neededBytes + " reserveBytes=" + reserveBytes);
     }

@@ -158,6 +158,11 @@ public final class ExecutionCheck {
     return model.principal(session);
   }
 
+  /** Returns true if some node has applied the opening of a session, and none its end. */
+  public boolean isOpen(final long session) {
+    return model.lives(session);
+  }
+
   /** Called before a state machine receives a command. */
   void onCommand(final int node, final long session, final String principal) {
     checkFired(cursors.get(node).batch);

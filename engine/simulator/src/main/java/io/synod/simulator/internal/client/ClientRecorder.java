@@ -14,6 +14,9 @@ public interface ClientRecorder {
   /** A client has been told that the cluster no longer has its session. */
   void onEnded(long session);
 
+  /** Returns true if no node has applied the end of a session that was opened. */
+  boolean isOpen(long session);
+
   /** Records a query and returns its number in the history. */
   int onQuery(int client, boolean isLinearizable, byte[] query);
 

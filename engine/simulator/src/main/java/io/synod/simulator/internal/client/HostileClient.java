@@ -24,8 +24,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A client that writes its own messages, and so need not follow the protocol. The fuzz tests script
- * it, and simulations use it to lie about credentials. The sending methods return false on back
- * pressure.
+ * it, and simulations use it to lie about credentials and to exceed limits. The sending methods
+ * return false on back pressure.
  */
 final class HostileClient implements ClientNetwork.Receiver {
   /** Ignores all messages. A subclass overrides the methods that it needs. */
@@ -93,6 +93,7 @@ final class HostileClient implements ClientNetwork.Receiver {
   private Credentials credentials = Credentials.NONE;
   private long epoch;
   private int challengeId;
+  private boolean isDeaf;
 
   HostileClient(
       final ClientNetwork network,
@@ -135,6 +136,22 @@ final class HostileClient implements ClientNetwork.Receiver {
     return sendConnect(0, new byte[0]);
   }
 
+  /** Sends the first message of a handshake again, as a network that delays it would. */
+  boolean repeatConnect(final long ofEpoch) {
+    epoch = ofEpoch;
+    return sendConnect(0, new byte[0]);
+  }
+
+  /** Sets whether the client reads nothing, so that the node's messages are back-pressured. */
+  void deaf(final boolean value) {
+    isDeaf = value;
+  }
+
+  @Override
+  public boolean isFull() {
+    return isDeaf;
+  }
+
   void respond(final long ofEpoch, final int newId, final byte[] challenge) {
     if (ofEpoch == epoch && newId != challengeId) {
       sendConnect(newId, challenge);
@@ -142,18 +159,17 @@ final class HostileClient implements ClientNetwork.Receiver {
   }
 
   boolean commands(final long first, final long confirmedThrough, final List<byte[]> commands) {
-    int length = 0;
-    for (final byte[] command : commands) {
-      CommandEntry.write(entries, length, new UnsafeBuffer(command), 0, command.length);
-      length += CommandEntry.lengthOf(command.length);
-    }
+    final int length = encode(commands);
     return publisher.commands(channel, first, confirmedThrough, entries, 0, length) > 0;
   }
 
   boolean query(final long number, final ReadConsistency consistency, final byte[] query) {
-    CommandEntry.write(entries, 0, new UnsafeBuffer(query), 0, query.length);
-    final int length = CommandEntry.lengthOf(query.length);
-    return publisher.queries(channel, number, consistency, entries, 0, length) > 0;
+    return queries(number, consistency, List.of(query));
+  }
+
+  boolean queries(final long first, final ReadConsistency consistency, final List<byte[]> queries) {
+    final int length = encode(queries);
+    return publisher.queries(channel, first, consistency, entries, 0, length) > 0;
   }
 
   boolean keepAlive() {
@@ -175,6 +191,15 @@ final class HostileClient implements ClientNetwork.Receiver {
   boolean decode(final ClientNetwork.Parcel parcel) {
     final byte[] bytes = parcel.bytes();
     return adapter.onMessage(new UnsafeBuffer(bytes), 0, bytes.length, parcel.stream().id());
+  }
+
+  private int encode(final List<byte[]> requests) {
+    int length = 0;
+    for (final byte[] request : requests) {
+      CommandEntry.write(entries, length, new UnsafeBuffer(request), 0, request.length);
+      length += CommandEntry.lengthOf(request.length);
+    }
+    return length;
   }
 
   private boolean sendConnect(final int newId, final byte[] challenge) {

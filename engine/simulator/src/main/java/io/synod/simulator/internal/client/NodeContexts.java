@@ -94,13 +94,16 @@ public final class NodeContexts {
         .set(NodeSettings.APPLICATION_NAME, "simulated")
         .set(NodeSettings.DATA_DIR, "simulated")
         .set(NodeSettings.MAX_COMMAND_LENGTH, SimulationPlan.MAX_COMMAND_LENGTH)
-        .set(NodeSettings.MAX_REPLY_LENGTH, SimulationPlan.MAX_REPLY_LENGTH)
-        .set(NodeSettings.REPLY_BUFFER_LENGTH, 4 * SimulationPlan.MAX_REPLY_LENGTH)
+        .set(NodeSettings.MAX_REPLY_LENGTH, plan.maxReplyLength())
+        .set(NodeSettings.REPLY_BUFFER_LENGTH, 4 * Integer.highestOneBit(plan.maxReplyLength()))
         .keys(plan.keys())
         .authenticator(principals.authenticator(node))
         .authoriser(principals.authoriser())
         .set(NodeSettings.REPLY_CACHE_BYTES, plan.replyCacheBytes(node))
         .set(NodeSettings.SESSION_LIMIT, plan.sessionLimit())
+        .set(
+            NodeSettings.SESSION_LIMIT_PER_PRINCIPAL,
+            principals.areAuthenticated() ? plan.sessionLimitPerPrincipal() : 0)
         .set(NodeSettings.SESSION_TIMEOUT_MS, plan.sessionTimeoutNs() / SimulationPlan.MILLISECOND)
         .build();
   }

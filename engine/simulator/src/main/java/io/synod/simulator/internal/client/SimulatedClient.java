@@ -7,6 +7,7 @@ import io.synod.codec.internal.frame.CommandEntry;
 import io.synod.paxos.internal.Member;
 import io.synod.simulator.internal.plan.Addresses;
 import io.synod.simulator.internal.plan.ClientFeature;
+import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ import org.agrona.BitUtil;
  */
 public final class SimulatedClient {
   private static final double SLEEP = 0.004;
+  private static final double SLOW_SLEEP = 0.3;
   private static final double CLOSE = 0.05;
   private static final double BURST = 0.2;
   private static final double QUERY = 0.05;
@@ -131,6 +133,13 @@ public final class SimulatedClient {
     quietUntilNs = timeNs;
   }
 
+  /** Closes the client, which ends its session, if a node has admitted it. */
+  void closeAt(final int node) {
+    if (isConnectedTo(node) && !process.isStopped()) {
+      process.close();
+    }
+  }
+
   /** Restarts the process, which then tries the given node first. */
   void moveTo(final int node, final boolean isReplay) {
     restart(node, isReplay);
@@ -167,6 +176,9 @@ public final class SimulatedClient {
       if (hasFaults && random.chance(session.unanswered.isEmpty() ? SLEEP : 2 * SLEEP)) {
         final long maxNs = plan.sessionTimeoutNs() * (random.nextBoolean() ? 1 : 2);
         process.sleep(random.nextLong(maxNs), random.nextInt(MAX_WINDOW_WHILE_ASLEEP));
+      } else if (hasFaults && plan.has(Fault.SLOW_CLIENT) && random.chance(SLOW_SLEEP)) {
+        // The client reads again before the node evicts it.
+        process.sleep(random.nextLong(plan.clientRetryNs() / 2), 0);
       }
     }
   }
@@ -183,7 +195,7 @@ public final class SimulatedClient {
       budget -= process.maybeWithdraw() ? 0 : 1;
       if (isBurst) {
         process.poll();
-      } else if (random.nextBoolean()) {
+      } else if (!plan.has(Fault.SLOW_CLIENT) && random.nextBoolean()) {
         break;
       }
     }

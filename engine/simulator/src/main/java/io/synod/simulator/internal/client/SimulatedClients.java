@@ -6,6 +6,7 @@ import io.synod.simulator.CommandSource;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
 import io.synod.simulator.internal.cluster.TraceEvent;
 import io.synod.simulator.internal.plan.ClientFeature;
+import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import java.util.ArrayList;
@@ -76,6 +77,9 @@ public final class SimulatedClients implements SimulatedCluster.EventSource {
     if (principals.areAuthenticated() && !plan.faults().isEmpty()) {
       runImpostor(environment, new Impostor(environment));
     }
+    if (plan.has(Fault.GREEDY_CLIENT)) {
+      runGreedy(new GreedyClient(environment));
+    }
   }
 
   public ClientNetwork network() {
@@ -114,12 +118,20 @@ public final class SimulatedClients implements SimulatedCluster.EventSource {
    *     unanswered commands; false to move some, which replay them.
    */
   public void desert(final int old, final int next, final boolean withoutReplay) {
+    // Quiet clients leave the old leader's highest proposals in place.
+    final boolean areQuiet = withoutReplay && random.nextInt(4) > 0;
     for (final SimulatedClient client : clients) {
       if (client.wasAdmittedBy(old) && (withoutReplay || random.nextBoolean())) {
         client.moveTo(next, !withoutReplay);
+        client.quietUntil(areQuiet ? cluster.nowNs() + 2 * plan.electionNs() : 0);
         hasten(client, 0);
       }
     }
+  }
+
+  /** Makes the clients that are connected to a node close their sessions. */
+  public void closeAt(final int node) {
+    clients.forEach(client -> client.closeAt(node));
   }
 
   private void hasten(final SimulatedClient client, final long delayNs) {
@@ -191,6 +203,13 @@ public final class SimulatedClients implements SimulatedCluster.EventSource {
             runImpostor(environment, impostor.hasEnded() ? new Impostor(environment) : impostor);
           }
         });
+  }
+
+  private void runGreedy(final GreedyClient client) {
+    if (!isLivenessPhase) {
+      client.act();
+      schedule(random.nextLong(plan.clientRetryNs() / 2), () -> runGreedy(client));
+    }
   }
 
   /** Describes the clients that are not done, one on each line. */

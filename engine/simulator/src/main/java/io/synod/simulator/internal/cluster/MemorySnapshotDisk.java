@@ -1,6 +1,7 @@
 package io.synod.simulator.internal.cluster;
 
 import io.synod.server.internal.snapshot.SnapshotDisk;
+import io.synod.simulator.internal.plan.SeededRandom;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
@@ -13,20 +14,46 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** One directory of snapshot files in memory. It never fails, and a crash loses nothing. */
+/** One directory of snapshot files in memory. A crash loses nothing. */
 final class MemorySnapshotDisk implements SnapshotDisk {
   private final Map<Path, Content> files = new HashMap<>();
+
+  private SeededRandom random;
+  private double errorRate;
+
+  /** An error that the simulator has injected. */
+  static final class InjectedError extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    InjectedError() {
+      super("simulated I/O error");
+    }
+  }
 
   private static final class Content {
     private byte[] bytes = {};
     private int length;
   }
 
+  /** Sets the probability that an operation fails, and that a write corrupts a byte. */
+  void errorRate(final double rate, final SeededRandom source) {
+    errorRate = rate;
+    random = source;
+  }
+
   @Override
-  public void sync(final Path path) {}
+  public void sync(final Path path) throws IOException {
+    access();
+  }
+
+  @Override
+  public long freeBytes(final Path directory) {
+    return isError() ? 0 : Long.MAX_VALUE;
+  }
 
   @Override
   public SeekableByteChannel open(final Path file, final OpenOption... options) throws IOException {
+    access();
     final List<OpenOption> given = List.of(options);
     if (given.contains(StandardOpenOption.TRUNCATE_EXISTING)
         || (given.contains(StandardOpenOption.CREATE) && !exists(file))) {
@@ -44,19 +71,32 @@ final class MemorySnapshotDisk implements SnapshotDisk {
   public void createDirectory(final Path directory) {}
 
   @Override
-  public List<Path> list(final Path directory) {
+  public List<Path> list(final Path directory) throws IOException {
+    access();
     return List.copyOf(files.keySet());
   }
 
   @Override
   public void move(final Path source, final Path target) throws IOException {
+    access();
     files.put(target, contentOf(source));
     files.remove(source);
   }
 
   @Override
-  public void delete(final Path file) {
+  public void delete(final Path file) throws IOException {
+    access();
     files.remove(file);
+  }
+
+  private void access() throws InjectedError {
+    if (isError()) {
+      throw new InjectedError();
+    }
+  }
+
+  private boolean isError() {
+    return errorRate > 0 && random.chance(errorRate);
   }
 
   private Content contentOf(final Path file) throws NoSuchFileException {
@@ -66,7 +106,7 @@ final class MemorySnapshotDisk implements SnapshotDisk {
     return files.get(file);
   }
 
-  private static final class Channel implements SeekableByteChannel {
+  private final class Channel implements SeekableByteChannel {
     private final Content content;
     private int position;
 
@@ -75,7 +115,8 @@ final class MemorySnapshotDisk implements SnapshotDisk {
     }
 
     @Override
-    public int read(final ByteBuffer target) {
+    public int read(final ByteBuffer target) throws IOException {
+      access();
       if (position >= content.length) {
         return -1;
       }
@@ -86,12 +127,16 @@ final class MemorySnapshotDisk implements SnapshotDisk {
     }
 
     @Override
-    public int write(final ByteBuffer source) {
+    public int write(final ByteBuffer source) throws IOException {
+      access();
       final int count = source.remaining();
       if (position + count > content.bytes.length) {
         content.bytes = Arrays.copyOf(content.bytes, 2 * (position + count));
       }
       source.get(content.bytes, position, count);
+      if (count > 0 && isError()) {
+        content.bytes[position + random.nextInt(count)] ^= 1;
+      }
       position += count;
       content.length = Math.max(content.length, position);
       return count;

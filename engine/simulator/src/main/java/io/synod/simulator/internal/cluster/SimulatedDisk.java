@@ -57,6 +57,12 @@ public interface SimulatedDisk extends LogStore, AutoCloseable {
   /** Sets whether the disk is full and refuses votes. */
   void refuses(boolean refuses);
 
+  /** Sets the probability that an operation of a worker on a file fails or corrupts data. */
+  default void workerErrorRate(final double rate, final SeededRandom random) {}
+
+  /** Sets whether the worker that saves and loads the state machine makes no progress. */
+  default void stallsState(final boolean stalls) {}
+
   /** Sets whether the process is especially likely to crash while it truncates the log. */
   default void diesAtCuts(final boolean dies) {}
 

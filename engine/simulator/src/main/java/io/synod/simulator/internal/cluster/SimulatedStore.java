@@ -6,9 +6,12 @@ import io.synod.paxos.internal.ValueView;
 import io.synod.paxos.internal.VoteRanges;
 import io.synod.server.internal.runtime.Worker;
 import io.synod.server.internal.snapshot.SnapshotDirectory;
+import io.synod.server.internal.snapshot.SnapshotException;
 import io.synod.server.internal.snapshot.SnapshotManager;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.plan.SeededRandom;
+import io.synod.simulator.internal.plan.SimulationPlan;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -63,21 +66,12 @@ public class SimulatedStore implements SimulatedDisk {
   private static final int BYTES_PER_RECORD = 256;
   private static final Path SNAPSHOTS = Path.of(SnapshotManager.DIRECTORY);
 
-  /** The records are gone as soon as they are released. */
-  private static final Deletion DELETED =
-      new Deletion() {
-        @Override
-        public boolean isEmpty() {
-          return false;
-        }
-
-        @Override
-        public void run() {}
-      };
+  private static final long RESTART_DELAY_NS = 10 * SimulationPlan.MILLISECOND;
 
   private record Entry(Kind kind, long instance, long ballot, byte[] value) {}
 
   private final boolean isDurable;
+  private final boolean reportsFull;
   private final List<Entry> entries = new ArrayList<>();
   private final Map<Long, Integer> newest = new HashMap<>();
   private final Set<Integer> corrupt = new HashSet<>();
@@ -106,6 +100,11 @@ public class SimulatedStore implements SimulatedDisk {
   private long maxSyncNs;
   private boolean refuses;
   private boolean failsSync;
+  private DelayedWorker stateWorker;
+  private boolean stallsState;
+  private double workerErrorRate;
+  private SeededRandom errors;
+  private boolean hasFailedDeletion;
   private long incarnation = 1;
   private boolean wasOpened;
   private boolean mayHaveLostVotes;
@@ -117,7 +116,17 @@ public class SimulatedStore implements SimulatedDisk {
    *     once, and only {@link #crashHost} loses unsynced records.
    */
   public SimulatedStore(final boolean isDurable) {
+    this(isDurable, false);
+  }
+
+  /** Creates an empty disk. In half of the runs, it reports that it is full before it refuses. */
+  public SimulatedStore(final SimulationPlan plan) {
+    this(plan.isDurable(), plan.oneIn(2, "reported full disk"));
+  }
+
+  private SimulatedStore(final boolean isDurable, final boolean reportsFull) {
     this.isDurable = isDurable;
+    this.reportsFull = reportsFull;
   }
 
   @Override
@@ -191,6 +200,7 @@ public class SimulatedStore implements SimulatedDisk {
     wasOpened = true;
     lastChosen = 0;
     workers.clear();
+    hasFailedDeletion = false;
   }
 
   /** Corrupts the newest record of an instance, which then reads as {@link #FAULTY}. */
@@ -202,6 +212,39 @@ public class SimulatedStore implements SimulatedDisk {
   @Override
   public void refuses(final boolean refuses) {
     this.refuses = refuses;
+  }
+
+  @Override
+  public boolean hasCapacity() {
+    return !(refuses && reportsFull);
+  }
+
+  @Override
+  public void workerErrorRate(final double rate, final SeededRandom random) {
+    workerErrorRate = rate;
+    errors = rate > 0 ? random : errors;
+  }
+
+  @Override
+  public void stallsState(final boolean stalls) {
+    stallsState = stalls;
+  }
+
+  @Override
+  public boolean explains(final Throwable error) {
+    return error instanceof MemorySnapshotDisk.InjectedError
+        || (errors != null && error instanceof SnapshotException);
+  }
+
+  /** A process that cannot read its snapshot stops, and its supervisor restarts it. */
+  @Override
+  public RuntimeException translate(final RuntimeException failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof MemorySnapshotDisk.InjectedError) {
+        return new CrashSignal(RESTART_DELAY_NS);
+      }
+    }
+    return failure;
   }
 
   @Override
@@ -257,10 +300,13 @@ public class SimulatedStore implements SimulatedDisk {
     if (through > snapshotThrough()) {
       throw new SimulationFailure("the log is truncated beyond the snapshots: instance=" + through);
     }
+    if (hasFailedDeletion) {
+      throw new SimulationFailure("a failed deletion of compacted records was not retried");
+    }
     boundary.run();
     truncatedThrough = Math.max(truncatedThrough, through);
     boundary.run();
-    return DELETED;
+    return new ReleasedRecords();
   }
 
   @Override
@@ -293,6 +339,7 @@ public class SimulatedStore implements SimulatedDisk {
   public Worker createWorker(final String name, final SeededRandom delays) {
     final DelayedWorker worker = new DelayedWorker(delays);
     workers.add(worker);
+    stateWorker = name.startsWith("synod-state") ? worker : stateWorker;
     return worker;
   }
 
@@ -337,8 +384,19 @@ public class SimulatedStore implements SimulatedDisk {
       syncDueNs =
           nowNs + minSyncNs + (maxSyncNs > minSyncNs ? random.nextLong(maxSyncNs - minSyncNs) : 0);
     }
-    for (final DelayedWorker worker : workers) {
-      work += worker.advance(nowNs, boundary);
+    return work + advanceWorkers(nowNs);
+  }
+
+  /** Only the workers meet errors, so that a node can always start. */
+  private int advanceWorkers(final long nowNs) {
+    int work = 0;
+    snapshotFiles.errorRate(workerErrorRate, errors);
+    try {
+      for (final DelayedWorker worker : workers) {
+        work += stallsState && worker == stateWorker ? 0 : worker.advance(nowNs, boundary);
+      }
+    } finally {
+      snapshotFiles.errorRate(0, null);
     }
     return work;
   }
@@ -560,6 +618,22 @@ public class SimulatedStore implements SimulatedDisk {
     }
     if (entry.kind() == Kind.CHOSEN) {
       chosenNoted = entry.instance();
+    }
+  }
+
+  /** The records are unreadable as soon as they are released, but their deletion may fail. */
+  private final class ReleasedRecords implements Deletion {
+    @Override
+    public boolean isEmpty() {
+      return false;
+    }
+
+    @Override
+    public void run() {
+      hasFailedDeletion = workerErrorRate > 0 && errors.nextBoolean();
+      if (hasFailedDeletion) {
+        throw new UncheckedIOException(new MemorySnapshotDisk.InjectedError());
+      }
     }
   }
 }

@@ -44,7 +44,10 @@ public final class AdminRequests {
       requestTransfer();
     }
     final SimulatedNode node = drawNode(member -> true);
-    if (node.isUp() && !plan.faults().isEmpty() && random.nextInt(ATTEMPTS_PER_REQUEST) == 0) {
+    // A snapshot is also the operator's remedy for a full disk.
+    if (node.isUp()
+        && !plan.faults().isEmpty()
+        && (!node.disk().hasCapacity() || random.nextInt(ATTEMPTS_PER_REQUEST) == 0)) {
       requestSnapshot(node);
     }
     if (node.isUp()) {

@@ -25,6 +25,7 @@ public final class FaultInjector {
   private static final double MAX_LOSS = 0.4;
   private static final double MAX_SHARE = 0.3;
   private static final double MAX_TAIL = 0.1;
+  private static final double MAX_ERROR_RATE = 0.1;
 
   private final SimulationPlan plan;
   private final FaultBudget budget;
@@ -85,6 +86,9 @@ public final class FaultInjector {
   /** Draws the network, disk, clock and process conditions of the next round. */
   public void change() {
     changeNetwork();
+    if (plan.has(Fault.SLOW_SNAPSHOT)) {
+      stallTransfers(random.nextBoolean() ? random.nextLong() : 0);
+    }
     for (final SimulatedNode node : cluster.nodes()) {
       changeDisk(node);
       clocks.change(node);
@@ -193,6 +197,7 @@ public final class FaultInjector {
         .replays(0, message -> false)
         .corrupts(0, 0)
         .clog((from, to, message) -> 0)
+        .refuses((from, message) -> false)
         .filter(broken)
         .ordered(true);
     cluster.crashNoMore();
@@ -204,6 +209,8 @@ public final class FaultInjector {
       node.disk().syncDelayNs(MILLISECOND / 10, MILLISECOND);
       node.disk().failSync(false);
       node.disk().diesAtCuts(false);
+      node.disk().workerErrorRate(0, random);
+      node.disk().stallsState(false);
       node.clock().rate(cluster.nowNs(), 1);
       cluster.pause(node.id(), false);
       if (dead.contains(node.id())) {
@@ -317,6 +324,17 @@ public final class FaultInjector {
     }
   }
 
+  /** Back-pressures the snapshots that some nodes send, but not their offers. */
+  private void stallTransfers(final long senders) {
+    cluster
+        .network()
+        .refuses(
+            (from, message) ->
+                bit(senders, from)
+                    && message instanceof Message.SnapshotChunk chunk
+                    && chunk.bytes().length > 0);
+  }
+
   private SimulatedNetwork.Filter drawPartition(final long side) {
     final int one = SimulationPlan.draw(cluster.configuration(), member -> true, random);
     return switch (random.nextInt(4)) {
@@ -340,6 +358,8 @@ public final class FaultInjector {
     node.disk().refuses(plan.has(Fault.FULL_DISK) && random.nextInt(8) == 0);
     node.disk().failSync(plan.has(Fault.FAILED_SYNC) && random.nextInt(8) == 0);
     node.disk().diesAtCuts(plan.has(Fault.CRASH_IN_STEP));
+    node.disk().workerErrorRate(share(Fault.SNAPSHOT_ERROR, MAX_ERROR_RATE), random);
+    node.disk().stallsState(plan.has(Fault.SLOW_SNAPSHOT) && random.nextInt(3) == 0);
     if (plan.has(Fault.SLOW_SYNC) && random.nextInt(3) == 0) {
       node.disk().syncDelayNs(MILLISECOND, random.nextLong(2 * plan.electionNs()) + 1);
     } else if (!plan.isDurable() && plan.has(Fault.CRASH_HOST)) {

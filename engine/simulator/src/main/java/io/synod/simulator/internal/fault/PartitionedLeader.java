@@ -7,6 +7,7 @@ import io.synod.simulator.internal.client.SimulatedClients;
 import io.synod.simulator.internal.cluster.Message;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
 import io.synod.simulator.internal.cluster.SimulatedNode;
+import io.synod.simulator.internal.node.GroupProcess;
 import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
@@ -27,6 +28,10 @@ final class PartitionedLeader {
   private static final double FAST = 1.4;
 
   private static final int ROUNDS = 12;
+  private static final int MAX_PADDING = 16;
+
+  /** No session has this id, because it names instance 0. */
+  private static final long NO_SESSION = 1;
 
   /** The time for a message in flight to arrive and be answered. */
   private static final long ARRIVAL_NS = SimulationPlan.MILLISECOND / 2;
@@ -148,16 +153,31 @@ final class PartitionedLeader {
     final long exchangeNs = 2 * plan.clientDelayNs() + plan.retryNs();
     final long lateNs = exchangeNs + random.nextLong(plan.electionNs());
     partition(Set.of());
+    clients.supply(plan.clientWindow());
     clients.hasten(old.id(), exchangeNs, lateNs);
     cluster.runFor(exchangeNs);
     partition(side);
+    padProposals();
     cluster.runFor(lateNs - exchangeNs + random.nextLong(exchangeNs));
     if (isElected(next)) {
       clients.desert(old.id(), next.id(), true);
       cluster.runUntil(() -> clients.isConnected(next.id()), 2 * exchangeNs);
-      cluster.runFor(random.nextBoolean() ? 0 : random.nextLong(exchangeNs));
+      if (random.nextBoolean()) {
+        // The old leader's proposals then follow the end of their session.
+        clients.closeAt(next.id());
+        cluster.runFor(plan.clientDelayNs() + ARRIVAL_NS);
+      } else if (random.nextInt(4) == 0) {
+        cluster.runFor(random.nextLong(exchangeNs));
+      }
       partition(Set.of());
       isElected(old);
+    }
+  }
+
+  /** Fills instances with entries that have no effect, so that late commands get higher ones. */
+  private void padProposals() {
+    for (int i = Math.min(plan.window() / 2, MAX_PADDING); i > 0 && old.runs(); i--) {
+      cluster.act(old, () -> GroupProcess.of(old).group().proposer().expireSession(NO_SESSION));
     }
   }
 

@@ -24,6 +24,7 @@ import io.synod.simulator.internal.cluster.SimulatedNode;
 import io.synod.simulator.internal.cluster.Subject;
 import io.synod.simulator.internal.history.AppliedCommand;
 import io.synod.simulator.internal.plan.SimulationPlan;
+import java.util.regex.Pattern;
 import org.agrona.DirectBuffer;
 
 /**
@@ -32,7 +33,9 @@ import org.agrona.DirectBuffer;
  * its own snapshot.
  */
 final class GroupObserver implements Interceptor {
-  private static final String FORBIDDEN = RejectCode.NOT_AUTHORISED.name();
+  /** The reasons for which a query may be rejected. The clients check that they apply. */
+  private static final Pattern REJECTION =
+      Pattern.compile(RejectCode.NOT_AUTHORISED.name() + "|max.command.length=");
 
   private final SimulatedNode node;
   private final SimulationPlan plan;
@@ -217,16 +220,30 @@ final class GroupObserver implements Interceptor {
 
   @Override
   public QueryApplier.Sink answers(final QueryApplier.Sink target) {
-    return (asker, number, isAnswered, instance, answer, length) -> {
-      if (isAnswered && instance < chosenAtStart) {
-        throw new SimulationFailure(
-            "a query was answered before the log was replayed: node="
-                + node.id()
-                + " instance="
-                + instance);
+    return new QueryApplier.Sink() {
+      @Override
+      public boolean hasCapacity(final long asker) {
+        return target.hasCapacity(asker);
       }
-      checkAnswer(number, isAnswered, answer, length);
-      target.onAnswer(asker, number, isAnswered, instance, answer, length);
+
+      @Override
+      public void onAnswer(
+          final long asker,
+          final long number,
+          final boolean isAnswered,
+          final long instance,
+          final DirectBuffer answer,
+          final int length) {
+        if (isAnswered && instance < chosenAtStart) {
+          throw new SimulationFailure(
+              "a query was answered before the log was replayed: node="
+                  + node.id()
+                  + " instance="
+                  + instance);
+        }
+        checkAnswer(number, isAnswered, answer, length);
+        target.onAnswer(asker, number, isAnswered, instance, answer, length);
+      }
     };
   }
 
@@ -260,7 +277,8 @@ final class GroupObserver implements Interceptor {
     if (isAnswered && group.isSnapshotInProgress()) {
       throw new SimulationFailure("a query was answered during a snapshot: node=" + node.id());
     }
-    if (!isAnswered && !answer.getStringWithoutLengthAscii(0, length).startsWith(FORBIDDEN)) {
+    if (!isAnswered
+        && !REJECTION.matcher(answer.getStringWithoutLengthAscii(0, length)).lookingAt()) {
       throw new SimulationFailure(
           "a query was rejected: "
               + answer.getStringWithoutLengthAscii(0, length)

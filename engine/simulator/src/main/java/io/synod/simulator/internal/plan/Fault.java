@@ -96,6 +96,14 @@ public enum Fault {
   DIVERGED_NODE(0.25),
   /** After the other faults, the clocks of one node are wrong, and often a bare majority is up. */
   WRONG_CLOCK(0.15),
+  /** Operations on snapshot files fail or corrupt data, and compacted logs cannot be deleted. */
+  SNAPSHOT_ERROR(0.25),
+  /** Saving, loading and sending a snapshot stall for a while. */
+  SLOW_SNAPSHOT(0.25),
+  /** Clients often stop reading while many long replies are due. */
+  SLOW_CLIENT(0.1),
+  /** A client opens too many sessions, floods the nodes with queries, and repeats old requests. */
+  GREEDY_CLIENT(0.15),
   /** An operator changes the members, the quorums, the addresses and the agreed settings. */
   RECONFIGURATION(0.4),
   /** Changes are proposed without the coordinator's checks of their availability. */

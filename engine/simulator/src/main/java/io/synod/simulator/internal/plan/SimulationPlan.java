@@ -75,9 +75,12 @@ public record SimulationPlan(
 
   public static final int MAX_CLIENTS = 16;
   public static final int MAX_COMMAND_LENGTH = 4096;
-  public static final int MAX_REPLY_LENGTH = 64 * 1024;
   public static final int MAX_QUERY_LENGTH = 256;
 
+  /** The reply limit of a {@link Workload}. It is low, so that replies overflow their buffer. */
+  public static final int MAX_WORKLOAD_REPLY_LENGTH = 8000;
+
+  private static final int MAX_CUSTOM_REPLY_LENGTH = 64 * 1024;
   private static final int MAX_SNAPSHOT_INTERVAL = 40;
   private static final int MIN_SNAPSHOT_PART = 256;
   private static final int WHOLE_SNAPSHOT = 16 * 1024;
@@ -149,7 +152,9 @@ public record SimulationPlan(
     final boolean isDurable = random.nextInt(3) > 0;
     final int fragile = isTorn ? 0 : drawFragile(configuration, random);
     removeImpossible(faults, configuration.quorums(), isDurable, fragile);
-    final boolean isLong = random.nextInt(RUNS_PER_LONG_RUN) == 0;
+    // Long replies make snapshots large, so these runs are short and have few clients.
+    final boolean isSlow = faults.contains(Fault.SLOW_CLIENT);
+    final boolean isLong = random.nextInt(RUNS_PER_LONG_RUN) == 0 && !isSlow;
     final boolean isBusy = faults.contains(Fault.LAGGING_SUCCESSOR);
     final int window = 1 << (isBusy ? 6 + random.nextInt(3) : random.nextInt(9));
     final int windowBytes =
@@ -168,8 +173,10 @@ public record SimulationPlan(
         (2 + random.nextInt(7)) * MILLISECOND,
         isDurable,
         fragile,
-        isLong ? MAX_CLIENTS : isBusy ? Math.max(clients, 5) : clients,
-        isLong ? LONG_RUN_WINDOW / MAX_CLIENTS : 1 + random.nextInt(8),
+        isLong
+            ? MAX_CLIENTS
+            : isBusy ? Math.max(clients, 5) : isSlow ? Math.min(clients, 2) : clients,
+        isLong ? LONG_RUN_WINDOW / MAX_CLIENTS : isSlow ? 8 : 1 + random.nextInt(8),
         (10 + random.nextInt(MAX_COMMANDS - 10)) + (isLong ? LONG_RUN_COMMANDS / MAX_CLIENTS : 0),
         (1 + random.nextInt(isLong ? 3 : 20)) * MILLISECOND,
         (50 + random.nextInt(400)) * MILLISECOND,
@@ -350,10 +357,20 @@ public record SimulationPlan(
 
   /**
    * Returns the session limit. It allows a spare session, because that of a crashed client lingers
-   * until it expires.
+   * until it expires, and another for a greedy client.
    */
   public int sessionLimit() {
-    return clients + 1;
+    return clients + (has(Fault.GREEDY_CLIENT) ? 2 : 1);
+  }
+
+  /** Returns the session limit of each authenticated principal, or 0 for none. */
+  public int sessionLimitPerPrincipal() {
+    return has(Fault.GREEDY_CLIENT) ? 1 + random("principal limit").nextInt(2) : 0;
+  }
+
+  /** Returns the maximum length of a reply, in bytes. */
+  public int maxReplyLength() {
+    return hasCustomWorkload() ? MAX_CUSTOM_REPLY_LENGTH : MAX_WORKLOAD_REPLY_LENGTH;
   }
 
   /** In one run of eight, every node has a different limit, small enough to evict replies. */
@@ -407,7 +424,9 @@ public record SimulationPlan(
     final int trigger = drawn.nextInt(8);
     // Large values make a large state, which would take too many events to transfer in small
     // chunks.
-    final int partLength = MIN_SNAPSHOT_PART << (drawn.nextInt(5) + (valuePadding() > 200 ? 4 : 1));
+    final int partLength =
+        MIN_SNAPSHOT_PART
+            << (drawn.nextInt(5) + (valuePadding() > 200 || has(Fault.SLOW_CLIENT) ? 4 : 1));
     return new SnapshotSettings(
         Addresses.CLUSTER_ID,
         configuration,
@@ -417,7 +436,7 @@ public record SimulationPlan(
         partLength,
         partLength >> drawn.nextInt(3),
         2 * retryNs,
-        0,
+        has(Fault.SNAPSHOT_ERROR) ? 1 : 0,
         "");
   }
 

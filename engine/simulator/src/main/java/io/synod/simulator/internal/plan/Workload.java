@@ -15,6 +15,9 @@ public interface Workload {
   /** Returns the queries of the clients. */
   CommandSource queries();
 
+  /** Returns commands whose replies are nearly as long as the limit. */
+  CommandSource longReplies();
+
   /** Returns a checker for a history of about this many commands. It does not use the log. */
   LinearizabilitySearch<?> search(int commands);
 }

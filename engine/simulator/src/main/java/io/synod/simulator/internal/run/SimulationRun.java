@@ -99,7 +99,7 @@ public final class SimulationRun {
    * @throws IllegalArgumentException if the plan has no workload.
    */
   public SimulationRun(final SimulationPlan plan) {
-    this(plan, node -> new SimulatedStore(plan.isDurable()));
+    this(plan, node -> new SimulatedStore(plan));
   }
 
   /**
@@ -123,7 +123,7 @@ public final class SimulationRun {
         queries,
         invariant,
         null,
-        node -> new SimulatedStore(plan.isDurable()));
+        node -> new SimulatedStore(plan));
   }
 
   /**
@@ -145,7 +145,7 @@ public final class SimulationRun {
     this(
         plan,
         () -> workloadMachine(plan, UnaryOperator.identity()),
-        commands.apply(workloadOf(plan).commands(plan.clients(), plan.valuePadding())),
+        commands.apply(commandsOf(plan)),
         plan.workload().queries(),
         machine -> null,
         plan.workload().search(plan.clients() * plan.commandsPerClient()),
@@ -331,6 +331,14 @@ public final class SimulationRun {
     return plan.checksDeterminism()
         ? new DeterminismChecker(machine, DETERMINISM_CHECK_INTERVAL)
         : machine;
+  }
+
+  /** Three long replies overflow the buffer that a node has for a slow client. */
+  private static CommandSource commandsOf(final SimulationPlan plan) {
+    final CommandSource usual = workloadOf(plan).commands(plan.clients(), plan.valuePadding());
+    final CommandSource other = plan.has(Fault.SLOW_CLIENT) ? plan.workload().longReplies() : usual;
+    return (random, client, sequence) ->
+        (sequence % 2 == 0 ? other : usual).next(random, client, sequence);
   }
 
   private static Workload workloadOf(final SimulationPlan plan) {
@@ -603,6 +611,11 @@ public final class SimulationRun {
     @Override
     public void onEnded(final long session) {
       checker.executions().onToldOfEnd(session);
+    }
+
+    @Override
+    public boolean isOpen(final long session) {
+      return checker.executions().isOpen(session);
     }
 
     @Override

@@ -1,0 +1,156 @@
+package io.synod.simulator.internal.client;
+
+import io.synod.api.ReadConsistency;
+import io.synod.client.internal.core.ConnectResponse;
+import io.synod.simulator.SimulationFailure;
+import io.synod.simulator.internal.cluster.SimulatedNode;
+import io.synod.simulator.internal.plan.SeededRandom;
+import io.synod.simulator.internal.plan.SimulationPlan;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * An application that tests a node's limits with {@link HostileClient}s of one principal. It never
+ * closes a session, asks witnesses for reads, floods the query queue, and stops reading. The node
+ * must enforce its limits and keep serving the other clients.
+ */
+final class GreedyClient {
+  /** The client's number, above those of all other clients. */
+  private static final int CLIENT = 41;
+
+  /** This many messages of short queries overflow a node's queue. */
+  private static final int FLOOD_MESSAGES = 8;
+
+  private static final int QUERIES_PER_MESSAGE = 256;
+
+  /** A connection then falls silent, so that its session expires. */
+  private static final int MAX_ACTIONS = 16;
+
+  private final ClientEnvironment environment;
+  private final SeededRandom random;
+  private final List<Connection> admitted = new ArrayList<>();
+  private boolean mayFlood;
+
+  GreedyClient(final ClientEnvironment environment) {
+    this.environment = environment;
+    random = environment.random();
+    // A flood is slow to simulate.
+    mayFlood = random.nextInt(3) == 0;
+  }
+
+  /** Opens more connections, and uses those that have a session. */
+  void act() {
+    final SimulatedNode leader = environment.cluster().leader();
+    admitted.removeIf(each -> !environment.recorder().isOpen(each.response.sessionId()));
+    admitted.forEach(Connection::misbehave);
+    if (leader == null || random.nextInt(4) == 0) {
+      new Connection(environment.any(environment.nodes(member -> true)), true).connect();
+    } else if (random.nextInt(1 + admitted.size()) == 0) {
+      new Connection(leader.id(), false).connect();
+      new Connection(leader.id(), false).connect();
+    }
+  }
+
+  private final class Connection extends HostileClient.Handler {
+    private final int node;
+    private final boolean isReadOnly;
+    private final HostileClient client;
+
+    /** The connections that had a session before this one asked for its own. */
+    private final List<Connection> earlier = List.copyOf(admitted);
+
+    private ConnectResponse response;
+    private boolean isDeaf;
+    private int actions;
+
+    Connection(final int node, final boolean isReadOnly) {
+      this.node = node;
+      this.isReadOnly = isReadOnly;
+      final ClientNetwork network = environment.network();
+      client = new HostileClient(network, CLIENT, network.newId(), 0, isReadOnly ? 0 : 1, this);
+      client.open(node);
+    }
+
+    void connect() {
+      client.connect(environment.principals().credentials(CLIENT));
+    }
+
+    @Override
+    public void onChallenged(final long epoch, final int challengeId, final byte[] challenge) {
+      client.respond(epoch, challengeId, challenge);
+    }
+
+    @Override
+    public void onConnected(final ConnectResponse connected, final int streamId) {
+      if (response != null) {
+        return;
+      }
+      response = connected;
+      client.sessionId(connected.sessionId());
+      if (isReadOnly) {
+        checkReadable();
+        sendQueries();
+        return;
+      }
+      checkPrincipalLimit();
+      admitted.add(this);
+      isDeaf = random.nextBoolean();
+      client.deaf(isDeaf);
+    }
+
+    /** A deaf client still repeats its request when the node has stopped leading. */
+    void misbehave() {
+      if (actions++ >= MAX_ACTIONS) {
+        return;
+      }
+      if (isDeaf) {
+        client.repeatConnect(response.epoch());
+      } else if (random.nextInt(4) == 0) {
+        reconnectOutOfOrder();
+      }
+    }
+
+    /** The entry of the lower epoch admits the client, and that of the higher one must fence it. */
+    private void reconnectOutOfOrder() {
+      connect();
+      connect();
+      client.disconnect();
+      client.repeatConnect(client.epoch() - 1);
+    }
+
+    private void sendQueries() {
+      if (environment.queries() == null) {
+        return;
+      }
+      client.deaf(!mayFlood);
+      client.query(0, ReadConsistency.STALE, new byte[SimulationPlan.MAX_COMMAND_LENGTH + 1]);
+      final List<byte[]> queries =
+          Collections.nCopies(
+              mayFlood ? QUERIES_PER_MESSAGE : 1, environment.queries().next(random, CLIENT, 1));
+      for (int i = 0; i < FLOOD_MESSAGES; i++) {
+        client.queries(1 + (long) i * queries.size(), ReadConsistency.LINEARIZABLE, queries);
+      }
+      mayFlood = false;
+    }
+
+    private void checkReadable() {
+      if (!environment.cluster().node(node).self().isLearner()) {
+        throw new SimulationFailure("a witness has admitted a read-only client: node=" + node);
+      }
+    }
+
+    /** A leader may not know all sessions yet, but it knows those that it has admitted. */
+    private void checkPrincipalLimit() {
+      final long known =
+          earlier.stream()
+              .filter(each -> each.response.ballot() == response.ballot())
+              .filter(each -> environment.recorder().isOpen(each.response.sessionId()))
+              .count();
+      if (environment.principals().areAuthenticated()
+          && known >= environment.plan().sessionLimitPerPrincipal()) {
+        throw new SimulationFailure("a principal has more sessions than its limit: node=" + node);
+      }
+    }
+  }
+}
