@@ -16,6 +16,7 @@ final class FileImage {
   static final int PAGE_LENGTH = 4096;
   static final int SECTOR_LENGTH = 512;
   private static final byte[] NOTHING = {};
+  private static final byte[] BLANK_PAGE = new byte[PAGE_LENGTH];
 
   private final FileChannel channel;
   private final boolean isReplaced;
@@ -53,6 +54,13 @@ final class FileImage {
   static FileImage synced(
       final FileChannel channel, final boolean isReplaced, final byte[] content) {
     return new FileImage(channel, isReplaced, content, content);
+  }
+
+  /** Counts the consecutive zeros at an offset, up to the length of a page. */
+  static int zeros(final byte[] bytes, final int offset) {
+    final int length = Math.min(PAGE_LENGTH, bytes.length - offset);
+    final int found = Arrays.mismatch(bytes, offset, offset + length, BLANK_PAGE, 0, length);
+    return found < 0 ? length : found;
   }
 
   /** Returns a copy of this image that is backed by another channel. */
@@ -146,10 +154,14 @@ final class FileImage {
     final int sectors = PAGE_LENGTH / SECTOR_LENGTH;
     final byte[] left = Arrays.copyOf(stable, Math.max(stable.length, content.length));
     int length = stable.length;
+    boolean isPageDirty = false;
     for (int at = 0; at < content.length; at += SECTOR_LENGTH) {
       final int sector = at / SECTOR_LENGTH;
       final int end = Math.min(content.length, at + SECTOR_LENGTH);
-      if (isDirty(content, sector / sectors) && written.test(sector)) {
+      if (sector % sectors == 0) {
+        isPageDirty = isDirty(content, sector / sectors);
+      }
+      if (isPageDirty && written.test(sector)) {
         System.arraycopy(content, at, left, at, end - at);
         length = Math.max(length, end);
       }

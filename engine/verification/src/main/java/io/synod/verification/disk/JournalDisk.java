@@ -293,6 +293,10 @@ final class JournalDisk implements SimulatedDisk {
   public void installed(final long instance) {
     ledger.installed(instance);
     act(() -> journal.installed(instance));
+    if (hasStarted && sectorError(2)) {
+      // The next start finds chosen instances that neither the log nor a snapshot holds.
+      boundariesToDeath = 1 + random.nextInt(BOUNDARIES_OF_A_CUT);
+    }
   }
 
   @Override
@@ -488,11 +492,17 @@ final class JournalDisk implements SimulatedDisk {
     Scratch.release(scratch);
   }
 
-  /** Occasionally corrupts a snapshot on the fragile disk, whose loss the cluster can tolerate. */
-  private void sectorError(final int oneOf) {
-    if (isFragile && diesAtCuts && random.nextInt(oneOf) == 0) {
+  /**
+   * Occasionally corrupts a snapshot on the fragile disk, whose loss the cluster can tolerate.
+   *
+   * @return true if the error was drawn.
+   */
+  private boolean sectorError(final int oneOf) {
+    final boolean isDrawn = isFragile && diesAtCuts && random.nextInt(oneOf) == 0;
+    if (isDrawn) {
       snapshotFiles.corrupt(files, directory(), random);
     }
+    return isDrawn;
   }
 
   /** Handles the fsync of a snapshot file before its verification, or of the snapshot directory. */

@@ -21,7 +21,26 @@ public final class JournalRun {
   private static final int MAX_CLIENTS = 4;
   private static final int MAX_COMMANDS = 25;
 
+  static {
+    // With assertions enabled, Chronicle would keep a list of every segment's thread locals and
+    // scan it for each new segment, so a campaign would become slower with every run.
+    System.setProperty("disable.ctl.orphan.tracking", "true");
+  }
+
   private JournalRun() {}
+
+  /**
+   * Returns the faults with which a seed's plan is drawn. Half of the seeds also require
+   * corruption, and so a cluster with a fragile disk, on which most disk faults depend.
+   */
+  public static Set<Fault> requiredFaults(final long seed, final Set<Fault> required) {
+    if (required.contains(Fault.TORN_TAIL) || SimulationPlan.draw(seed).oneIn(2, "sound disks")) {
+      return required;
+    }
+    final Set<Fault> faults = EnumSet.of(Fault.DISK_CORRUPTION);
+    faults.addAll(required);
+    return faults;
+  }
 
   /** Returns a plan that is shorter, because files are slow, and that has crashes. */
   public static SimulationPlan adapt(final SimulationPlan whole) {

@@ -40,6 +40,14 @@ final class RecoveryCheck implements VoteStore.Recovery {
   }
 
   @Override
+  public void onFaulty(final long first, final long last, final long ballot) {
+    for (long instance = first; instance <= last; instance++) {
+      records.put(instance, new Recovered(ballot, VoteRanges.FAULTY));
+    }
+    sink.onFaulty(first, last, ballot);
+  }
+
+  @Override
   public void onChosenThrough(final long instance) {
     chosenThrough = instance;
     sink.onChosenThrough(instance);

@@ -54,6 +54,12 @@ final class SegmentRecords {
     final RecordDecoder record = new RecordDecoder();
     int at = 0;
     while (at <= bytes.length - HEAD_LENGTH) {
+      // Most of a segment is blank, and no record starts with a zero word.
+      final int blank = FileImage.zeros(bytes, at) & -ALIGNMENT;
+      if (blank > 0) {
+        at += blank;
+        continue;
+      }
       header.wrap(buffer, at);
       record.wrap(buffer, at + MessageHeaderDecoder.ENCODED_LENGTH);
       final boolean isHead =

@@ -252,7 +252,7 @@ final class SimulatedFiles implements AutoCloseable {
     all.addAll(current.keySet());
     for (final String name : all) {
       final Path path = directory.resolve(name);
-      final long drawn = SeededRandom.mix(seed ^ lossKey(directory, name));
+      final long drawn = SeededRandom.mix(seed ^ path.toString().hashCode());
       final Object file = (isKept(loss, drawn) ? current : synced).get(name);
       if (file == DIRECTORY) {
         left.put(name, DIRECTORY);
@@ -268,21 +268,6 @@ final class SimulatedFiles implements AutoCloseable {
       }
     }
     files.syncedNames.put(directory, left);
-  }
-
-  /**
-   * Returns the hash that selects a file's losses in a crash. Three files have fixed keys instead
-   * of their names, because the recorded trace hashes and the seeds of the mutants depend on them.
-   */
-  private static int lossKey(final Path directory, final String name) {
-    final String key =
-        switch (name) {
-          case "manifest" -> "identity";
-          case "manifest.new" -> "identity.new";
-          case "sync-watermark" -> "forced";
-          default -> name;
-        };
-    return directory.resolve(key).toString().hashCode();
   }
 
   private static boolean isKept(final Loss loss, final long drawn) {
@@ -310,20 +295,11 @@ final class SimulatedFiles implements AutoCloseable {
     for (int at = 0; at < content.length; at += FileImage.PAGE_LENGTH) {
       final int length = Math.min(FileImage.PAGE_LENGTH, content.length - at);
       // Leave zero pages as holes, except the last, which sets the file's length.
-      if (at + length == content.length || !isZero(content, at, length)) {
+      if (at + length == content.length || FileImage.zeros(content, at) < length) {
         channel.write(ByteBuffer.wrap(content, at, length), at);
       }
     }
     return channel;
-  }
-
-  private static boolean isZero(final byte[] content, final int from, final int length) {
-    for (int i = from; i < from + length; i++) {
-      if (content[i] != 0) {
-        return false;
-      }
-    }
-    return true;
   }
 
   /**

@@ -36,8 +36,10 @@ public record SeededRuns(Set<Fault> required, boolean requiresJournals) {
    * @throws IllegalArgumentException if the required faults exclude each other.
    */
   public SimulationPlan plan(final long seed) {
+    final Set<Fault> faults =
+        hasJournals(seed) ? JournalRun.requiredFaults(seed, required) : required;
     final SimulationPlan plan =
-        SimulationPlan.draw(seed, required).withWorkload(StandardWorkload.plan(seed).workload());
+        SimulationPlan.draw(seed, faults).withWorkload(StandardWorkload.plan(seed).workload());
     return hasJournals(seed) ? JournalRun.adapt(plan) : plan;
   }
 
