@@ -2,12 +2,15 @@ package io.synod.verification.mutation;
 
 import static io.synod.verification.mutation.Mutant.mutant;
 
+import io.synod.simulator.internal.plan.Fault;
 import java.util.List;
 
 /**
  * Breaks the journal's rules about the order of fsyncs and the validation of records at recovery.
  */
 final class JournalMutants {
+  private static final String JOURNAL = "server.internal.journal.";
+
   static final List<Mutant> ALL =
       List.of(
           mutant("record of a promise not synced", "a promise is on disk before it is sent")
@@ -40,18 +43,25 @@ final class JournalMutants {
                   "disk.sync(newest.file, newest.channel);\n            newest.channel.close();",
                   "newest.channel.close();"),
           mutant("error of an fsync ignored", "no vote counts after a failed fsync")
+              .failsTest(
+                  JOURNAL + "FsyncFailureTest",
+                  "shouldNeverCountAVoteNorSyncAgainWhenASyncHasFailed")
               .edit(
                   "SegmentSyncer",
                   "disk.sync(newest.file, newest.channel);\n          publish(through)",
                   "try { disk.sync(newest.file, newest.channel); } catch (Exception ex) { }\n"
                       + "          publish(through)"),
           mutant("error of an fsync forgotten", "a failed fsync is remembered")
+              .failsTest(
+                  JOURNAL + "FsyncFailureTest", "shouldReportLostVotesAtTheStartAfterAFailedSync")
               .edit(
                   "Journal",
                   "      directory.manifest(directory.manifest().withMayHaveLostVotes(true));\n"
                       + "    } catch",
                   "      directory.manifest();\n    } catch"),
           mutant("first segment not synced", "the segment that the manifest names is on disk")
+              .failsTest(
+                  JOURNAL + "JournalBarrierTest", "shouldNotReuseAnIncarnationAfterAHostCrash")
               .edit("Journal", "begin(first);\n    sync();", "begin(first);"),
           mutant("old votes not synced", "recovered votes count only after an fsync")
               .edit("Journal", "onDisk(earlier::sync);", ""),
@@ -74,25 +84,33 @@ final class JournalMutants {
           mutant("incarnation used again", "every start has an incarnation of its own")
               .edit("NodeManifest", "incarnation + 1,", "Math.max(1, incarnation),"),
           mutant("older copy accepted", "a manifest older than its segments is refused")
+              .needs(Fault.LOST_DISK)
               .edit(
                   "JournalDirectory",
                   "if (DataDirectory.incarnationOf(incarnation) > previous.incarnation()) {",
                   "if (false) {"),
           mutant("blank disk accepted", "a node that lost its disk does not vote")
+              .needs(Fault.LOST_DISK)
               .edit("JournalDirectory", "if (!settings.bootstrap()) {", "if (false) {")
               .edit(
                   "JournalDirectory",
                   "    if (settings.bootstrap()) {\n      checkBootstrap(settings);",
                   "    if (!Files.exists(settings.directory().resolve(NodeManifest.FILE_NAME))) {"),
           mutant("crash of the host not noticed", "a node detects that it may have lost votes")
+              .needs(Fault.CRASH_HOST)
               .edit(
                   "JournalDirectory", "Host.mayHaveRebooted(previous.bootId(), bootId);", "false;"),
           mutant("lost votes forgotten at a start", "the lost-votes flag survives a restart")
+              .failsTest(
+                  JOURNAL + "JournalDirectoryTest",
+                  "shouldReportLostVotesAfterAHostCrashUntilRecovered")
               .edit(
                   "JournalDirectory",
                   "previous.mayHaveLostVotes()\n                || (hasHost",
                   "(hasHost"),
           mutant("torn tail not truncated", "nothing is appended after a torn tail")
+              .failsTest(
+                  JOURNAL + "TornTailTest", "shouldTruncateOnlyRecordsThatAreNotKnownToBeSynced")
               .edit("PreviousSegments", "if (directory.mayEndInPieces()) {", "if (false) {"),
           mutant("synced tail truncated", "synced records are never truncated")
               .edit("TornTail", "synced = Math.max(synced, record.syncedThrough());", "synced = 0;")
@@ -100,27 +118,42 @@ final class JournalMutants {
           mutant(
                   "sync position recorded before the fsync",
                   "a record holds the completed sync position")
+              .failsTest(
+                  JOURNAL + "TornTailTest", "shouldTruncateOnlyRecordsThatAreNotKnownToBeSynced")
               .edit(
                   "RecordAppender",
                   ".syncedThrough(state.syncedThrough)",
                   ".syncedThrough(state.nextRecord - 1)"),
           mutant("corruption taken for no vote", "a corrupt record may have been a vote")
+              .needs(Fault.DISK_CORRUPTION)
               .edit("JournalRecovery", "sink.onFaulty(first, last, ballot);", ""),
           mutant("gap not noticed", "records that are missing may have been votes")
+              .needs(Fault.DISK_CORRUPTION)
               .edit("JournalRecovery", "if (number > state.nextRecord) {", "if (false) {"),
           mutant("recovery ends at corruption", "records after a corrupt one are recovered")
+              .needs(Fault.DISK_CORRUPTION)
               .edit("JournalRecovery", "isAtEnd = !scanner.resync();", "isAtEnd = true;"),
           mutant("corrupt value trusted", "a value must match its checksum")
+              .needs(Fault.DISK_CORRUPTION)
               .edit(
                   "JournalRecovery",
                   "final boolean isBodyIntact = view.isBodyIntact();",
                   "final boolean isBodyIntact = true;")
               .edit("SegmentReader", "|| !record.isBodyIntact()", ""),
           mutant("superseded vote returned", "only the newest record of an instance is read")
+              .failsTest(
+                  JOURNAL + "JournalCorruptionTest",
+                  "shouldNotReturnASupersededVoteIfTheNewerRecordIsLostWhileOpen")
               .edit("SegmentReader", "add(found.previousInstance(), LOST);", ""),
           mutant("value taken for a record", "the bytes of a value are never taken for a record")
+              .failsTest(
+                  JOURNAL + "HostileValueTest",
+                  "shouldIgnoreARecordInsideAValueIfKilledDuringItsAppend")
               .edit("RecordView", "record.tag() != segment.tag(at)", "false"),
           mutant("promise not recovered", "a promise is kept for ever")
+              .failsTest(
+                  JOURNAL + "JournalTest",
+                  "shouldRecoverThePromiseFromItsRecordIfTheWatermarkIsLost")
               .edit(
                   "JournalRecovery",
                   "state.promised = Math.max(state.promised, record.promised());",
@@ -135,30 +168,47 @@ final class JournalMutants {
                   "deleteUnused(files);\n    } catch",
                   "deleteUnused(files);\n      mark.write(disk, directory);\n    } catch"),
           mutant("lost pages trusted", "pages are rewritten after a failed fsync")
+              .failsTest(
+                  JOURNAL + "FsyncFailureTest",
+                  "shouldRewriteSegmentsBeforeReadingThemAfterAFailedSync")
               .edit("PreviousSegments", "SegmentRewriter.run(disk, segments, directory);", ""),
           mutant("segment recycled without zeroing", "a recycled segment holds no old bytes")
+              .failsTest(
+                  JOURNAL + "SegmentReuseTest",
+                  "shouldNeverReadAnOldRecordWhenTheProcessIsKilledInASegmentThatIsUsedAgain")
               .edit("SegmentPool", "if (disk.zero(spare, Files.size(spare))) {", "if (true) {"),
           mutant("zeros not synced", "a file reads as zeros on disk before it is a segment again")
+              .failsTest(
+                  JOURNAL + "SegmentReuseTest",
+                  "shouldSyncThatAFileReadsAsZerosBeforeItIsASegmentAgain")
               .edit("SegmentPool", "disk.sync(spare);", ""),
           mutant("vote counted before its write", "a vote counts once the redo log has it")
+              .needs(Fault.SLOW_SYNC)
               .edit("RedoLog", "      file.write(", "      logged = through;\n      file.write("),
           mutant(
                   "redo log overwritten too early",
                   "overwritten records are synced in their segment")
+              .failsTest(
+                  JOURNAL + "RedoLogTest", "shouldNotOverwriteAVoteThatIsNotSyncedInItsSegment")
               .edit("RedoLog", "- reusableBlocks <= file.capacity();", "> 0;"),
           mutant("end of a segment not logged", "a segment that has ended is logged whole")
+              .failsTest(JOURNAL + "RedoLogTest", "shouldLogTheEndOfASegmentBeforeTheNextSegment")
               .edit("RedoLog", "log(current, next.firstPosition - 1);", ""),
           mutant(
                   "vote counted before those skipped",
                   "a vote counts only if all earlier records are durable")
+              .needs(Fault.SLOW_SYNC)
               .edit("RedoLog", "inSegments < skipped ?", "false ?"),
           mutant("name of the log not synced", "the redo log is there after a crash")
+              .needs(Fault.SLOW_SYNC)
               .edit("RedoFile", "host.disk().sync(directory);", ""),
           mutant("redo log not written back", "records in the redo log are recovered")
+              .needs(Fault.SLOW_SYNC)
               .edit("RedoRecovery", "!previous.isCleanShutdown() && Files.exists(file)", "false"),
           mutant(
                   "log removed before segments are synced",
                   "the redo log is deleted only after the segments are synced")
+              .failsTest(JOURNAL + "RedoLogTest", "shouldDeleteTheLogOnlyAfterTheSegmentsAreSynced")
               .edit(
                   "PreviousSegments",
                   "    for (final Segment segment : segments) {",
@@ -172,11 +222,17 @@ final class JournalMutants {
                   "RedoRecovery",
                   "Files.deleteIfExists(directory.resolve(RedoFile.FILE_NAME))",
                   "false"),
+          mutant("aborted start not synced", "a deleted torn segment never comes back")
+              .failsTest(
+                  JOURNAL + "AbortedStartTest", "shouldSyncTheEmptyDirectoryOfAnAbortedStart")
+              .edit("PreviousSegments", "disk.sync(incarnation);", ""),
           mutant("mark renamed before its fsync", "a mark is synced before it gets its name")
+              .failsTest(JOURNAL + "TruncationTest", "shouldKeepTheMarkInAHostCrash")
               .edit("TruncationMark", "disk.sync(fresh, channel);", ""),
           mutant(
                   "name of the mark not synced",
                   "the truncation mark is durable before segments are deleted")
+              .failsTest(JOURNAL + "TruncationTest", "shouldKeepTheMarkInAHostCrash")
               .edit("TruncationMark", "disk.sync(directory);", ""));
 
   private JournalMutants() {}

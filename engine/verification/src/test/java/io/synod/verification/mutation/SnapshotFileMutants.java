@@ -2,6 +2,7 @@ package io.synod.verification.mutation;
 
 import static io.synod.verification.mutation.Mutant.mutant;
 
+import io.synod.simulator.internal.plan.Fault;
 import java.util.List;
 
 /** Breaks the rules for syncing, verifying and transferring snapshot files. */
@@ -18,6 +19,7 @@ final class SnapshotFileMutants {
           mutant(
                   "snapshot not read back",
                   "the log is truncated only below a snapshot that was verified")
+              .needs(Fault.DISK_CORRUPTION)
               .edit(
                   "SnapshotDirectory",
                   "head = SnapshotReader.verify(disk, part, clusterId);",
@@ -30,8 +32,12 @@ final class SnapshotFileMutants {
                   "verified.size() < kept ? 0 : verified.get(0).instance();",
                   "verified.isEmpty() ? 0 : newest().instance();"),
           mutant("late segment taken for a full disk", "only a full disk costs the older snapshots")
+              .failsTest(
+                  "server.internal.snapshot.CompactionTest",
+                  "shouldNotFreeSpaceOnASnapshotRequestIfASegmentIsOnlyLate")
               .edit("LogCompactor", "&& !outOfSpaceReason.get().isEmpty()", ""),
           mutant("corrupt part of a snapshot trusted", "each chunk must match its checksum")
+              .needs(Fault.DISK_CORRUPTION)
               .edit(
                   "SnapshotReader",
                   "if (chunk.checksum() != (int) crc.getValue()) {",
@@ -40,6 +46,9 @@ final class SnapshotFileMutants {
           mutant(
                   "no fallback to an older snapshot",
                   "an older snapshot stands in for a corrupt one")
+              .failsTest(
+                  "server.internal.snapshot.SnapshotDirectoryTest",
+                  "shouldFallBackIfTheNewestIsCorruptForeignOrMisnamed")
               .edit(
                   "SnapshotDirectory",
                   "warnings.accept(ex.getMessage() + \"; falling back to an older snapshot\");",

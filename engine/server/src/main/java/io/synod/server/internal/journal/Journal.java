@@ -665,7 +665,8 @@ public final class Journal implements LogStore, AutoCloseable {
     }
   }
 
-  private void sync() {
+  /** Waits until every record is synced in its segment. */
+  void sync() {
     wantedPosition = state.nextRecord - 1;
     if (!syncer.await(wantedPosition)) {
       throw onSyncFailure(syncer.failure());

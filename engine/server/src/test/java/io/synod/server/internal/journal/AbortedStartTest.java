@@ -8,7 +8,9 @@ import static io.synod.server.internal.journal.Held.settings;
 import static io.synod.server.internal.journal.Held.vote;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.server.internal.datadir.DataDirectory;
 import io.synod.server.internal.datadir.Disk;
 import io.synod.server.internal.datadir.NodeManifest;
 import io.synod.server.internal.journal.tools.JournalCorruption;
@@ -16,6 +18,7 @@ import io.synod.server.internal.journal.tools.JournalReader;
 import io.synod.server.internal.journal.tools.JournalRecord;
 import io.synod.server.internal.journal.tools.JournalVisitor;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
@@ -87,6 +90,19 @@ class AbortedStartTest {
       reader.read(corruption);
     }
     assertEquals(0, corruption.count);
+  }
+
+  /** A host crash must not bring back a torn segment that the aborted start has deleted. */
+  @Test
+  void shouldSyncTheEmptyDirectoryOfAnAbortedStart() throws IOException {
+    final String incarnation = "0000000000000000002";
+    abort(false);
+    Files.createDirectories(directory.resolve(DataDirectory.SEGMENTS).resolve(incarnation));
+    final WorstDisk disk = new WorstDisk();
+
+    Held.opened(settings(directory), new Held(), disk).close();
+
+    assertTrue(disk.events().contains("synced " + incarnation), () -> disk.events().toString());
   }
 
   private static final class CorruptionCount implements JournalVisitor {

@@ -19,6 +19,7 @@ import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.ValueView;
 import io.synod.server.internal.datadir.JournalException;
 import io.synod.server.internal.datadir.NodeManifest;
+import io.synod.server.internal.datadir.SyncWatermark;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
@@ -189,6 +190,19 @@ class JournalTest {
       assertEquals("2.1:two again", read(journal, 2));
       assertEquals(2, journal.incarnation());
       assertFalse(journal.mayHaveLostVotes());
+    }
+  }
+
+  @Test
+  void shouldRecoverThePromiseFromItsRecordIfTheWatermarkIsLost() throws IOException {
+    final Path directory = temp.resolve("d");
+    try (Journal journal = Held.bootstrap(directory)) {
+      journal.promise(BALLOT);
+    }
+    Files.delete(directory.resolve(SyncWatermark.FILE_NAME));
+
+    try (Journal journal = Held.reopen(directory, new Held())) {
+      assertEquals(BALLOT, journal.promised());
     }
   }
 

@@ -21,9 +21,13 @@ import io.synod.server.internal.runtime.ThreadWorker;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -35,6 +39,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class RedoLogTest {
   private static final int VOTES = 5;
+  private static final int LONG_VOTE = 40_000;
   private static final int WARM_UP = 500;
   private static final int WINDOW = 50;
   private static final int WINDOWS = 20;
@@ -70,6 +75,67 @@ class RedoLogTest {
       RedoRecovery.run(Disk.SYSTEM, left, directory.previous(), directory.segments());
     }
     assertIntact(left, Durability.DURABLE);
+  }
+
+  @Test
+  void shouldDeleteTheLogOnlyAfterTheSegmentsAreSynced() throws IOException {
+    final Path left = crashed();
+    final List<Path> segments = JournalFiles.segments(left);
+    final Set<Boolean> hadLog = ConcurrentHashMap.newKeySet();
+    final Disk watching =
+        new Disk() {
+          @Override
+          public void sync(final Path file, final FileChannel channel) {
+            sync(file);
+          }
+
+          @Override
+          public void sync(final Path path) {
+            if (segments.contains(path)) {
+              hadLog.add(Files.exists(left.resolve(RedoFile.FILE_NAME)));
+            }
+          }
+        };
+
+    Held.opened(settings(left).withDurability(Durability.DURABLE), new Held(), watching).close();
+
+    assertEquals(Set.of(true), hadLog);
+  }
+
+  /** Together, the two groups of votes are longer than the log. */
+  @Test
+  void shouldNotOverwriteAVoteThatIsNotSyncedInItsSegment() throws IOException {
+    try (Journal journal = open();
+        disk) {
+      votes(journal);
+      final long first = last + 1;
+      countLongVotes(journal, 4);
+      assertTrue(isLogged(first));
+
+      countLongVotes(journal, 11);
+
+      assertTrue(isLogged(first));
+    }
+  }
+
+  /** The long vote of some pair starts a new segment before the short one has been logged. */
+  @Test
+  void shouldLogTheEndOfASegmentBeforeTheNextSegment() throws IOException {
+    try (Journal journal = open();
+        disk) {
+      votes(journal);
+      for (int i = 0; i <= WorstDisk.SEGMENT_LENGTH_WITH_LONG_LOG / LONG_VOTE; i++) {
+        // This keeps the log from filling up.
+        journal.sync();
+        final long shortVote = ++last;
+        vote(journal, shortVote, BALLOT, text(shortVote).repeat(3));
+        countLongVotes(journal, 1);
+        while (!isLogged(last)) {
+          Thread.yield();
+        }
+        assertTrue(isLogged(shortVote), () -> "instance " + shortVote);
+      }
+    }
   }
 
   /** After a failed write, the kernel may also drop other unsynced bytes of the file. */
@@ -163,6 +229,24 @@ class RedoLogTest {
     for (int i = 0; i < count; i++) {
       count(journal, ++last);
     }
+  }
+
+  /** Appends long votes as one group, and waits until they are durable. */
+  private void countLongVotes(final Journal journal, final int count) {
+    long position = 0;
+    for (int i = 0; i < count; i++) {
+      last++;
+      position = vote(journal, last, BALLOT, text(last).repeat(3) + "x".repeat(LONG_VOTE));
+    }
+    journal.doWork();
+    while (journal.durablePosition() < position) {
+      Thread.yield();
+    }
+  }
+
+  /** The value must repeat its text, because the stamp of a sector may split one copy. */
+  private boolean isLogged(final long instance) throws IOException {
+    return JournalFiles.offsetOf(directory().resolve(RedoFile.FILE_NAME), text(instance)) >= 0;
   }
 
   private static void count(final Journal journal, final long instance) {

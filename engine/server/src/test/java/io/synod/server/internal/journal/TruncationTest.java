@@ -191,6 +191,25 @@ class TruncationTest {
   }
 
   @Test
+  void shouldKeepTheMarkInAHostCrash() throws IOException {
+    final Path directory = temp.resolve("d");
+    final Path left = temp.resolve("left");
+    final WorstDisk disk = new WorstDisk();
+    try (Journal journal =
+        Held.opened(Held.settings(directory).withBootstrap(true), new Held(), disk)) {
+      journal.promise(BALLOT);
+      votes(journal, 1, 200, BALLOT);
+      journal.chosenThrough(200);
+      journal.truncate(100).run();
+      disk.crash(directory, left);
+    }
+
+    assertEquals(
+        Files.readString(directory.resolve(TruncationMark.FILE_NAME)),
+        Files.readString(left.resolve(TruncationMark.FILE_NAME)));
+  }
+
+  @Test
   void shouldRefuseToStartIfTheMarkIsCorrupt() throws IOException {
     final Path directory = temp.resolve("d");
     try (Journal journal = bootstrap(directory)) {

@@ -68,6 +68,7 @@ class CompactionTest {
   private SnapshotManager snapshots;
   private CompletableFuture<Long> question;
   private boolean isAsked;
+  private boolean isSegmentLate;
   private long nowNs;
 
   @AfterEach
@@ -107,6 +108,21 @@ class CompactionTest {
     pass(RETRY_NS);
     work(ofFiles);
     awaitSpace();
+  }
+
+  /** The log must still reach back to the older snapshot, in case the newest is corrupt. */
+  @Test
+  void shouldNotFreeSpaceOnASnapshotRequestIfASegmentIsOnlyLate() throws IOException {
+    start(SERVERS, 0, 2, 6);
+    isSegmentLate = true;
+    final long last = fill();
+    final long before = files();
+
+    assertEquals(last, take());
+    pass(RETRY_NS);
+    work(ofFiles);
+
+    assertEquals(before, files());
   }
 
   /**
@@ -191,7 +207,7 @@ class CompactionTest {
             new CommandApplier(machine, new SnapshotManagerTest.NoReplies(), 1),
             replica,
             journal::maxBytes,
-            journal::outOfSpaceReason,
+            () -> isSegmentLate ? "" : journal.outOfSpaceReason(),
             through -> truncations.apply(through),
             new Others(),
             name -> name.contains("state") ? ofState : ofFiles,
