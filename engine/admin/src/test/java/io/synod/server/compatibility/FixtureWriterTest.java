@@ -147,7 +147,7 @@ class FixtureWriterTest {
       zip.setLevel(Deflater.BEST_COMPRESSION);
       for (final Path file : files(data)) {
         final String path = data.relativize(file).toString();
-        if (!OMITTED.contains(path)) {
+        if (!OMITTED.contains(path) && !path.startsWith("spare/")) {
           zip.putNextEntry(new ZipEntry(path));
           String content = Files.readString(file, StandardCharsets.ISO_8859_1);
           if (path.equals("manifest")) {
