@@ -89,6 +89,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <swagger-parser.version>2.1.31</swagger-parser.version>
     <tlatools.version>1.1.0</tlatools.version>
+    <spotbugs.version>4.0.2</spotbugs.version>
     <uplot.version>1.6.30</uplot.version>
     <xchart.version>4.0.3</xchart.version>
 
@@ -349,6 +350,13 @@
         <groupId>net.bytebuddy</groupId>
         <artifactId>byte-buddy-agent</artifactId>
         <version>${byte-buddy.version}</version>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <!-- Byte Buddy's classes have these annotations, and javac warns if it cannot find them. -->
+        <groupId>com.github.spotbugs</groupId>
+        <artifactId>spotbugs-annotations</artifactId>
+        <version>${spotbugs.version}</version>
         <scope>test</scope>
       </dependency>
       <dependency>
