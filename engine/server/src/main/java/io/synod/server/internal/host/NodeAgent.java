@@ -239,7 +239,7 @@ public final class NodeAgent implements Agent {
 
   /** Returns true if the cluster has removed this node, and the node should now be closed. */
   boolean hasLeft() {
-    return isRemoved && group.membership().mayEnd();
+    return group.membership().mayEnd();
   }
 
   /**
@@ -322,12 +322,12 @@ public final class NodeAgent implements Agent {
   private void doSlowWork() {
     checkStall();
     group.doSlowWork(nowNs);
-    if (!isRemoved && group.membership().isReleased()) {
+    // A removal that only a peer has reported may be false, so the next start asks again.
+    if (!isRemoved
+        && group.membership().isReleased()
+        && group.replica().configuration().hasRemoved(config.nodeId())) {
       isRemoved = true;
-      // A removal that only a peer has reported may be false, so the next start asks again.
-      if (group.replica().configuration().hasRemoved(config.nodeId())) {
-        journal.markRemoved();
-      }
+      journal.markRemoved();
     }
     feed.reconfigure(group.replica().latestConfiguration());
     feed.onPublished(group.publishedEvents());
