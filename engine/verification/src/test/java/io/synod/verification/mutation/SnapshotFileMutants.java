@@ -2,7 +2,6 @@ package io.synod.verification.mutation;
 
 import static io.synod.verification.mutation.Mutant.mutant;
 
-import io.synod.simulator.internal.plan.Fault;
 import java.util.List;
 
 /** Breaks the rules for syncing, verifying and transferring snapshot files. */
@@ -19,7 +18,9 @@ final class SnapshotFileMutants {
           mutant(
                   "snapshot not read back",
                   "the log is truncated only below a snapshot that was verified")
-              .needs(Fault.DISK_CORRUPTION)
+              .failsTest(
+                  "server.internal.snapshot.SnapshotDirectoryTest",
+                  "shouldNotPublishAFileThatReadsBackCorrupt")
               .edit(
                   "SnapshotDirectory",
                   "head = SnapshotReader.verify(disk, part, clusterId);",
@@ -37,7 +38,9 @@ final class SnapshotFileMutants {
                   "shouldNotFreeSpaceOnASnapshotRequestIfASegmentIsOnlyLate")
               .edit("LogCompactor", "&& !outOfSpaceReason.get().isEmpty()", ""),
           mutant("corrupt part of a snapshot trusted", "each chunk must match its checksum")
-              .needs(Fault.DISK_CORRUPTION)
+              .failsTest(
+                  "server.internal.snapshot.SnapshotDirectoryTest",
+                  "shouldNotPublishAFileThatReadsBackCorrupt")
               .edit(
                   "SnapshotReader",
                   "if (chunk.checksum() != (int) crc.getValue()) {",

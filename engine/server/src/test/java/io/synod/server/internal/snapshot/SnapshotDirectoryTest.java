@@ -229,6 +229,20 @@ class SnapshotDirectoryTest {
   }
 
   @Test
+  void shouldNotPublishAFileThatReadsBackCorrupt() throws IOException {
+    final SnapshotDirectory source = new SnapshotDirectory(temp.resolve("source"), CLUSTER, 1);
+    source.save(head(9), state(bytes(1000)), state(new byte[0]));
+    final byte[] file = Files.readAllBytes(source.file(9));
+    file[file.length - 500] ^= 1;
+    final SnapshotDirectory snapshots = open(1);
+    Files.write(snapshots.incoming(), file);
+
+    assertThrows(SnapshotException.class, () -> snapshots.admit(snapshots.incoming(), 9));
+
+    assertFalse(Files.exists(snapshots.file(9)));
+  }
+
+  @Test
   void shouldDiscardAFileWhoseSyncFailed() throws IOException {
     final SnapshotDirectory source = new SnapshotDirectory(temp.resolve("source"), CLUSTER, 1);
     source.save(head(9), state(bytes(100)), state(new byte[0]));
