@@ -38,8 +38,8 @@ final class PrincipalMutants {
           mutant("principal without a session limit", "one principal cannot use up the sessions")
               .edit(
                   "SessionAdmission",
-                  "count.get() >= config.sessionLimitPerPrincipal()",
-                  "count.get() > config.sessionLimitPerPrincipal()")
+                  "count.get() >= settings.sessionLimitPerPrincipal()",
+                  "count.get() > settings.sessionLimitPerPrincipal()")
               .needs(Fault.GREEDY_CLIENT)
               .caughtBy("more sessions than its limit"),
           mutant("query not authorised", "a query is authorised before it runs")

@@ -97,7 +97,7 @@ final class ReadMutants {
                   "if (follower.ballot() < ballot) {\n      follower.unfollow();\n    }",
                   ""),
           mutant("read-only client at a witness", "a node without a state serves no reads")
-              .edit("SessionAdmission", "config.self().member().isLearner()", "true")
+              .edit("SessionAdmission", "settings.self().isLearner()", "true")
               .needs(Fault.GREEDY_CLIENT),
           mutant("long query executed", "a query is at most as long as a command")
               .edit("QueryApplier", "if (length > maxQueryLength) {", "if (false) {")
