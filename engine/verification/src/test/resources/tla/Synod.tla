@@ -118,8 +118,8 @@ Prepared(b) == \E p \in prepares : p[1] = b
 
 Effective(n) == Configurations[sealed[n]]
 
-\* A node takes part only in the ballots of its effective configuration. It promises,
-\* acknowledges and campaigns only if it is one of its servers and has lost no votes.
+\* A node takes part only in the ballots of its effective configuration. It promises
+\* and campaigns only if it is one of its servers and has lost no votes.
 Follows(n, b) == Number[b] = Effective(n).number
 Serves(n, b)  == Follows(n, b) /\ n \in Effective(n).servers /\ ~recovering[n]
 
@@ -168,10 +168,15 @@ Raise(n, b) ==
 Votes(n) == {<<n, i, records[n][i].ballot, records[n][i].value>> :
                 i \in {j \in Instances : records[n][j].kind = "vote"}}
 
+\* A recovering node acknowledges only its chosen prefix, and only while that needs a repair.
+Acknowledged(n, b) ==
+    IF ~recovering[n] THEN AcceptedThrough(n, b) ELSE IF Holes(n) # {} THEN chosen[n] ELSE 0
+
 Answer(n, ballots) ==
     accepted' = [b \in Ballots |->
-        IF b \in ballots /\ b >= promised[n] /\ base[b] # 0 /\ Serves(n, b)
-        THEN [accepted[b] EXCEPT ![n] = Higher(@, AcceptedThrough(n, b))]
+        IF b \in ballots /\ b >= promised[n] /\ base[b] # 0 /\ Follows(n, b)
+             /\ n \in Effective(n).servers
+        THEN [accepted[b] EXCEPT ![n] = Higher(@, Acknowledged(n, b))]
         ELSE accepted[b]]
 
 Ask(n) ==
@@ -492,7 +497,7 @@ SealAfterRepair(n) ==
 HoldsTheLogOf(n, b) ==
     /\ base[b] # 0 /\ b >= promised[n] /\ Follows(n, b)
     /\ Next(b) > Planned(b) \/ Stops(b) # {}
-    /\ Held(n) >= announced[b]
+    /\ chosen[n] >= announced[b] /\ Holes(n) = {}
     /\ AcceptedThrough(n, b) >= Next(b) - 1
     /\ disk[n].records = records[n]
 

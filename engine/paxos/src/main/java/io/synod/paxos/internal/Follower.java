@@ -134,11 +134,10 @@ final class Follower {
     if (votes) {
       progress.written(log.lastPosition(), through);
       work += voteRecovery.doWork(ballot, firstInstanceOfBallot);
-      // The votes of a recovering acceptor must not count, so it reports none.
       work +=
           answer(
               voteRecovery.isActive()
-                  ? firstInstanceOfBallot - 1
+                  ? voteRecovery.acknowledged(firstInstanceOfBallot)
                   : progress.durableThrough(log.durablePosition()));
     }
     return work;

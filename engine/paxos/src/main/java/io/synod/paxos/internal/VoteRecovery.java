@@ -21,9 +21,11 @@ package io.synod.paxos.internal;
  *
  * <p>The acceptor must also have no corrupt records above the heartbeat's tail. They hide no chosen
  * value, but a later candidate cannot know that, so two such acceptors out of three would block
- * elections. Recovery does not wait for corrupt records of instances that this node knows to be
- * chosen and the heartbeat reports as in flight. The other nodes can repair those only once they
- * know that they are chosen, which may require this node's votes.
+ * elections.
+ *
+ * <p>A corrupt record may belong to an instance that this node knows to be chosen and the heartbeat
+ * reports as in flight. The other nodes can repair it only once they know that it is chosen, which
+ * may require this node's acknowledgement. See {@link #acknowledged}.
  */
 final class VoteRecovery {
   private final Log log;
@@ -57,6 +59,16 @@ final class VoteRecovery {
   }
 
   /**
+   * Returns the instance that this node acknowledges while it recovers. Its votes must not count. If
+   * it awaits a repair, it reports its chosen prefix, which needs no more votes.
+   *
+   * @param base the first instance of the ballot that this node follows.
+   */
+  long acknowledged(final long base) {
+    return Math.max(base - 1, log.heldThrough() < log.chosenThrough() ? log.chosenThrough() : 0);
+  }
+
+  /**
    * Handles a heartbeat that lists an incarnation of this node. Its ballot is at or above the
    * promise.
    */
@@ -87,6 +99,7 @@ final class VoteRecovery {
     }
     if (position == 0) {
       if (log.heldThrough() < chosenThrough
+          || log.firstFaulty() <= lastInstance
           || log.acceptedThrough(base, ballot) < lastInstance
           || awaitsNoOps()) {
         return 0;

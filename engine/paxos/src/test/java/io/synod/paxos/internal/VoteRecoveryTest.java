@@ -113,7 +113,7 @@ class VoteRecoveryTest {
    * can repair them.
    */
   @Test
-  void shouldVoteAgainWhenOnlyItKnowsACorruptRecordAsChosen() {
+  void shouldAcknowledgeItsChosenPrefixButKeepRecoveringUntilItIsRepaired() {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     for (int instance = 1; instance <= 9; instance++) {
       fixture.accept(B12, 1, instance, instance - 1, "a");
@@ -129,7 +129,11 @@ class VoteRecoveryTest {
     heartbeat(fixture, B23, 0, 9, PRESENT);
     final List<String> sent = fixture.run();
     assertTrue(
-        sent.stream().anyMatch(each -> each.startsWith("accepted 3 2.3 9 ")), sent::toString);
+        sent.stream().anyMatch(each -> each.startsWith("accepted 3 2.3 8 ")), sent::toString);
+    assertTrue(fixture.replica.isRecoveringVotes());
+
+    fixture.learn(3, 1, B23, "a");
+    fixture.run();
     assertFalse(fixture.replica.isRecoveringVotes());
   }
 

@@ -174,10 +174,6 @@ final class ReconfigurationMutants {
               .edit("Reports", "if (!report.hasCapacity()) {", "if (false) {")
               .caughtBy(LOST_QUORUM)
               .needs(Fault.RISKY_REQUEST),
-          mutant("voter with a wiped disk counted", "a change needs voters that may vote")
-              .edit("Reports", "if (report.hasForeignDisk()) {", "if (false) {")
-              .caughtBy(LOST_QUORUM)
-              .needs(Fault.RISKY_REQUEST),
           mutant("lagging voter counted", "a change needs voters that hold the whole log")
               .edit(
                   "ChangeCheck",

@@ -43,6 +43,11 @@ final class ScriptedMutants {
               .edit("Learner", "&& !awaitsRepairToSeal()", "")
               .edit("Learner", "&& log.isReadableIfChange(through)", "")
               .failsTest(SEAL, "shouldRepairACorruptChangeBeforeItLearnsLaterValues"),
+          mutant("recovery ends with a hole", "a recovered node holds its whole chosen prefix")
+              .edit("VoteRecovery", "|| log.firstFaulty() <= lastInstance", "")
+              .failsTest(
+                  "paxos.internal.VoteRecoveryTest",
+                  "shouldAcknowledgeItsChosenPrefixButKeepRecoveringUntilItIsRepaired"),
           mutant("leader never probes", "a lost Accept or vote does not wait for a heartbeat")
               .edit("Leader", "isProbe = sendsProbes &&", "isProbe = false &&")
               .failsTest(TAIL_LOSS, "shouldRepairALossBetweenNodes"),

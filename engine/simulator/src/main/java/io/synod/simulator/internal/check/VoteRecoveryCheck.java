@@ -52,10 +52,11 @@ final class VoteRecoveryCheck {
     this.bases = bases;
   }
 
-  /** Returns true if a recovering node may send this message. */
+  /** Returns true if a recovering node may send this message. It may acknowledge chosen values. */
   boolean allows(final Message message) {
     if (message instanceof Message.Accepted accepted) {
-      return accepted.acceptedThrough() < bases.getOrDefault(accepted.ballot(), 1L);
+      return accepted.acceptedThrough() < bases.getOrDefault(accepted.ballot(), 1L)
+          || chosen.containsKey(accepted.acceptedThrough());
     }
     return !(message instanceof Message.Promise)
         && !(message instanceof Message.Prepare)

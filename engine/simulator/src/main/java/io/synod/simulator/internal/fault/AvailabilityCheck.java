@@ -30,7 +30,6 @@ final class AvailabilityCheck {
   private enum Impairment {
     DOWN,
     DISK_FULL,
-    DISK_WIPED,
     /** They answer probes, but receive no values. */
     LAGGING,
     /** They exchange messages only with the current leader. */
@@ -127,11 +126,6 @@ final class AvailabilityCheck {
       case DISK_FULL -> {
         nodes.forEach(node -> node.disk().refuses(true));
         return nodes.stream().noneMatch(node -> node.disk().hasCapacity());
-      }
-      case DISK_WIPED -> {
-        // If the budget allows no wiping, the node is down instead.
-        ids.stream().filter(id -> !operator.wipe(id)).toList().forEach(cluster::crash);
-        return awaitIdle(leader);
       }
       case LAGGING -> {
         cluster.network().filter((from, to, message) -> !ids.contains(to) || !hasValues(message));

@@ -232,14 +232,12 @@ public final class Operator {
     }
   }
 
-  /** Wipes a node's disk, and returns false if the budget does not allow it. */
-  boolean wipe(final int id) {
-    final boolean mayWipe = wipes < MAX_DRAWS && budget.mayWipe(id);
-    if (mayWipe) {
+  /** Wipes a node's disk if the budget allows it. */
+  void wipe(final int id) {
+    if (wipes < MAX_DRAWS && budget.mayWipe(id)) {
       wipes++;
       supervisor.wipe(cluster.node(id));
     }
-    return mayWipe;
   }
 
   /** Draws a member that matches a filter, or any member if none does. */
