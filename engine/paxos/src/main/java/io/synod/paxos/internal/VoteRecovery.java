@@ -59,8 +59,8 @@ final class VoteRecovery {
   }
 
   /**
-   * Returns the instance that this node acknowledges while it recovers. Its votes must not count. If
-   * it awaits a repair, it reports its chosen prefix, which needs no more votes.
+   * Returns the instance that this node acknowledges while it recovers. Its votes must not count.
+   * If it awaits a repair, it reports its chosen prefix, which needs no more votes.
    *
    * @param base the first instance of the ballot that this node follows.
    */

@@ -58,6 +58,8 @@ final class AvailabilityCheck {
     for (final SimulatedNode node : cluster.nodes()) {
       node.disk().failSync(false);
       node.disk().diesAtCuts(false);
+      node.disk().stallsState(false);
+      node.disk().workerErrorRate(0, random);
     }
     if (!awaitIdle(leader)) {
       return;
