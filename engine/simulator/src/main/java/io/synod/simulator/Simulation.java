@@ -166,7 +166,7 @@ public final class Simulation<M extends StateMachine> {
     return run(plan);
   }
 
-  public SimulationResult run(final SimulationPlan plan) {
+  SimulationResult run(final SimulationPlan plan) {
     SimulationResult result = runOnce(plan);
     // A state machine that reads a clock or uses its own randomness may not fail in every run.
     for (int i = 0; i < REPEATS && shrunk.containsKey(plan); i++) {

@@ -5,8 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.api.CommandContext;
+import io.synod.api.EventContext;
 import io.synod.api.SnapshotInput;
 import io.synod.examples.upgrade.AccountV2;
+import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.PlanChanges;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import io.synod.simulator.internal.run.CounterMachine;
@@ -15,9 +18,12 @@ import io.synod.verification.workload.StandardWorkload;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -327,5 +333,52 @@ class SimulationTest {
               }
             });
     assertTrue(failure.getMessage().contains(words), failure::getMessage);
+  }
+
+  @Test
+  void shouldActivateTheLaterVersionsOfTheStateMachine() {
+    final Set<Integer> activated = new HashSet<>();
+    final Simulation<?> simulation =
+        Simulation.of(() -> new Upgradable(activated))
+            .commands((random, client, sequence) -> new byte[1]);
+    for (long seed = 1; seed <= 100 && activated.size() < 2; seed++) {
+      simulation.run(SimulationPlan.draw(seed, Set.of(Fault.UPGRADE)));
+    }
+    assertEquals(Set.of(5, 6), activated);
+  }
+
+  /** Its replies depend on the version, so the check of the history must follow the activations. */
+  private static final class Upgradable extends CounterMachine {
+    private final Set<Integer> activated;
+
+    Upgradable(final Set<Integer> activated) {
+      this.activated = activated;
+    }
+
+    @Override
+    public void onCommand(
+        final CommandContext context,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length) {
+      count += context.applicationVersion();
+      super.onCommand(context, buffer, offset, length);
+    }
+
+    @Override
+    public void onVersionActivated(final EventContext context, final int version) {
+      count *= version;
+      activated.add(version);
+    }
+
+    @Override
+    public int minVersion() {
+      return 4;
+    }
+
+    @Override
+    public int maxVersion() {
+      return 6;
+    }
   }
 }
