@@ -56,10 +56,6 @@ final class GreedyClient {
     private final int node;
     private final boolean isReadOnly;
     private final HostileClient client;
-
-    /** The connections that had a session before this one asked for its own. */
-    private final List<Connection> earlier = List.copyOf(admitted);
-
     private ConnectResponse response;
     private boolean isDeaf;
     private int actions;
@@ -93,8 +89,8 @@ final class GreedyClient {
         sendQueries();
         return;
       }
-      checkPrincipalLimit();
       admitted.add(this);
+      checkPrincipalLimit();
       isDeaf = random.nextBoolean();
       client.deaf(isDeaf);
     }
@@ -143,12 +139,12 @@ final class GreedyClient {
     /** A leader may not know all sessions yet, but it knows those that it has admitted. */
     private void checkPrincipalLimit() {
       final long known =
-          earlier.stream()
+          admitted.stream()
               .filter(each -> each.response.ballot() == response.ballot())
               .filter(each -> environment.recorder().isOpen(each.response.sessionId()))
               .count();
       if (environment.principals().areAuthenticated()
-          && known >= environment.plan().sessionLimitPerPrincipal()) {
+          && known > environment.plan().sessionLimitPerPrincipal()) {
         throw new SimulationFailure("a principal has more sessions than its limit: node=" + node);
       }
     }
