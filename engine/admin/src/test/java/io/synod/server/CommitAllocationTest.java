@@ -240,6 +240,8 @@ class CommitAllocationTest {
               .set("http.port", feedBytes > 0 || scraper != null ? "auto" : "off")
               .set("session.timeout.ms", Long.toString(TIMEOUT_MS))
               .feedMaxBytes(feedBytes)
+              // Nine driver threads that spin would starve the measured thread.
+              .set("idle.strategy", "back-off")
               .set("driver.mode", driverMode.name());
       cluster.settings(id).forEach(context::set);
       cluster.launch(id, context.config(), new EchoMachine());
