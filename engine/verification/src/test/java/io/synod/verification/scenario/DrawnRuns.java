@@ -21,6 +21,9 @@ public final class DrawnRuns implements LongConsumer {
 
   @Override
   public void accept(final long seed) {
-    runs.of(seed).run();
+    // A run with journals takes several times as long, and helps only the mutants that need one.
+    if (runs.requiresJournals() || !runs.hasJournals(seed)) {
+      runs.of(seed).run();
+    }
   }
 }

@@ -7,6 +7,7 @@ import io.synod.simulator.internal.check.SafetyChecker.Chosen;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
 import io.synod.simulator.internal.cluster.SimulatedNode;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -65,8 +66,12 @@ final class DurabilityCheck {
           }
           if (copies < responsible.quorums().phase2()) {
             throw new SimulationFailure(
-                "a chosen value has fewer copies than a quorum: instance=%d copies=%d configuration=%d"
-                    .formatted(instance, copies, responsible.number()));
+                String.format(
+                    Locale.ROOT,
+                    "a chosen value has fewer copies than a quorum: instance=%d copies=%d configuration=%d",
+                    instance,
+                    copies,
+                    responsible.number()));
           }
         });
   }

@@ -13,6 +13,7 @@ import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 
 /**
@@ -84,8 +85,12 @@ final class AvailabilityCheck {
       if (!cluster.runUntil(this::hasCommitted, ELECTION_TIMEOUTS * plan.electionNs())
           && !hasFurtherFault(processes)) {
         throw new SimulationFailure(
-            "a change has cost the cluster its quorum: instance=%d impaired=%s %s"
-                .formatted(cluster.configuration().instance(), impaired, impairment));
+            String.format(
+                Locale.ROOT,
+                "a change has cost the cluster its quorum: instance=%d impaired=%s %s",
+                cluster.configuration().instance(),
+                impaired,
+                impairment));
       }
     }
   }
