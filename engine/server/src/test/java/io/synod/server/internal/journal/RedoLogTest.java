@@ -131,7 +131,7 @@ class RedoLogTest {
         vote(journal, shortVote, BALLOT, text(shortVote).repeat(3));
         countLongVotes(journal, 1);
         while (!isLogged(last)) {
-          Thread.yield();
+          Thread.onSpinWait();
         }
         assertTrue(isLogged(shortVote), () -> "instance " + shortVote);
       }
@@ -240,7 +240,7 @@ class RedoLogTest {
     }
     journal.doWork();
     while (journal.durablePosition() < position) {
-      Thread.yield();
+      Thread.onSpinWait();
     }
   }
 
