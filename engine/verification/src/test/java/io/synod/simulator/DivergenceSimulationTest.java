@@ -1,5 +1,8 @@
 package io.synod.simulator;
 
+import org.agrona.DirectBuffer;
+import io.synod.api.CommandContext;
+import java.util.concurrent.atomic.AtomicReference;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -18,22 +21,23 @@ import org.junit.jupiter.api.Test;
  */
 class DivergenceSimulationTest {
   private static final int RUNS = 10;
-  private static final int FIRST_OF_A_NODE = 3;
+
 
   /** By this instance, the faulty machine has applied enough commands to diverge. */
   private static final int LATE = 20;
 
-  /** One instance of this machine diverges, but its replies do not reveal it. */
+  /** The first instance of this machine that gets a command diverges, but its replies do not reveal it. */
   private static final class SilentlyWrong extends CounterMachine {
-    private final boolean isWrong;
+    private final AtomicReference<SilentlyWrong> wrong;
 
-    SilentlyWrong(final boolean isWrong) {
-      this.isWrong = isWrong;
-    }
+ SilentlyWrong(final AtomicReference<SilentlyWrong> wrong) { this.wrong = wrong; }
+
+ @Override public void onCommand(final CommandContext context, final DirectBuffer buffer, final int offset, final int length) {
+ wrong.compareAndSet(null, this); super.onCommand(context, buffer, offset, length); }
 
     @Override
     public long stateHash() {
-      return isWrong && count > 5 ? count + 1 : count;
+      return equals(wrong.get()) && count > 5 ? count + 1 : count;
     }
   }
 
@@ -50,9 +54,9 @@ class DivergenceSimulationTest {
           && plan.checkpointInterval() > LATE
           && !takesSnapshots(plan)) {
         runs++;
-        final AtomicInteger made = new AtomicInteger();
+        final AtomicReference<SilentlyWrong> wrong = new AtomicReference<>();
         final Simulation<SilentlyWrong> simulation =
-            Simulation.of(() -> new SilentlyWrong(made.incrementAndGet() == FIRST_OF_A_NODE))
+            Simulation.of(() -> new SilentlyWrong(wrong))
                 .commands((random, client, sequence) -> new byte[8]);
         final SimulationFailure failure =
             assertThrows(SimulationFailure.class, () -> simulation.run(plan));

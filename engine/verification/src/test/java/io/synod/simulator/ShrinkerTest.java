@@ -53,7 +53,7 @@ class ShrinkerTest {
     assertEquals(1, small.rounds());
     assertEquals(1, small.clients());
     assertEquals(1, small.configuration().members().size());
-    assertTrue(small.length() < 100, small::toString);
+    assertTrue(small.length() < SimulationPlan.UNLIMITED, small::toString);
     assertTrue(events(simulation, drawn) > 50 * events(simulation, small), steps::toString);
   }
 

@@ -1,5 +1,6 @@
 package io.synod.verification.mutation;
 
+import java.util.Set;
 import java.lang.instrument.ClassDefinition;
 import java.lang.instrument.Instrumentation;
 import java.lang.instrument.UnmodifiableClassException;
@@ -32,13 +33,17 @@ final class WarmClasses {
     try {
       return function.apply(loader);
     } finally {
+ undo(mutant, mutated.keySet());
+ }
+ }
+
+ private void undo(final Mutant mutant, final Set<String> classes) {
       final Map<String, byte[]> original = new HashMap<>();
-      mutated.keySet().forEach(name -> original.put(name, loader.original(name)));
+      classes.forEach(name -> original.put(name, loader.original(name)));
       if (!swap(original)) {
         throw new MutationException("cannot undo the mutant " + mutant.name());
       }
-    }
-  }
+}
 
   /** Static initialisers do not run again. They include the tables of a switch over an enum. */
   private static boolean changesStaticState(final Mutant mutant) {

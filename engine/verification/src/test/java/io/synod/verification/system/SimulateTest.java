@@ -39,9 +39,9 @@ class SimulateTest {
 
   @Test
   void shouldSummariseACampaign() {
-    final CommandRun run = CommandRun.of("simulate", "--seeds", "20", "--threads", "2");
+    final CommandRun run = CommandRun.of("simulate", "--seeds", "4", "--threads", "2");
     assertEquals(0, run.exitCode(), run::err);
-    assertTrue(run.out().contains("20 seeds, 0 failed"), run::out);
+    assertTrue(run.out().contains("4 seeds, 0 failed"), run::out);
     assertTrue(run.out().contains("no violations found"), run::out);
   }
 

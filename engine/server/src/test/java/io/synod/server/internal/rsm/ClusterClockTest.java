@@ -132,7 +132,7 @@ class ClusterClockTest {
       pass(100 * MS);
     }
 
-    assertEquals(0, appliedNs - trueNs(), SKEW_NS);
+    assertEquals(0, (double) (appliedNs - trueNs()), (double) SKEW_NS);
   }
 
   @Test
@@ -187,7 +187,7 @@ class ClusterClockTest {
     node(1).monotonicErrorNs = YEAR;
     pass(SECOND);
 
-    assertEquals(0, appliedNs - trueNs(), SKEW_NS);
+    assertEquals(0, (double) (appliedNs - trueNs()), (double) SKEW_NS);
   }
 
   @ParameterizedTest

@@ -148,12 +148,12 @@ public final class ClusterTimeCheck {
   }
 
   /** Returns an observer for a node's process, which is starting now. */
-  public Process of(final SimulatedNode node) {
-    return new Process(node);
+  public Incarnation of(final SimulatedNode node) {
+    return new Incarnation(node);
   }
 
   /** Observes the clock samples and the proposals of one process. */
-  public final class Process implements PeerEndpoint.Observer {
+  public final class Incarnation implements PeerEndpoint.Observer {
     /** A peer's samples have been current since a time. Both times are of the monotonic clock. */
     private record Samples(long sinceNs, long lastProbeNs) {}
 
@@ -161,7 +161,7 @@ public final class ClusterTimeCheck {
     private final long startNs;
     private final Map<Integer, Samples> samples = new HashMap<>();
 
-    private Process(final SimulatedNode node) {
+    private Incarnation(final SimulatedNode node) {
       this.node = node;
       startNs = clockNs();
     }

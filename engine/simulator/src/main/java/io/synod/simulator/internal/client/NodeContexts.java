@@ -95,7 +95,7 @@ public final class NodeContexts {
         .set(NodeSettings.DATA_DIR, "simulated")
         .set(NodeSettings.MAX_COMMAND_LENGTH, SimulationPlan.MAX_COMMAND_LENGTH)
         .set(NodeSettings.MAX_REPLY_LENGTH, plan.maxReplyLength())
-        .set(NodeSettings.REPLY_BUFFER_LENGTH, 4 * Integer.highestOneBit(plan.maxReplyLength()))
+        .set(NodeSettings.REPLY_BUFFER_LENGTH, 4L * Integer.highestOneBit(plan.maxReplyLength()))
         .keys(plan.keys())
         .authenticator(principals.authenticator(node))
         .authoriser(principals.authoriser())

@@ -121,7 +121,6 @@ public final class Supervisor {
     clients.schedule(plan.heartbeatNs(), this::tick);
     final Configuration known = newestKnown();
     for (final SimulatedNode node : cluster.nodes()) {
-      final int index = known.indexOf(node.id());
       if (joining.contains(node) && hasSeed(node)) {
         joining.remove(node);
         node.inService(true);

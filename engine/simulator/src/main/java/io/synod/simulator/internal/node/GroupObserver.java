@@ -48,7 +48,7 @@ final class GroupObserver implements Interceptor {
   private ReactionCheck reactions;
   private LeaderCheck leadership;
   private CounterCheck counters;
-  private final ClusterTimeCheck.Process clusterTime;
+  private final ClusterTimeCheck.Incarnation clusterTime;
   private int position;
   private long chosenAtStart;
   private boolean isDiverged;

@@ -49,7 +49,7 @@ class ClientFuzzTest {
   private static final int NODE = 1;
 
   private final SimulationPlan plan =
-      StandardWorkload.plan(1).withFaults(Set.of()).withConfiguration(Configuration.servers(NODE));
+      IngressFuzzTarget.planWithoutAuthentication();
   private final SimulationRun run = new SimulationRun(plan);
   private final SimulatedCluster cluster = run.cluster();
   private final ClientNetwork network = run.clients().network();

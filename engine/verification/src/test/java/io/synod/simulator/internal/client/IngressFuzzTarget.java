@@ -104,7 +104,7 @@ public final class IngressFuzzTarget implements FuzzTarget {
     return parcel.stream().id();
   }
 
-  private static SimulationPlan planWithoutAuthentication() {
+  static SimulationPlan planWithoutAuthentication() {
     long seed = 1;
     while (!new Principals(StandardWorkload.plan(seed)).name(0).isEmpty()
         || StandardWorkload.plan(seed).keys() != null) {

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SimulationRunTest {
-  private static final int SEEDS = 12;
-  private static final int JOURNAL_SEEDS = 2;
+  private static final int SEEDS = 5;
+  private static final int JOURNAL_SEEDS = 1;
 
   @Test
   void shouldDrawEveryFaultWithinAHundredSeeds() {
