@@ -1,18 +1,17 @@
 package io.synod.simulator;
 
-import org.agrona.DirectBuffer;
-import io.synod.api.CommandContext;
-import java.util.concurrent.atomic.AtomicReference;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.api.CommandContext;
 import io.synod.paxos.internal.Configuration;
 import io.synod.server.internal.snapshot.SnapshotSettings;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import io.synod.simulator.internal.run.CounterMachine;
 import io.synod.verification.workload.StandardWorkload;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -22,18 +21,29 @@ import org.junit.jupiter.api.Test;
 class DivergenceSimulationTest {
   private static final int RUNS = 10;
 
-
   /** By this instance, the faulty machine has applied enough commands to diverge. */
   private static final int LATE = 20;
 
-  /** The first instance of this machine that gets a command diverges, but its replies do not reveal it. */
+  /**
+   * The first instance of this machine that gets a command diverges, but its replies do not reveal
+   * it.
+   */
   private static final class SilentlyWrong extends CounterMachine {
     private final AtomicReference<SilentlyWrong> wrong;
 
- SilentlyWrong(final AtomicReference<SilentlyWrong> wrong) { this.wrong = wrong; }
+    SilentlyWrong(final AtomicReference<SilentlyWrong> wrong) {
+      this.wrong = wrong;
+    }
 
- @Override public void onCommand(final CommandContext context, final DirectBuffer buffer, final int offset, final int length) {
- wrong.compareAndSet(null, this); super.onCommand(context, buffer, offset, length); }
+    @Override
+    public void onCommand(
+        final CommandContext context,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length) {
+      wrong.compareAndSet(null, this);
+      super.onCommand(context, buffer, offset, length);
+    }
 
     @Override
     public long stateHash() {

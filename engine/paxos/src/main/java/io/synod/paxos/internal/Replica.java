@@ -534,7 +534,8 @@ public final class Replica implements PeerHandler {
    * @param through an instance at or below {@link #appliedThrough}.
    * @return false if the caller must retry later, because this node may still have to re-propose or
    *     retransmit those instances. A leader can learn from others that an instance is chosen
-   *     before its own quorum has acknowledged it.
+   *     before its own quorum has acknowledged it. A witness must first repair its corrupt records
+   *     or install the snapshot, or it could discard a change that it has not sealed.
    */
   public boolean truncate(final long through) {
     if (through > appliedThrough()) {
@@ -545,6 +546,9 @@ public final class Replica implements PeerHandler {
               + appliedThrough());
     }
     if (isRecoveringLeader() || (leader.isActive() && through > leader.chosenThrough())) {
+      return false;
+    }
+    if (!applies() && through > log.heldThrough()) {
       return false;
     }
     log.raiseCompactedThrough(through);

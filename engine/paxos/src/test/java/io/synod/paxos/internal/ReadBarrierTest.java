@@ -166,6 +166,17 @@ class ReadBarrierTest {
   }
 
   @Test
+  void shouldDropTheIndexOfAnotherRequest() {
+    fixture.heartbeat(B12, 1, 0, 0);
+    final long round = fixture.replica.joinRead();
+    fixture.run();
+
+    fixture.replica.onReadIndex(2, fixture.store.incarnation(), round - 1, 0);
+    fixture.run();
+    assertTrue(fixture.replica.readableRound() < round);
+  }
+
+  @Test
   void shouldAnswerAnotherNodeOnceItsBallotIsConfirmed() {
     final long ballot = fixture.lead();
     fixture.accepted(2, ballot, 1);

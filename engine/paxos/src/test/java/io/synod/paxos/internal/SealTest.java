@@ -100,6 +100,35 @@ class SealTest {
     assertEquals(2, cluster.replica(3).configuration().number());
   }
 
+  /**
+   * A witness applies nothing, so its snapshots are copies that may cover a change. If it discarded
+   * the change unsealed, its next promise would let the old configuration continue after it.
+   */
+  @Test
+  void shouldNotLetAWitnessTruncateAChangeThatItHasNotSealed() {
+    final List<Member> members =
+        List.of(Member.server(1), Member.server(2), new Member(3, ScriptedCluster.WITNESS));
+    final ScriptedCluster witnessed =
+        ScriptedCluster.led(new Configuration(1, members, Quorums.majority(3)));
+    witnessed.commit("a");
+    witnessed.store(3).corrupt(2);
+    witnessed.replica(3).onFetchChosen(1, 2, 2);
+    witnessed.lose(message -> message.to() == 2 || message.is("learn", "configuration"));
+    witnessed.proposeServers(1, 1);
+    witnessed.drain();
+    witnessed.commit("b");
+    assertEquals(3, witnessed.replica(3).chosenThrough());
+
+    witnessed.replica(3).truncate(3);
+    witnessed.partition(1);
+    witnessed.pass(4 * TIMEOUT_NS);
+
+    assertEquals(3, witnessed.replica(3).chosenThrough(), witnessed::toString);
+    witnessed.heal();
+    witnessed.install(3, 3);
+    assertEquals(2, witnessed.replica(3).configuration().number());
+  }
+
   /** Node 2 knows that the change is chosen, but only a new leader can repair its log. */
   @Test
   void shouldKeepServingTheOldConfigurationUntilItHoldsTheLog() {

@@ -43,7 +43,7 @@ final class GroupMutants {
           mutant(
                   "queries answered during the replay",
                   "a restarted node reads only after its replay")
-              .needs(Fault.DOUBLE_RESTART)
+              .needs(Fault.CRASH_ALL, Fault.CRASH, Fault.GREEDY_CLIENT)
               .edit("ReplicaGroup", "queries.start();", ""),
           mutant(
                   "queries answered during a snapshot",

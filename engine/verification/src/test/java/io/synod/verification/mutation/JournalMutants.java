@@ -71,6 +71,8 @@ final class JournalMutants {
                   "sync();\n        directory.manifest(directory.manifest().closed(",
                   "directory.manifest(directory.manifest().closed("),
           mutant("manifest not replaced atomically", "the manifest is replaced atomically")
+              .failsTest(
+                  JOURNAL + "FsyncFailureTest", "shouldKeepTheOldManifestIfTheNewOneCannotBeSynced")
               .edit(
                   "NodeManifest",
                   "final Path fresh = directory.resolve(NEW_FILE_NAME);",

@@ -38,6 +38,7 @@ final class LearningMutants {
                   "if (through < chosenThrough || through > records.tail()) {",
                   "if (false) {"),
           mutant("recovered chosen prefix too long", "the recovered chosen prefix is chosen")
+              .needs(Fault.CRASH, Fault.LOSS, Fault.CAMPAIGN)
               .edit("Log", "store.chosenThrough(through);", "store.chosenThrough(records.tail());"),
           mutant("applied past chosen", "no entry is applied before it is chosen")
               .edit(

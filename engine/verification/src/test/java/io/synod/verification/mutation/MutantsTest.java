@@ -1,5 +1,6 @@
 package io.synod.verification.mutation;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
@@ -62,6 +63,7 @@ class MutantsTest {
   List<DynamicTest> shouldCatchEachMutant() {
     final List<Mutant> mutants =
         MutantCatalogue.all().stream().filter(MutantsTest::isSelected).toList();
+    assertFalse(mutants.isEmpty(), "no mutant matches " + NAMES);
     final List<DynamicTest> tests = new ArrayList<>();
     for (final Mutant mutant : mutants) {
       final Future<Finding> search = EXECUTOR.submit(() -> SeedSearch.run(mutant, SEEDS));

@@ -18,6 +18,7 @@ final class PartitionMutants {
           mutant(
                   "campaign without a phase-2 quorum",
                   "a node that could not commit does not campaign")
+              .needs(Fault.PARTIAL_PARTITION)
               .edit("Election", "Integer.bitCount(answered) >= quorums.phase2()", "true"),
           mutant("transfer to a node without a quorum", "the transferee reaches a quorum")
               .edit("Learner", "!reachesQuorum || ", ""),

@@ -123,6 +123,7 @@ final class PhaseOneMutants {
                   "Math.max(promises.chosenThrough(), log.compactedThrough()),",
                   "Math.max(promises.chosenThrough(), log.lastInstance()),"),
           mutant("gap left", "empty gaps become no-ops before any new command")
+              .needs(Fault.LOSS, Fault.CAMPAIGN, Fault.REORDERING)
               .edit(
                   "Leader",
                   "if (!hasCapacity(0) || !proposeNoOp()) {\n          return work;\n        }",
@@ -161,6 +162,7 @@ final class PhaseOneMutants {
           mutant("pages of two answers mixed", "all pages are of one answer")
               .edit("Promises", "if (first || !sameAnswer) {", "if (first) {"),
           mutant("corrupt record taken for no vote", "a corrupt record is never read as no vote")
+              .needs(Fault.CORRUPT_VOTE)
               .edit(
                   "Promises", "if (certain < configuration.quorums().phase1()) {", "if (false) {"),
           mutant(
@@ -179,6 +181,7 @@ final class PhaseOneMutants {
                   "records.record(instance, ballot, state); highestRecorded",
                   "if (state == VoteRanges.VOTE) records.record(instance, ballot, state); highestRecorded"),
           mutant("new leader never gives up", "a leader that cannot repropose steps down")
+              .needs(Fault.CORRUPT_VOTE)
               .edit("Leader", "\n        || nowNs - progressNs > settings.electionTimeoutNs()", ""),
           mutant(
                   "pre-vote granted although a leader is heard",

@@ -124,7 +124,7 @@ final class PhaseTwoMutants {
               .edit("Progress", "if (incarnation < incarnations[index]) {", "if (false) {")
               .edit("Progress", "if (incarnation > incarnations[index]) {", "if (false) {"),
           mutant("incarnation of promises ignored", "a promise counts for one incarnation only")
-              .needs(Fault.CRASH_IN_STEP, Fault.REPLAY)
+              .failsTest("paxos.internal.PromisesTest", "shouldNotMixThePagesOfTwoIncarnations")
               .edit("Promises", "incarnation == incarnations[index]", "true"),
           mutant("deposed leader keeps proposing", "a leader steps down after a higher promise")
               .edit(

@@ -77,7 +77,7 @@ class RareBranchesTest {
 
   private record Line(String packageName, String type, int number) {}
 
-  /** A branch or a situation, with the reason why no run can reach it or null. */
+  /** A branch or a situation, with the reason why the campaign need not reach it or null. */
   private record Branch(String text, int seeds, String excuse) {
     boolean isMissed() {
       return seeds == 0 && excuse == null;

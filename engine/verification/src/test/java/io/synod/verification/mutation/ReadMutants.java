@@ -31,7 +31,7 @@ final class ReadMutants {
           mutant("read ignores reproposed values", "a read sees the replies of former leaders")
               .edit("Leader", "Math.max(chosenThrough, reproposals.through())", "chosenThrough"),
           mutant("read by the index of a former read", "a read index belongs to one request")
-              .needs(Fault.DOUBLE_RESTART)
+              .failsTest("paxos.internal.ReadBarrierTest", "shouldDropTheIndexOfAnotherRequest")
               .edit("ReadBarrier", "&& request == inFlightRound ", ""),
           mutant(
                   "read by the index of a former incarnation",

@@ -171,6 +171,9 @@ final class ReconfigurationMutants {
               .caughtBy(LOST_QUORUM)
               .needs(Fault.RISKY_REQUEST),
           mutant("voter with a full disk counted", "a change needs voters that can store votes")
+              .failsTest(
+                  "server.internal.membership.ChangePlannerTest",
+                  "shouldCountOnlyVotersThatCouldTakePartInTheNextElection")
               .edit("Reports", "if (!report.hasCapacity()) {", "if (false) {")
               .caughtBy(LOST_QUORUM)
               .needs(Fault.RISKY_REQUEST),

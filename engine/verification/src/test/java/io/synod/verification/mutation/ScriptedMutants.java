@@ -15,6 +15,11 @@ final class ScriptedMutants {
 
   static final List<Mutant> ALL =
       List.of(
+          mutant(
+                  "witness truncates an unsealed change",
+                  "a change is sealed before it is discarded")
+              .edit("Replica", "!applies() && through > log.heldThrough()", "false")
+              .failsTest(SEAL, "shouldNotLetAWitnessTruncateAChangeThatItHasNotSealed"),
           mutant("rejects ignored in the next ballot", "the next ballot exceeds a rejected one")
               .edit("Replica", "election.onSeen(promised);", "")
               .failsTest(

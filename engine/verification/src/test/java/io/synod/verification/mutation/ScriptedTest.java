@@ -38,6 +38,8 @@ final class ScriptedTest {
             listener);
     return listener.getSummary().getFailures().stream()
         .map(TestExecutionSummary.Failure::getException)
+        // A mutant that cannot be linked has not been tested.
+        .filter(failure -> !(failure instanceof LinkageError))
         .map(SeedRunner::firstLine)
         .findFirst()
         .orElse(null);

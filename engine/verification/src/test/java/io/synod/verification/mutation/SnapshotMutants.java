@@ -32,10 +32,14 @@ final class SnapshotMutants {
           mutant(
                   "leader truncates its own proposals",
                   "a leader keeps its unacknowledged proposals")
-              .needs(Fault.LAGGING_SUCCESSOR)
+              .failsTest(
+                  "paxos.internal.CompactedLogTest",
+                  "shouldKeepWhatItProposedWhenItIsKnownAsChosenBeforeAQuorumHasAnswered")
               .edit("Replica", "|| (leader.isActive() && through > leader.chosenThrough())", ""),
           mutant("truncated proposal is sent", "compacted instances are sent as a snapshot")
-              .needs(Fault.LAGGING_SUCCESSOR)
+              .failsTest(
+                  "paxos.internal.CompactedLogTest",
+                  "shouldKeepLeadingAfterTheSnapshotWhenItCoversWhatWasNotSent")
               .edit(
                   "Leader",
                   "sentThrough = Math.max(sentThrough, Math.min(log.compactedThrough(), tail()));",

@@ -33,7 +33,8 @@ final class VoteRecoveryMutants {
           mutant(
                   "recovery ended by a leader that still reproposes",
                   "a leader reproposes before it ends a recovery")
-              .needs(Fault.CRASH_HOST)
+              .failsTest(
+                  "paxos.internal.VoteRecoveryTest", "shouldListIncarnationsOnlyAfterReproposing")
               .edit(
                   "Leader",
                   "isReproposing && !hasProposedChange() ? PeerSender.NO_INCARNATIONS"

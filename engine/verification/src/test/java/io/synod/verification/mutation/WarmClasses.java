@@ -1,6 +1,5 @@
 package io.synod.verification.mutation;
 
-import java.util.Set;
 import java.lang.instrument.ClassDefinition;
 import java.lang.instrument.Instrumentation;
 import java.lang.instrument.UnmodifiableClassException;
@@ -8,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import net.bytebuddy.agent.ByteBuddyAgent;
 
@@ -33,17 +33,17 @@ final class WarmClasses {
     try {
       return function.apply(loader);
     } finally {
- undo(mutant, mutated.keySet());
- }
- }
+      undo(mutant, mutated.keySet());
+    }
+  }
 
- private void undo(final Mutant mutant, final Set<String> classes) {
-      final Map<String, byte[]> original = new HashMap<>();
-      classes.forEach(name -> original.put(name, loader.original(name)));
-      if (!swap(original)) {
-        throw new MutationException("cannot undo the mutant " + mutant.name());
-      }
-}
+  private void undo(final Mutant mutant, final Set<String> classes) {
+    final Map<String, byte[]> original = new HashMap<>();
+    classes.forEach(name -> original.put(name, loader.original(name)));
+    if (!swap(original)) {
+      throw new MutationException("cannot undo the mutant " + mutant.name());
+    }
+  }
 
   /** Static initialisers do not run again. They include the tables of a switch over an enum. */
   private static boolean changesStaticState(final Mutant mutant) {

@@ -134,6 +134,8 @@ public final class MembershipWatch {
       return Stream.concat(latest.peers().stream(), Stream.ofNullable(caller.getAndSet(null)))
           .toList();
     }
+    // A claim is not kept for later, because a member that is really ahead repeats it.
+    caller.set(null);
     intervals = (intervals + 1) % INTERVALS_WITH_LEADER;
     return intervals == 0 && latest.number() > 1 ? silent : List.of();
   }

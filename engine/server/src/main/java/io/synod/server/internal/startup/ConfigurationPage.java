@@ -41,6 +41,10 @@ public record ConfigurationPage(
     boolean isSettled,
     List<Integer> heard) {
   public static final String PATH = "/configuration";
+
+  /** Marks a request of a node. A page of another web site cannot make a browser send it. */
+  public static final String NODE_HEADER = "Synod-Node";
+
   static final String SIGNATURE_HEADER = "Synod-Signature";
 
   private static final Pattern QUERY =
@@ -81,6 +85,11 @@ public record ConfigurationPage(
     return config.keys() == null
         ? claim
         : claim + "&signature=" + HexFormat.of().formatHex(config.keys().sign(signed(claim, "")));
+  }
+
+  /** Returns true if a request names a caller, which only a node may do. The query may be null. */
+  public static boolean namesCaller(final String path, final String query) {
+    return path.equals(PATH) && query != null && query.contains("&");
   }
 
   /**

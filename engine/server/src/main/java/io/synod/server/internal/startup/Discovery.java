@@ -180,6 +180,7 @@ public final class Discovery {
       connection.setReadTimeout(SOCKET_TIMEOUT_MS);
       connection.setInstanceFollowRedirects(false);
       connection.setRequestProperty("Connection", "close");
+      connection.setRequestProperty(ConfigurationPage.NODE_HEADER, "true");
       if (connection.getResponseCode() == HttpURLConnection.HTTP_UNAVAILABLE) {
         throw new IOException("it is starting");
       }

@@ -176,6 +176,19 @@ class FsyncFailureTest {
   }
 
   @Test
+  void shouldKeepTheOldManifestIfTheNewOneCannotBeSynced() {
+    final Path directory = temp.resolve("d");
+    final TestSettings settings = settings(directory);
+    open(Durability.REPLICATED).close();
+    final NodeManifest old = NodeManifest.read(directory);
+    disk.fail(path -> path.getFileName().toString().startsWith(NodeManifest.FILE_NAME));
+
+    assertThrows(JournalException.class, () -> Held.opened(settings, new Held(), disk));
+
+    assertEquals(old, NodeManifest.read(directory));
+  }
+
+  @Test
   void shouldNotStartIfTheManifestCannotBeSynced() {
     disk.failOnce(path -> path.endsWith(NodeManifest.NEW_FILE_NAME));
     final JournalException failure =

@@ -123,7 +123,8 @@ public final class SimulatedReaders {
       scheduler.schedule(plan.thinkNs() / 2 + random.nextLong(plan.thinkNs() + 1), this::doWork);
     }
 
-    void ask(final int node) { isWaiting = true;
+    void ask(final int node) {
+      isWaiting = true;
       askedNs = cluster.nowNs();
       NodeClient target = clients.get(node);
       if (target != null && target.core().isPermanentlyRejected()) {

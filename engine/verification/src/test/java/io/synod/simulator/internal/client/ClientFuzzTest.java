@@ -10,7 +10,6 @@ import io.synod.client.internal.core.Redirect;
 import io.synod.codec.internal.client.RedirectDecoder;
 import io.synod.codec.internal.client.RejectCode;
 import io.synod.codec.internal.frame.FrameWriter;
-import io.synod.paxos.internal.Configuration;
 import io.synod.server.internal.frontend.ClientFrontend;
 import io.synod.server.internal.latency.CommitTracer;
 import io.synod.server.internal.rsm.CommandApplier;
@@ -27,12 +26,10 @@ import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import io.synod.simulator.internal.run.CounterMachine;
 import io.synod.simulator.internal.run.SimulationRun;
-import io.synod.verification.workload.StandardWorkload;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
-import java.util.Set;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,8 +45,7 @@ class ClientFuzzTest {
   private static final int ANY_CLIENT = 0;
   private static final int NODE = 1;
 
-  private final SimulationPlan plan =
-      IngressFuzzTarget.planWithoutAuthentication();
+  private final SimulationPlan plan = IngressFuzzTarget.planWithoutAuthentication();
   private final SimulationRun run = new SimulationRun(plan);
   private final SimulatedCluster cluster = run.cluster();
   private final ClientNetwork network = run.clients().network();
@@ -96,6 +92,8 @@ class ClientFuzzTest {
 
   @Test
   void shouldDropCorruptMessagesAtANode() {
+    // The recorded messages may have left an entry to propose.
+    cluster.runFor(plan.electionNs());
     final long tail = node.replica().tail();
     final long state = GroupProcess.of(node).group().applier().stateHash();
     final List<ClientNetwork.Parcel> answers =
