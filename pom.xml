@@ -102,7 +102,9 @@
     <test.tier>!slow</test.tier>
     <!-- For the modules whose default tests may run side by side. Slow tests need the whole machine. -->
     <test.forks>2</test.forks>
-    <test.jvm.flags>${jvm.flags.base} ${jvm.flags.newer} -Xmx2g -XX:+UseParallelGC -XX:MetaspaceSize=128m -Daeron.dir.delete.on.start=true</test.jvm.flags>
+    <!-- The default tests are too short for the optimising compiler. -->
+    <test.jvm.compiler>-XX:TieredStopAtLevel=1</test.jvm.compiler>
+    <test.jvm.flags>${jvm.flags.base} ${jvm.flags.newer} ${test.jvm.compiler} -Xmx2g -XX:+UseParallelGC -XX:MetaspaceSize=128m -Daeron.dir.delete.on.start=true</test.jvm.flags>
     <!-- JUnit interrupts a test that times out. If the test ignores that, its JVM is killed after this time. -->
     <test.jvm.timeout.seconds>3000</test.jvm.timeout.seconds>
   </properties>
@@ -575,6 +577,7 @@
       <properties>
         <test.tier>slow</test.tier>
         <test.forks>1</test.forks>
+        <test.jvm.compiler/>
       </properties>
     </profile>
     <profile>
@@ -583,6 +586,7 @@
       <properties>
         <test.tier>slow &amp; !(essential | browser | prometheus | runbooks | fuzz | simulation | mutants | models)</test.tier>
         <test.forks>1</test.forks>
+        <test.jvm.compiler/>
       </properties>
     </profile>
     <profile>
@@ -594,6 +598,7 @@
       </activation>
       <properties>
         <test.forks>1</test.forks>
+        <test.jvm.compiler/>
       </properties>
     </profile>
     <profile>
@@ -679,6 +684,7 @@
       <properties>
         <test.tier>slow | !slow</test.tier>
         <test.forks>1</test.forks>
+        <test.jvm.compiler/>
       </properties>
     </profile>
     <profile>
@@ -692,6 +698,7 @@
       <properties>
         <test.tier>slow | !slow</test.tier>
         <test.forks>1</test.forks>
+        <test.jvm.compiler/>
         <test.jvm.timeout.seconds>0</test.jvm.timeout.seconds>
       </properties>
     </profile>

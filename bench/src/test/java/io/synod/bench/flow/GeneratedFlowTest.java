@@ -12,10 +12,13 @@ import io.synod.examples.exchange.codec.Side;
 import io.synod.examples.exchange.engine.Book;
 import java.lang.management.ManagementFactory;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("slow")
+@Tag("essential")
 class GeneratedFlowTest {
   private static final int SYMBOLS = 50;
   private static final int ORDERS_PER_SYMBOL = 100;

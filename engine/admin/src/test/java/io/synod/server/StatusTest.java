@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import net.openhft.affinity.Affinity;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -40,6 +41,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a node on its own thread through its admin API, its files and its threads. */
 @Timeout(60)
+@Tag("slow")
+@Tag("essential")
 class StatusTest {
   private static final String ENDPOINT = "127.0.0.1:22400";
 

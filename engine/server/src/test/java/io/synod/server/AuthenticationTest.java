@@ -42,12 +42,15 @@ import org.agrona.DirectBuffer;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests authentication, authorisation and message signing with real nodes and clients. */
 @Timeout(120)
+@Tag("slow")
+@Tag("essential")
 class AuthenticationTest {
   private static final int BASE_PORT = TestPorts.reserve();
   private static final String KEY = "0123456789abcdef".repeat(4);

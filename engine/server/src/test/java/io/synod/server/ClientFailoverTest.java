@@ -21,6 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a client finds the new leader before its own timeout for a paused leader expires. */
 @Timeout(120)
+@Tag("slow")
+@Tag("essential")
 class ClientFailoverTest implements ConnectionListener {
   private static final int BASE_PORT = TestPorts.reserve();
   private static final long NEVER_MS = TimeUnit.HOURS.toMillis(1);
@@ -111,8 +113,6 @@ class ClientFailoverTest implements ConnectionListener {
 
   /** The client is then admitted at once if that node becomes the leader. */
   @Test
-  @Tag("slow")
-  @Tag("essential")
   void shouldIntroduceItselfToANodeThatWasDownForLong() {
     try (TestCluster cluster =
         new TestCluster(directory, BASE_PORT, "server", "server", "server")) {

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
  * shared host. {@code CommitAllocationTest} covers allocation, and {@code CopiesTest} covers
  * copies.
  */
+@Tag("slow")
+@Tag("essential")
 class CommitCostTest {
   private static final int BASE_PORT = TestPorts.reserve();
   private static final int OPEN = 256;

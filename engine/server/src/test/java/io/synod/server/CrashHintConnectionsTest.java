@@ -3,10 +3,13 @@ package io.synod.server;
 import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.metrics.Metric;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
+@Tag("essential")
 class CrashHintConnectionsTest {
   private static final int BASE_PORT = TestPorts.reserve();
 

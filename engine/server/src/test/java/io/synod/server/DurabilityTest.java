@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Durability levels of real nodes over loopback. */
 @Timeout(120)
+@Tag("slow")
+@Tag("essential")
 class DurabilityTest {
   private static final int BASE_PORT = TestPorts.reserve();
 

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
  * crash.
  */
 @Timeout(180)
+@Tag("slow")
+@Tag("essential")
 class HostCrashTest {
   private static final int BASE_PORT = TestPorts.reserve();
   private static final Metric RECOVERING = Metric.IS_RECOVERING_VOTES;

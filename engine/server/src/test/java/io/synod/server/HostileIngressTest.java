@@ -28,11 +28,14 @@ import java.nio.file.Path;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a node keeps serving its clients whatever arrives on the ingress. */
+@Tag("slow")
+@Tag("essential")
 class HostileIngressTest {
   private static final int MESSAGES = 20_000;
   private static final int HEAD_LENGTH = 24;

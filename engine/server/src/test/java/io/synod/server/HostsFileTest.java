@@ -12,10 +12,13 @@ import java.nio.file.Path;
 import java.security.Security;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Uses the JVM's own resolver and cache, in a process that reads its names from a file. */
+@Tag("slow")
+@Tag("essential")
 class HostsFileTest {
   /** Below the JVM's default cache times, and above the shortened ones. */
   private static final long CACHE_EXPIRY_MS = 2_000;

@@ -71,6 +71,8 @@ class NodeWarmUpTest {
   }
 
   @Test
+  @Tag("slow")
+  @Tag("essential")
   void shouldStopDuringTheWarmUpAndRestart() throws IOException {
     final Set<Path> before = temporaryDirectories();
     final Thread launcher = Thread.currentThread();
@@ -122,6 +124,8 @@ class NodeWarmUpTest {
   }
 
   @Test
+  @Tag("slow")
+  @Tag("essential")
   void shouldStartNoDriverThreadsForTheTemporaryNodes() {
     final Thread launcher = Thread.currentThread();
     final List<String> threads = new ArrayList<>();
@@ -144,6 +148,8 @@ class NodeWarmUpTest {
   }
 
   @Test
+  @Tag("slow")
+  @Tag("essential")
   void shouldNotWarmUpByDefaultOrIfTheStartMustFail() {
     assertThrows(
         RuntimeException.class,

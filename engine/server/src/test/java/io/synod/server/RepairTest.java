@@ -20,6 +20,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
  * persistent.
  */
 @Timeout(180)
+@Tag("slow")
+@Tag("essential")
 class RepairTest {
   private static final int BASE_PORT = TestPorts.reserve();
   private static final int COMMANDS = 300;

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests sessions that outlive their client's process or a restart of the cluster. */
 @Timeout(120)
+@Tag("slow")
+@Tag("essential")
 class ResumedSessionTest {
   private static final int BASE_PORT = TestPorts.reserve();
   private static final int[] IDS = {1, 2, 3};
@@ -211,7 +213,6 @@ class ResumedSessionTest {
   }
 
   @Test
-  @Tag("slow")
   void shouldApplyEachCommandOnceWhenTheWholeClusterIsRestarted() {
     try (TestCluster cluster = TestCluster.ofServers(directory, BASE_PORT, IDS.length);
         SynodClient client = client(cluster, "", 0)) {

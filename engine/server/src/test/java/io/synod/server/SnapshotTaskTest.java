@@ -15,12 +15,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a node keeps voting while another thread saves or loads its state machine. */
 @Timeout(120)
+@Tag("slow")
+@Tag("essential")
 class SnapshotTaskTest {
   private static final int BASE_PORT = TestPorts.reserve();
 

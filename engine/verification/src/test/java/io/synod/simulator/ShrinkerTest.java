@@ -17,8 +17,11 @@ import java.util.Optional;
 import java.util.Set;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
+@Tag("essential")
 class ShrinkerTest {
   private static final Duration BUDGET = Duration.ofMinutes(2);
 

@@ -91,7 +91,7 @@ public final class SimulateCommand implements Callable<Integer> {
       split = ",",
       description =
           "Include this fault in every run, in addition to those that the seed draws. The faults"
-              + " are ${COMPLETION-CANDIDATES}.")
+              + " are ${COMPLETION-CANDIDATES}. engine/doc/internals/simulation.md describes them.")
   private Set<Fault> faults = EnumSet.noneOf(Fault.class);
 
   @Option(names = "--reconfigure", description = "The same as --fault RECONFIGURATION.")
@@ -149,7 +149,7 @@ public final class SimulateCommand implements Callable<Integer> {
         required = true,
         description =
             "Break one rule at a time in a copy of the code, and check that the simulator"
-                + " catches each mutant. Needs a source checkout and Maven.")
+                + " catches each mutant. Needs a source checkout, Maven and about 20 minutes.")
     private boolean mutants;
 
     @Option(

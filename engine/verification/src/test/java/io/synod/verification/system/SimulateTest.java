@@ -6,8 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.cli.internal.CommandRun;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
+@Tag("essential")
 class SimulateTest {
   @Test
   void shouldRepeatARunWhenTheSeedIsTheSame() {

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that a client learns at once that a command is back-pressured, and why. */
 @Timeout(120)
+@Tag("slow")
+@Tag("essential")
 class BackPressureTest implements ConnectionListener {
   private static final int BASE_PORT = TestPorts.reserve();
   private static final int WINDOW = 4;

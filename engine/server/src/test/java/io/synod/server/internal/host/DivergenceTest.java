@@ -20,12 +20,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests divergence detection with real nodes on loopback, one of which has a different state. */
 @Timeout(180)
+@Tag("slow")
+@Tag("essential")
 class DivergenceTest {
   private static final int BASE_PORT = TestPorts.reserve();
   private static final int INTERVAL = 16;

@@ -31,6 +31,8 @@ class UnusualHostTest {
   @TempDir private Path directory;
 
   @Test
+  @Tag("slow")
+  @Tag("essential")
   void shouldNameTheFlagForALocaleWithOtherDigits() throws Exception {
     final String output = run(Lifecycle.class, null, "-Duser.language=fa", "-Duser.country=IR");
 
@@ -39,6 +41,8 @@ class UnusualHostTest {
   }
 
   @Test
+  @Tag("slow")
+  @Tag("essential")
   void shouldRunWithOtherDigitsAndWithoutATemporaryDirectory() throws Exception {
     final String output =
         run(
@@ -59,6 +63,8 @@ class UnusualHostTest {
   }
 
   @Test
+  @Tag("slow")
+  @Tag("essential")
   void shouldNameTheCauseIfNoNativeLibraryCanBeLoaded() throws Exception {
     final String output = run(Lifecycle.class, null, "-Djffi.extract.dir=/proc");
 

@@ -36,12 +36,15 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the limits on the work that an unauthenticated client can cause. */
 @Timeout(120)
+@Tag("slow")
+@Tag("essential")
 class UnauthenticatedClientTest {
   private static final int BASE_PORT = TestPorts.reserve();
   private static final byte[] PASSWORD = {1, 2, 3};

@@ -42,6 +42,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Corrupts real files. A corrupt vote must be FAULTY, never absent and never a wrong value. */
+@Tag("slow")
+@Tag("essential")
 class JournalCorruptionTest {
   private static final int MANY = 1_000;
   private static final int MAX_LENGTH = 400;
@@ -59,7 +61,6 @@ class JournalCorruptionTest {
   }
 
   @Test
-  @Tag("slow")
   void shouldNameTheVoteWhenABitIsFlippedAnywhereInItsRecord() throws IOException {
     final String marked = "the value in the middle";
     final long ballot = Ballot.of(2, 2);

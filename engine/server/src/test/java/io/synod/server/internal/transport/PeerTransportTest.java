@@ -15,10 +15,13 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
+@Tag("essential")
 class PeerTransportTest {
   private static final long BALLOT = TestCluster.BALLOT;
   private static final long HIGHER = Ballot.of(Ballot.MAX_ROUND, 0xFFFF);

@@ -5,12 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.paxos.internal.PeerSender;
 import io.synod.server.internal.wire.MessageKind;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests that a broadcast proceeds at the pace of the fastest follower, and that a slow follower
  * rejoins it.
  */
+@Tag("slow")
+@Tag("essential")
 class SlowFollowerTest {
   private static final long BALLOT = TestCluster.BALLOT;
   private static final int VALUE_BYTES = 1_000;

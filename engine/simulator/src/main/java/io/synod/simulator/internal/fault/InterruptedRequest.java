@@ -22,9 +22,9 @@ final class InterruptedRequest {
 
   /** What happens from the moment at which the leader proposes the change. */
   private enum Interruption {
-    /** The leader is cut off, and the change reaches nobody. */
+    /** The leader is partitioned, and the change reaches nobody. */
     LOST,
-    /** The leader is cut off, but the change reaches the others. */
+    /** The leader is partitioned, but the change reaches the others. */
     DELIVERED,
     /** The change is chosen, but the next configuration cannot elect a leader. */
     UNSETTLED

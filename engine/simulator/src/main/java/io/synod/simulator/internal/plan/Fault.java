@@ -116,11 +116,11 @@ public enum Fault {
   COMPETING_CHANGES(RECONFIGURATION),
   /** The leader stops, a host crashes or a record is corrupted at some step of a change. */
   INTERRUPTED_CHANGE(RECONFIGURATION),
-  /** The leader is cut off or shut down while its coordinator carries out a request. */
+  /** The leader is partitioned or shut down while its coordinator carries out a request. */
   INTERRUPTED_REQUEST(RECONFIGURATION),
   /** A change is made while a voter has corrupt or lost records that few other nodes hold. */
   HOLES_BEFORE_CHANGE(RECONFIGURATION),
-  /** A member is promoted or removed while it is cut off, and misses further changes. */
+  /** A member is promoted or removed while it is partitioned, and misses further changes. */
   ABSENT_MEMBER(RECONFIGURATION),
   /** New nodes join and take the place of some or all of the old ones. */
   MIGRATION(RECONFIGURATION),

@@ -13,9 +13,12 @@ import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
+@Tag("essential")
 class SimulationRunTest {
   private static final int SEEDS = 5;
   private static final int JOURNAL_SEEDS = 1;
