@@ -24,12 +24,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.agrona.DirectBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests the simulator through its public API, with the key-value machine and with deliberately
  * broken state machines.
  */
+@Tag("slow")
+@Tag("essential")
 class SimulationTest {
   private static final int SEEDS = 100;
 

@@ -26,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
-import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -306,10 +305,12 @@ class CompactionTest {
     }
   }
 
-  private long files() throws IOException {
-    try (Stream<Path> files = Files.walk(temp.resolve("journal"))) {
-      return files.filter(file -> file.toString().endsWith(".cq4")).count();
-    }
+  /** Reads only the names, because the preallocator renames files meanwhile. */
+  private long files() {
+    return temp.resolve("journal/segments")
+        .toFile()
+        .list((in, name) -> name.endsWith(".cq4"))
+        .length;
   }
 
   private final class Others extends SilentSnapshotSender {

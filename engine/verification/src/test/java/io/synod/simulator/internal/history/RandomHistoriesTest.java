@@ -8,10 +8,13 @@ import io.synod.verification.workload.KeyValueMachine;
 import io.synod.verification.workload.KeyValueModel;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks long random histories of a real map. */
+@Tag("slow")
+@Tag("essential")
 class RandomHistoriesTest {
   @ParameterizedTest
   @CsvSource({
