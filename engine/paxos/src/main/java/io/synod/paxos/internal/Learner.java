@@ -379,9 +379,8 @@ final class Learner {
     }
     int count = 0;
     while (!isPaused && applied < log.chosenThrough() && count < settings.applyLimit()) {
-      final long held =
-          log.isSealDelayed(applied + 1) ? VoteStore.NOT_HELD : log.read(applied + 1, view);
-      if (held <= VoteStore.NOT_HELD) {
+      final long held = log.read(applied + 1, view);
+      if (held <= VoteStore.NOT_HELD || log.isSealDelayed(applied + 1, view)) {
         break;
       }
       applied++;

@@ -106,9 +106,14 @@ final class Log {
     }
   }
 
-  /** Returns true if a chosen instance holds a change whose seal waits for a repair. */
-  boolean isSealDelayed(final long instance) {
-    return firstFaulty < instance && instance > configuration.instance() && holdsChange(instance);
+  /**
+   * Returns true if the value read from a chosen instance is a change whose seal waits for a
+   * repair. The faulty record may be that of the change itself, because a read error can pass.
+   */
+  boolean isSealDelayed(final long instance, final ValueView value) {
+    return firstFaulty <= instance
+        && instance > configuration.instance()
+        && ConfigurationCodec.isChange(value.buffer(), value.offset(), value.length());
   }
 
   /** Returns true if a recovered record belongs to a later configuration than the effective one. */

@@ -34,6 +34,7 @@ public class MemoryVoteStore implements VoteStore {
   private final Set<Integer> corrupt = new HashSet<>();
   private Configuration sealed;
   private boolean crashesBeforeSeal;
+  private long unreadable;
   private long chosenThrough;
   private int synced;
   private long incarnation;
@@ -86,6 +87,11 @@ public class MemoryVoteStore implements VoteStore {
   /** Corrupts the newest record of an instance. */
   public void corrupt(final long instance) {
     corrupt.add(newest(instance));
+  }
+
+  /** Lets only the next read of an instance fail, as the journal's does after an I/O error. */
+  void failNextRead(final long instance) {
+    unreadable = instance;
   }
 
   /** Sets whether the store refuses values, as a full disk does. */
@@ -162,6 +168,10 @@ public class MemoryVoteStore implements VoteStore {
     final int index = newest(instance);
     if (index < 0) {
       return NOT_HELD;
+    }
+    if (instance == unreadable) {
+      unreadable = 0;
+      return FAULTY;
     }
     if (corrupt.contains(index)) {
       return FAULTY;

@@ -129,6 +129,34 @@ class SealTest {
     assertEquals(2, witnessed.replica(3).configuration().number());
   }
 
+  /**
+   * A record that could not be read may be readable the next time. If the node then applied the
+   * change, its snapshot would discard it unsealed, and the old configuration would continue.
+   */
+  @Test
+  void shouldNotApplyAnUnsealedChangeAfterAReadError() {
+    cluster.commit("a");
+    cluster.store(3).corrupt(2);
+    cluster.replica(3).onFetchChosen(1, 2, 2);
+    cluster.lose(message -> message.to() == 2 || message.is("learn", "configuration"));
+    cluster.proposeServers(1, 1);
+    cluster.drain();
+    cluster.commit("b");
+
+    cluster.store(3).failNextRead(3);
+    cluster.lose(message -> message.from() == 1 || message.to() == 1 || message.is("snapshot"));
+    // The first snapshot replaces the corrupt record, which leaves only the change faulty.
+    for (int i = 0; i < 2; i++) {
+      cluster.step();
+      cluster.compact(3, cluster.replica(3).appliedThrough());
+    }
+    cluster.pass(4 * TIMEOUT_NS);
+
+    assertEquals(3, cluster.replica(3).chosenThrough(), cluster::toString);
+    cluster.heal();
+    cluster.until(() -> cluster.replica(3).configuration().number() == 2);
+  }
+
   /** Node 2 knows that the change is chosen, but only a new leader can repair its log. */
   @Test
   void shouldKeepServingTheOldConfigurationUntilItHoldsTheLog() {

@@ -48,13 +48,13 @@ final class LearningMutants {
           mutant("corrupt record skipped when applying", "applied in order, without gaps")
               .edit(
                   "Learner",
-                  "if (held <= VoteStore.NOT_HELD) {\n        break;",
-                  "if (held <= VoteStore.NOT_HELD) {\n        applied++; continue;"),
+                  "if (held <= VoteStore.NOT_HELD ||",
+                  "if (held <= VoteStore.NOT_HELD) { applied++; continue; } if ("),
           mutant("corrupt record applied as a no-op", "a corrupt record is never read as nothing")
               .edit(
                   "Learner",
-                  "if (held <= VoteStore.NOT_HELD) {\n        break;",
-                  "if (held <= VoteStore.NOT_HELD) {\n        view.wrapEmpty();"),
+                  "if (held <= VoteStore.NOT_HELD ||",
+                  "if (held <= VoteStore.NOT_HELD) { view.wrapEmpty(); } if ("),
           mutant("fetch answered with an unchosen value", "only chosen values are served")
               .edit(
                   "CatchUpServer",

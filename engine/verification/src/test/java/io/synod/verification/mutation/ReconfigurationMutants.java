@@ -28,14 +28,15 @@ final class ReconfigurationMutants {
               .edit(
                   "Log",
                   "void sealHeldChanges() {",
-                  "void sealHeldChanges() { if (isSealDelayed(chosenThrough)) {"
+                  "void sealHeldChanges() { if (firstFaulty < chosenThrough"
+                      + " && chosenThrough > configuration.instance() && holdsChange(chosenThrough)) {"
                       + " seal(ConfigurationCodec.decode(duplicate.buffer(), duplicate.offset(), duplicate.length())); }")
               .caughtBy("fewer copies than a quorum")
               .needs(Fault.HOLES_BEFORE_CHANGE),
           mutant(
                   "change applied before its seal",
                   "the applied configuration is never ahead of the effective one")
-              .edit("Learner", "log.isSealDelayed(applied + 1)", "false")
+              .edit("Learner", "log.isSealDelayed(applied + 1, view)", "false")
               .needs(Fault.HOLES_BEFORE_CHANGE),
           mutant(
                   "values adopted after an adopted change",

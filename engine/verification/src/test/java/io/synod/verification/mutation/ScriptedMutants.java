@@ -20,6 +20,9 @@ final class ScriptedMutants {
                   "a change is sealed before it is discarded")
               .edit("Replica", "!applies() && through > log.heldThrough()", "false")
               .failsTest(SEAL, "shouldNotLetAWitnessTruncateAChangeThatItHasNotSealed"),
+          mutant("change applied after a read error", "a change is sealed before it is applied")
+              .edit("Log", "firstFaulty <= instance", "firstFaulty < instance")
+              .failsTest(SEAL, "shouldNotApplyAnUnsealedChangeAfterAReadError"),
           mutant("rejects ignored in the next ballot", "the next ballot exceeds a rejected one")
               .edit("Replica", "election.onSeen(promised);", "")
               .failsTest(
