@@ -23,6 +23,11 @@ final class ScriptedMutants {
           mutant("change applied after a read error", "a change is sealed before it is applied")
               .edit("Log", "firstFaulty <= instance", "firstFaulty < instance")
               .failsTest(SEAL, "shouldNotApplyAnUnsealedChangeAfterAReadError"),
+          mutant("own snapshot repairs nothing", "the newest snapshot replaces a corrupt record")
+              .edit("SnapshotManager", "replica.installed(newest, newestChange);", "")
+              .failsTest(
+                  "server.internal.snapshot.SnapshotManagerTest",
+                  "shouldSealIfItsNewestSnapshotCoversTheCorruptRecord"),
           mutant("rejects ignored in the next ballot", "the next ballot exceeds a rejected one")
               .edit("Replica", "election.onSeen(promised);", "")
               .failsTest(

@@ -75,6 +75,9 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   /** The header of the fetched snapshot that is being installed or waits for that, or null. */
   private SnapshotMetadata toInstall;
 
+  /** The last change that the newest snapshot covers, or null. */
+  private Configuration newestChange;
+
   private boolean wantsCopy;
   private String fetchProblem = "";
   private long newest;
@@ -233,6 +236,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
       // This node may have to become the leader, so the snapshot must not delay the election.
       task.abandon();
     }
+    replaceCorruptRecords();
     pollRequests();
     compactor.doSlowWork(nowNs);
     if (!isLearner && isDue()) {
@@ -422,6 +426,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
 
   private void onNewest(final Stored stored) {
     newest = stored.newest;
+    newestChange = stored.change;
     count = stored.count;
     newestNs = nowNs;
     compactor.onNewest(stored.coveredThrough);
@@ -451,6 +456,19 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     toInstall = null;
     installed++;
     replica.installed(head.instance(), head.change());
+  }
+
+  /**
+   * Lets the newest snapshot replace the corrupt records that it covers, as a restart would. They
+   * delay a seal and may prevent an election. The peers may have compacted them, and without a
+   * leader no newer snapshot may ever be taken.
+   */
+  private void replaceCorruptRecords() {
+    if (replica.firstFaulty() <= newest
+        && newest <= replica.appliedThrough()
+        && replica.leaderId() == Replica.NO_LEADER) {
+      replica.installed(newest, newestChange);
+    }
   }
 
   private void resumeAfter(final SnapshotMetadata head) {
@@ -593,12 +611,14 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   private Stored stored() {
     return new Stored(
         directory.newestInstance(),
+        directory.newest().change(),
         directory.newestLength(),
         directory.count(),
         directory.coveredThrough());
   }
 
-  private record Stored(long newest, long bytes, int count, long coveredThrough) {}
+  private record Stored(
+      long newest, Configuration change, long bytes, int count, long coveredThrough) {}
 
   private final class FetchedSnapshots implements SnapshotFetcher.Owner {
     @Override

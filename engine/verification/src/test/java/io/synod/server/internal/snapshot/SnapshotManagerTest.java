@@ -13,6 +13,7 @@ import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.ConfigurationCodec;
 import io.synod.paxos.internal.Member;
+import io.synod.paxos.internal.MemoryVoteStore;
 import io.synod.paxos.internal.Quorums;
 import io.synod.paxos.internal.Replica;
 import io.synod.paxos.internal.ReplicaListener;
@@ -60,6 +61,7 @@ class SnapshotManagerTest {
   private Tasks ofState = new Tasks();
   private Tasks ofFiles = new Tasks();
   private final Counter machine = new Counter();
+  private int kept = 1;
   private long nowNs;
 
   /**
@@ -133,6 +135,62 @@ class SnapshotManagerTest {
     final Replica restarted = replica(origin, new SimulatedStore(false));
     started(origin, 0, new CommandApplier(machine, new NoReplies(), 1), restarted).close();
     assertEquals(third, restarted.configuration());
+  }
+
+  /**
+   * The peers have compacted the corrupt record, and have no newer snapshot than this node. If the
+   * next configuration needs this node's vote, they will never have one.
+   */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldSealIfItsNewestSnapshotCoversTheCorruptRecord(final boolean isWitness)
+      throws IOException {
+    final Member own = isWitness ? new Member(1, Set.of(Role.ACCEPTOR)) : Member.server(1);
+    final Configuration origin =
+        new Configuration(1, List.of(own, Member.server(2)), Quorums.majority(2));
+    final Configuration next = with(origin, 11, 3);
+    final UnsafeBuffer change = new UnsafeBuffer(ConfigurationCodec.encode(next));
+    final SnapshotDirectory other = directory("other");
+    save(other, 10);
+    final UnsafeBuffer file = new UnsafeBuffer(Files.readAllBytes(other.file(10)));
+    final boolean[] isFull = {false};
+    final MemoryVoteStore store =
+        new MemoryVoteStore(false) {
+          @Override
+          public boolean hasCapacity() {
+            return !isFull[0];
+          }
+        };
+    final Replica replica = replica(origin, store);
+    final long ballot = Ballot.of(1, 2);
+    kept = 2;
+    try (SnapshotManager snapshots =
+        started(origin, 0, new CommandApplier(machine, new NoReplies(), 1), replica)) {
+      for (long instance = 1; instance <= 10; instance++) {
+        replica.onAccept(2, ballot, 1, instance, instance, change, 0, 0);
+      }
+      replica.doWork(nowNs);
+      // A node without space fetches a copy although it lacks nothing.
+      isFull[0] = true;
+      nowNs += 1000;
+      snapshots.doSlowWork(nowNs);
+      snapshots.onSnapshotChunk(2, 10, 0, file.capacity(), file, 0, 0);
+      work(snapshots, ofFiles);
+      snapshots.onSnapshotChunk(2, 10, 0, file.capacity(), file, 0, file.capacity());
+      work(snapshots, ofFiles);
+      isFull[0] = false;
+      store.corrupt(10);
+      replica.onAccept(2, ballot, 1, 11, 10, change, 0, change.capacity());
+      replica.onResign(2, ballot, 1, 11, 2);
+      assertEquals(10, replica.firstFaulty());
+      assertEquals(origin, replica.configuration());
+
+      snapshots.onSnapshotChunk(2, 10, 0, file.capacity(), file, 0, 0);
+      work(snapshots, ofFiles);
+      snapshots.doSlowWork(nowNs);
+
+      assertEquals(next, replica.configuration());
+    }
   }
 
   /** Node 1 is blank and has not been added before instance 7, so it has no turn until then. */
@@ -326,7 +384,7 @@ class SnapshotManagerTest {
   }
 
   private SnapshotDirectory directory(final String name) {
-    return new SnapshotDirectory(temp.resolve(name), CLUSTER, 1);
+    return new SnapshotDirectory(temp.resolve(name), CLUSTER, kept);
   }
 
   /** Saves a state machine whose value is the instance. */
