@@ -24,7 +24,7 @@ final class ScriptedMutants {
               .edit("Log", "firstFaulty <= instance", "firstFaulty < instance")
               .failsTest(SEAL, "shouldNotApplyAnUnsealedChangeAfterAReadError"),
           mutant("own snapshot repairs nothing", "the newest snapshot replaces a corrupt record")
-              .edit("SnapshotManager", "replica.installed(newest, newestChange);", "")
+              .edit("SnapshotManager", "toInstall = newestHead;", "")
               .failsTest(
                   "server.internal.snapshot.SnapshotManagerTest",
                   "shouldSealIfItsNewestSnapshotCoversTheCorruptRecord"),

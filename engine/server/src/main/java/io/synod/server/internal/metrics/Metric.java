@@ -268,7 +268,7 @@ public enum Metric {
   SNAPSHOTS_TAKEN(COUNTER, NONE, "Snapshots that this node has written."),
   SNAPSHOTS_FETCHED(COUNTER, NONE, "Snapshots that this node has fetched from other nodes."),
   SNAPSHOTS_INSTALLED(
-      COUNTER, NONE, "Fetched snapshots that replaced a part of the log which this node lacked."),
+      COUNTER, NONE, "Snapshots that replaced a part of the log which this node lacked."),
   SNAPSHOTS_FAILED(COUNTER, NONE, "Attempts to write or fetch a snapshot that failed."),
   SNAPSHOT_FETCH_BYTES(GAUGE, BYTES, "Received part of the snapshot that is being fetched."),
   SNAPSHOT_SAVE_MAX_NANOSECONDS(

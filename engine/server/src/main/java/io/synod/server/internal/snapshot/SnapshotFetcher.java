@@ -151,6 +151,11 @@ final class SnapshotFetcher implements AutoCloseable {
     }
   }
 
+  /** Returns true if no transfer is in progress. */
+  boolean isIdle() {
+    return state == State.IDLE;
+  }
+
   /** Returns the bytes received of the snapshot in transfer, or 0 if there is no transfer. */
   long received() {
     return state == State.IDLE ? 0 : received;

@@ -72,11 +72,11 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   /** The header of the last snapshot that was fetched, or null. */
   private SnapshotMetadata lastFetched;
 
-  /** The header of the fetched snapshot that is being installed or waits for that, or null. */
+  /** The header of the snapshot that is being installed or waits for that, or null. */
   private SnapshotMetadata toInstall;
 
-  /** The last change that the newest snapshot covers, or null. */
-  private Configuration newestChange;
+  /** The header of the newest snapshot, or null. */
+  private SnapshotMetadata newestHead;
 
   private boolean wantsCopy;
   private String fetchProblem = "";
@@ -426,14 +426,14 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
 
   private void onNewest(final Stored stored) {
     newest = stored.newest;
-    newestChange = stored.change;
+    newestHead = stored.head;
     count = stored.count;
     newestNs = nowNs;
     compactor.onNewest(stored.coveredThrough);
     server.newest(stored.newest, stored.bytes);
   }
 
-  /** Installs a fetched snapshot, if one is waiting. No save or load may be in progress. */
+  /** Installs a snapshot, if one is waiting. No save or load may be in progress. */
   private void installWaiting() {
     if (toInstall == null) {
       return;
@@ -461,13 +461,16 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   /**
    * Lets the newest snapshot replace the corrupt records that it covers, as a restart would. They
    * delay a seal and may prevent an election. The peers may have compacted them, and without a
-   * leader no newer snapshot may ever be taken.
+   * leader no newer snapshot may ever be taken. A server that has not applied those records loads
+   * the snapshot, but not while it fetches a newer one, whose arrival could delete the file.
    */
   private void replaceCorruptRecords() {
     if (replica.firstFaulty() <= newest
-        && newest <= replica.appliedThrough()
-        && replica.leaderId() == Replica.NO_LEADER) {
-      replica.installed(newest, newestChange);
+        && replica.leaderId() == Replica.NO_LEADER
+        && !task.isInProgress()
+        && (newest <= replica.appliedThrough() || fetcher.isIdle())) {
+      toInstall = newestHead;
+      installWaiting();
     }
   }
 
@@ -611,14 +614,14 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   private Stored stored() {
     return new Stored(
         directory.newestInstance(),
-        directory.newest().change(),
+        directory.newest(),
         directory.newestLength(),
         directory.count(),
         directory.coveredThrough());
   }
 
   private record Stored(
-      long newest, Configuration change, long bytes, int count, long coveredThrough) {}
+      long newest, SnapshotMetadata head, long bytes, int count, long coveredThrough) {}
 
   private final class FetchedSnapshots implements SnapshotFetcher.Owner {
     @Override

@@ -47,6 +47,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests one node's snapshots. The test runs the workers' tasks and plays the other nodes. */
@@ -139,12 +140,13 @@ class SnapshotManagerTest {
 
   /**
    * The peers have compacted the corrupt record, and have no newer snapshot than this node. If the
-   * next configuration needs this node's vote, they will never have one.
+   * next configuration needs this node's vote, they will never have one. A server that has not
+   * applied the record must load the snapshot.
    */
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void shouldSealIfItsNewestSnapshotCoversTheCorruptRecord(final boolean isWitness)
-      throws IOException {
+  @CsvSource({"true, true", "false, true", "false, false"})
+  void shouldSealIfItsNewestSnapshotCoversTheCorruptRecord(
+      final boolean isWitness, final boolean hasApplied) throws IOException {
     final Member own = isWitness ? new Member(1, Set.of(Role.ACCEPTOR)) : Member.server(1);
     final Configuration origin =
         new Configuration(1, List.of(own, Member.server(2)), Quorums.majority(2));
@@ -169,7 +171,9 @@ class SnapshotManagerTest {
       for (long instance = 1; instance <= 10; instance++) {
         replica.onAccept(2, ballot, 1, instance, instance, change, 0, 0);
       }
-      replica.doWork(nowNs);
+      if (hasApplied) {
+        replica.doWork(nowNs);
+      }
       // A node without space fetches a copy although it lacks nothing.
       isFull[0] = true;
       nowNs += 1000;
@@ -187,9 +191,12 @@ class SnapshotManagerTest {
 
       snapshots.onSnapshotChunk(2, 10, 0, file.capacity(), file, 0, 0);
       work(snapshots, ofFiles);
+      replica.doWork(nowNs);
       snapshots.doSlowWork(nowNs);
+      work(snapshots, ofState);
 
       assertEquals(next, replica.configuration());
+      assertEquals(hasApplied ? 0 : 10, machine.value);
     }
   }
 
