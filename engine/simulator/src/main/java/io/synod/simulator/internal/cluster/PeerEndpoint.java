@@ -27,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -55,6 +56,12 @@ public final class PeerEndpoint extends MessageOutput
   /** The numbers of a sender start again if a change gives it another disk id. */
   private record Source(int node, long diskId, PeerStream stream) {}
 
+  /** Aeron's default time without a status message after which a publication is disconnected. */
+  public static final long CONNECTION_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
+
+  /** Shorter than Aeron's interval, because the rounds of a simulation are short. */
+  private static final long STATUS_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
+
   private static final int MAX_VALUE_BYTES = 1 << 20;
   private static final int SIGNATURE_NUMBER_OFFSET = 16;
   private static final int MAX_STRAY_DISTANCE = 100;
@@ -70,12 +77,16 @@ public final class PeerEndpoint extends MessageOutput
   /** The highest signature number that has arrived from each source. */
   private final Map<Source, Long> newestNumbers = new HashMap<>();
 
+  /** The time of the last status message from each peer's address. */
+  private final Map<String, Long> lastStatusNs = new HashMap<>();
+
   private final long[] dropped = new long[DropReason.COUNT];
   private Observer[] observers = {};
   private DropReason dropReason;
   private boolean hasUnflushed;
   private boolean isPolling;
   private List<Member> connected;
+  private long statusRoundNs;
   private int crashHint = NO_HINT;
 
   /**
@@ -94,6 +105,7 @@ public final class PeerEndpoint extends MessageOutput
     this.node = node;
     incarnation = node.incarnation();
     connected = node.origin().members();
+    statusRoundNs = node.monotonicNs();
     config =
         new WireConfig(
             Addresses.CLUSTER_ID,
@@ -216,6 +228,7 @@ public final class PeerEndpoint extends MessageOutput
           "the network is connected wrongly: node=" + nodeId() + " " + peers);
     }
     connected = peers;
+    lastStatusNs.keySet().retainAll(peers.stream().map(Member::address).toList());
   }
 
   @Override
@@ -239,14 +252,25 @@ public final class PeerEndpoint extends MessageOutput
     return hasUnflushed;
   }
 
+  /** Receives a status message on each link that works in both directions. */
   @Override
   public int doWork(final long nowNs) {
+    if (nowNs - statusRoundNs >= STATUS_INTERVAL_NS) {
+      statusRoundNs = nowNs;
+      for (final Member peer : connected) {
+        if (network.connects(nodeId(), peer)) {
+          lastStatusNs.put(peer.address(), nowNs);
+        }
+      }
+    }
     return 0;
   }
 
   @Override
   public boolean isConnected(final int nodeId) {
-    return Configuration.indexOf(connected, nodeId) >= 0 && network.isConnected(nodeId(), nodeId);
+    final int index = Configuration.indexOf(connected, nodeId);
+    final Long statusNs = index < 0 ? null : lastStatusNs.get(connected.get(index).address());
+    return statusNs != null && node.monotonicNs() - statusNs < CONNECTION_TIMEOUT_NS;
   }
 
   /** Tells the node that a peer's process has died, whether or not it has. */

@@ -76,13 +76,8 @@ public final class SimulatedNetwork {
   /** Decides whether a message gets through. */
   @FunctionalInterface
   public interface Filter {
-    /** Returns false if the message is to be lost. The message is null for a TCP connection. */
+    /** Returns false if the message is to be lost. It is null for the transport's own packets. */
     boolean passes(int from, int to, Message message);
-
-    /** Returns false if a link has been down for so long that the transport reports it. */
-    default boolean isLinkUp(final int from, final int to) {
-      return true;
-    }
   }
 
   /** Decides how long a link holds its messages back. */
@@ -325,17 +320,13 @@ public final class SimulatedNetwork {
     arrivals.accept(envelope);
   }
 
-  /** Returns true if a node could open a TCP connection to a member at the given address. */
+  /** Returns true if a round trip from a node to a member at the given address succeeds now. */
   public boolean connects(final int from, final Member to) {
     return isListening(to)
         && nodes.apply(to.id()).runs()
         && filter.passes(from, to.id(), null)
         && filter.passes(to.id(), from, null)
         && !random.chance(loss);
-  }
-
-  boolean isConnected(final int from, final int to) {
-    return nodes.apply(to) != null && nodes.apply(to).isUp() && filter.isLinkUp(from, to);
   }
 
   /** Forgets all messages for a node, because its disk is replaced, which outlasts any delay. */

@@ -5,8 +5,8 @@ import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.Replica;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.cluster.Message;
+import io.synod.simulator.internal.cluster.PeerEndpoint;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
-import io.synod.simulator.internal.cluster.SimulatedNetwork;
 import io.synod.simulator.internal.cluster.SimulatedNode;
 import io.synod.simulator.internal.plan.ChangeFeature;
 import io.synod.simulator.internal.plan.SeededRandom;
@@ -129,7 +129,18 @@ final class AvailabilityCheck {
     final List<SimulatedNode> nodes = ids.stream().map(cluster::node).toList();
     switch (impairment) {
       case DOWN -> ids.forEach(cluster::crash);
-      case CUT_OFF -> cluster.network().filter(new Star(leader.id(), ids));
+      case CUT_OFF -> {
+        cluster
+            .network()
+            .filter(
+                (from, to, message) ->
+                    from == leader.id()
+                        || to == leader.id()
+                        || !(ids.contains(from) || ids.contains(to)));
+        // A clock may run slowly, so the timeout may take longer than its nominal length.
+        return cluster.runUntil(() -> areCutsKnown(leader, nodes), 3 * PeerEndpoint.CONNECTION_TIMEOUT_NS)
+            && cluster.leader() == leader;
+      }
       case DISK_FULL -> {
         nodes.forEach(node -> node.disk().refuses(true));
         return nodes.stream().noneMatch(node -> node.disk().hasCapacity());
@@ -142,6 +153,16 @@ final class AvailabilityCheck {
       }
     }
     return true;
+  }
+
+  /** Returns true if the transports of the nodes report no link except that to the leader. */
+  private boolean areCutsKnown(final SimulatedNode leader, final List<SimulatedNode> nodes) {
+    return nodes.stream()
+        .filter(SimulatedNode::isUp)
+        .allMatch(
+            node ->
+                cluster.nodes().stream()
+                    .noneMatch(other -> other != leader && node.peers().isConnected(other.id())));
   }
 
   private static boolean hasValues(final Message message) {
@@ -212,18 +233,5 @@ final class AvailabilityCheck {
   /** Returns the incarnation of each node, or 0 if it is down. */
   private List<Long> processes() {
     return cluster.nodes().stream().map(node -> node.isUp() ? node.incarnation() : 0).toList();
-  }
-
-  /** Some nodes have a link only to the hub. The cuts have lasted, so the transport knows them. */
-  private record Star(int hub, Set<Integer> ids) implements SimulatedNetwork.Filter {
-    @Override
-    public boolean passes(final int from, final int to, final Message message) {
-      return isLinkUp(from, to);
-    }
-
-    @Override
-    public boolean isLinkUp(final int from, final int to) {
-      return from == hub || to == hub || !(ids.contains(from) || ids.contains(to));
-    }
   }
 }
