@@ -387,11 +387,9 @@ final class Leader {
     if (!active
         || !isReproposing
         || ballot != this.ballot
+        || next > reproposals.through()
         || instance != next
         || !hasCapacity(length)) {
-      return;
-    }
-    if (next > reproposals.through()) {
       return;
     }
     reproposals.seek(next);
