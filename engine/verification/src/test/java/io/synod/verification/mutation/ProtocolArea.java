@@ -39,19 +39,7 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
                   Map.entry(
                       "Replica.blockingReason: return \"has promised",
                       "a journal without its seal does not start"),
-                  Map.entry("ReproposalPlan.add: lasts =", "only grows the arrays"),
-                  Map.entry(
-                      "Leader.onVotedValue: return; <- if (next >",
-                      "not reached yet: a value arrives just after the last re-proposal"),
-                  Map.entry(
-                      "Leader.repropose: return work; <- if (!hasCapacity(0)",
-                      "not reached yet: the window is full at a gap"),
-                  Map.entry(
-                      "Learner.onLearn: return;",
-                      "not reached yet: SealTest has a value past a hidden change"),
-                  Map.entry(
-                      "Log.markUnheldAsFaulty: records.record",
-                      "not reached yet: an installed snapshot is lost"))),
+                  Map.entry("ReproposalPlan.add: lasts =", "only grows the arrays"))),
           new ProtocolArea(
               "membership",
               List.of(
@@ -82,8 +70,6 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
                       "JaCoCo does not count a call that throws",
                   "SnapshotManager.load: } catch (final IllegalArgumentException",
                       "needs a defective state machine",
-                  "SnapshotFetcher.reconfigure: state = State.IDLE",
-                      "needs changes that remove and forget every peer during one fetch",
                   "SnapshotFetcher.execute: } catch (final ClosedChannelException",
                       "needs the interrupt of a thread",
                   "SnapshotFetcher.execute: } catch (final RuntimeException",

@@ -41,6 +41,10 @@ final class MemorySnapshotDisk implements SnapshotDisk {
     random = source;
   }
 
+  void lose(final Path file) {
+    files.remove(file);
+  }
+
   @Override
   public void sync(final Path path) throws IOException {
     access();

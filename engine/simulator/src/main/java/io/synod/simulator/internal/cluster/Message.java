@@ -310,7 +310,7 @@ public sealed interface Message {
   }
 
   /** See {@link io.synod.paxos.internal.SnapshotSender#fetchSnapshot}. */
-  record FetchSnapshot(long instance, long position) implements Message {
+  public record FetchSnapshot(long instance, long position) implements Message {
 
     @Override
     public String toString() {

@@ -66,6 +66,9 @@ public interface SimulatedDisk extends LogStore, AutoCloseable {
   /** Sets whether the process is especially likely to crash while it truncates the log. */
   default void diesAtCuts(final boolean dies) {}
 
+  /** Sets whether the process crashes when it installs a snapshot, and that snapshot is lost. */
+  default void losesInstalled(final boolean loses) {}
+
   /** Corrupts the newest record of an instance, which must have one. */
   void corrupt(long instance);
 

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -100,6 +101,7 @@ public class SimulatedStore implements SimulatedDisk {
   private long maxSyncNs;
   private boolean refuses;
   private boolean failsSync;
+  private boolean losesInstalled;
   private DelayedWorker stateWorker;
   private boolean stallsState;
   private double workerErrorRate;
@@ -201,6 +203,7 @@ public class SimulatedStore implements SimulatedDisk {
     lastChosen = 0;
     workers.clear();
     hasFailedDeletion = false;
+    losesInstalled = false;
   }
 
   /** Corrupts the newest record of an instance, which then reads as {@link #FAULTY}. */
@@ -445,9 +448,23 @@ public class SimulatedStore implements SimulatedDisk {
     }
   }
 
-  /** This disk never loses a snapshot. */
+  @Override
+  public void losesInstalled(final boolean loses) {
+    losesInstalled = loses;
+  }
+
   @Override
   public void installed(final long instance) {
+    if (losesInstalled) {
+      // The votes that the snapshot replaces need not hold the chosen values.
+      LongStream.rangeClosed(chosenNoted + 1, instance)
+          .filter(newest::containsKey)
+          .forEach(this::corrupt);
+      chosenThrough(instance);
+      sync();
+      snapshotFiles.lose(snapshots.file(instance));
+      throw new CrashSignal(RESTART_DELAY_NS);
+    }
     chosenThrough(instance);
   }
 

@@ -138,7 +138,8 @@ final class AvailabilityCheck {
                         || to == leader.id()
                         || !(ids.contains(from) || ids.contains(to)));
         // A clock may run slowly, so the timeout may take longer than its nominal length.
-        return cluster.runUntil(() -> areCutsKnown(leader, nodes), 3 * PeerEndpoint.CONNECTION_TIMEOUT_NS)
+        return cluster.runUntil(
+                () -> areCutsKnown(leader, nodes), 3 * PeerEndpoint.CONNECTION_TIMEOUT_NS)
             && cluster.leader() == leader;
       }
       case DISK_FULL -> {

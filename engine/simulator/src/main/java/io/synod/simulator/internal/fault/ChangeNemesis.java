@@ -40,6 +40,7 @@ final class ChangeNemesis {
           Fault.HOLES_BEFORE_CHANGE,
           Fault.ABSENT_MEMBER,
           Fault.MIGRATION,
+          Fault.SLOW_SNAPSHOT,
           Fault.RISKY_REQUEST);
 
   /** What a leader proposes before it is replaced, and which acceptors of its quorum receive it. */
@@ -113,6 +114,7 @@ final class ChangeNemesis {
           }
         }
         case MIGRATION -> migrate(leader);
+        case SLOW_SNAPSHOT -> shrinkDuringFetch(leader);
         default -> requestRiskily(leader);
       }
     }
@@ -305,6 +307,18 @@ final class ChangeNemesis {
       final Draft draft = operator.draft(next).add(true);
       operator.propose(next, operator.allows(draft) ? draft : operator.draw(next), () -> {});
       cluster.runFor(random.nextLong(3 * plan.electionNs()));
+      partition(Set.of(), withoutRepairs);
+      sendNextValue(victim);
+    }
+  }
+
+  /** Answers a fetch that a node could have sent just before it found its holes. */
+  private void sendNextValue(final SimulatedNode node) {
+    final SimulatedNode leader = awaitLeader();
+    if (leader != null && leader != node && node.runs()) {
+      final long next = node.replica().chosenThrough() + 1;
+      cluster.act(node, () -> node.peers().newEncoder().fetchChosen(leader.id(), next, next));
+      cluster.runFor(plan.retryNs());
     }
   }
 
@@ -450,18 +464,43 @@ final class ChangeNemesis {
     }
   }
 
+  /** Stalls the leader's fetch of a snapshot, while two changes remove and forget all its peers. */
+  private void shrinkDuringFetch(final SimulatedNode leader) {
+    final boolean[] isFetching = {false};
+    partition(
+        Set.of(),
+        (from, to, message) -> {
+          isFetching[0] |=
+              from == leader.id()
+                  && message instanceof Message.FetchSnapshot fetch
+                  && fetch.instance() > 0;
+          return !(isFetching[0] && message instanceof Message.SnapshotChunk);
+        });
+    if (!operator.fillUntil(leader, () -> isFetching[0])) {
+      return;
+    }
+    final Draft alone = draftAlone(leader);
+    if (operator.propose(leader, alone, () -> {}) && awaitChange(alone.base()) == leader) {
+      operator.propose(leader, operator.draft(leader).lease(0), () -> {});
+      cluster.runFor(plan.electionNs());
+    }
+  }
+
+  private Draft draftAlone(final SimulatedNode leader) {
+    final Draft alone = operator.draft(leader).promote(leader.id());
+    alone.base().members().stream()
+        .filter(member -> member.id() != leader.id())
+        .forEach(member -> alone.remove(member.id()));
+    return alone;
+  }
+
   /** Sends requests that the coordinator must reject, or of which it may accept only one. */
   private void requestRiskily(final SimulatedNode leader) {
-    final Configuration base = leader.replica().configuration();
     switch (random.nextInt(5)) {
       case 0 -> {
         // A partitioned leader is asked to shrink the cluster to itself.
         partition(Set.of(leader.id()), (from, to, message) -> true);
-        final Draft alone = operator.draft(leader).promote(leader.id());
-        base.members().stream()
-            .filter(member -> member.id() != leader.id())
-            .forEach(member -> alone.remove(member.id()));
-        operator.start(leader, alone);
+        operator.start(leader, draftAlone(leader));
       }
       case 1 -> {
         operator.request(leader, operator.draw(leader));

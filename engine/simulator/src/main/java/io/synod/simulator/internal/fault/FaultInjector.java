@@ -15,6 +15,7 @@ import io.synod.simulator.internal.plan.SimulationPlan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Injects the faults of a {@link SimulationPlan} at random. It is the simulator's nemesis, in
@@ -117,26 +118,7 @@ public final class FaultInjector {
 
   /** Injects the faults that happen at a single moment. */
   public void disturb() {
-    admin.attempt();
-    if (plan.has(Fault.RECONFIGURATION)) {
-      operator.attempt();
-      if (changeNemesis.attempt()) {
-        changeNetwork();
-      }
-    }
-    sectorError.attempt();
-    if (laggingSuccessor.attempt() || corruptVote.attempt()) {
-      changeNetwork();
-    }
-    if (plan.has(Fault.PARTITIONED_LEADER) && random.nextInt(3) == 0) {
-      partitionedLeader.attempt();
-      changeNetwork();
-      cluster.nodes().forEach(clocks::change);
-    }
-    if (plan.has(Fault.DOUBLE_RESTART) && random.nextInt(6) == 0) {
-      doubleRestart.attempt();
-      changeNetwork();
-    }
+    attemptScripts();
     if (plan.has(Fault.CRASH_IN_STEP) && random.nextInt(3) == 0) {
       cluster.crashAtBoundary(
           1 + random.nextInt(40),
@@ -244,6 +226,85 @@ public final class FaultInjector {
 
   public AdminRequests admin() {
     return admin;
+  }
+
+  private void attemptScripts() {
+    admin.attempt();
+    if (plan.has(Fault.RECONFIGURATION)) {
+      operator.attempt();
+      if (changeNemesis.attempt()) {
+        changeNetwork();
+      }
+    }
+    sectorError.attempt();
+    if (laggingSuccessor.attempt() || corruptVote.attempt()) {
+      changeNetwork();
+    }
+    if (plan.has(Fault.VOTE_GAP) && random.nextInt(8) == 0) {
+      withLeader(this::leaveGap);
+    }
+    if (plan.has(Fault.DISK_CORRUPTION) && plan.fragile() > 0 && random.nextInt(32) == 0) {
+      withLeader(this::leaveFragileBehind);
+    }
+    if (plan.has(Fault.PARTITIONED_LEADER) && random.nextInt(3) == 0) {
+      partitionedLeader.attempt();
+      changeNetwork();
+      cluster.nodes().forEach(clocks::change);
+    }
+    if (plan.has(Fault.DOUBLE_RESTART) && random.nextInt(6) == 0) {
+      doubleRestart.attempt();
+      changeNetwork();
+    }
+  }
+
+  /** Runs a script on a calm network, if there is a leader. */
+  private void withLeader(final Consumer<SimulatedNode> script) {
+    cluster.network().calm();
+    if (cluster.runUntil(() -> cluster.leader() != null, 2 * plan.electionNs())) {
+      script.accept(cluster.leader());
+    }
+    changeNetwork();
+  }
+
+  /**
+   * Loses one proposal but not the next, and cuts the leader off. The disks of the other nodes fill
+   * up, or they restart and forget that the instances before the gap are chosen.
+   */
+  private void leaveGap(final SimulatedNode leader) {
+    final long gap = leader.replica().tail() + 1;
+    cluster
+        .network()
+        .filter(
+            (from, to, message) ->
+                !(message instanceof Message.Accept accept && accept.instance() == gap));
+    operator.proposeFiller(leader);
+    operator.proposeFiller(leader);
+    cluster.runFor(plan.retryNs());
+    cluster.network().filter((from, to, message) -> from != leader.id() && to != leader.id());
+    final boolean fillsDisks = random.nextBoolean();
+    for (final SimulatedNode node : cluster.members()) {
+      node.disk().refuses(fillsDisks);
+      if (!fillsDisks && node != leader && node.isUp()) {
+        cluster.crash(node.id());
+        cluster.start(node.id());
+      }
+    }
+    cluster.runFor(3 * plan.electionNs());
+    cluster.nodes().forEach(this::changeDisk);
+  }
+
+  /** Cuts the fragile node off until it must install a snapshot, which its disk then loses. */
+  private void leaveFragileBehind(final SimulatedNode leader) {
+    final SimulatedNode fragile = cluster.node(plan.fragile());
+    if (fragile != leader && fragile.runs()) {
+      cluster.network().filter((from, to, message) -> from != fragile.id() && to != fragile.id());
+      operator.fillUntil(
+          leader, () -> leader.replica().compactedThrough() > fragile.replica().tail());
+      cluster.network().calm();
+      fragile.disk().losesInstalled(true);
+      cluster.runFor(2 * plan.electionNs());
+      fragile.disk().losesInstalled(false);
+    }
   }
 
   /** A failed node that is not killed cannot receive, cannot send, or both. */

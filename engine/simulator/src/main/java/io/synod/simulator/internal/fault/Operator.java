@@ -37,6 +37,7 @@ public final class Operator {
   private static final int MAX_NODES = 24;
 
   private static final int COMMANDS_PER_CHANGE = 4;
+  private static final int MAX_FILLERS = 128;
 
   private final SimulationPlan plan;
   private final SimulatedCluster cluster;
@@ -223,6 +224,15 @@ public final class Operator {
     if (leader.runs() && leader.replica().isLeader()) {
       cluster.act(leader, () -> GroupProcess.of(leader).group().proposer().expireSession(1));
     }
+  }
+
+  /** Lets the log grow until a condition holds, and returns false if it does not hold soon. */
+  boolean fillUntil(final SimulatedNode leader, final BooleanSupplier condition) {
+    for (int i = 0; i < MAX_FILLERS && !condition.getAsBoolean(); i++) {
+      proposeFiller(leader);
+      cluster.runFor(SimulationPlan.MILLISECOND);
+    }
+    return condition.getAsBoolean();
   }
 
   /** Shuts a node down, which must first answer all requests for changes. */

@@ -53,7 +53,9 @@ public enum Fault {
   SLOW_SYNC,
   /** An fsync fails, which stops the process. */
   FAILED_SYNC,
-  /** Records are corrupted on one acceptor that the quorums do not need. */
+  /**
+   * Records are corrupted, and snapshots are lost, on one acceptor that the quorums do not need.
+   */
   DISK_CORRUPTION,
   /** One acceptor that the quorums do not need loses its disk permanently. */
   LOST_DISK,
@@ -86,6 +88,8 @@ public enum Fault {
   LAGGING_SUCCESSOR(0.08),
   /** An election needs an acceptor that has corrupt records beyond the end of the leader's log. */
   TORN_TAIL(0.08),
+  /** A new leader finds a gap in the votes, and its window or its disk may be full. */
+  VOTE_GAP(0.15),
   /** A proposal is corrupted on a disk whose vote the leader or its successor needs. */
   CORRUPT_VOTE(0.3),
   /** An old record is found to be corrupt after the other nodes have compacted it. */
@@ -98,7 +102,7 @@ public enum Fault {
   WRONG_CLOCK(0.15),
   /** Operations on snapshot files fail or corrupt data, and compacted logs cannot be deleted. */
   SNAPSHOT_ERROR(0.25),
-  /** Saving, loading and sending a snapshot stall for a while. */
+  /** Saving, loading and sending a snapshot stall for a while, sometimes across changes. */
   SLOW_SNAPSHOT(0.25),
   /** Clients often stop reading while many long replies are due. */
   SLOW_CLIENT(0.1),
