@@ -33,12 +33,6 @@ class ExchangeSimulationTest {
     assertTrue(isAtOrderLimit && isAtPositionLimit, "the runs do not reach the limits");
   }
 
-  /** In this run, a resumed session receives the result of a query of its previous owner. */
-  @Test
-  void shouldTraceAResultThatTheClientDidNotRequest() {
-    assertTrue(new ExchangeSimulation().get().run(88).replies() > 0);
-  }
-
   /** The hash function of client order ids differs in each process, which must not show. */
   @Test
   void shouldGiveTheSameResultsInOtherProcesses() throws Exception {

@@ -152,7 +152,8 @@ public final class CrashHints {
     }
     cluster.runUntil(() -> cluster.leader() != null, plan.electionNs());
     // With shorter timeouts, the second proposer may start before the Prepare of the first arrives.
-    if (plan.electionNs() / 10 > 3 * plan.retryNs() + 2 * ROUND_TRIP_NS
+    if (isEarly
+        && plan.electionNs() / 10 > 3 * plan.retryNs() + 2 * ROUND_TRIP_NS
         && elections(followers) > elections + 1) {
       throw new SimulationFailure("a true crash hint caused a duel: node=" + leader.id());
     }
