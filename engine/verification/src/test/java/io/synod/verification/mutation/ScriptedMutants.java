@@ -28,6 +28,11 @@ final class ScriptedMutants {
               .failsTest(
                   "server.internal.snapshot.SnapshotManagerTest",
                   "shouldSealIfItsNewestSnapshotCoversTheCorruptRecord"),
+          mutant("slow snapshot source abandoned", "a repeated transfer waits longer")
+              .edit("SnapshotFetcher", "Math.min(MAX_PATIENCE, 2 * patience)", "1")
+              .failsTest(
+                  "server.internal.snapshot.SnapshotFetcherTest",
+                  "shouldWaitLongerEachTimeThatItStartsTheSameTransferAgain"),
           mutant("rejects ignored in the next ballot", "the next ballot exceeds a rejected one")
               .edit("Replica", "election.onSeen(promised);", "")
               .failsTest(

@@ -40,6 +40,9 @@ final class SnapshotFetcher implements AutoCloseable {
   /** Consecutive timeouts double the timeout, up to this multiple of the retry interval. */
   private static final int MAX_BACKOFF = 4;
 
+  /** Each new start of the same transfer doubles all timeouts, up to this factor. */
+  private static final int MAX_PATIENCE = 64;
+
   private final int nodeId;
   private final SnapshotDisk disk;
   private final SnapshotSender peers;
@@ -63,6 +66,7 @@ final class SnapshotFetcher implements AutoCloseable {
   private long requestedNs;
   private long receivedAtSwitch;
   private int backoff = 1;
+  private int patience = 1;
   private int source = NO_NODE;
 
   /** The index of this node's upstream, or {@link #NO_NODE} if it has none. */
@@ -219,7 +223,7 @@ final class SnapshotFetcher implements AutoCloseable {
       // No request is in flight. The fetcher is waiting for the disk, so the source must not time
       // out.
       requestedNs = nowNs;
-    } else if (nowNs - requestedNs >= retryNs * backoff) {
+    } else if (nowNs - requestedNs >= timeoutNs()) {
       nextSource();
       // Treat the requests in flight as lost, and repeat them to the next source.
       askedThrough = received;
@@ -246,6 +250,10 @@ final class SnapshotFetcher implements AutoCloseable {
     CloseHelper.quietClose(channel);
   }
 
+  private long timeoutNs() {
+    return retryNs * backoff * patience;
+  }
+
   private boolean mayAskAhead() {
     return askedThrough + partLength - received <= (received - receivedAtSwitch) / GROWTH_DIVISOR;
   }
@@ -259,13 +267,15 @@ final class SnapshotFetcher implements AutoCloseable {
     if (state == State.FETCHING && from == source && offered != instance) {
       // The source does not have this snapshot, or no longer has it. Try the next node.
       refusals++;
-      requestedNs = nowNs - retryNs * backoff;
+      requestedNs = nowNs - timeoutNs();
       if (refusals >= nodes.size()) {
         state = State.IDLE;
         transfer++;
       }
     }
     if (from >= 0 && state == State.IDLE && owner.wants(offered)) {
+      // If the only source is slower than the timeout, every attempt ends in the others' refusals.
+      patience = offered == instance ? Math.min(MAX_PATIENCE, 2 * patience) : 1;
       refusals = 0;
       source = from;
       instance = offered;

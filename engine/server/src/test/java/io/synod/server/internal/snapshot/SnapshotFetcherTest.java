@@ -125,6 +125,15 @@ class SnapshotFetcherTest {
     assertEquals(0, fetcher.received());
   }
 
+  @Test
+  void shouldWaitLongerEachTimeThatItStartsTheSameTransferAgain() {
+    fetcher = fetcher();
+    final long first = timeUntilAbandoned();
+
+    assertEquals(2 * first, timeUntilAbandoned());
+    assertEquals(4 * first, timeUntilAbandoned());
+  }
+
   /** On a full disk, a snapshot that cannot be completed must not use up the remaining space. */
   @Test
   void shouldDeleteASnapshotThatCannotBeWritten() throws IOException {
@@ -182,6 +191,24 @@ class SnapshotFetcherTest {
         offer(node, instance);
       }
     }
+  }
+
+  /** Node 2 is too slow to answer, and node 3 lacks the snapshot. Returns the wait for node 2. */
+  private long timeUntilAbandoned() {
+    asked.clear();
+    isWanting = true;
+    offer(2, 100);
+    awaitAsked("2 asked for 100 from 0");
+    isWanting = false;
+    final long startNs = nowNs;
+    while (!asked.contains("3 asked for 100 from 0")) {
+      fetcher.doWork(++nowNs);
+    }
+    final long waitedNs = nowNs - startNs;
+    while (!fetcher.isIdle()) {
+      answerAs(3, 90);
+    }
+    return waitedNs;
   }
 
   private void awaitAsked(final String wanted) {
