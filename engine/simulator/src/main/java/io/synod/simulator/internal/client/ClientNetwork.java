@@ -594,8 +594,9 @@ public final class ClientNetwork {
       }
     }
 
+    /** The end of a node's process is always noticed, because its status messages cease. */
     private void onLoss() {
-      if (plan.hasSilentClientLosses()) {
+      if (plan.hasSilentClientLosses() && (transport == null || isNodeUp())) {
         receiver.onSilentLoss();
       } else {
         fail();
