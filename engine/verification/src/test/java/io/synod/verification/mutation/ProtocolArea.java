@@ -39,6 +39,9 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
                   Map.entry(
                       "Replica.blockingReason: return \"has promised",
                       "a journal without its seal does not start"),
+                  Map.entry(
+                      "Replica.truncate: return false; <- if (!applies()",
+                      "needs a witness with a hole before a change, as in SealTest"),
                   Map.entry("ReproposalPlan.add: lasts =", "only grows the arrays"))),
           new ProtocolArea(
               "membership",
@@ -65,15 +68,18 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
               "snapshot installation",
               List.of("SnapshotManager", "SnapshotFetcher", "SnapshotServer", "LogCompactor"),
               Map.of(
-                  "SnapshotManager.saveTo:", "only the host calls it, after a divergence",
+                  "SnapshotManager.saveTo:",
+                  "only the host calls it, after a divergence",
                   "SnapshotManager.onLoaded: LangUtil.rethrowUnchecked",
-                      "JaCoCo does not count a call that throws",
+                  "JaCoCo does not count a call that throws",
                   "SnapshotManager.load: } catch (final IllegalArgumentException",
-                      "needs a defective state machine",
+                  "needs a defective state machine",
+                  "SnapshotFetcher.isIdle:",
+                  "needs a hole below a fetched snapshot, as in SnapshotManagerTest",
                   "SnapshotFetcher.execute: } catch (final ClosedChannelException",
-                      "needs the interrupt of a thread",
+                  "needs the interrupt of a thread",
                   "SnapshotFetcher.execute: } catch (final RuntimeException",
-                      "needs a defect or a lack of memory")),
+                  "needs a defect or a lack of memory")),
           new ProtocolArea(
               "sessions",
               List.of(

@@ -121,6 +121,7 @@ class CompactionTest {
     pass(RETRY_NS);
     work(ofFiles);
 
+    assertTrue(replica.compactedThrough() < last);
     assertEquals(before, files());
   }
 
