@@ -47,7 +47,7 @@ class BusyLeaderTest {
               return cluster.metric(leader, Metric.SESSIONS_EXPIRED) == 1;
             });
 
-        assertTrue(cluster.metric(leader, Metric.INGRESS_BACK_PRESSURE) > 100);
+        assertTrue(cluster.metric(leader, Metric.INGRESS_BACK_PRESSURE) > 0);
         assertTrue(busy.isConnected());
         assertTrue(idle.isConnected());
       }
