@@ -149,7 +149,7 @@ public final class SimulateCommand implements Callable<Integer> {
         required = true,
         description =
             "Break one rule at a time in a copy of the code, and check that the simulator"
-                + " catches each mutant. Needs a source checkout, Maven and about 20 minutes.")
+                + " catches each mutant. Needs a source checkout, Maven and up to an hour.")
     private boolean mutants;
 
     @Option(

@@ -36,8 +36,8 @@ public final class SimulatedNetwork {
    * @param message the decoded message for observers, or null if no node sent these bytes.
    * @param incarnation the sender's incarnation when it sent the message.
    * @param bytes the bytes that the receiver decodes.
-   * @param flaw the reason why the receiver must drop the message, in words that follow "it is", or
-   *     null if the message is intact.
+   * @param flaw the reason why the receiver must drop the message, as a phrase that follows "it
+   *     is", or null if the message is intact.
    */
   public record Envelope(
       long dueNs,

@@ -352,8 +352,8 @@ final class ChangeNemesis {
   }
 
   /**
-   * Promotes or removes a member that is cut off, and makes further changes while the followers
-   * take snapshots. The member raises its round meanwhile. It returns when the leader stops.
+   * Promotes or removes a partitioned member, and makes further changes while the followers take
+   * snapshots. The member raises its round meanwhile. It returns when the leader stops.
    */
   private void changeInAbsence(final SimulatedNode leader) {
     final SimulatedNode absent = any(cluster.members());
@@ -386,7 +386,7 @@ final class ChangeNemesis {
     cluster.runFor(random.nextLong(TIMEOUTS * plan.electionNs()));
   }
 
-  /** Replaces all that a member knows while it is cut off. Only the new members can find it. */
+  /** Replaces all that a member knows while it is partitioned. Only the new members can find it. */
   private void replacePeersInAbsence(final SimulatedNode leader) {
     final Configuration old = leader.replica().configuration();
     final SimulatedNode absent =
