@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.synod.api.CommandContext;
 import io.synod.api.EventContext;
@@ -322,20 +323,27 @@ class SimulationTest {
     assertTrue(Pattern.compile(pattern).matcher(message).find(), () -> pattern + "\n" + message);
   }
 
+  /**
+   * Searches for a failure that contains the words. A seed may expose the same bug through another
+   * check first, such as the node's own comparison of hashes, so the search goes on after those.
+   */
   private static void assertFound(
       final Supplier<? extends CounterMachine> machines, final String words) {
     final Simulation<CounterMachine> simulation =
         Simulation.<CounterMachine>of(machines::get)
             .commands((random, client, sequence) -> new byte[1]);
-    final SimulationFailure failure =
-        assertThrows(
-            SimulationFailure.class,
-            () -> {
-              for (long seed = 1; seed <= SEEDS; seed++) {
-                simulation.run(seed);
-              }
-            });
-    assertTrue(failure.getMessage().contains(words), failure::getMessage);
+    String last = "no seed failed";
+    for (long seed = 1; seed <= SEEDS; seed++) {
+      try {
+        simulation.run(seed);
+      } catch (final SimulationFailure failure) {
+        last = failure.getMessage();
+        if (last.contains(words)) {
+          return;
+        }
+      }
+    }
+    fail(last);
   }
 
   @Test
