@@ -47,7 +47,9 @@ class SlowFollowerTest {
       cluster.node(3).paused(false);
       awaitHeardAgain(cluster, 3);
       assertTrue(cluster.node(3).counts().received(MessageKind.ACCEPT) < MESSAGES);
-      broadcast(cluster, 2);
+      // Only the fastest follower is sure to hear everything, so node 3 must be the only one.
+      cluster.node(2).paused(true);
+      broadcast(cluster, 3);
     }
   }
 
