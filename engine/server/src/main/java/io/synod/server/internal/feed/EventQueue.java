@@ -3,6 +3,7 @@ package io.synod.server.internal.feed;
 import io.synod.codec.internal.frame.EventMessage;
 import io.synod.server.internal.datadir.Directories;
 import io.synod.server.internal.datadir.Disk;
+import io.synod.server.internal.datadir.Fallocate;
 import io.synod.server.internal.datadir.FreeSpaceProbe;
 import io.synod.server.internal.datadir.Host;
 import java.io.IOException;
@@ -36,8 +37,8 @@ import org.agrona.MutableDirectBuffer;
 /**
  * Stores a node's events in a Chronicle Queue, which other processes can tail with Chronicle's own
  * API. The queue rolls to a new file when the current one is full, at each start, and at a gap in
- * the event numbers, so the numbers within a file are consecutive. The oldest files are deleted.
- * One thread appends, and any thread may read.
+ * the event numbers, so the numbers within a file are consecutive. The oldest files are deleted
+ * when the files together reach the limit. One thread appends, and any thread may read.
  */
 final class EventQueue implements AutoCloseable {
   /** Thrown if the disk has too little free space for another file. */
@@ -49,8 +50,11 @@ final class EventQueue implements AutoCloseable {
     }
   }
 
-  /** The maximum number of files that are retained. */
-  static final int FILES = 8;
+  /** The number of full files that fit the limit. */
+  private static final int FILES = 8;
+
+  /** Covers the queue's small files, and the header and index that an event may add to a file. */
+  private static final int OVERHEAD_BYTES = 256 << 10;
 
   /** A read stops once it has returned this many bytes. */
   private static final int ANSWER_LENGTH = 1 << 18;
@@ -74,6 +78,9 @@ final class EventQueue implements AutoCloseable {
   private long next = 1;
   private volatile int cycle;
   private long tail;
+
+  /** The disk space of all files but the current one. */
+  private long earlierBytes;
 
   /**
    * Recovers the queue after a shutdown or a crash, and opens it unless it {@linkplain #isInDoubt
@@ -213,7 +220,8 @@ final class EventQueue implements AutoCloseable {
   }
 
   /**
-   * Rolls to a new file if an event needs one. Call this method before {@link #append}.
+   * Rolls to a new file if an event needs one, and deletes the oldest files if the event would
+   * exceed the limit. Call this method before {@link #append}.
    *
    * @param event the next event to append. Its number must exceed all earlier ones.
    * @throws OutOfSpaceException if the disk has no space for a file. The call may be retried.
@@ -224,6 +232,10 @@ final class EventQueue implements AutoCloseable {
       cycle = Math.max(cycle + 1, currentCycle());
       tail = 0;
       next = event.number();
+    }
+    final long available = settings.maxBytes() - OVERHEAD_BYTES - tail - event.length();
+    while (earlierBytes > available && cycles.size() > 1) {
+      deleteOldest();
     }
   }
 
@@ -365,7 +377,8 @@ final class EventQueue implements AutoCloseable {
   }
 
   private void freeSpace() {
-    while (cycles.size() >= FILES || (!hasCapacity() && cycles.size() > 1)) {
+    earlierBytes = cycles.values().stream().mapToLong(this::diskBytes).sum();
+    while (!hasCapacity() && cycles.size() > 1) {
       deleteOldest();
     }
     if (!hasCapacity()) {
@@ -389,8 +402,26 @@ final class EventQueue implements AutoCloseable {
     }
   }
 
+  /**
+   * Returns the disk space of a file. Chronicle's files are sparse, so their length says nothing.
+   * If the file system does not report holes, the file counts as full.
+   */
+  private long diskBytes(final int fileCycle) {
+    final Path file = EventFile.path(settings.directory(), fileCycle);
+    try {
+      if (Files.notExists(file)) {
+        return 0;
+      }
+      final long end = Fallocate.endOfData(file);
+      return end < Files.size(file) ? end : fileLength;
+    } catch (final IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   private void deleteOldest() {
     final Map.Entry<Long, Integer> oldest = cycles.pollFirstEntry();
+    earlierBytes -= diskBytes(oldest.getValue());
     try {
       Files.deleteIfExists(EventFile.path(settings.directory(), oldest.getValue()));
     } catch (final IOException e) {

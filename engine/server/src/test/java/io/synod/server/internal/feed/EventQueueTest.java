@@ -125,11 +125,36 @@ class EventQueueTest {
       assertEquals(List.of((long) count), read(queue, count));
     }
     assertEquals(count, tail().get(tail().size() - 1));
-    long files = 0;
-    try (Stream<Path> all = Files.list(directory)) {
-      files = all.filter(file -> file.toString().endsWith(".cq4")).count();
+    assertNearlyFull();
+  }
+
+  @Test
+  void shouldKeepItsEventsAcrossRestartsAndGapsWhileTheyFit() {
+    for (int i = 0; i < 12; i++) {
+      try (EventQueue queue = open()) {
+        append(queue, queue.next(), 5, 10);
+        append(queue, queue.next() + 1, 5, 10);
+      }
     }
-    assertEquals(EventQueue.FILES, files);
+    assertEquals(120, tail().size());
+  }
+
+  @Test
+  void shouldUseItsWholeLimitIfRestartsLeaveShortFiles() throws IOException {
+    for (int i = 0; i < 24; i++) {
+      try (EventQueue queue = open()) {
+        append(queue, queue.next(), 100, 10_000);
+      }
+    }
+    assertNearlyFull();
+  }
+
+  /** The files are sparse, and Java cannot tell how many blocks they have. */
+  private void assertNearlyFull() throws IOException {
+    final Process du = new ProcessBuilder("du", "-sk", directory.toString()).start();
+    final String printed = new String(du.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    final long bytes = Long.parseLong(printed.substring(0, printed.indexOf('\t'))) << 10;
+    assertTrue(bytes > MAX_BYTES * 3 / 4 && bytes <= MAX_BYTES, "bytes=" + bytes);
   }
 
   @Test
