@@ -26,7 +26,8 @@ import java.util.stream.Stream;
  * @param quorums the quorum sizes, which count only the acceptors.
  * @param terms the settings on which all members must agree.
  * @param highestId the highest id that any member has ever had.
- * @param requestId identifies the request that caused the change; 0 for none.
+ * @param requestId identifies the request that caused the change; 0 for none. In the first
+ *     configuration of a restored cluster, it identifies the backup.
  */
 public record Configuration(
     int number,
@@ -89,6 +90,12 @@ public record Configuration(
   public Configuration withTerms(final ClusterTerms value) {
     return new Configuration(
         number, instance, members, removed, quorums, value, highestId, requestId);
+  }
+
+  /** Returns this first configuration for a cluster that starts from the identified backup. */
+  public Configuration restoredFrom(final long backupId) {
+    return new Configuration(
+        number, instance, members, removed, quorums, terms, highestId, backupId);
   }
 
   /**

@@ -3,6 +3,7 @@ package io.synod.server.internal.startup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,10 +18,13 @@ import io.synod.server.internal.admin.AdminResponse;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.OverruledSettings;
 import io.synod.server.internal.journal.Journal;
+import io.synod.server.internal.snapshot.SnapshotDirectory;
+import io.synod.server.internal.snapshot.SnapshotMetadata;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +36,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -135,6 +140,43 @@ class NodeEntryTest {
         OverruledSettings.find(restarted, restarted.latestConfiguration()).stream()
             .map(text -> text.replaceAll(".*synod (\\w+ \\w+).*", "$1"))
             .toList());
+  }
+
+  @Test
+  void shouldShareAFingerprintOnlyWithNodesFromTheSameBackup() throws IOException {
+    final NodeConfig first = restored(1, 10, 111);
+    assertEquals(first.fingerprint(), restored(2, 10, 111).fingerprint());
+    assertNotEquals(first.fingerprint(), restored(2, 11, 111).fingerprint());
+    assertNotEquals(first.fingerprint(), restored(2, 10, 112).fingerprint());
+    assertNotEquals(first.fingerprint(), bootstrap().build().fingerprint());
+
+    final Member added = new Member(3, Set.of(Role.LEARNER), 2, ADDRESS, 0, 0);
+    publish(first.configuration(), with(first.configuration(), added), List.of());
+    try (Seed seed = new Seed(null)) {
+      final NodeConfig joiner =
+          common().set("join", "127.0.0.1:" + seed.port()).set("address", ADDRESS).build();
+      assertEquals(first.fingerprint(), NodeEntry.resolve(joiner, log::add).fingerprint());
+    }
+  }
+
+  /** Restores a node from a backup of its own, and returns the settings with which it starts. */
+  private NodeConfig restored(final int id, final long instance, final long stateHash)
+      throws IOException {
+    final Path host = Files.createTempDirectory(directory, "host");
+    final Path backup = host.resolve("backup");
+    new SnapshotDirectory(backup, 6, 1)
+        .save(new SnapshotMetadata(6, instance, 1, 1, stateHash, "test"), state -> {}, none -> {});
+    final NodeConfig config =
+        bootstrap()
+            .set("bootstrap", "false")
+            .set("node.id", Integer.toString(id))
+            .set("segment.length", Integer.toString(8 << 20))
+            .set("data.dir", host.resolve("data").toString())
+            .build();
+    try (Stream<Path> files = Files.list(backup)) {
+      RestoredData.create(config, files.findFirst().orElseThrow(), bytes -> {});
+    }
+    return NodeEntry.resolve(config, log::add);
   }
 
   @Test

@@ -521,6 +521,10 @@ public final class NodeConfig {
             terms.applicationVersion(),
             terms.formatVersion(),
             application));
+    if (origin.requestId() != 0) {
+      // The cluster was restored, and its nodes must also agree on the backup.
+      shared.add(origin.requestId());
+    }
     final CRC32C checksum = new CRC32C();
     checksum.update(shared.toString().getBytes(StandardCharsets.UTF_8));
     return (int) checksum.getValue();

@@ -80,8 +80,9 @@ public final class ConfigurationSearch implements AutoCloseable {
         log.onWarning(
             "ignores the node at "
                 + answer.node()
-                + ", which has another cluster id, application or bootstrap configuration; a new or"
-                + " wiped node must be started with synod node --join");
+                + ", which has another cluster id, application or bootstrap configuration, or was"
+                + " restored from a different backup; a new or wiped node must be started with"
+                + " synod node --join, and all nodes must be restored from the same backup");
       }
     }
   }

@@ -1,7 +1,9 @@
 package io.synod.server.internal.startup;
 
+import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.VoteStore;
 import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.config.NodeIdentity;
 import io.synod.server.internal.datadir.Directories;
 import io.synod.server.internal.journal.Journal;
 import io.synod.server.internal.journal.JournalSettings;
@@ -11,9 +13,11 @@ import io.synod.server.internal.snapshot.SnapshotMetadata;
 import io.synod.server.internal.snapshot.SnapshotReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.UUID;
 import java.util.function.LongConsumer;
 import org.agrona.IoUtil;
 
@@ -21,7 +25,8 @@ import org.agrona.IoUtil;
  * Creates the data directory of one node of a new cluster from a snapshot of another cluster. A
  * single node must never be restored from a copy, because the copy lacks its later promises and
  * votes. A whole cluster can be restored safely if it gets a new cluster id and all its nodes start
- * with the same state.
+ * with the same state. The backup is therefore part of the cluster's fingerprint, and nodes that
+ * were restored from different backups drop each other's messages.
  *
  * <p>The result is the directory of a node that has cast no votes. It starts without {@code
  * bootstrap}, so a node that the operator forgot to restore cannot start with an empty state.
@@ -69,7 +74,7 @@ public final class RestoredData {
     check(config, origin, directory);
     try {
       IoUtil.delete(part.toFile(), false);
-      createJournal(PackageSettings.journal(config, part, true, true));
+      createJournal(PackageSettings.journal(restoredFrom(config, origin), part, true, true));
       final SnapshotMetadata head =
           origin.inNewCluster(config.clusterId(), config.applicationName());
       try (SnapshotReader reader = SnapshotReader.open(snapshot, origin.clusterId())) {
@@ -98,6 +103,20 @@ public final class RestoredData {
     } finally {
       IoUtil.delete(part.toFile(), false);
     }
+  }
+
+  private static NodeConfig restoredFrom(final NodeConfig config, final SnapshotMetadata backup) {
+    final ByteBuffer fields =
+        ByteBuffer.allocate(4 * Long.BYTES)
+            .putLong(backup.clusterId())
+            .putLong(backup.instance())
+            .putLong(backup.clusterTimeNs())
+            .putLong(backup.stateHash());
+    // The version bits of a UUID keep the id from being 0, which means that there is no backup.
+    final long backupId = UUID.nameUUIDFromBytes(fields.array()).getMostSignificantBits();
+    final Configuration first = config.configuration().restoredFrom(backupId);
+    return config.withIdentity(
+        new NodeIdentity(config.clusterId(), first.member(config.nodeId()), first, first));
   }
 
   private static void check(

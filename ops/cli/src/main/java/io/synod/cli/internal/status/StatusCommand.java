@@ -282,7 +282,7 @@ public final class StatusCommand implements Callable<Integer> {
                             .count()
                         > 1)
             .collect(Collectors.joining(" and "));
-    return names.isEmpty() ? "members" : names;
+    return names.isEmpty() ? "list of members or backup" : names;
   }
 
   /** Explains why a node may have no leader although the other nodes are running. */
