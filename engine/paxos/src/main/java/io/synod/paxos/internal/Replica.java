@@ -1042,7 +1042,7 @@ public final class Replica implements PeerHandler {
     if (isLeaseGranted()) {
       return "has granted a lease to the leader";
     }
-    return log.hasCapacity() ? "" : "has no disk space for votes";
+    return log.hasCapacity() ? "" : "cannot store more votes";
   }
 
   private boolean leads(final int id) {

@@ -26,11 +26,16 @@ public final class Fallocate {
    * Allocates the missing blocks in the first {@code length} bytes of an existing file. Unwritten
    * ranges read as zeros.
    *
-   * @throws IOException if the disk is full.
+   * @throws IOException if the blocks cannot be allocated, for example on a full disk.
    */
   public static void allocate(final Path file, final long length) throws IOException {
     if (!call(file, ALLOCATE, 0, length)) {
-      throw new IOException("the disk is full: file=" + file + " neededBytes=" + length);
+      // The library does not preserve the error number of this call.
+      final String cause =
+          FreeSpaceProbe.SYSTEM.freeBytes(file) < length
+              ? "the disk is full"
+              : "the file cannot be allocated although the disk has space; check the disk, its quota and ulimit -f";
+      throw new IOException(cause + ": file=" + file + " neededBytes=" + length);
     }
   }
 

@@ -144,10 +144,10 @@ public final class NodeHealth {
     final String now = journal.outOfSpaceReason();
     if (!now.isEmpty() && outOfSpaceReason.isEmpty()) {
       log.onWarning(
-          "cannot create the next segment of its journal, and stops voting when the current one is full; it resumes by itself after disk space is freed: "
+          "cannot create the next segment of its journal, and stops voting when the current one is full; it resumes by itself once this is resolved: "
               + now);
     } else if (now.isEmpty() && !outOfSpaceReason.isEmpty()) {
-      log.onWarning("has enough disk space for its journal again");
+      log.onWarning("can extend its journal again");
     }
     outOfSpaceReason = now;
   }

@@ -106,7 +106,7 @@ public final class NodeWarnings {
     }
     final String outOfSpaceReason = health.outOfSpaceReason();
     if (!outOfSpaceReason.isEmpty()) {
-      warnings.add("has no disk space for the next journal segment: " + outOfSpaceReason);
+      warnings.add("cannot create the next journal segment: " + outOfSpaceReason);
     }
   }
 

@@ -40,7 +40,7 @@ public final class Readiness {
   enum State {
     REMOVED("was removed from the cluster"),
     FOREIGN_DISK("does not vote, because the cluster knows it with another data directory"),
-    OUT_OF_SPACE("has no disk space for its journal"),
+    OUT_OF_SPACE("cannot extend its journal: its warnings say why"),
     LOADING("is loading a snapshot"),
     NO_QUORUM("has no quorum"),
     STARTING("has not heard a leader since it started"),

@@ -5,6 +5,7 @@ import io.synod.server.internal.datadir.Host;
 import io.synod.server.internal.runtime.Worker;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Queue;
@@ -178,8 +179,18 @@ final class SegmentPreallocator implements AutoCloseable {
       next.set(prepare(segment, lengths.segmentLength()));
       outOfSpaceReason = null;
     } catch (final IOException | RuntimeException | Error ex) {
-      outOfSpaceReason = ex.getMessage() == null ? ex.toString() : ex.getMessage();
+      outOfSpaceReason = describe(ex);
     }
+  }
+
+  /** The message of an exception's subclass may be no more than a path. */
+  private static String describe(final Throwable failure) {
+    if (failure instanceof NoSuchFileException) {
+      return "a file or directory is missing: " + failure.getMessage();
+    }
+    return failure.getClass() == IOException.class && failure.getMessage() != null
+        ? failure.getMessage()
+        : failure.toString();
   }
 
   private SegmentAppender prepare(final long segment, final long usedBefore) throws IOException {
@@ -199,7 +210,7 @@ final class SegmentPreallocator implements AutoCloseable {
 
   /** Checks that another segment leaves the disk's reserve free and fits the journal's limit. */
   private void checkSpace() throws IOException {
-    measureFreeSpace();
+    freeBytes = host.freeSpace().freeBytes(directory);
     final DiskQuota quota = settings.quota();
     if (pool.size() == 0 && freeBytes - lengths.allocated() < quota.reserveBytes()) {
       throw new IOException(
@@ -231,7 +242,7 @@ final class SegmentPreallocator implements AutoCloseable {
     try {
       freeBytes = host.freeSpace().freeBytes(directory);
     } catch (final IOException ex) {
-      freeBytes = 0;
+      // An error does not mean that the disk is full. Preparing the next segment reports it.
     }
   }
 }

@@ -290,7 +290,7 @@ public final class ChangeCoordinator {
       check.check();
       if (check.plan().next() == null
           || !replica.proposeChange(check.plan().next(), check.successor(nodeId, preferred))) {
-        throw notReady("the leader could not store the change: check its disk space");
+        throw notReady("the leader could not store the change: synod status says why");
       }
       proposed = check.plan();
       stageSinceNs = nowNs;

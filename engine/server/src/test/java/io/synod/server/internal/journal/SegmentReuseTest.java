@@ -8,16 +8,20 @@ import static io.synod.server.internal.journal.Held.value;
 import static io.synod.server.internal.journal.Held.vote;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.Durability;
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.VoteStore;
+import io.synod.server.internal.datadir.Fallocate;
+import io.synod.server.internal.datadir.FreeSpaceProbe;
 import io.synod.server.internal.datadir.Host;
 import io.synod.server.internal.journal.tools.JournalReader;
 import io.synod.server.internal.runtime.ThreadWorker;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -72,6 +76,7 @@ class SegmentReuseTest {
 
   private final WorstDisk disk = new WorstDisk();
   private volatile long freeBytes = Long.MAX_VALUE;
+  private volatile FreeSpaceProbe probe = ignored -> freeBytes;
 
   @Test
   void shouldRecycleFilesAfterCompaction() throws IOException {
@@ -142,6 +147,39 @@ class SegmentReuseTest {
               .anyMatch(each -> each.startsWith("synced ") && each.endsWith(".cq4.spare")),
           () -> disk.events().toString());
     }
+  }
+
+  @Test
+  void shouldNotBlameDiskSpaceForOtherErrors() {
+    final Map<String, FreeSpaceProbe> causes =
+        Map.of(
+            "a file or directory is missing",
+            path -> FreeSpaceProbe.SYSTEM.freeBytes(path.resolve("gone")),
+            "Too many open files",
+            path -> {
+              throw new FileSystemException(path.toString(), null, "Too many open files");
+            });
+    causes.forEach(
+        (cause, failing) -> {
+          probe = ignored -> Long.MAX_VALUE;
+          try (Journal journal =
+              opened(temp.resolve("d" + cause.length()), Durability.REPLICATED)) {
+            Held.awaitSpace(journal);
+            probe = failing;
+            long instance = 1;
+            while (journal.outOfSpaceReason().isEmpty()) {
+              instance += tryVote(journal, instance) == VoteStore.REFUSED ? 0 : 1;
+            }
+            assertTrue(journal.outOfSpaceReason().contains(cause), journal::outOfSpaceReason);
+          }
+        });
+  }
+
+  @Test
+  void shouldNotBlameDiskSpaceForAnInvalidAllocation() throws IOException {
+    final Path file = Files.createFile(temp.resolve("file"));
+    final IOException thrown = assertThrows(IOException.class, () -> Fallocate.allocate(file, -1));
+    assertTrue(thrown.getMessage().contains("the disk has space"), thrown::getMessage);
   }
 
   @Test
@@ -262,7 +300,11 @@ class SegmentReuseTest {
         new Journal(
             settings(directory).withDurability(durability).withBootstrap(true).build(),
             RecoveryProgress.NONE,
-            new Host(disk, ThreadWorker::new, ignored -> freeBytes, Host.system(disk).bootId()));
+            new Host(
+                disk,
+                ThreadWorker::new,
+                path -> probe.freeBytes(path),
+                Host.system(disk).bootId()));
     journal.recover(new Held());
     journal.promise(BALLOT);
     return journal;

@@ -241,7 +241,7 @@ class ChangePlannerTest {
     rejected(NOT_READY, "node 2 is recovering", remove);
     nodes.clear();
     node(2).hasCapacity = false;
-    rejected(NOT_READY, "node 2 has no disk space", remove);
+    rejected(NOT_READY, "node 2 cannot extend its journal", remove);
     nodes.clear();
     node(2).hasForeignDisk = true;
     rejected(NOT_READY, "synod members replace 2", remove);
