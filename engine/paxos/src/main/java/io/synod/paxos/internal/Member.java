@@ -13,7 +13,8 @@ import java.util.Set;
  *     keeps its slot for life.
  * @param address the advertised {@code host:port} in ASCII, which the protocol does not interpret.
  * @param diskId identifies the data directory with which the member may vote and lead, or is {@link
- *     #BOOTSTRAP_DISK}.
+ *     #BOOTSTRAP_DISK}. The protocol ignores it for a member that does neither, so a replacement
+ *     records there whose place the member takes.
  * @param upstream the member from which this one fetches chosen values instead of receiving the
  *     leader's Accepts, or {@link #NO_UPSTREAM}. Only a member that neither votes nor leads has
  *     one.

@@ -146,18 +146,23 @@ final class ChangePlanner {
 
   /** Ties the roles to the data directory that has reported, so that no blank one can use them. */
   private void grant(final Member member, final Set<Role> roles) {
-    final MemberReport report = reports.of(member.id());
     if (current.indexOf(member.id()) < 0) {
       throw invalid("node %d must catch up before it can vote: add it first", member.id());
     }
+    final long diskId = requireReport(member).diskId();
+    put(member.withUpstream(Member.NO_UPSTREAM).withRoles(roles).withDiskId(diskId));
+    mustCatchUp.add(member.id());
+  }
+
+  private MemberReport requireReport(final Member member) {
+    final MemberReport report = reports.of(member.id());
     if (report == null) {
       throw notReady(
           "node %d does not answer at %s: start it there, the first time with synod node --join"
               + " SEED --address %2$s --data-dir DIR, plus your application and settings",
           member.id(), member.address());
     }
-    put(member.withUpstream(Member.NO_UPSTREAM).withRoles(roles).withDiskId(report.diskId()));
-    mustCatchUp.add(member.id());
+    return report;
   }
 
   private void remove(final int id) {
@@ -177,6 +182,9 @@ final class ChangePlanner {
 
   /** Derives the next step from the configuration alone, so that any leader can continue. */
   private void replace(final int id, final String text) {
+    if (!members.containsKey(id) && resumeReplacement(id, text)) {
+      return;
+    }
     final int index = Configuration.indexOf(current.peers(), id);
     if (index < 0) {
       checkReplaced(id, text.isEmpty() ? null : memberAt(normalised(text)));
@@ -185,7 +193,9 @@ final class ChangePlanner {
     final Member old = current.peers().get(index);
     final String address = text.isEmpty() ? old.address() : normalised(text);
     final Member next = memberAt(address);
-    if (next == null || next.id() == id) {
+    if (next != null && next.id() == id && !takesPart(old)) {
+      awaitReturn(old);
+    } else if (next == null || next.id() == id) {
       beginReplacement(old, address);
     } else if (takesPart(next) || next.isLearner() != old.isLearner()) {
       if (members.containsKey(id) || !next.roles().equals(old.roles())) {
@@ -199,6 +209,35 @@ final class ChangePlanner {
     } else if (members.containsKey(id)) {
       remove(id);
       mustCatchUp.add(next.id());
+    }
+  }
+
+  /** Promotes the member that was added in place of a removed one, or returns false if none was. */
+  private boolean resumeReplacement(final int id, final String text) {
+    for (final Member member : current.members()) {
+      final Predecessor old = Predecessor.of(member);
+      if (old != null
+          && old.id() == id
+          && (text.isEmpty() || member.address().equalsIgnoreCase(normalised(text)))) {
+        if (!old.roles().equals(member.roles())) {
+          grant(member, old.roles());
+        }
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * A member that neither votes nor leads has nothing to forget, so it returns under its own id. A
+   * new id would race with a wiped node that is starting and has already taken the old one.
+   */
+  private void awaitReturn(final Member member) {
+    requireReport(member);
+    if (reports.lag(member) > reports.maxLag()) {
+      throw notReady(
+          "node %d lags by %d instances: wait until it has caught up",
+          member.id(), reports.lag(member));
     }
   }
 
@@ -219,6 +258,7 @@ final class ChangePlanner {
           old.id(), address);
     }
     add(address, old.isLearner(), old.upstream());
+    put(memberAt(address).withDiskId(Predecessor.diskIdFor(old)));
     isLastStep = !isRunning && !takesPart(old);
   }
 
@@ -229,8 +269,9 @@ final class ChangePlanner {
     }
     if (replacement == null || !takesPart(replacement) || replacement.id() < id) {
       throw invalid(
-          "node %d was removed by an earlier change, so its role is no longer known: see synod"
-              + " members list, and use synod members add or promote if a voter is missing",
+          "node %d was removed by an earlier change, and no member is waiting to take its place:"
+              + " see synod members list, and use synod members add or promote if a voter is"
+              + " missing",
           id);
     }
   }

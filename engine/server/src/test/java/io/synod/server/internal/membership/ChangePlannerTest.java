@@ -391,9 +391,43 @@ class ChangePlannerTest {
     node(5).isDown = false;
     change(new Edit.Replace(4, "e:9000"));
     node(5).isDown = true;
-    assertTrue(change(new Edit.Replace(5, "")).isLastStep());
-    assertEquals(new Member(6, Set.of(Role.LEARNER), 3, "e:9000", 0, 2), current.member(6));
-    assertNull(check(new Edit.Replace(5, "")).next());
+    assertTrue(change(new Edit.Replace(5, "f:9000")).isLastStep());
+    assertEquals(
+        new Member(6, Set.of(Role.LEARNER), 3, "f:9000", 0, 2), current.member(6).withDiskId(0));
+    change(new Edit.Add("g:9000", false, 0));
+    assertNull(check(new Edit.Replace(5, "f:9000")).next());
+  }
+
+  @Test
+  void shouldNotRemoveAWipedObserverThatMayBeStartingUnderItsId() {
+    change(new Edit.Add("d:9000", false, 0));
+    final Edit replace = new Edit.Replace(4, "");
+    node(4).isDown = true;
+    rejected(NOT_READY, "node 4 does not answer at d:9000", replace);
+    node(4).isDown = false;
+    node(4).applied = 0;
+    rejected(NOT_READY, "node 4 lags", replace);
+    node(4).applied = TAIL;
+    assertNull(check(replace).next());
+  }
+
+  @Test
+  void shouldFinishReplacementsThatOtherChangesHaveInterrupted() {
+    change(new Edit.Add("d:9000", true, 0));
+    change(new Edit.Promote(4));
+    node(3).isDown = true;
+    change(new Edit.Replace(3, ""));
+    node(4).isDown = true;
+    change(new Edit.Replace(4, "e:9000"));
+    change(new Edit.Add("f:9000", false, 0));
+    rejected(INVALID, "removed by an earlier change", new Edit.Replace(3, "f:9000"));
+
+    assertTrue(change(new Edit.Replace(3, "")).isLastStep());
+    assertTrue(change(new Edit.Replace(4, "e:9000")).isLastStep());
+    assertTrue(current.member(5).isServer());
+    assertEquals(105, current.member(5).diskId());
+    assertEquals(Set.of(Role.ACCEPTOR), current.member(6).roles());
+    assertTrue(current.member(7).isObserver());
   }
 
   private static Configuration servers(final Quorums quorums) {

@@ -380,7 +380,9 @@ public final class Operator {
         && budget.needed().size() == 1
         && allows(draft(leader).remove(id).add(true))
         && allows(draft(leader).add(true))) {
-      final String address = isLost && random.nextBoolean() ? "" : clients.contexts().newAddress();
+      // A member that does not vote would keep its id, so there would be no change to check.
+      final boolean keepsAddress = isLost && random.nextBoolean() && base.member(id).isAcceptor();
+      final String address = keepsAddress ? "" : clients.contexts().newAddress();
       randomChanges++;
       clients.supply(COMMANDS_PER_CHANGE);
       requests.send(
