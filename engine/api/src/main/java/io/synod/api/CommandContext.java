@@ -25,8 +25,8 @@ public interface CommandContext extends EventContext {
    * the client sends the reply, but another node may have to resend it after a failover.
    *
    * @param buffer the reply, which is copied before the call returns.
-   * @param length the reply's length in bytes, at most {@code max.reply.length}.
-   * @throws IllegalArgumentException if the reply is too long.
+   * @param length the reply's length in bytes, at most {@code max.reply.length}. If it is longer,
+   *     the client is told that the command was applied and its reply is lost.
    * @throws IllegalStateException if the command already has a reply.
    */
   void reply(DirectBuffer buffer, int offset, int length);

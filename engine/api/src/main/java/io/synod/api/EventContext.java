@@ -80,8 +80,8 @@ public interface EventContext {
    * @param sessionId the recipient, or {@link #ALL_SESSIONS}. The call has no effect if the session
    *     has ended.
    * @param buffer the message, which is copied before the call returns.
-   * @param length the message's length in bytes, at most {@code max.reply.length}.
-   * @throws IllegalArgumentException if the message is too long.
+   * @param length the message's length in bytes, at most {@code max.reply.length}. A longer message
+   *     is dropped and counts as missed.
    */
   void push(long sessionId, DirectBuffer buffer, int offset, int length);
 
@@ -91,8 +91,8 @@ public interface EventContext {
    * failovers, as long as a node still retains it ({@code feed.max.bytes}).
    *
    * @param buffer the event, which is copied before the call returns.
-   * @param length the event's length in bytes, at most {@code max.reply.length}.
-   * @throws IllegalArgumentException if the event is too long.
+   * @param length the event's length in bytes, at most {@code max.reply.length}. A longer event
+   *     keeps its number, but subscribers receive it empty.
    */
   void publish(DirectBuffer buffer, int offset, int length);
 }

@@ -76,6 +76,7 @@ public final class AsyncClient implements AutoCloseable {
    * @throws OutcomeUnknownException if the command may have been sent, but no reply arrived before
    *     the timeout expired or the client stopped.
    * @throws ReplyEvictedException if the command was applied, but its reply is lost.
+   * @throws ReplyTooLongException if the command was applied, but its reply is too long to send.
    * @throws RejectedException if this client is not authorised to send the command.
    * @throws IllegalArgumentException if the command is too long.
    * @throws IllegalStateException if the client is read-only, or if called on the client's own

@@ -126,6 +126,7 @@ public final class SynodClient implements AutoCloseable {
    * @throws OutcomeUnknownException if the command may have been sent, but no reply arrived in
    *     time.
    * @throws ReplyEvictedException if the command was applied, but its reply is lost.
+   * @throws ReplyTooLongException if the command was applied, but its reply is too long to send.
    * @throws RejectedException if this client is not authorised to send the command.
    * @throws SessionEndedException if the session has ended.
    * @throws IllegalStateException if one of the client's listeners is the caller. Nothing is sent.

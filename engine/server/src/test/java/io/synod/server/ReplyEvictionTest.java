@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.client.AsyncClient;
 import io.synod.client.ClientContext;
 import io.synod.client.ReplyEvictedException;
+import io.synod.client.ReplyTooLongException;
 import io.synod.client.SynodClient;
 import io.synod.server.internal.host.TestPorts;
 import java.nio.file.Path;
@@ -60,6 +61,37 @@ class ReplyEvictionTest {
       }
       assertEquals(1, cluster.awaitHashes(1, 2, 3).stream().distinct().count());
       assertEquals(COMMANDS + 1, cluster.machine(1).commands());
+    }
+  }
+
+  @Test
+  void shouldTellTheClientThatACommandWithATooLongReplyWasApplied() {
+    try (TestCluster cluster =
+        new TestCluster(
+            directory, BASE_PORT, context -> context.maxReplyLength(LENGTH - 1), "server")) {
+      cluster.startAll(1);
+      final ClientContext context = cluster.clientContext(1);
+      final CompletableFuture<Void> calls = CompletableFuture.runAsync(() -> call(context));
+      cluster.await("the blocking calls", calls::isDone);
+      calls.join();
+      try (AsyncClient client = AsyncClient.launch(cluster.clientContext(1))) {
+        final CompletableFuture<?> reply = client.send(command, 0, LENGTH, TIMEOUT);
+        cluster.await("the outcome", reply::isDone);
+        assertInstanceOf(
+            ReplyTooLongException.class,
+            assertThrows(CompletionException.class, reply::join).getCause());
+      }
+      assertEquals(3, cluster.machine(1).commands());
+    }
+  }
+
+  private void call(final ClientContext context) {
+    try (SynodClient client = SynodClient.connect(context)) {
+      final String message =
+          assertThrows(ReplyTooLongException.class, () -> client.call(command, 0, LENGTH, TIMEOUT))
+              .getMessage();
+      assertTrue(message.contains("sequence=1 max.reply.length=999"), message);
+      assertEquals(LENGTH - 1, client.call(command, 0, LENGTH - 1, TIMEOUT).capacity());
     }
   }
 

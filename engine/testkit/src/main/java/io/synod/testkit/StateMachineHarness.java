@@ -487,6 +487,11 @@ public final class StateMachineHarness<M extends StateMachine> {
             (number, timeNs, buffer, offset, length) -> events.add(copy(buffer, offset, length)),
             maxReplyLength);
     applier.restore(configuration(version));
+    // A node only warns of a message that is too long, but a test should not overlook it.
+    applier.warnings(
+        text -> {
+          throw new IllegalArgumentException(text);
+        });
     queries = new QueryInvoker(checked, applier, maxReplyLength);
   }
 

@@ -7,6 +7,7 @@ import io.synod.client.QueryTimeoutException;
 import io.synod.client.RejectedException;
 import io.synod.client.ReplyEvictedException;
 import io.synod.client.ReplyListener;
+import io.synod.client.ReplyTooLongException;
 import io.synod.client.SessionEndedException;
 import io.synod.client.internal.core.ClientCore;
 import io.synod.client.internal.core.ClientListeners;
@@ -151,7 +152,7 @@ public final class BlockingCalls {
   private void pollOrIdle() {
     try {
       idle.idle(core.poll());
-    } catch (final RejectedException | ReplyEvictedException e) {
+    } catch (final RejectedException | ReplyEvictedException | ReplyTooLongException e) {
       deferred = deferred == null ? e : deferred;
     }
   }
@@ -182,6 +183,15 @@ public final class BlockingCalls {
         failure = new RejectedException("command rejected: " + reason);
       } else {
         replies.onRejected(sequence, reason);
+      }
+    }
+
+    @Override
+    public void onReplyTooLong(final long sequence, final int maxLength) {
+      if (sequence == awaitedCommand) {
+        failure = new ReplyTooLongException(sequence, maxLength);
+      } else {
+        replies.onReplyTooLong(sequence, maxLength);
       }
     }
 

@@ -7,6 +7,7 @@ import io.synod.client.QueryTimeoutException;
 import io.synod.client.RejectedException;
 import io.synod.client.ReplyEvictedException;
 import io.synod.client.ReplyListener;
+import io.synod.client.ReplyTooLongException;
 import io.synod.client.SessionEndedException;
 import io.synod.client.internal.core.ClientCore;
 import io.synod.client.internal.core.ClientListeners;
@@ -378,7 +379,7 @@ public final class RequestLoop {
   private static void notifyLate(final Runnable callback) {
     try {
       callback.run();
-    } catch (final RejectedException | ReplyEvictedException ignored) {
+    } catch (final RejectedException | ReplyEvictedException | ReplyTooLongException ignored) {
       // A default listener threw. The request's future is complete, so the client can continue.
     }
   }
@@ -406,6 +407,16 @@ public final class RequestLoop {
         notifyLate(() -> lateReplies.onRejected(sequence, reason));
       } else {
         request.fail(new RejectedException("command rejected: " + reason));
+      }
+    }
+
+    @Override
+    public void onReplyTooLong(final long sequence, final int maxLength) {
+      final Request<?> request = commands.remove(sequence);
+      if (request == null) {
+        notifyLate(() -> lateReplies.onReplyTooLong(sequence, maxLength));
+      } else {
+        request.fail(new ReplyTooLongException(sequence, maxLength));
       }
     }
 

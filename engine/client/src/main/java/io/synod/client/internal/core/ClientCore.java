@@ -375,6 +375,14 @@ public final class ClientCore {
     }
 
     @Override
+    public void onReplyTooLong(final long sequence, final int maxLength) {
+      connection.onLeaderHeard();
+      if (complete(sequence)) {
+        replies.onReplyTooLong(sequence, maxLength);
+      }
+    }
+
+    @Override
     public void onReplyEvicted(final long sequence) {
       connection.onLeaderHeard();
       if (complete(sequence)) {

@@ -36,6 +36,9 @@ public interface EgressHandler {
   /** A command was applied earlier, and its reply is no longer cached. */
   default void onReplyEvicted(final long sequence) {}
 
+  /** Called if a command was applied, but its reply exceeds the node's limit. */
+  default void onReplyTooLong(final long sequence, final int maxLength) {}
+
   /**
    * A query was executed on the state after the given log instance.
    *

@@ -6,6 +6,7 @@ import io.synod.codec.internal.client.ReplyDecoder;
 import io.synod.codec.internal.client.ReplyKind;
 import io.synod.codec.internal.frame.ClientFrame;
 import io.synod.codec.internal.frame.ReplyBuilder;
+import java.nio.ByteOrder;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 
@@ -60,7 +61,7 @@ public final class ReplyReader {
           final String reason = buffer.getStringWithoutLengthAscii(payload, payloadLength);
           handler.onCommandRejected(reply.sequence(), RejectCode.NOT_AUTHORISED, reason);
         } else if (kind == ReplyKind.EVICTED_COMMAND.value()) {
-          handler.onReplyEvicted(reply.sequence());
+          onReplyLost(handler, buffer, payload, payloadLength);
         } else {
           handler.onQueryResult(
               reply.sequence(),
@@ -77,6 +78,15 @@ public final class ReplyReader {
           BitUtil.align(ReplyBuilder.ENTRY_OVERHEAD + payloadLength, ReplyBuilder.ENTRY_ALIGNMENT);
     }
     return finish(failure, count > 0 && at == end);
+  }
+
+  private void onReplyLost(
+      final EgressHandler handler, final DirectBuffer buffer, final int offset, final int length) {
+    if (length == Integer.BYTES) {
+      handler.onReplyTooLong(reply.sequence(), buffer.getInt(offset, ByteOrder.LITTLE_ENDIAN));
+    } else {
+      handler.onReplyEvicted(reply.sequence());
+    }
   }
 
   private static boolean finish(final RuntimeException failure, final boolean isValid) {

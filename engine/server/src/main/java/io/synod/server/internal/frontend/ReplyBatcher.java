@@ -7,6 +7,7 @@ import io.synod.server.internal.latency.CommitTracer;
 import io.synod.server.internal.rsm.CommandApplier;
 import io.synod.server.internal.rsm.QueryApplier;
 import io.synod.server.internal.rsm.ReplySink;
+import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.CachedNanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -31,6 +32,7 @@ final class ReplyBatcher implements ReplySink, QueryApplier.Sink {
   private final FrontendCounts counts;
 
   private final ReplyBuilder batch;
+  private final UnsafeBuffer limit = new UnsafeBuffer(new byte[Integer.BYTES]);
 
   /** The recipient of the current batch, or null if there is no batch. */
   private ClientConnection recipient;
@@ -83,6 +85,12 @@ final class ReplyBatcher implements ReplySink, QueryApplier.Sink {
   @Override
   public void onReplyEvicted(final long sessionId, final long sequence) {
     reply(ReplyKind.EVICTED_COMMAND, sessionId, sequence, 0, NO_PAYLOAD, 0, 0);
+  }
+
+  @Override
+  public void onReplyTooLong(final long sessionId, final long sequence, final int maxLength) {
+    limit.putInt(0, maxLength, ByteOrder.LITTLE_ENDIAN);
+    reply(ReplyKind.EVICTED_COMMAND, sessionId, sequence, 0, limit, 0, Integer.BYTES);
   }
 
   @Override

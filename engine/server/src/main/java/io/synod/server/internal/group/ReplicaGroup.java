@@ -140,6 +140,7 @@ public final class ReplicaGroup implements AutoCloseable {
             interceptor.pushes(frontend.pushes()),
             env.events(),
             config.frontend().maxReplyLength());
+    applier.warnings(log::onWarning);
     peerClocks = new PeerClocks(members, nodeId, env.wallClock(), env.clock(), encoder);
 
     clusterClock =

@@ -7,6 +7,7 @@ import io.synod.api.StateMachineException;
 import io.synod.codec.internal.log.EntryKind;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.ConfigurationCodec;
+import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 
 /**
@@ -96,6 +97,11 @@ public final class CommandApplier {
     sessionListener = listener;
   }
 
+  /** Sets the listener for warnings about messages that are too long. By default there is none. */
+  public void warnings(final Consumer<String> listener) {
+    invoker.warnings(listener);
+  }
+
   /**
    * Applies the value that was chosen in an instance.
    *
@@ -183,6 +189,8 @@ public final class CommandApplier {
     final long instance = reply.instance();
     if (reply.isRejection()) {
       replies.onCommandRejected(sessionId, sequence, instance, reply.payload(), 0, reply.length());
+    } else if (reply.length() > invoker.maxReplyLength()) {
+      replies.onReplyTooLong(sessionId, sequence, invoker.maxReplyLength());
     } else {
       replies.onReply(sessionId, sequence, instance, reply.payload(), 0, reply.length());
     }

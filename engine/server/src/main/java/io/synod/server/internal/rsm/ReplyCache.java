@@ -22,6 +22,9 @@ public final class ReplyCache {
   /** The largest limit in bytes. */
   public static final long MAX_LIMIT = 1L << 36;
 
+  /** The highest value of {@code max.reply.length}, in bytes. */
+  public static final int MAX_REPLY_LENGTH = 1 << 20;
+
   /** Eviction frees this fraction of the limit, so that it does not run after every command. */
   private static final int HEADROOM_DIVISOR = 16;
 
@@ -50,11 +53,10 @@ public final class ReplyCache {
    *
    * @param limit the cache limit in bytes.
    * @param sessions the maximum number of sessions, each of which has up to two partial pages.
-   * @param maxReplyLength the maximum length of a reply, by which the limit can be exceeded until
-   *     its command has been applied.
    */
-  public static long maxMemory(final long limit, final long sessions, final long maxReplyLength) {
-    return limit + maxReplyLength + 2 * sessions * ReplyPage.LENGTH + SLAB_LENGTH;
+  public static long maxMemory(final long limit, final long sessions) {
+    // One reply can exceed the limit until its command has been applied.
+    return limit + MAX_REPLY_LENGTH + 2 * sessions * ReplyPage.LENGTH + SLAB_LENGTH;
   }
 
   /** Returns the limit in bytes that the log has set. */

@@ -33,6 +33,9 @@ public interface ReplySink {
   /** Reports a retry of a command whose reply is no longer cached. */
   default void onReplyEvicted(final long sessionId, final long sequence) {}
 
+  /** Reports, also for a retry, that a command was applied but its reply exceeds the limit. */
+  default void onReplyTooLong(final long sessionId, final long sequence, final int maxLength) {}
+
   /** Reports the end of a batch, so that buffered replies can be sent. */
   void onBatchApplied();
 }

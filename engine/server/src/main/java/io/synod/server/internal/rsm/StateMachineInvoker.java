@@ -4,6 +4,7 @@ import io.synod.api.CommandContext;
 import io.synod.api.SessionCloseReason;
 import io.synod.api.StateMachine;
 import io.synod.api.StateMachineException;
+import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -11,6 +12,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Calls the state machine and serves as its context: it handles replies, timers, pushes and
  * published events. An exception from the state machine is wrapped in a {@link
  * StateMachineException} that names the call and its position in the log.
+ *
+ * <p>Nodes may differ in {@code max.reply.length}, so that limit affects only what this node sends.
+ * A longer message changes the replicated state in the same way as any other.
  */
 final class StateMachineInvoker implements CommandContext {
   private static final DirectBuffer EMPTY = new UnsafeBuffer(new byte[0]);
@@ -23,6 +27,8 @@ final class StateMachineInvoker implements CommandContext {
   private final SessionTable sessions;
   private final Timers timers;
   private final int maxReplyLength;
+  private Consumer<String> warnings = text -> {};
+  private long tooLong;
   private long instance;
   private long clusterTimeNs;
   private int applicationVersion;
@@ -50,7 +56,15 @@ final class StateMachineInvoker implements CommandContext {
     this.systemState = systemState;
     sessions = systemState.sessions();
     timers = systemState.timers();
-    this.maxReplyLength = maxReplyLength;
+    this.maxReplyLength = Math.min(maxReplyLength, ReplyCache.MAX_REPLY_LENGTH);
+  }
+
+  void warnings(final Consumer<String> listener) {
+    warnings = listener;
+  }
+
+  int maxReplyLength() {
+    return maxReplyLength;
   }
 
   /** Advances to an instance and a cluster time, and fires the timers that are then due. */
@@ -157,7 +171,6 @@ final class StateMachineInvoker implements CommandContext {
     if (isReplied) {
       throw new IllegalStateException("the command already has a reply; call reply at most once");
     }
-    checkLength(length);
     answer(buffer, offset, length);
   }
 
@@ -182,16 +195,20 @@ final class StateMachineInvoker implements CommandContext {
   @Override
   public void push(
       final long sessionId, final DirectBuffer buffer, final int offset, final int length) {
-    checkLength(length);
+    final boolean fits = fits(length, "a push is dropped");
     isSending = true;
     if (sessionId == ALL_SESSIONS) {
       sessions.onPushToAll();
-      pushes.onPushToAll(instance, buffer, offset, length);
+      if (fits) {
+        pushes.onPushToAll(instance, buffer, offset, length);
+      }
     } else {
       final ClientSession session = sessions.find(sessionId);
       if (session != null) {
         session.onPush();
-        pushes.onPush(session, instance, buffer, offset, length);
+        if (fits) {
+          pushes.onPush(session, instance, buffer, offset, length);
+        }
       }
     }
     isSending = false;
@@ -199,28 +216,46 @@ final class StateMachineInvoker implements CommandContext {
 
   @Override
   public void publish(final DirectBuffer buffer, final int offset, final int length) {
-    checkLength(length);
+    final int published = fits(length, "an event is published without its bytes") ? length : 0;
     isSending = true;
-    events.onEvent(systemState.publish(), clusterTimeNs, buffer, offset, length);
+    events.onEvent(systemState.publish(), clusterTimeNs, buffer, offset, published);
     isSending = false;
   }
 
   private void answer(final DirectBuffer buffer, final int offset, final int length) {
+    final boolean fits = fits(length, "a reply is replaced by an error");
+    // One byte more than any node can send is enough to give every retry the same error.
+    final int cached = Math.min(length, ReplyCache.MAX_REPLY_LENGTH + 1);
     isReplied = true;
     isSending = true;
-    sender.replies().add(instance, false, buffer, offset, length);
-    replies.onReply(sender.id(), sequence, instance, buffer, offset, length);
+    sender.replies().add(instance, false, buffer, offset, cached);
+    if (fits) {
+      replies.onReply(sender.id(), sequence, instance, buffer, offset, length);
+    } else {
+      replies.onReplyTooLong(sender.id(), sequence, maxReplyLength);
+    }
     isSending = false;
   }
 
-  private void checkLength(final int length) {
-    if (length < 0 || length > maxReplyLength) {
-      throw new IllegalArgumentException(
-          "the reply, push or event is too long: length="
+  /** Checks a message's length. Warnings become ever rarer, because a client can provoke them. */
+  private boolean fits(final int length, final String consequence) {
+    if (length < 0) {
+      throw new IllegalArgumentException("the length of a message is negative: length=" + length);
+    }
+    if (length > maxReplyLength && Long.bitCount(++tooLong) == 1) {
+      warnings.accept(
+          consequence
+              + " because it is too long: length="
               + length
               + " max.reply.length="
-              + maxReplyLength);
+              + maxReplyLength
+              + " instance="
+              + instance
+              + " occurrences="
+              + tooLong
+              + "; raise max.reply.length on every node");
     }
+    return length <= maxReplyLength;
   }
 
   private RuntimeException withContext(final Throwable thrown, final String operation) {

@@ -166,8 +166,7 @@ public final class MemoryBudget {
   private long replyCache(final Values values) {
     return ReplyCache.maxMemory(
         values.applyAsLong(NodeSettings.REPLY_CACHE_BYTES),
-        values.applyAsLong(NodeSettings.SESSION_LIMIT),
-        config.maxReplyLength());
+        values.applyAsLong(NodeSettings.SESSION_LIMIT));
   }
 
   private static long connections(final Values values) {

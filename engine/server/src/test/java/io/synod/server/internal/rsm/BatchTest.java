@@ -10,7 +10,6 @@ import io.synod.api.EventContext;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
-import io.synod.api.StateMachineException;
 import io.synod.codec.internal.log.EntryKind;
 import java.util.ArrayList;
 import java.util.List;
@@ -269,20 +268,35 @@ class BatchTest {
   }
 
   @Test
-  void shouldRejectAReplyWhenItIsTooLong() {
+  void shouldReportATooLongReplyAndItsRetryAndKeepTheStateIndependentOfTheLimit() {
+    final int max = ReplyCache.MAX_REPLY_LENGTH;
+    assertEquals(answerTwice(65, 64, "too long 1>64"), answerTwice(65, 65, "/1@2:65"));
+    assertEquals(
+        answerTwice(20 * max, 64, "too long 1>64"), answerTwice(20 * max, max, "1>" + max));
+  }
+
+  /** Applies a command and its retry, checks both answers, and returns a snapshot's hash. */
+  private long answerTwice(final int replyLength, final int limit, final String expected) {
+    final UnsafeBuffer reply = new UnsafeBuffer(new byte[replyLength]);
+    final Replies replies = new Replies();
     final CommandApplier applier =
         new CommandApplier(
-            new Recording((context, length) -> context.reply(payload, 0, 65)), new Replies(), 64);
+            new Recording((context, length) -> context.reply(reply, 0, replyLength)),
+            replies,
+            limit);
     final long session = open(applier);
     builder.clear();
     builder.append(session, 0, 1, 0, payload, 0, 0);
     builder.finish(1);
-
-    final StateMachineException thrown =
-        assertThrows(
-            StateMachineException.class,
-            () -> applier.apply(1, builder.buffer(), 0, builder.length()));
-    assertTrue(thrown.getMessage().contains("max.reply.length=64"), thrown::getMessage);
+    for (long instance = 2; instance <= 3; instance++) {
+      replies.received.clear();
+      applier.apply(instance, builder.buffer(), 0, builder.length());
+      assertTrue(replies.received.get(0).endsWith(expected), replies.received::toString);
+    }
+    assertEquals(1, applier.commands());
+    final SystemState loaded = new SystemState();
+    SnapshotBytes.load(loaded::load, SnapshotBytes.save(applier.systemState()::save));
+    return loaded.hash();
   }
 
   private long open(final CommandApplier applier) {
@@ -352,6 +366,11 @@ class BatchTest {
         final int offset,
         final int length) {
       received.add(sessionId + "/" + sequence + "@" + instance + ":" + length);
+    }
+
+    @Override
+    public void onReplyTooLong(final long sessionId, final long sequence, final int maxLength) {
+      received.add("too long " + sequence + ">" + maxLength);
     }
 
     @Override

@@ -172,9 +172,25 @@ class MachineEventsTest {
     assertEquals(List.of("1@110=1", "2@110=2", "3@120=1", "4@120=2"), published);
     assertEquals(4, applier.systemState().published());
     onCommand = context -> context.publish(payload, 0, 65);
-    final StateMachineException thrown =
-        assertThrows(StateMachineException.class, () -> command(session, 130));
-    assertTrue(thrown.getMessage().contains("too long: length=65"), thrown::getMessage);
+    final List<String> warnings = new ArrayList<>();
+    applier.warnings(warnings::add);
+    command(session, 130);
+    assertEquals("5@130=0", published.get(4));
+    assertTrue(warnings.get(0).contains("too long: length=65"), warnings::toString);
+  }
+
+  @Test
+  void shouldNumberButNotSendAPushThatIsTooLong() {
+    final long session = open(100);
+    onCommand =
+        context -> {
+          context.push(session, payload, 0, 65);
+          context.push(EventContext.ALL_SESSIONS, payload, 0, 65);
+        };
+    command(session, 110);
+
+    assertEquals(List.of(), pushed);
+    assertEquals(2, applier.sessions().pushedThrough(applier.sessions().find(session)));
   }
 
   @Test

@@ -341,6 +341,17 @@ final class GroupObserver implements Interceptor {
     }
 
     @Override
+    public void onReplyTooLong(final long sessionId, final long sequence, final int maxLength) {
+      throw new SimulationFailure(
+          "a reply is too long to check: session="
+              + sessionId
+              + " sequence="
+              + sequence
+              + " max.reply.length="
+              + maxLength);
+    }
+
+    @Override
     public void onReplyEvicted(final long sessionId, final long sequence) {
       replyCache.onEvicted(sessionId, sequence);
       target.onReplyEvicted(sessionId, sequence);
