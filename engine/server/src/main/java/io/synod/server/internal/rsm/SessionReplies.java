@@ -25,13 +25,17 @@ final class SessionReplies {
   private static final VarHandle NUMBERS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-  /** A copy of one reply. It remembers its position, so reading in order needs no search. */
+  /**
+   * Reads one reply. Reading on within a page needs no search. A search among n pages visits
+   * O(log^2 n) of them, whichever command a client chooses to retry.
+   */
   static final class Reader {
     private final ExpandableArrayBuffer payload = new ExpandableArrayBuffer();
     private SessionReplies owner;
     private long sequence;
     private ReplyPage page;
     private int offset;
+    private long visitedPages;
 
     long instance() {
       return page.bytes.getLong(offset + INSTANCE_OFFSET);
@@ -46,27 +50,8 @@ final class SessionReplies {
       return page.bytes.getInt(offset + LENGTH_OFFSET);
     }
 
+    /** Copies the payload. A caller that needs only the header saves that work. */
     DirectBuffer payload() {
-      return payload;
-    }
-
-    private void seek(final long target) {
-      for (ReplyPage each = page.next;
-          each != null && each.firstSequence <= target;
-          each = each.next) {
-        if (each.firstSequence != 0) {
-          page = each;
-          offset = each.firstOffset;
-          sequence = each.firstSequence;
-        }
-      }
-      // The target starts in this page, and so does every record before it.
-      for (; sequence < target; sequence++) {
-        offset += costOf(length());
-      }
-    }
-
-    private void copyPayload() {
       final int length = length();
       ReplyPage from = page;
       int fromOffset = offset + HEADER_LENGTH;
@@ -74,6 +59,40 @@ final class SessionReplies {
         final int part = Math.min(length - copied, ReplyPage.LENGTH - fromOffset);
         payload.putBytes(copied, from.bytes, fromOffset, part);
         copied += part;
+      }
+      return payload;
+    }
+
+    /** Returns the number of pages that searches have visited. */
+    long visitedPages() {
+      return visitedPages;
+    }
+
+    private boolean isBefore(final SessionReplies replies, final long target) {
+      return owner == replies
+          && sequence >= replies.first
+          && sequence <= target
+          && (page.next == null || page.next.fromSequence > target);
+    }
+
+    /** Moves to the first cached record of the page in which the target starts. */
+    private void findPage(final SessionReplies replies, final long target) {
+      owner = replies;
+      for (page = replies.tail; page.fromSequence > target; visitedPages++) {
+        final boolean jumps =
+            page.jumpNumber() >= replies.head.number && page.jump.fromSequence > target;
+        page = jumps ? page.jump : page.previous;
+      }
+      sequence = page == replies.head ? replies.first : page.firstSequence;
+      offset = page == replies.head ? replies.headOffset : page.firstOffset;
+    }
+
+    private void seek(final SessionReplies replies, final long target) {
+      if (!isBefore(replies, target)) {
+        findPage(replies, target);
+      }
+      for (; sequence < target; sequence++) {
+        offset += costOf(length());
       }
     }
   }
@@ -140,6 +159,8 @@ final class SessionReplies {
       final int length) {
     if (tail == null) {
       head = cache.acquire();
+      head.number = 1;
+      head.fromSequence = next;
       tail = head;
       headOffset = 0;
       tailOffset = 0;
@@ -160,9 +181,7 @@ final class SessionReplies {
       copied += part;
       tailOffset = BitUtil.align(tailOffset + part, ALIGNMENT);
       if (tailOffset == ReplyPage.LENGTH) {
-        tail.next = cache.acquire();
-        tail = tail.next;
-        tailOffset = 0;
+        appendPage();
       }
     } while (copied < length);
     next++;
@@ -208,7 +227,7 @@ final class SessionReplies {
           hashOf(
               reply.isRejection() ? ~unhashed : unhashed,
               reply.instance(),
-              reply.payload.byteArray(),
+              reply.payload().byteArray(),
               reply.length());
       reply.page.bytes.putLong(reply.offset + HASH_OFFSET, term);
       hash += term;
@@ -217,15 +236,23 @@ final class SessionReplies {
   }
 
   private Reader read(final long sequence, final Reader reader) {
-    if (reader.owner != this || reader.sequence < first || reader.sequence > sequence) {
-      reader.owner = this;
-      reader.sequence = first;
-      reader.page = head;
-      reader.offset = headOffset;
-    }
-    reader.seek(sequence);
-    reader.copyPayload();
+    reader.seek(this, sequence);
     return reader;
+  }
+
+  /** Appends a page while the record of command {@code next} is being written. */
+  private void appendPage() {
+    final ReplyPage page = cache.acquire();
+    page.number = tail.number + 1;
+    page.fromSequence = next + 1;
+    page.previous = tail;
+    page.jump = tail;
+    while (page.jumpNumber() >= head.number && page.jump.number > page.jumpNumber()) {
+      page.jump = page.jump.jump;
+    }
+    tail.next = page;
+    tail = page;
+    tailOffset = 0;
   }
 
   /** Frees the first page without reading it, if all its replies are confirmed and not hashed. */

@@ -3,6 +3,7 @@ package io.synod.server.internal.rsm;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -85,6 +86,27 @@ class SessionRepliesTest {
     final SessionReplies expected = new ReplyCache().open(499, 499);
     add(expected, 500, 500, 500);
     assertEquals(expected.hash(), replies.hash());
+  }
+
+  @Test
+  void shouldVisitFewPagesForARetryOfAnyCommand() {
+    final int count = 8000;
+    final UnsafeBuffer page = new UnsafeBuffer(new byte[ReplyPage.LENGTH - 100]);
+    final SessionReplies replies = new ReplyCache().open(0, 0);
+    for (int i = 1; i <= count; i++) {
+      replies.add(i, false, page, 0, page.capacity());
+      replies.confirm(i / 10);
+    }
+
+    long before = 0;
+    for (int i = count / 10 + 1; i <= count; i++) {
+      for (final int sequence : new int[] {i, count + count / 10 + 1 - i}) {
+        final SessionReplies.Reader reader = replies.read(sequence);
+        assertEquals(sequence, reader.instance());
+        assertTrue(reader.visitedPages() - before <= 100, "sequence " + sequence);
+        before = reader.visitedPages();
+      }
+    }
   }
 
   private void add(
