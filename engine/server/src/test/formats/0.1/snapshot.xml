@@ -79,7 +79,7 @@
   <sbe:message name="CachedReply" id="6" semanticType="Headerless" description="Precedes the payload of each cached reply. It has no message header">
     <field name="instance" id="1" type="int64" description="Instance in which the command was chosen"/>
     <field name="length" id="2" type="int32" description="Length of the payload in bytes"/>
-    <field name="rejected" id="3" type="uint8" description="1 if the command was rejected and the payload gives the reason; otherwise 0"/>
+    <field name="rejected" id="3" type="uint8" description="1 if the command was rejected and the payload gives the reason; otherwise 0. A first record with 2 stands for all unconfirmed commands up to the sequence number in instance: they were evicted, and the payload is a little-endian bit set of the rejected ones"/>
   </sbe:message>
 
   <sbe:message name="TimerTable" id="7" semanticType="Headerless" description="Follows the sessions. It has no message header">

@@ -72,8 +72,9 @@ final class SnapshotMutants {
                   ".confirmedThrough(session.appliedThrough())")
               .edit(
                   "SessionTable",
-                  ".evictedThrough(session.evictedThrough())",
+                  ".evictedThrough(unrecordedThrough(session))",
                   ".evictedThrough(session.appliedThrough())")
+              .edit("SessionTable", "if (replies.hasEvictedRejections()) {", "if (false) {")
               .edit(
                   "SessionTable",
                   "for (long i = session.evictedThrough() + 1; i <= session.appliedThrough(); i++)",

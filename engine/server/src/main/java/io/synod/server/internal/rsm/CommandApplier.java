@@ -7,8 +7,10 @@ import io.synod.api.StateMachineException;
 import io.synod.codec.internal.log.EntryKind;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.ConfigurationCodec;
+import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Applies chosen batches to the state machine, on every node. It applies each session's commands
@@ -39,6 +41,9 @@ public final class CommandApplier {
 
   /** Stands in for the first configuration until {@link #restore(Configuration)} is called. */
   private static final Configuration UNCONFIGURED = Configuration.servers(1);
+
+  private static final DirectBuffer LOST_REASON =
+      new UnsafeBuffer("the reason is no longer cached".getBytes(StandardCharsets.US_ASCII));
 
   private final StateMachine stateMachine;
   private final ReplySink replies;
@@ -182,7 +187,11 @@ public final class CommandApplier {
   public void resendReply(final long sessionId, final long sequence) {
     final SessionReplies cached = sessions.find(sessionId).replies();
     if (sequence <= cached.evictedThrough()) {
-      replies.onReplyEvicted(sessionId, sequence);
+      if (cached.wasRejected(sequence)) {
+        replies.onCommandRejected(sessionId, sequence, 0, LOST_REASON, 0, LOST_REASON.capacity());
+      } else {
+        replies.onReplyEvicted(sessionId, sequence);
+      }
       return;
     }
     final SessionReplies.Reader reply = cached.read(sequence);

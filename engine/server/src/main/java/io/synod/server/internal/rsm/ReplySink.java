@@ -19,7 +19,7 @@ public interface ReplySink {
    * Reports that the authoriser rejected a command, so it will never be applied. A retry of the
    * command is reported again.
    *
-   * @param instance the instance that first recorded the rejection.
+   * @param instance the instance that first recorded the rejection, or 0 if the reason was evicted.
    * @param buffer the reason, in US-ASCII.
    */
   default void onCommandRejected(
@@ -30,7 +30,7 @@ public interface ReplySink {
       final int offset,
       final int length) {}
 
-  /** Reports a retry of a command whose reply is no longer cached. */
+  /** Reports a retry of an applied command whose reply is no longer cached. */
   default void onReplyEvicted(final long sessionId, final long sequence) {}
 
   /** Reports, also for a retry, that a command was applied but its reply exceeds the limit. */

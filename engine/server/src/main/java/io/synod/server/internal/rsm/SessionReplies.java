@@ -3,6 +3,7 @@ package io.synod.server.internal.rsm;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.BitSet;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -13,6 +14,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * pages from the {@link ReplyCache}. A record may span pages, but its header never does.
  *
  * <p>A session's applied commands fall into three ranges, oldest first: confirmed, evicted, cached.
+ * Of an evicted command one bit remains, which says whether it was rejected.
  */
 final class SessionReplies {
   private static final int INSTANCE_OFFSET = 0;
@@ -117,6 +119,11 @@ final class SessionReplies {
   /** The first reply that is not in the hash yet. */
   private long unhashed;
 
+  /** Bit i is set if command {@code rejectedFrom + i} was rejected and evicted. Null if none is. */
+  private BitSet rejected;
+
+  private long rejectedFrom;
+
   SessionReplies(final ReplyCache cache, final long confirmedThrough, final long evictedThrough) {
     this.cache = cache;
     confirmed = confirmedThrough;
@@ -148,6 +155,30 @@ final class SessionReplies {
   /** Returns true if the command was applied and not confirmed. Its reply may be evicted. */
   boolean holds(final long sequence) {
     return sequence > confirmed && sequence < next;
+  }
+
+  /** Returns true if an evicted, unconfirmed command was rejected and therefore not applied. */
+  boolean wasRejected(final long sequence) {
+    return rejected != null && rejected.get((int) (sequence - rejectedFrom));
+  }
+
+  /** Returns true if {@link #wasRejected} holds for any command. */
+  boolean hasEvictedRejections() {
+    return rejected != null;
+  }
+
+  /** Returns a copy of the evicted rejections, in which bit 0 is the first unconfirmed command. */
+  BitSet evictedRejections() {
+    return rejected.get((int) (confirmed + 1 - rejectedFrom), rejected.length());
+  }
+
+  /** Restores the evicted commands of a snapshot, before any reply is added. */
+  void restoreEvicted(final long through, final BitSet rejections) {
+    first = through + 1;
+    next = first;
+    unhashed = first;
+    rejected = rejections;
+    rejectedFrom = confirmed + 1;
   }
 
   /** Adds the next command's reply, or the reason why the command was rejected. */
@@ -196,12 +227,37 @@ final class SessionReplies {
         removeFirst();
       }
     }
+    if (rejected != null) {
+      forgetConfirmedRejections();
+    }
+  }
+
+  /** Drops the bits of confirmed commands once they are the majority, which keeps copying rare. */
+  private void forgetConfirmedRejections() {
+    final long obsolete = confirmed + 1 - rejectedFrom;
+    if (obsolete >= rejected.length()) {
+      rejected = null;
+    } else if (obsolete > rejected.length() / 2) {
+      rejected = evictedRejections();
+      rejectedFrom = confirmed + 1;
+    }
+  }
+
+  private void rememberRejection(final long sequence) {
+    if (rejected == null) {
+      rejected = new BitSet();
+      rejectedFrom = confirmed + 1;
+    }
+    rejected.set((int) (sequence - rejectedFrom));
   }
 
   /** Evicts the oldest replies until at most {@code maxBytes} remain, and returns how many. */
   long evictTo(final long maxBytes) {
     final long before = first;
     while (bytes > maxBytes) {
+      if (head.bytes.getInt(headOffset + REJECTION_OFFSET) != 0) {
+        rememberRejection(first);
+      }
       removeFirst();
     }
     return first - before;
@@ -232,7 +288,7 @@ final class SessionReplies {
       reply.page.bytes.putLong(reply.offset + HASH_OFFSET, term);
       hash += term;
     }
-    return hash;
+    return rejected == null ? hash : Hash.add(hash, evictedRejections().hashCode());
   }
 
   private Reader read(final long sequence, final Reader reader) {

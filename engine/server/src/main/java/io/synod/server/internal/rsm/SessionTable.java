@@ -10,6 +10,7 @@ import io.synod.codec.internal.snapshot.SessionTableDecoder;
 import io.synod.codec.internal.snapshot.SessionTableEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -27,6 +28,9 @@ public final class SessionTable {
 
   private static final int MAX_REPLY_LENGTH = 1 << 24;
   private static final int MIN_CAPACITY = 8;
+
+  /** Marks a snapshot record that stands for all evicted commands of a session. */
+  private static final short EVICTED_RANGE = 2;
 
   /** Both halves of a client's random id. */
   private record Client(long clientId, long nonce) {}
@@ -188,6 +192,7 @@ public final class SessionTable {
 
   private void save(final ClientSession session, final SnapshotOutput output) {
     final byte[] principal = session.principal().getBytes(StandardCharsets.UTF_8);
+    final SessionReplies replies = session.replies();
     new SessionEncoder()
         .wrap(block, 0)
         .sessionId(session.id())
@@ -196,7 +201,7 @@ public final class SessionTable {
         .timeoutNs(session.timeoutNs())
         .lastActiveNs(session.lastActiveNs())
         .confirmedThrough(session.confirmedThrough())
-        .evictedThrough(session.evictedThrough())
+        .evictedThrough(unrecordedThrough(session))
         .appliedThrough(session.appliedThrough())
         .epoch(session.epoch())
         .pushOffset(session.pushOffset())
@@ -206,7 +211,9 @@ public final class SessionTable {
     if (principal.length > 0) {
       output.write(new UnsafeBuffer(principal), 0, principal.length);
     }
-    final SessionReplies replies = session.replies();
+    if (replies.hasEvictedRejections()) {
+      saveEvicted(replies, output);
+    }
     final CachedReplyEncoder reply = new CachedReplyEncoder();
     for (long i = session.evictedThrough() + 1; i <= session.appliedThrough(); i++) {
       final SessionReplies.Reader cached = replies.scan(i);
@@ -220,6 +227,24 @@ public final class SessionTable {
         output.write(cached.payload(), 0, cached.length());
       }
     }
+  }
+
+  /** Returns the last command for which a snapshot has no record. */
+  private static long unrecordedThrough(final ClientSession session) {
+    return session.replies().hasEvictedRejections()
+        ? session.confirmedThrough()
+        : session.evictedThrough();
+  }
+
+  private void saveEvicted(final SessionReplies replies, final SnapshotOutput output) {
+    final byte[] bits = replies.evictedRejections().toByteArray();
+    new CachedReplyEncoder()
+        .wrap(block, 0)
+        .instance(replies.evictedThrough())
+        .length(bits.length)
+        .rejected(EVICTED_RANGE);
+    output.write(block, 0, CachedReplyEncoder.BLOCK_LENGTH);
+    output.write(new UnsafeBuffer(bits), 0, bits.length);
   }
 
   private ClientSession loadSession(final SnapshotInput input) {
@@ -247,14 +272,15 @@ public final class SessionTable {
             decoder.lastActiveNs());
     session.onEpoch(decoder.epoch());
     session.pushOffset(decoder.pushOffset());
-    for (long i = evicted + 1; i <= applied; i++) {
-      loadReply(session.replies(), input);
+    while (session.appliedThrough() < applied) {
+      loadReply(session.replies(), applied, input);
       require(replyCache.bytes() <= replyCache.limit(), "cachedBytes", replyCache.bytes());
     }
     return session;
   }
 
-  private void loadReply(final SessionReplies replies, final SnapshotInput input) {
+  private void loadReply(
+      final SessionReplies replies, final long applied, final SnapshotInput input) {
     input.read(block, 0, CachedReplyDecoder.BLOCK_LENGTH);
     final CachedReplyDecoder decoder =
         new CachedReplyDecoder()
@@ -262,6 +288,15 @@ public final class SessionTable {
     final long instance = decoder.instance();
     final int length = decoder.length();
     require(length >= 0 && length <= MAX_REPLY_LENGTH, "length", length);
+    if (decoder.rejected() == EVICTED_RANGE) {
+      final BitSet bits = BitSet.valueOf(loadBytes(length, input).byteArray());
+      final long confirmed = replies.confirmedThrough();
+      require(replies.appliedThrough() == confirmed && !bits.isEmpty(), "rejected", EVICTED_RANGE);
+      require(instance > confirmed && instance <= applied, "evictedThrough", instance);
+      require(bits.length() <= instance - confirmed, "length", length);
+      replies.restoreEvicted(instance, bits);
+      return;
+    }
     final boolean isRejection = decoder.rejected() == 1;
     replies.add(instance, isRejection, loadBytes(length, input), 0, length);
   }

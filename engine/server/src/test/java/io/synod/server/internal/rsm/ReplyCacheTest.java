@@ -65,6 +65,36 @@ class ReplyCacheTest implements StateMachine, ReplySink {
   }
 
   @Test
+  void shouldReportAnEvictedRejectionAsRejectedAlsoAfterASnapshot() {
+    final long session = open(1, 4 * REPLY_COST);
+    final CommandRun rejected = new CommandRun();
+    for (int sequence = 1; sequence <= 600; sequence++) {
+      if (sequence % 3 == 0) {
+        rejected.identify(session, 0, sequence, Math.max(0, sequence - 100), 0);
+        builder.appendRejection(rejected, "not allowed");
+        apply();
+      } else {
+        send(session, sequence, sequence);
+      }
+    }
+    final List<String> expected =
+        List.of("rejected 501", "evicted 502", "evicted 503", "rejected 504");
+    received.clear();
+    send(session, 501, 504);
+    assertEquals(expected, received);
+
+    final long hash = applier.systemState().hash();
+    final SystemState loaded = new SystemState();
+    SnapshotBytes.load(loaded::load, SnapshotBytes.save(applier.systemState()::save));
+    applier.systemState().replaceBy(loaded);
+    assertEquals(hash, applier.systemState().hash());
+    received.clear();
+    send(session, 501, 504);
+    assertEquals(expected, received);
+    assertEquals(400, executions);
+  }
+
+  @Test
   void shouldApplyALowerLimitAtOnceAndRestoreItFromASnapshot() {
     final long session = open(1, LIMIT);
     send(session, 1, 500);
@@ -196,6 +226,17 @@ class ReplyCacheTest implements StateMachine, ReplySink {
       final int offset,
       final int length) {
     received.add("reply " + sequence);
+  }
+
+  @Override
+  public void onCommandRejected(
+      final long sessionId,
+      final long sequence,
+      final long decided,
+      final DirectBuffer buffer,
+      final int offset,
+      final int length) {
+    received.add("rejected " + sequence);
   }
 
   @Override

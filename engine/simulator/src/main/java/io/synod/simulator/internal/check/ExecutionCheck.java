@@ -115,6 +115,10 @@ public final class ExecutionCheck {
     return answer == null ? model.refusalLength(session, sequence) : answer.reply.length;
   }
 
+  boolean isRefused(final long session, final long sequence) {
+    return model.isRefused(session, sequence);
+  }
+
   /** The limit on cached replies that the log has set as of an instance. */
   long replyCacheBytes(final long instance) {
     return batches.get((int) instance - 1).replyCacheBytes;

@@ -48,7 +48,19 @@ public final class ReplyCacheCheck {
     }
   }
 
-  public void onEvicted(final long sessionId, final long sequence) {
+  /** Checks the report of a command whose reply, or whose reason for a rejection, was evicted. */
+  public void onEvicted(final long sessionId, final long sequence, final boolean isRejected) {
+    if (isRejected != executions.isRefused(sessionId, sequence)) {
+      throw new SimulationFailure(
+          "an evicted command is reported with the wrong outcome: node="
+              + node
+              + " session="
+              + sessionId
+              + " sequence="
+              + sequence
+              + " reportedAsRejected="
+              + isRejected);
+    }
     final ClientSession session = sessions.find(sessionId);
     if (sequence <= session.confirmedThrough() || sequence > session.evictedThrough()) {
       throw new SimulationFailure(

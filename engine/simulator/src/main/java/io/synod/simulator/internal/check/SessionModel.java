@@ -103,6 +103,11 @@ final class SessionModel {
     return new Rejection(instance, reason).equals(rejections.get(new Name(session, number)));
   }
 
+  /** Returns true if the log rejected the command. */
+  boolean isRefused(final long session, final long number) {
+    return rejections.containsKey(new Name(session, number));
+  }
+
   /**
    * Consumes the next value of the log, and returns the calls that state machines must receive, in
    * order.

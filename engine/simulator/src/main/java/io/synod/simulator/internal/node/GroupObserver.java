@@ -336,7 +336,11 @@ final class GroupObserver implements Interceptor {
         final int offset,
         final int length) {
       final String reason = buffer.getStringWithoutLengthAscii(offset, length);
-      checker.executions().onRefused(node.id(), sessionId, sequence, instance, reason);
+      if (instance == 0) {
+        replyCache.onEvicted(sessionId, sequence, true);
+      } else {
+        checker.executions().onRefused(node.id(), sessionId, sequence, instance, reason);
+      }
       target.onCommandRejected(sessionId, sequence, instance, buffer, offset, length);
     }
 
@@ -353,7 +357,7 @@ final class GroupObserver implements Interceptor {
 
     @Override
     public void onReplyEvicted(final long sessionId, final long sequence) {
-      replyCache.onEvicted(sessionId, sequence);
+      replyCache.onEvicted(sessionId, sequence, false);
       target.onReplyEvicted(sessionId, sequence);
     }
 
