@@ -6,8 +6,6 @@ package io.synod.paxos.internal;
  * leader instead of once per value (Lamport, "Paxos Made Simple", 3).
  */
 final class Candidate {
-  /** The candidate gives up after this many election timeouts, however slow its disk is. */
-  private static final int MAX_TIMEOUTS = 8;
 
   private final ReplicaSettings settings;
   private final Log log;
@@ -24,6 +22,12 @@ final class Candidate {
   private long requestedNs;
   private int attempt;
   private boolean asked;
+
+  /** How long the acceptors took to answer the previous campaign, if that was too long. */
+  private long lateNs;
+
+  private long patienceNs;
+  private boolean hasTimedOut;
 
   Candidate(
       final ReplicaSettings settings,
@@ -57,6 +61,9 @@ final class Candidate {
     asked = false;
     attempt = 0;
     startedNs = nowNs;
+    patienceNs = settings.electionTimeoutNs() + 2 * lateNs;
+    lateNs = 0;
+    hasTimedOut = false;
     promises.reset();
     counts.increment(ReplicaCounter.ELECTIONS);
   }
@@ -66,16 +73,14 @@ final class Candidate {
   }
 
   /**
-   * Returns true if the campaign has timed out. The timeout grows with the duration of this node's
-   * own fsync, because the acceptors must also fsync their promises. Otherwise no candidate could
-   * win in a cluster with slow disks.
+   * Returns true if the campaign has timed out. The acceptors must fsync their promises, so the
+   * timeout grows with the duration of this node's own fsync, and with the delay of a promise that
+   * came too late for the previous campaign. With a fixed limit, no candidate could win in a
+   * cluster with slow disks.
    */
   boolean isOverdue(final long nowNs) {
-    final long timeoutNs = settings.electionTimeoutNs();
-    if (!active || nowNs - startedNs > MAX_TIMEOUTS * timeoutNs) {
-      return active;
-    }
-    return asked && nowNs - preparedNs > timeoutNs + 2 * (preparedNs - startedNs);
+    hasTimedOut = asked && nowNs - preparedNs > patienceNs + 2 * (preparedNs - startedNs);
+    return hasTimedOut;
   }
 
   void onPromise(
@@ -86,7 +91,12 @@ final class Candidate {
       final long chosenThrough,
       final int page,
       final int pages,
-      final VoteRanges ranges) {
+      final VoteRanges ranges,
+      final long nowNs) {
+    if (hasTimedOut && ballot == this.ballot) {
+      hasTimedOut = false;
+      lateNs = nowNs - preparedNs;
+    }
     if (!active || ballot != this.ballot || !asked || attempt > this.attempt) {
       counts.increment(ReplicaCounter.STALE);
       return;

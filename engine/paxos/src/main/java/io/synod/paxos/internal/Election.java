@@ -187,7 +187,9 @@ final class Election {
     // the phase-2 quorum, because a new leader would let it recover.
     final boolean mayPromise = !voteRecovery.isActive() && !leaseGrant.isGranted();
     final boolean fresher = prefersItself(appliedThrough, nowNs);
-    final boolean grant = !leads && !hearsLeader(nowNs) && !fresher && mayPromise;
+    // A new ballot would waste the fsync in progress. With slow disks, that could repeat for ever.
+    final boolean grant =
+        !leads && !hearsLeader(nowNs) && !fresher && mayPromise && !log.isPromising();
     if (!peers.preVoteReply(from, ballot, grant)) {
       counts.increment(ReplicaCounter.BACK_PRESSURED);
     }
@@ -224,6 +226,9 @@ final class Election {
       return Ballot.NONE;
     }
     if (leaseGrant.isGranted() || !hasEffectivePromise()) {
+      return Ballot.NONE;
+    }
+    if (log.isPromising()) {
       return Ballot.NONE;
     }
     if (nowNs - deadlineNs >= 0) {

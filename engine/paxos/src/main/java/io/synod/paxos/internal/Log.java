@@ -27,6 +27,7 @@ final class Log {
   private long chosenThrough;
   private long compactedThrough;
   private long lastPosition;
+  private long promisePosition;
   private long firstFaulty = Long.MAX_VALUE;
   private long highestRecorded = Ballot.NONE;
 
@@ -338,7 +339,13 @@ final class Log {
               + Ballot.format(ballot));
     }
     lastPosition = store.promise(ballot);
+    promisePosition = lastPosition;
     return lastPosition;
+  }
+
+  /** Returns true while the newest promise waits for its fsync. */
+  boolean isPromising() {
+    return store.durablePosition() < promisePosition;
   }
 
   /**

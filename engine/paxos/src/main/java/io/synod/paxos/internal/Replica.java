@@ -732,7 +732,7 @@ public final class Replica implements PeerHandler {
     final int index = acceptorIndex(from);
     if (index >= 0) {
       transitions.onPromise(
-          index, incarnation, ballot, attempt, chosenThrough, page, pages, ranges);
+          index, incarnation, ballot, attempt, chosenThrough, page, pages, ranges, nowNs);
     }
   }
 

@@ -99,8 +99,10 @@ final class RoleTransitions {
       final long chosenThrough,
       final int page,
       final int pages,
-      final VoteRanges ranges) {
-    candidate.onPromise(index, incarnation, ballot, attempt, chosenThrough, page, pages, ranges);
+      final VoteRanges ranges,
+      final long nowNs) {
+    candidate.onPromise(
+        index, incarnation, ballot, attempt, chosenThrough, page, pages, ranges, nowNs);
   }
 
   /** Begins phase 1 in a new ballot. */

@@ -57,6 +57,10 @@ public class MemoryVoteStore implements VoteStore {
     incarnation++;
   }
 
+  boolean isSynced() {
+    return durablePosition() == entries.size();
+  }
+
   void sync() {
     synced = entries.size();
   }

@@ -18,6 +18,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
@@ -51,6 +52,7 @@ final class ScriptedCluster {
   }
 
   private final Configuration origin;
+  private final IntToLongFunction syncNs;
   private final Map<Integer, Node> nodes = new TreeMap<>();
   private final Deque<Message> network = new ArrayDeque<>();
   private final Map<Long, String> chosen = new TreeMap<>();
@@ -60,9 +62,20 @@ final class ScriptedCluster {
   private long disks = 100;
 
   ScriptedCluster(final Configuration origin) {
+    this(origin, id -> 0);
+  }
+
+  /** Creates a cluster in which each fsync of a node takes the given time. */
+  ScriptedCluster(final Configuration origin, final IntToLongFunction syncNs) {
     this.origin = origin;
+    this.syncNs = syncNs;
     for (final Member member : origin.members()) {
-      nodes.put(member.id(), new Node(member.id(), member.isLearner(), new MemoryVoteStore(false)));
+      nodes.put(
+          member.id(),
+          new Node(
+              member.id(),
+              member.isLearner(),
+              new MemoryVoteStore(syncNs.applyAsLong(member.id()) > 0)));
     }
     nodes.keySet().forEach(this::restart);
   }
@@ -298,6 +311,7 @@ final class ScriptedCluster {
   boolean step() {
     int work = 0;
     for (final Node node : nodes.values()) {
+      node.sync();
       try {
         work += node.isUp ? node.replica.doWork(nowNs) : 0;
       } catch (final MemoryVoteStore.Crash e) {
@@ -445,11 +459,24 @@ final class ScriptedCluster {
     private Replica replica;
     private boolean isUp;
     private int leaderships;
+    private long syncEndNs = -1;
 
     Node(final int id, final boolean applies, final MemoryVoteStore store) {
       this.id = id;
       this.applies = applies;
       this.store = store;
+    }
+
+    /** Starts an fsync if a record waits for one, and ends it when its time has passed. */
+    void sync() {
+      if (store.isSynced()) {
+        syncEndNs = -1;
+      } else if (syncEndNs < 0) {
+        syncEndNs = nowNs + syncNs.applyAsLong(id);
+      } else if (nowNs >= syncEndNs && syncNs.applyAsLong(id) > 0) {
+        store.sync();
+        syncEndNs = -1;
+      }
     }
 
     @Override

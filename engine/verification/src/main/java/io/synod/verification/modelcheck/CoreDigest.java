@@ -58,7 +58,7 @@ final class CoreDigest {
   private static final Map<String, Set<String>> LEFT_OUT_FIELDS =
       Map.of(
           "Replica", Set.of("nowNs", "earlyBallot", "earlyAttempt"),
-          "Candidate", Set.of("startedNs", "position"),
+          "Candidate", Set.of("startedNs", "position", "lateNs", "patienceNs", "hasTimedOut"),
           "LeadershipTransfer", Set.of("startedNs"),
           "Leader", Set.of("progressNs", "heldAtLastProgress", "lengths", "inFlightBytes"),
           "FetchWindow", Set.of("first", "last"),

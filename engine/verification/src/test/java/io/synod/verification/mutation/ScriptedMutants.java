@@ -10,6 +10,7 @@ import java.util.List;
  */
 final class ScriptedMutants {
   private static final String SEAL = "paxos.internal.SealTest";
+  private static final String SLOW_DISK = "paxos.internal.SlowDiskTest";
   private static final String TAIL_LOSS = "simulator.internal.run.TailLossTest";
   private static final String CATCH_UP = "simulator.internal.run.CatchUpTest";
 
@@ -33,6 +34,12 @@ final class ScriptedMutants {
               .failsTest(
                   "server.internal.snapshot.SnapshotFetcherTest",
                   "shouldWaitLongerEachTimeThatItStartsTheSameTransferAgain"),
+          mutant("election during an fsync", "no campaign starts while a promise is synced")
+              .edit("Log", "return store.durablePosition() < promisePosition;", "return false;")
+              .failsTest(SLOW_DISK, "shouldElectALeaderIfAllDisksAreSlow"),
+          mutant("late promise ignored", "a late promise extends the next campaign")
+              .edit("Candidate", "lateNs = nowNs - preparedNs;", "")
+              .failsTest(SLOW_DISK, "shouldElectALeaderIfOnlyTheOtherDisksAreSlow"),
           mutant("rejects ignored in the next ballot", "the next ballot exceeds a rejected one")
               .edit("Replica", "election.onSeen(promised);", "")
               .failsTest(
