@@ -7,6 +7,9 @@ package io.synod.paxos.internal;
  */
 final class Candidate {
 
+  /** Bounds {@link #yieldNs} in election timeouts, because a disk may have hung for hours. */
+  private static final int MAX_YIELD_TIMEOUTS = 64;
+
   private final ReplicaSettings settings;
   private final Log log;
   private final PeerSender peers;
@@ -66,6 +69,15 @@ final class Candidate {
     hasTimedOut = false;
     promises.reset();
     counts.increment(ReplicaCounter.ELECTIONS);
+  }
+
+  /**
+   * Returns the extra time to wait after a rival has outbid this node. The rival may still be
+   * syncing its ballot, and needs no pre-vote of this node if the phase-1 quorum is small.
+   */
+  long yieldNs() {
+    final long syncNs = asked ? preparedNs - startedNs : 0;
+    return Math.min(2 * syncNs, MAX_YIELD_TIMEOUTS * settings.electionTimeoutNs());
   }
 
   void stop() {

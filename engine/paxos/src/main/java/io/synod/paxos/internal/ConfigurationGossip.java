@@ -11,13 +11,28 @@ import org.agrona.collections.Long2LongHashMap;
  * <p>Knowing a configuration supplies peers and nothing else. A node keeps serving its effective
  * configuration until its own chosen prefix contains the change. Otherwise all nodes could stop
  * serving while the only node that holds the chosen prefix is down.
+ *
+ * <p>Until the node's own log confirms a configuration, it is only a peer's claim, which may be
+ * false. A claim that brings the node no closer to the change expires. The node then returns to its
+ * former peers, and ignores all claims for long enough to elect a leader with them.
  */
 final class ConfigurationGossip {
+  /** In election timeouts: the first lifetime of a claim, and the pause after it. */
+  private static final int CLAIM_TIMEOUTS = 10;
+
+  /** The lifetime doubles with each expiry, because new links may be slow to open. */
+  private static final int MAX_DOUBLINGS = 6;
+
   private final PeerSender sender;
   private final int nodeId;
   private final long intervalNs;
   private final Long2LongHashMap sentNs = new Long2LongHashMap(Long.MIN_VALUE);
+  private final long claimNs;
+  private Configuration confirmed;
   private Configuration latest;
+  private int expiries;
+  private long expiredNs;
+  private long progressNs;
   private List<Member> peers;
   private boolean isAnnouncing;
   private long announcedNs;
@@ -26,8 +41,14 @@ final class ConfigurationGossip {
     this.sender = sender;
     nodeId = settings.nodeId();
     intervalNs = settings.heartbeatIntervalNs();
-    latest = settings.configuration();
+    claimNs = CLAIM_TIMEOUTS * settings.electionTimeoutNs();
+    confirmed = settings.configuration();
+    latest = confirmed;
     peers = latest.peers();
+  }
+
+  Configuration confirmed() {
+    return confirmed;
   }
 
   Configuration latest() {
@@ -39,11 +60,53 @@ final class ConfigurationGossip {
     return peers;
   }
 
-  /** Records a chosen configuration, and returns true if it is the new latest one. */
-  boolean onChosen(final Configuration configuration) {
-    if (configuration.number() <= latest.number()) {
+  /**
+   * Returns true if the latest configuration is confirmed, or was claimed again after an expiry.
+   */
+  boolean isCredible() {
+    return latest.number() == confirmed.number() || expiries > 0;
+  }
+
+  /** Records a configuration that is certainly chosen, and returns true if it is the new latest. */
+  boolean onConfirmed(final Configuration configuration) {
+    if (configuration.number() <= confirmed.number()) {
       return false;
     }
+    confirmed = configuration;
+    expiries = 0;
+    return configuration.number() >= latest.number()
+        && !configuration.equals(latest)
+        && follow(configuration);
+  }
+
+  /** Records a peer's claim, and returns true if it is the new latest configuration. */
+  boolean onClaimed(final Configuration configuration, final long nowNs) {
+    if (configuration.number() <= latest.number()
+        || (expiries > 0 && nowNs - expiredNs < claimNs)) {
+      return false;
+    }
+    progressNs = nowNs;
+    return follow(configuration);
+  }
+
+  /**
+   * Drops a claim that has expired, and returns true if it did.
+   *
+   * @param isCatchingUp whether this node has made progress towards the change since the last call.
+   */
+  boolean expire(final boolean isCatchingUp, final long nowNs) {
+    if (latest.number() == confirmed.number() || isCatchingUp) {
+      progressNs = nowNs;
+    }
+    if (nowNs - progressNs <= claimNs << Math.min(expiries, MAX_DOUBLINGS)) {
+      return false;
+    }
+    expiries++;
+    expiredNs = nowNs;
+    return follow(confirmed);
+  }
+
+  private boolean follow(final Configuration configuration) {
     latest = configuration;
     peers = configuration.peers();
     sentNs.clear();
@@ -52,14 +115,14 @@ final class ConfigurationGossip {
   }
 
   /**
-   * Sends the latest configuration to a peer, at most once per heartbeat interval. If the message
-   * is lost, the peer's next message causes another.
+   * Sends the confirmed configuration to a peer, so that no false claim spreads. It does so at most
+   * once per heartbeat interval. If the message is lost, the peer's next message causes another.
    */
   void inform(final int to, final long nowNs) {
     final boolean isDue = !sentNs.containsKey(to) || nowNs - sentNs.get(to) >= intervalNs;
     if (isDue && to != nodeId && Configuration.indexOf(peers, to) >= 0) {
       sentNs.put(to, nowNs);
-      sender.configuration(to, latest);
+      sender.configuration(to, confirmed);
     }
   }
 

@@ -27,6 +27,9 @@ final class Election {
   /** The first proposer waits for this fraction, so that the others also notice the crash. */
   private static final int FIRST_DELAY_DIVISOR = 100;
 
+  /** The claims of peers raise the highest believable round by this much per election timeout. */
+  private static final long ROUND_LEAP = 256;
+
   private final ReplicaSettings settings;
   private final Log log;
   private final PeerSender peers;
@@ -50,6 +53,8 @@ final class Election {
   private int granted;
   private int answered;
   private long highestSeen;
+  private long maxRound;
+  private long nextLeapNs;
 
   Election(
       final ReplicaSettings settings,
@@ -81,6 +86,25 @@ final class Election {
     heardNs = nowNs;
     drawTimeout();
     deadlineNs = alone ? nowNs : nowNs + timeoutNs;
+    maxRound = Ballot.round(Math.max(highestSeen, log.promised())) + ROUND_LEAP;
+    nextLeapNs = nowNs;
+  }
+
+  /**
+   * Returns false if a peer's ballot is so far ahead that its message must be dropped for now.
+   * Otherwise one message of a defective peer could use up all rounds. A node that has really
+   * missed many elections catches up in leaps, but no leap is made towards a distant round in the
+   * upper half of the range.
+   */
+  boolean isBelievable(final long ballot, final long nowNs) {
+    final long round = isEffective(ballot) ? Ballot.round(ballot) : 0;
+    if (round > maxRound
+        && round <= Math.max(Ballot.MAX_ROUND / 2, maxRound + ROUND_LEAP)
+        && nowNs - nextLeapNs >= 0) {
+      maxRound = Math.max(maxRound, Ballot.round(log.promised())) + ROUND_LEAP;
+      nextLeapNs = nowNs + settings.electionTimeoutNs();
+    }
+    return round <= maxRound;
   }
 
   /**

@@ -29,6 +29,11 @@ final class Follower {
   private long firstInstanceOfBallot;
   private long leaderLastInstance;
   private long leaderChosen;
+  private long heartbeatTail;
+
+  /** The sequence number of the heartbeat that has named a later incarnation, or 0. */
+  private long accusingSequence;
+
   private long sequence;
   private long answeredSequence;
   private long answered;
@@ -78,6 +83,8 @@ final class Follower {
     leader = Ballot.nodeId(ballot);
     leaderLastInstance = firstInstanceOfBallot - 1;
     leaderChosen = 0;
+    heartbeatTail = 0;
+    accusingSequence = 0;
     sequence = 0;
     answeredSequence = 0;
     answered = firstInstanceOfBallot - 2;
@@ -97,6 +104,10 @@ final class Follower {
       final int offset,
       final int length,
       final long nowNs) {
+    if (instance > Math.max(log.lastInstance(), heartbeatTail) + Log.MAX_GAP) {
+      // If this node really lags that far, a heartbeat confirms it.
+      return;
+    }
     resends.onValue(instance, nowNs);
     leaderLastInstance = Math.max(leaderLastInstance, instance);
     leaderChosen = Math.max(leaderChosen, chosenThrough);
@@ -115,13 +126,22 @@ final class Follower {
 
   void onHeartbeat(
       final long chosenThrough, final long tail, final long sequence, final long[] incarnations) {
+    heartbeatTail = tail;
     leaderLastInstance = Math.max(leaderLastInstance, tail);
     leaderChosen = Math.max(leaderChosen, chosenThrough);
     this.sequence = Math.max(this.sequence, sequence);
     if (votes && ownIndex < incarnations.length) {
-      log.checkStart(incarnations[ownIndex]);
+      checkIncarnation(incarnations[ownIndex], sequence);
       voteRecovery.onNamed(incarnations[ownIndex], ballot, chosenThrough, tail);
     }
+  }
+
+  /** The stop is permanent, so a second heartbeat must confirm its cause. */
+  private void checkIncarnation(final long named, final long ofSequence) {
+    if (accusingSequence != 0 && ofSequence != accusingSequence) {
+      log.checkStart(named);
+    }
+    accusingSequence = named > log.incarnation() ? ofSequence : 0;
   }
 
   int doWork(final long nowNs) {

@@ -189,6 +189,7 @@ final class Leader {
     final int open = inFlightInstances();
     return !hasProposedChange()
         && open < settings.windowInstances()
+        && next <= log.lastInstance() + Log.MAX_GAP
         && (open == 0 || length <= settings.windowBytes() - inFlightBytes);
   }
 
@@ -366,7 +367,10 @@ final class Leader {
       counts.increment(ReplicaCounter.STALE);
       return;
     }
-    if (!progress.onAccepted(index, incarnation, through, sequence, firstInstanceOfBallot, nowNs)) {
+    // Neither number may vouch for messages that this leader has yet to send.
+    final long voted = Math.min(through, Math.max(tail(), reproposals.through()));
+    final long heard = sequence <= this.sequence ? sequence : 0;
+    if (!progress.onAccepted(index, incarnation, voted, heard, firstInstanceOfBallot, nowNs)) {
       counts.increment(ReplicaCounter.STALE);
       return;
     }

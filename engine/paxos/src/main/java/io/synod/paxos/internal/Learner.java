@@ -130,6 +130,10 @@ final class Learner {
     return isPaused;
   }
 
+  boolean isFetchSuspended() {
+    return isFetchSuspended;
+  }
+
   /** See {@link Replica#suspendFetching}. */
   void suspendFetching(final boolean isSuspended) {
     isFetchSuspended = isSuspended;
@@ -184,8 +188,7 @@ final class Learner {
     if (instance != log.chosenThrough() + 1 && instance != log.heldThrough() + 1) {
       return;
     }
-    if (instance > log.chosenThrough()
-        && Ballot.configuration(ballot) > log.configuration().number()) {
+    if (Ballot.configuration(ballot) > log.configuration().number()) {
       // A corrupt record delays the seal that precedes this value, and must be repaired first.
       return;
     }

@@ -21,6 +21,12 @@ final class Log {
    */
   private static final long LOWEST_BALLOT = Ballot.of(1, 0);
 
+  /**
+   * No correct leader proposes a value this far beyond the chosen prefix. A vote that a defective
+   * peer has caused even further ahead would make every later leader fill the gap with no-ops.
+   */
+  static final long MAX_GAP = 2L * ReplicaSettings.MAX_WINDOW_INSTANCES;
+
   private final VoteStore store;
   private final VoteRanges records = new VoteRanges();
   private final ValueView duplicate = new ValueView();

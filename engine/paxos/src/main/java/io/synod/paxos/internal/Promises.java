@@ -133,7 +133,7 @@ final class Promises {
    *
    * @param base the first instance after the longest known chosen prefix.
    * @param plan receives contiguous ranges. {@link Ballot#NONE} marks a range of no-ops.
-   * @return false if corrupt records make more promises necessary.
+   * @return false if corrupt records make more promises necessary, or a promise is false.
    */
   boolean plan(final long base, final ReproposalPlan plan) {
     plan.reset();
@@ -146,12 +146,21 @@ final class Promises {
     long instance = base;
     while (instance <= top) {
       final long end = segmentEnd(instance, top);
-      if (!planSegment(instance, end, plan)) {
+      if (isImpossibleGap(instance, end) || !planSegment(instance, end, plan)) {
         return false;
       }
       instance = end + 1;
     }
     return true;
+  }
+
+  /** Returns true if a segment has no record, and is so long that the record after it is false. */
+  private boolean isImpossibleGap(final long first, final long last) {
+    boolean isImpossible = last - first > Log.MAX_GAP;
+    for (int i = 0; i < complete.length; i++) {
+      isImpossible &= !complete[i] || ranges[i].indexOf(first) < 0;
+    }
+    return isImpossible;
   }
 
   private long segmentEnd(final long instance, final long top) {

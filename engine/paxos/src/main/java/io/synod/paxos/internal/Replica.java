@@ -60,6 +60,7 @@ public final class Replica implements PeerHandler {
   private final ElectionTimes times = new ElectionTimes();
   private final ConfigurationGossip gossip;
   private long nowNs;
+  private long heldAtLastCycle;
 
   // The roles, which are rebuilt for each configuration.
   private ReplicaSettings settings;
@@ -190,6 +191,7 @@ public final class Replica implements PeerHandler {
     enterIfSealed();
     work += follower.doWork(nowNs);
     work += values.doWork(leader, nowNs);
+    expireClaim();
     if (log.chosenThrough() == gossip.latest().instance() && leaderId() == NO_LEADER) {
       gossip.announce(nowNs);
     }
@@ -359,10 +361,29 @@ public final class Replica implements PeerHandler {
   }
 
   /**
-   * Returns the newest configuration that this node knows to be chosen. Its peers are this node's.
+   * Returns the newest configuration that this node believes to be chosen. Its peers are this
+   * node's. If it rests on a peer's claim, an earlier one may replace it.
    */
   public Configuration latestConfiguration() {
     return gossip.latest();
+  }
+
+  /** Returns the newest configuration that this node's own log or data directory records. */
+  public Configuration confirmedConfiguration() {
+    return gossip.confirmed();
+  }
+
+  /** Adopts the configuration that the data directory records, which may not be in effect yet. */
+  public void enrolled(final Configuration stored) {
+    adopt(stored);
+  }
+
+  /**
+   * Returns true if this node's own log or data directory confirms the latest configuration, or if
+   * peers have claimed one again after the node had time to find a leader without it.
+   */
+  public boolean isLatestCredible() {
+    return gossip.isCredible();
   }
 
   /**
@@ -739,6 +760,9 @@ public final class Replica implements PeerHandler {
   @Override
   public void onReject(final int from, final long ballot, final long promised) {
     counts.increment(ReplicaCounter.REJECTS_RECEIVED);
+    if (!election.isBelievable(promised, nowNs)) {
+      return;
+    }
     election.onSeen(promised);
     election.onReject(ballot, nowNs);
     if (promised > ballot && transitions.isOwn(ballot)) {
@@ -856,6 +880,9 @@ public final class Replica implements PeerHandler {
       final DirectBuffer value,
       final int offset,
       final int length) {
+    if (!election.isBelievable(ballot, nowNs)) {
+      return;
+    }
     election.onSeen(ballot);
     // A value chosen in a higher ballot means that this node has been deposed without noticing.
     transitions.stepDownFor(ballot, nowNs);
@@ -889,9 +916,10 @@ public final class Replica implements PeerHandler {
 
   @Override
   public void onConfiguration(final int from, final Configuration latest) {
-    if (adopt(latest)) {
+    if (isPlausible(latest) && gossip.onClaimed(latest, nowNs)) {
+      followLatest();
       listener.onReconfigured();
-    } else if (latest.number() < gossip.latest().number()) {
+    } else if (latest.number() < gossip.confirmed().number()) {
       gossip.inform(from, nowNs);
     }
   }
@@ -901,14 +929,32 @@ public final class Replica implements PeerHandler {
     gossip.inform(from, nowNs);
   }
 
-  /** Records a chosen configuration, and returns true if it is the new latest one. */
-  private boolean adopt(final Configuration chosen) {
-    if (!gossip.onChosen(chosen)) {
-      return false;
+  /** A working leader refutes a later configuration, unless that leader has proposed it. */
+  private boolean isPlausible(final Configuration claim) {
+    return leaderId() == NO_LEADER || log.holdsChange(claim.instance());
+  }
+
+  private void expireClaim() {
+    final long held = log.heldThrough();
+    final boolean isCatchingUp =
+        (held != heldAtLastCycle || learner.isFetchSuspended()) && leaderId() == NO_LEADER;
+    heldAtLastCycle = held;
+    if (gossip.expire(isCatchingUp, nowNs)) {
+      followLatest();
+      listener.onReconfigured();
     }
-    learner.onLatest(chosen);
+  }
+
+  /** Records a configuration that is certainly chosen. */
+  private void adopt(final Configuration chosen) {
+    if (gossip.onConfirmed(chosen)) {
+      followLatest();
+    }
+  }
+
+  private void followLatest() {
+    learner.onLatest(gossip.latest());
     values.serve(gossip.peers());
-    return true;
   }
 
   /**
@@ -989,15 +1035,16 @@ public final class Replica implements PeerHandler {
   }
 
   /**
-   * Returns true if a ballot belongs to the effective configuration. A node takes part in no other
-   * ballot. It tells the sender the latest configuration, unless the ballot belongs to that.
+   * Returns true if a ballot belongs to the effective configuration and is believable. A node takes
+   * part in no other ballot. It tells the sender the latest configuration, unless the ballot
+   * belongs to that.
    */
   private boolean isEffective(final int from, final long ballot) {
     final int number = Ballot.configuration(ballot);
     if (number != gossip.latest().number()) {
       gossip.inform(from, nowNs);
     }
-    return number == configuration().number();
+    return number == configuration().number() && election.isBelievable(ballot, nowNs);
   }
 
   /**

@@ -129,8 +129,9 @@ final class RoleTransitions {
   /** Gives up this node's leadership or campaign, and postpones its next election. */
   void abandonLeadership(final TransitionCause cause, final long nowNs) {
     if (leader.isActive() || candidate.isActive()) {
+      final boolean isOutbid = cause == TransitionCause.HIGHER_BALLOT;
       stepDown(cause);
-      election.postpone(nowNs);
+      election.postpone(isOutbid ? nowNs + candidate.yieldNs() : nowNs);
     }
   }
 

@@ -199,12 +199,12 @@ class FollowerTest {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     final long own = fixture.store.incarnation();
     fixture.replica.onHeartbeat(2, B12, 1, 0, 0, 7, new long[] {own, own, own});
+    final long[] later = {own + 1, own + 1, own + 1};
+    fixture.replica.onHeartbeat(2, B12, 1, 0, 0, 8, later);
     final SafetyViolationException error =
         assertThrows(
             SafetyViolationException.class,
-            () ->
-                fixture.replica.onHeartbeat(
-                    2, B12, 1, 0, 0, 8, new long[] {own + 1, own + 1, own + 1}));
+            () -> fixture.replica.onHeartbeat(2, B12, 1, 0, 0, 9, later));
     assertTrue(error.getMessage().contains("restored from an older copy"), error::getMessage);
   }
 

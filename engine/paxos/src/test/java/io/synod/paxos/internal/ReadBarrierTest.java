@@ -70,11 +70,11 @@ class ReadBarrierTest {
 
     final long round = fixture.replica.joinRead();
     fixture.run();
-    answer(2, ballot, 0, 9);
+    answer(2, ballot, 0, 1);
     fixture.run();
     assertTrue(fixture.replica.readableRound() < round, "the re-proposed value is not applied");
 
-    answer(2, ballot, 2, 9);
+    answer(2, ballot, 2, 1);
     fixture.run();
     assertEquals(round, fixture.replica.readableRound());
   }
@@ -93,12 +93,12 @@ class ReadBarrierTest {
 
     final long round = leader.replica.joinRead();
     leader.run();
-    leader.replica.onAccepted(2, 1, ballot, 0, 0, 9);
-    leader.replica.onAccepted(3, 1, ballot, 0, 0, 9);
+    leader.replica.onAccepted(2, 1, ballot, 0, 0, 1);
+    leader.replica.onAccepted(3, 1, ballot, 0, 0, 1);
     leader.run();
     assertTrue(leader.replica.readableRound() < round, "the other two may have elected a leader");
 
-    leader.replica.onAccepted(4, 1, ballot, 0, 0, 9);
+    leader.replica.onAccepted(4, 1, ballot, 0, 0, 1);
     leader.run();
     assertEquals(round, leader.replica.readableRound());
   }
@@ -137,8 +137,8 @@ class ReadBarrierTest {
     five.run();
     final long round = five.replica.joinRead();
     five.run();
-    five.replica.onAccepted(3, 1, ballot, 0, 0, 9);
-    five.replica.onAccepted(4, 1, ballot, 0, 0, 9);
+    five.replica.onAccepted(3, 1, ballot, 0, 0, 1);
+    five.replica.onAccepted(4, 1, ballot, 0, 0, 1);
     five.run();
     assertTrue(five.replica.readableRound() < round, "the re-proposed values are not applied");
 

@@ -57,7 +57,7 @@ final class CoreDigest {
   /** The fields, by class, that have no effect if no election times out. */
   private static final Map<String, Set<String>> LEFT_OUT_FIELDS =
       Map.of(
-          "Replica", Set.of("nowNs", "earlyBallot", "earlyAttempt"),
+          "Replica", Set.of("nowNs", "heldAtLastCycle", "earlyBallot", "earlyAttempt"),
           "Candidate", Set.of("startedNs", "position", "lateNs", "patienceNs", "hasTimedOut"),
           "LeadershipTransfer", Set.of("startedNs"),
           "Leader", Set.of("progressNs", "heldAtLastProgress", "lengths", "inFlightBytes"),

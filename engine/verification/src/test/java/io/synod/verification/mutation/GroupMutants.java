@@ -17,6 +17,16 @@ final class GroupMutants {
               .needs(Fault.INTERRUPTED_REQUEST)
               .edit("ReplicaGroup", "changes::close,", "")
               .caughtBy("not answered at a shutdown"),
+          mutant("no wait after being outbid", "a rival gets time to sync its ballot")
+              .needs(Fault.SLOW_ELECTION)
+              .edit("RoleTransitions", "isOutbid ? nowNs + candidate.yieldNs() : nowNs", "nowNs")
+              .caughtBy("slow disks"),
+          mutant("claim passed on", "a node sends only confirmed configurations")
+              .needs(Fault.FALSE_CLAIM)
+              .edit(
+                  "ConfigurationGossip",
+                  "sender.configuration(to, confirmed);",
+                  "sender.configuration(to, latest);"),
           mutant("fsync never requested", "the duty cycle syncs the journal")
               .edit("ReplicaGroup", "work += store.doWork();", ""),
           mutant(

@@ -42,6 +42,12 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
                   Map.entry(
                       "Replica.truncate: return false; <- if (!applies()",
                       "needs a witness with a hole before a change, as in SealTest"),
+                  Map.entry("Replica.onReject: return;", "needs a defective peer"),
+                  Map.entry("Replica.onLearn: return;", "needs a defective peer"),
+                  Map.entry(
+                      "Election.isBelievable:", "needs a defective peer, or hundreds of elections"),
+                  Map.entry(
+                      "Follower.onAccept: return;", "needs a defective peer, or a very long lag"),
                   Map.entry("ReproposalPlan.add: lasts =", "only grows the arrays"))),
           new ProtocolArea(
               "membership",

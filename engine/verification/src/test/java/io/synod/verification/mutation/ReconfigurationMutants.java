@@ -91,8 +91,8 @@ final class ReconfigurationMutants {
                   "a node takes part only in the configuration of its seal")
               .edit(
                   "Replica",
-                  "return number == configuration().number();",
-                  "return number >= configuration().number();"),
+                  "return number == configuration().number()",
+                  "return (number >= configuration().number())"),
           mutant(
                   "seal not completed at a start",
                   "a restart enters the newest chosen configuration")
@@ -144,10 +144,7 @@ final class ReconfigurationMutants {
                   "final Configuration applied = applier.configuration();",
                   "final Configuration applied = replica.configuration();"),
           mutant("links not changed", "the network follows the latest configuration")
-              .edit(
-                  "PeerSelection",
-                  "connected == null || latest.number() != connected.number()",
-                  "connected == null"),
+              .edit("PeerSelection", "!latest.equals(connected)", "connected == null"),
           mutant(
                   "removed node exits before the change is settled",
                   "a removed node serves the log until then")

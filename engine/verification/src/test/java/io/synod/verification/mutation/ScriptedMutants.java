@@ -11,6 +11,7 @@ import java.util.List;
 final class ScriptedMutants {
   private static final String SEAL = "paxos.internal.SealTest";
   private static final String SLOW_DISK = "paxos.internal.SlowDiskTest";
+  private static final String FALSE_CLAIM = "paxos.internal.FalseClaimTest";
   private static final String TAIL_LOSS = "simulator.internal.run.TailLossTest";
   private static final String CATCH_UP = "simulator.internal.run.CatchUpTest";
 
@@ -40,6 +41,43 @@ final class ScriptedMutants {
           mutant("late promise ignored", "a late promise extends the next campaign")
               .edit("Candidate", "lateNs = nowNs - preparedNs;", "")
               .failsTest(SLOW_DISK, "shouldElectALeaderIfOnlyTheOtherDisksAreSlow"),
+          mutant("highest round believed", "a peer's round is bounded")
+              .edit("Election", "return round <= maxRound;", "return true;")
+              .failsTest(FALSE_CLAIM, "shouldSurviveTheHighestRound"),
+          mutant("distant round never believed", "a lagging node catches up with the rounds")
+              .edit(
+                  "Election",
+                  "Math.max(Ballot.MAX_ROUND / 2, maxRound + ROUND_LEAP)",
+                  "maxRound + ROUND_LEAP")
+              .failsTest(FALSE_CLAIM, "shouldCatchUpWithADistantRoundThatPeersKeepUsing"),
+          mutant("vote in a distant instance", "a heartbeat confirms a distant instance")
+              .edit(
+                  "Follower",
+                  "instance > Math.max(log.lastInstance(), heartbeatTail) + Log.MAX_GAP",
+                  "false")
+              .failsTest(FALSE_CLAIM, "shouldNotVoteInADistantInstance"),
+          mutant("proposal in a distant instance", "a leader proposes near its own log")
+              .edit("Leader", "&& next <= log.lastInstance() + Log.MAX_GAP", "")
+              .failsTest(FALSE_CLAIM, "shouldNotProposeAfterADistantChosenPrefix"),
+          mutant("impossible gap filled", "a gap is shorter than two windows")
+              .edit("Promises", "isImpossibleGap(instance, end) ||", "")
+              .failsTest(FALSE_CLAIM, "shouldNotFillTheGapBeforeADistantVote"),
+          mutant("later proposals acknowledged", "a vote follows its proposal")
+              .edit(
+                  "Leader", "Math.min(through, Math.max(tail(), reproposals.through()))", "through")
+              .failsTest(FALSE_CLAIM, "shouldNotCountAnAcknowledgementOfLaterProposals"),
+          mutant("later heartbeats acknowledged", "an answer follows its heartbeat")
+              .edit("Leader", "sequence <= this.sequence ? sequence : 0", "sequence")
+              .failsTest(FALSE_CLAIM, "shouldNotCountAnAcknowledgementOfLaterProposals"),
+          mutant("stop after one heartbeat", "two heartbeats must name a later incarnation")
+              .edit("Follower", "accusingSequence != 0 && ofSequence != accusingSequence", "true")
+              .failsTest(FALSE_CLAIM, "shouldNotStopForOneHeartbeatThatNamesALaterIncarnation"),
+          mutant("claim believed despite a leader", "a leader refutes a later configuration")
+              .edit("Replica", "isPlausible(latest) &&", "")
+              .failsTest(FALSE_CLAIM, "shouldIgnoreAConfigurationWhileItHasALeader"),
+          mutant("claim never expires", "an unconfirmed configuration expires")
+              .edit("Replica", "expireClaim(); if (log", "if (log")
+              .failsTest(FALSE_CLAIM, "shouldDropAConfigurationThatTheLogDoesNotConfirm"),
           mutant("rejects ignored in the next ballot", "the next ballot exceeds a rejected one")
               .edit("Replica", "election.onSeen(promised);", "")
               .failsTest(

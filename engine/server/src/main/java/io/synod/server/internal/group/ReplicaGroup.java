@@ -363,7 +363,8 @@ public final class ReplicaGroup implements AutoCloseable {
     frontend.onTerms(replica.configuration().terms());
     encoder.reconfigure(latest);
     decoder.reconfigure(latest);
-    frontend.reconfigure(latest);
+    // Clients never return to an earlier configuration, so they must not hear a false one.
+    frontend.reconfigure(replica.confirmedConfiguration());
     clusterClock.reconfigure(latest);
     applicationCheck.reconfigure(latest);
     snapshots.reconfigure(latest);

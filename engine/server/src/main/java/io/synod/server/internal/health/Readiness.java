@@ -275,6 +275,8 @@ public final class Readiness {
   private void checkLag(final boolean knowsChosen, final long elapsedNs) {
     final long position = node.position();
     targetAgeNs += elapsedNs;
+    // A later leader may show that the target was never chosen.
+    target = Math.min(target, node.knownChosen());
     if (target >= 0 && position >= target) {
       isBehind &= targetAgeNs > CAUGHT_UP_NS;
       target = -1;

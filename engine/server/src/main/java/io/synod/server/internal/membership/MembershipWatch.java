@@ -152,7 +152,7 @@ public final class MembershipWatch {
 
   /** Must follow the replica's start, with the latest configuration that the node knows. */
   public void start(final Configuration latest, final long nowNs) {
-    replica.onConfiguration(NO_PEER, latest);
+    replica.enrolled(latest);
     neededNs = nowNs;
     update();
   }
@@ -168,8 +168,8 @@ public final class MembershipWatch {
       final Discovered found = discovered.getAndSet(null);
       replica.onConfiguration(NO_PEER, found.configuration());
       settledNumber =
-          found.isSettled()
-              ? Math.max(settledNumber, found.configuration().number())
+          found.isSettled() && found.configuration().equals(replica.latestConfiguration())
+              ? found.configuration().number()
               : settledNumber;
     }
     update();
@@ -197,16 +197,17 @@ public final class MembershipWatch {
     }
     if (view == null
         || hasChanged
-        || view.latest().number() != latest.number()
+        || !view.latest().equals(latest)
         || view.isSettled() != isSettled) {
       if (replica.hasForeignDisk() && (view == null || !view.hasForeignDisk())) {
         log.onWarning(describeForeignDisk(nodeId));
       }
       view = new View(effective, latest, isSettled, replica.hasForeignDisk());
-      // If an earlier change removed this node, that change was settled before the next was made.
-      isReleased =
-          latest.hasRemoved(nodeId)
-              && (isSettled || Configuration.indexOf(latest.removed(), nodeId) < 0);
     }
+    // If an earlier change removed this node, that change was settled before the next was made.
+    isReleased =
+        latest.hasRemoved(nodeId)
+            && (effective.hasRemoved(nodeId) || replica.isLatestCredible())
+            && (isSettled || Configuration.indexOf(latest.removed(), nodeId) < 0);
   }
 }

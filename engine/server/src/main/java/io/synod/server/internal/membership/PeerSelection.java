@@ -39,7 +39,7 @@ public final class PeerSelection {
   /** Follows a new latest configuration. This must not be called while the network is polled. */
   public void doWork(final long nowNs) {
     final Configuration latest = replica.latestConfiguration();
-    if (connected == null || latest.number() != connected.number()) {
+    if (!latest.equals(connected)) {
       connected = latest;
       isLingering = !latest.removed().isEmpty();
       unsettledNs = nowNs;

@@ -100,6 +100,10 @@ public enum Fault {
   DIVERGED_NODE(0.25),
   /** After the other faults, the clocks of one node are wrong, and often a bare majority is up. */
   WRONG_CLOCK(0.15),
+  /** After the other faults, a leader must be elected while an fsync takes several timeouts. */
+  SLOW_ELECTION(0.1),
+  /** After the other faults, nodes get messages with the highest round or a false configuration. */
+  FALSE_CLAIM(0.1),
   /** Operations on snapshot files fail or corrupt data, and compacted logs cannot be deleted. */
   SNAPSHOT_ERROR(0.25),
   /** Saving, loading and sending a snapshot stall for a while, sometimes across changes. */

@@ -20,6 +20,7 @@ import io.synod.simulator.internal.cluster.SimulatedNode;
 import io.synod.simulator.internal.cluster.SimulatedStore;
 import io.synod.simulator.internal.fault.CrashHints;
 import io.synod.simulator.internal.fault.DivergedNode;
+import io.synod.simulator.internal.fault.ElectionFaults;
 import io.synod.simulator.internal.fault.FaultInjector;
 import io.synod.simulator.internal.fault.Operator;
 import io.synod.simulator.internal.fault.PartialPartition;
@@ -396,6 +397,8 @@ public final class SimulationRun {
     await(this::isCaughtUp, "the partial partition ended");
     new WrongClock(plan, cluster, checker, dead, this::commit).attempt();
     await(this::isCaughtUp, "a clock went wrong");
+    new ElectionFaults(plan, cluster, dead, this::commit).attempt();
+    await(this::isCaughtUp, "an election was disturbed");
     DivergedNode.attempt(plan, cluster, clients, dead);
     if (plan.has(Fault.RECONFIGURATION)) {
       faults.operator().makeMistake();

@@ -1,0 +1,129 @@
+package io.synod.paxos.internal;
+
+import static io.synod.paxos.internal.ReplicaFixture.bytes;
+import static io.synod.paxos.internal.ScriptedCluster.TIMEOUT_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/** One message of a defective peer, node 3, must do no lasting harm to nodes 1 and 2. */
+class FalseClaimTest {
+  private static final long FAR = 1L << 50;
+  private static final long HIGHEST = Ballot.of(Ballot.MAX_ROUND, 3);
+  private static final long NEXT = Ballot.of(2, 3);
+  private static final Configuration WITHOUT_THEM =
+      new Configuration(
+          1_000,
+          FAR,
+          List.of(Member.server(3)),
+          List.of(),
+          Quorums.majority(1),
+          ClusterTerms.DEFAULT,
+          3,
+          0);
+
+  private final ScriptedCluster cluster = ScriptedCluster.of(1, 2, 3);
+
+  @Test
+  void shouldSurviveTheHighestRound() {
+    survive(to -> to.onPrepare(3, HIGHEST, 1, 0));
+    survive(to -> to.onReject(3, to.ballot(), HIGHEST));
+    survive(to -> to.onAccept(3, HIGHEST, 1, to.tail() + 1, 0, bytes("x"), 0, 1));
+    survive(to -> to.onHeartbeat(3, HIGHEST, 1, 0, 0, 1, PeerSender.NO_INCARNATIONS));
+    survive(to -> to.onLearn(3, 1, HIGHEST, bytes(""), 0, 0));
+  }
+
+  @Test
+  void shouldCatchUpWithADistantRoundThatPeersKeepUsing() {
+    final long distant = Ballot.of(2_000, 3);
+    for (int i = 0; i < 10; i++) {
+      cluster.replica(2).onPrepare(3, distant, 1, i);
+      cluster.pass(TIMEOUT_NS);
+    }
+
+    assertTrue(cluster.replica(2).ballot() >= distant);
+  }
+
+  @Test
+  void shouldNotVoteInADistantInstance() {
+    cluster.replica(2).onAccept(3, NEXT, 2, FAR, 1, bytes("x"), 0, 1);
+
+    assertEquals(1, cluster.replica(2).tail());
+  }
+
+  @Test
+  void shouldNotProposeAfterADistantChosenPrefix() {
+    survivePromise(FAR, ReplicaFixture.none());
+  }
+
+  @Test
+  void shouldNotFillTheGapBeforeADistantVote() {
+    survivePromise(1, ReplicaFixture.votes(FAR, FAR, Ballot.of(1, 1)));
+  }
+
+  @Test
+  void shouldNotCountAnAcknowledgementOfLaterProposals() {
+    final Replica leader = cluster.replica(1);
+    cluster.partition(1);
+    leader.onAccepted(3, cluster.store(3).incarnation(), leader.ballot(), FAR, 1, FAR);
+
+    cluster.propose(1, "a");
+    final long round = leader.joinRead();
+    cluster.drain();
+
+    assertEquals(1, leader.chosenThrough());
+    assertTrue(leader.readableRound() < round);
+  }
+
+  @Test
+  void shouldNotStopForOneHeartbeatThatNamesALaterIncarnation() {
+    survive(to -> to.onHeartbeat(3, NEXT, 2, 1, 1, 1, new long[] {FAR, FAR, FAR}));
+  }
+
+  @Test
+  void shouldIgnoreAConfigurationWhileItHasALeader() {
+    cluster.replica(2).onConfiguration(3, WITHOUT_THEM);
+
+    assertEquals(1, cluster.replica(2).latestConfiguration().number());
+  }
+
+  @Test
+  void shouldDropAConfigurationThatTheLogDoesNotConfirm() {
+    cluster.kill(3);
+    for (int id = 1; id <= 2; id++) {
+      cluster.restart(id);
+      cluster.replica(id).onConfiguration(3, WITHOUT_THEM);
+      assertFalse(cluster.replica(id).isLatestCredible());
+    }
+
+    cluster.commit("a");
+
+    assertEquals(1, cluster.replica(1).latestConfiguration().number());
+  }
+
+  private void survivePromise(final long chosenThrough, final VoteRanges votes) {
+    final Replica candidate = cluster.replica(1);
+    cluster.partition(1);
+    cluster.elect(1);
+    candidate.onPromise(3, 1, candidate.ballot(), 0, chosenThrough, 0, 1, votes);
+    cluster.drain();
+
+    assertEquals(1, candidate.tail());
+    cluster.heal();
+    survive(to -> {});
+  }
+
+  private void survive(final Consumer<Replica> message) {
+    cluster.kill(3);
+    message.accept(cluster.replica(1));
+    message.accept(cluster.replica(2));
+    cluster.commit("before the restart");
+    cluster.restart(1);
+    cluster.restart(2);
+    cluster.commit("after the restart");
+  }
+}

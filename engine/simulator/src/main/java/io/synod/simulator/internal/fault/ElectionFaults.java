@@ -1,0 +1,107 @@
+package io.synod.simulator.internal.fault;
+
+import io.synod.paxos.internal.Ballot;
+import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.Member;
+import io.synod.paxos.internal.Quorums;
+import io.synod.simulator.SimulationFailure;
+import io.synod.simulator.internal.client.ClientLoad;
+import io.synod.simulator.internal.cluster.SimulatedCluster;
+import io.synod.simulator.internal.cluster.SimulatedNode;
+import io.synod.simulator.internal.node.GroupProcess;
+import io.synod.simulator.internal.plan.Fault;
+import io.synod.simulator.internal.plan.SeededRandom;
+import io.synod.simulator.internal.plan.SimulationPlan;
+import java.util.List;
+import java.util.Set;
+
+/** Injects {@link Fault#SLOW_ELECTION} and {@link Fault#FALSE_CLAIM}, after the other faults. */
+public final class ElectionFaults {
+  private static final long MILLISECOND = SimulationPlan.MILLISECOND;
+  private static final int MAX_SYNCS = 30;
+  private static final int FALSE_NUMBER = 1_000;
+  private static final long FALSE_INSTANCE = 1L << 50;
+
+  private final SimulationPlan plan;
+  private final SimulatedCluster cluster;
+  private final Set<Integer> dead;
+  private final ClientLoad commands;
+  private final SeededRandom random;
+
+  public ElectionFaults(
+      final SimulationPlan plan,
+      final SimulatedCluster cluster,
+      final Set<Integer> dead,
+      final ClientLoad commands) {
+    this.plan = plan;
+    this.cluster = cluster;
+    this.dead = dead;
+    this.commands = commands;
+    random = plan.random("election faults");
+  }
+
+  public void attempt() {
+    if (plan.has(Fault.SLOW_ELECTION)) {
+      electOnSlowDisks();
+    }
+    // The simulated operator acts on what the nodes believe, and cannot tell a false configuration.
+    if (plan.has(Fault.FALSE_CLAIM) && !plan.has(Fault.RECONFIGURATION)) {
+      makeFalseClaims();
+    }
+  }
+
+  private void electOnSlowDisks() {
+    final long syncNs = (2 + random.nextInt(5)) * plan.electionNs();
+    restartAll();
+    live().forEach(node -> node.disk().syncDelayNs(syncNs, syncNs + MILLISECOND));
+    if (!cluster.runUntil(() -> cluster.leader() != null, MAX_SYNCS * syncNs)) {
+      throw new SimulationFailure("no leader is elected on slow disks: syncNs=" + syncNs);
+    }
+    live().forEach(node -> node.disk().syncDelayNs(MILLISECOND / 10, MILLISECOND));
+    commands.commit(1, "the disks were slow");
+  }
+
+  private void makeFalseClaims() {
+    if (random.nextBoolean()) {
+      restartAll();
+    }
+    final Configuration real = cluster.configuration();
+    final int sender = SimulationPlan.draw(real, Member::isProposer, random);
+    final Member only = real.member(sender).withRoles(Member.server(sender).roles());
+    final Configuration claim =
+        new Configuration(
+            FALSE_NUMBER,
+            FALSE_INSTANCE,
+            List.of(only),
+            List.of(),
+            Quorums.majority(1),
+            real.terms(),
+            real.highestId(),
+            0);
+    final List<SimulatedNode> deceived =
+        live().stream().filter(node -> node.id() != sender).toList();
+    for (final SimulatedNode node : deceived) {
+      cluster.act(
+          node, () -> node.replica().onPrepare(sender, Ballot.of(Ballot.MAX_ROUND, sender), 1, 0));
+      cluster.act(node, () -> node.replica().onConfiguration(sender, claim));
+    }
+    cluster.runFor(plan.electionNs());
+    if (deceived.stream()
+        .anyMatch(node -> GroupProcess.of(node).group().membership().isReleased())) {
+      throw new SimulationFailure("a node may exit because of a false configuration");
+    }
+    commands.commit(1, "node " + sender + " made false claims");
+  }
+
+  private void restartAll() {
+    final List<SimulatedNode> live = live();
+    live.forEach(node -> cluster.crash(node.id()));
+    live.forEach(node -> cluster.start(node.id()));
+  }
+
+  private List<SimulatedNode> live() {
+    return cluster.members().stream()
+        .filter(node -> node.isUp() && !dead.contains(node.id()))
+        .toList();
+  }
+}
