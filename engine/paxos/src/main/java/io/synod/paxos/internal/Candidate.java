@@ -7,8 +7,10 @@ package io.synod.paxos.internal;
  */
 final class Candidate {
 
-  /** Bounds {@link #yieldNs} in election timeouts, because a disk may have hung for hours. */
-  private static final int MAX_YIELD_TIMEOUTS = 64;
+  /**
+   * Bounds {@link #syncAllowanceNs} in election timeouts, because a disk may have hung for hours.
+   */
+  private static final int MAX_ALLOWANCE_TIMEOUTS = 64;
 
   private final ReplicaSettings settings;
   private final Log log;
@@ -71,13 +73,10 @@ final class Candidate {
     counts.increment(ReplicaCounter.ELECTIONS);
   }
 
-  /**
-   * Returns the extra time to wait after a rival has outbid this node. The rival may still be
-   * syncing its ballot, and needs no pre-vote of this node if the phase-1 quorum is small.
-   */
-  long yieldNs() {
+  /** Returns the time to allow for two fsyncs, judging by that of this node's last ballot. */
+  long syncAllowanceNs() {
     final long syncNs = asked ? preparedNs - startedNs : 0;
-    return Math.min(2 * syncNs, MAX_YIELD_TIMEOUTS * settings.electionTimeoutNs());
+    return Math.min(2 * syncNs, MAX_ALLOWANCE_TIMEOUTS * settings.electionTimeoutNs());
   }
 
   void stop() {

@@ -67,6 +67,7 @@ final class Leader {
   private long sequence;
   private long awaited;
   private long progressNs;
+  private long syncAllowanceNs;
   private long heldAtLastProgress;
   private int reproposalSource;
 
@@ -239,6 +240,11 @@ final class Leader {
     inFlightBytes = 0;
   }
 
+  /** Extends the time that this leader may spend without progress, because fsyncs are slow. */
+  void allowForSyncs(final long allowanceNs) {
+    syncAllowanceNs = allowanceNs;
+  }
+
   void onStall(final long lengthNs) {
     progress.onStall(lengthNs);
     progressNs += lengthNs;
@@ -279,7 +285,7 @@ final class Leader {
    */
   boolean isOverdue(final long nowNs) {
     return !progress.quorumHeard(nowNs, settings.electionTimeoutNs())
-        || nowNs - progressNs > settings.electionTimeoutNs();
+        || nowNs - progressNs > settings.electionTimeoutNs() + syncAllowanceNs;
   }
 
   /** Tells the two causes of {@link #isOverdue} apart. */

@@ -129,9 +129,10 @@ final class RoleTransitions {
   /** Gives up this node's leadership or campaign, and postpones its next election. */
   void abandonLeadership(final TransitionCause cause, final long nowNs) {
     if (leader.isActive() || candidate.isActive()) {
+      // The rival may still be syncing, and a small phase-1 quorum cannot hold this node back.
       final boolean isOutbid = cause == TransitionCause.HIGHER_BALLOT;
       stepDown(cause);
-      election.postpone(isOutbid ? nowNs + candidate.yieldNs() : nowNs);
+      election.postpone(isOutbid ? nowNs + candidate.syncAllowanceNs() : nowNs);
     }
   }
 
@@ -175,6 +176,7 @@ final class RoleTransitions {
     if (candidate.doWork(nowNs) && leader.start(candidate.ballot(), candidate.promises(), nowNs)) {
       candidate.stop();
       follower.unfollow();
+      leader.allowForSyncs(candidate.syncAllowanceNs());
       times.repropose(nowNs);
       learner.onAnnounced(leader.ballot(), leader.firstInstanceOfBallot(), leader.chosenThrough());
       return 1;

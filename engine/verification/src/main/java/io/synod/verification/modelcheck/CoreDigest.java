@@ -60,7 +60,13 @@ final class CoreDigest {
           "Replica", Set.of("nowNs", "heldAtLastCycle", "earlyBallot", "earlyAttempt"),
           "Candidate", Set.of("startedNs", "position", "lateNs", "patienceNs", "hasTimedOut"),
           "LeadershipTransfer", Set.of("startedNs"),
-          "Leader", Set.of("progressNs", "heldAtLastProgress", "lengths", "inFlightBytes"),
+          "Leader",
+              Set.of(
+                  "progressNs",
+                  "syncAllowanceNs",
+                  "heldAtLastProgress",
+                  "lengths",
+                  "inFlightBytes"),
           "FetchWindow", Set.of("first", "last"),
           "Progress", Set.of("heardNs", "sorted", "votes"));
 

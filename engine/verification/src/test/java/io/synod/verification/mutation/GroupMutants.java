@@ -19,7 +19,10 @@ final class GroupMutants {
               .caughtBy("not answered at a shutdown"),
           mutant("no wait after being outbid", "a rival gets time to sync its ballot")
               .needs(Fault.SLOW_ELECTION)
-              .edit("RoleTransitions", "isOutbid ? nowNs + candidate.yieldNs() : nowNs", "nowNs")
+              .edit(
+                  "RoleTransitions",
+                  "isOutbid ? nowNs + candidate.syncAllowanceNs() : nowNs",
+                  "nowNs")
               .caughtBy("slow disks"),
           mutant("claim passed on", "a node sends only confirmed configurations")
               .needs(Fault.FALSE_CLAIM)
@@ -27,6 +30,10 @@ final class GroupMutants {
                   "ConfigurationGossip",
                   "sender.configuration(to, confirmed);",
                   "sender.configuration(to, latest);"),
+          mutant("leader recovery ignores slow disks", "a new leader waits for slow fsyncs")
+              .needs(Fault.SLOW_ELECTION)
+              .edit("RoleTransitions", "leader.allowForSyncs(candidate.syncAllowanceNs());", "")
+              .caughtBy("slow disks"),
           mutant("fsync never requested", "the duty cycle syncs the journal")
               .edit("ReplicaGroup", "work += store.doWork();", ""),
           mutant(
