@@ -107,10 +107,10 @@ public final class SynodNode implements AutoCloseable {
 
   /**
    * Returns whether this node is the leader. The result may be 10 ms old, so it must not be used
-   * for mutual exclusion.
+   * for mutual exclusion. It is false once the node's thread has been blocked for 5 seconds.
    */
   public boolean isLeader() {
-    return metric(Metric.IS_LEADER.key(), 0) == 1;
+    return metric(Metric.IS_LEADER.key(), 0) == 1 && !runner.isStale();
   }
 
   /**

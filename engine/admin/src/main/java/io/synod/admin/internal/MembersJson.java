@@ -7,6 +7,7 @@ import io.synod.server.common.MembershipChangeException;
 import io.synod.server.internal.admin.AdminResponse;
 import io.synod.server.internal.admin.AdminSource;
 import io.synod.server.internal.config.NodeSettings;
+import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,8 @@ final class MembersJson {
     json.name("nodeId").value(StatusJson.nodeId(settings));
     json.name("number").value(membership.number());
     json.name("leaderId").value(membership.leaderId());
+    json.name("ballot").value(node.metrics().getOrDefault(Metric.BALLOT.key(), 0L).longValue());
+    json.name("stale").value(node.isStale());
     json.name("members").beginArray();
     for (final Membership.Member member : membership.members()) {
       json.beginObject();

@@ -67,6 +67,10 @@ public final class NodeMetrics {
       new MetricMetadata("synod_is_ready", "1 if the node is ready; /ready says why it is not.");
   private static final MetricMetadata FAILED =
       new MetricMetadata("synod_has_failed", "1 if the node has failed and stopped voting.");
+  private static final MetricMetadata STALE =
+      new MetricMetadata(
+          "synod_is_stale",
+          "1 if the node's thread is blocked, so that its metrics are out of date.");
   private static final MetricMetadata WARNINGS =
       new MetricMetadata("synod_warnings", "Current warnings, which synod status prints.");
   private static final MetricMetadata NODE =
@@ -123,6 +127,7 @@ public final class NodeMetrics {
     addStages(snapshots);
     snapshots.add(gauge(READY, node.notReadyReason().isEmpty() ? 1 : 0));
     snapshots.add(gauge(FAILED, node.failure().isEmpty() ? 0 : 1));
+    snapshots.add(gauge(STALE, node.isStale() ? 1 : 0));
     snapshots.add(gauge(WARNINGS, node.warnings().size()));
     snapshots.add(info(NODE, identity.add("role", role())));
     snapshots.add(BUILD);

@@ -11,13 +11,17 @@ import io.synod.server.common.MembershipChangeException;
 import io.synod.server.internal.admin.AdminResponse;
 import io.synod.server.internal.admin.AdminSource;
 import io.synod.server.internal.admin.Promoter;
+import io.synod.server.internal.membership.ChangeRequest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /**
  * The routes below {@code /v1}, which read a node's status and operate its cluster. {@code
@@ -28,6 +32,8 @@ final class NodeRoutes {
   private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration MEMBERS_TIMEOUT = Duration.ofSeconds(35);
+  private static final Executor STALL_CHECK =
+      CompletableFuture.delayedExecutor(250, TimeUnit.MILLISECONDS, Runnable::run);
 
   private CompletableFuture<Long> snapshot;
 
@@ -76,7 +82,7 @@ final class NodeRoutes {
     final AdminSource node = exchange.node();
     if (exchange.query() == null) {
       exchange.sendLater(
-          node.membership(),
+          watched(node, node::membership),
           MEMBERS_TIMEOUT,
           membership -> json -> MembersJson.members(json, node, membership),
           NodeRoutes::unavailable);
@@ -90,8 +96,20 @@ final class NodeRoutes {
 
   private static void changeMembers(final AdminExchange exchange) {
     final AdminSource node = exchange.node();
+    final ChangeRequest request = ChangeJson.parse(exchange.body());
+    if (node.isStale()) {
+      // The request has not reached the thread, so the caller may safely try another node.
+      exchange.send(
+          MembersJson.failure(
+              node,
+              new MembershipChangeException(
+                  MembershipChangeException.Reason.NOT_LEADER,
+                  AdminSource.ANY,
+                  describeStale(node))));
+      return;
+    }
     exchange.sendLater(
-        node.changeMembership(ChangeJson.parse(exchange.body())),
+        watch(node, node.changeMembership(request)),
         MEMBERS_TIMEOUT,
         membership -> json -> MembersJson.members(json, node, membership),
         error ->
@@ -131,7 +149,7 @@ final class NodeRoutes {
       }
     }
     exchange.sendLater(
-        exchange.node().transferLeadership(transferee),
+        watched(exchange.node(), () -> exchange.node().transferLeadership(transferee)),
         TRANSFER_TIMEOUT,
         leader -> json -> json.name("leader").value(leader),
         NodeRoutes::unavailable);
@@ -152,7 +170,7 @@ final class NodeRoutes {
   /** Returns the snapshot in progress, or starts one. A large state can take minutes to write. */
   private synchronized CompletableFuture<Long> snapshot(final AdminSource node) {
     if (snapshot == null || snapshot.isDone()) {
-      snapshot = node.takeSnapshot();
+      snapshot = unlessStale(node, node::takeSnapshot);
     }
     return snapshot;
   }
@@ -169,7 +187,7 @@ final class NodeRoutes {
 
   private static void stateHash(final AdminExchange exchange) {
     exchange.sendLater(
-        exchange.node().stateHash(),
+        unlessStale(exchange.node(), exchange.node()::stateHash),
         HASH_TIMEOUT,
         hash -> json -> StatusJson.stateHash(json, hash),
         NodeRoutes::unavailable);
@@ -178,6 +196,37 @@ final class NodeRoutes {
   private static void promote(final AdminExchange exchange) {
     final Promoter promoter = exchange.node().promoter();
     exchange.send(promoter.receive(exchange.query(), exchange.upload(promoter::onAnswered)));
+  }
+
+  /** Makes a request of the node's thread, unless that thread is blocked. */
+  private static <T> CompletableFuture<T> unlessStale(
+      final AdminSource node, final Supplier<CompletableFuture<T>> request) {
+    return node.isStale()
+        ? CompletableFuture.failedFuture(new IllegalStateException(describeStale(node)))
+        : request.get();
+  }
+
+  private static <T> CompletableFuture<T> watched(
+      final AdminSource node, final Supplier<CompletableFuture<T>> request) {
+    return unlessStale(node, () -> watch(node, request.get()));
+  }
+
+  /**
+   * Fails a pending request once the node's thread is blocked. This does not suit a snapshot or a
+   * state hash, which may themselves occupy the thread for long.
+   */
+  private static <T> CompletableFuture<T> watch(
+      final AdminSource node, final CompletableFuture<T> result) {
+    if (node.isStale()) {
+      result.completeExceptionally(new IllegalStateException(describeStale(node)));
+    } else if (!result.isDone()) {
+      STALL_CHECK.execute(() -> watch(node, result));
+    }
+    return result;
+  }
+
+  private static String describeStale(final AdminSource node) {
+    return "the node cannot answer, because it " + node.notReadyReason();
   }
 
   private static AdminResponse unavailable(final Throwable error) {

@@ -33,6 +33,7 @@ final class StatusJson {
     final String notReadyReason = node.notReadyReason();
     json.name("ready").value(notReadyReason.isEmpty());
     json.name("notReadyReason").value(notReadyReason);
+    json.name("stale").value(node.isStale());
     json.name("startedMs").value(node.startedMs());
   }
 

@@ -404,9 +404,14 @@ components:
       type: object
       description: Settings by name, as in a settings file.
       additionalProperties: {type: string}
+    Stale:
+      type: boolean
+      description: >-
+        Whether the node's thread has been blocked for 5 seconds. The response is then out of date
+        and names no leader, and requests that need the thread fail at once.
     Status:
       type: object
-      required: [settings, metrics, warnings, role, failure, ready, notReadyReason, startedMs]
+      required: [settings, metrics, warnings, role, failure, ready, notReadyReason, stale, startedMs]
       properties:
         settings: {$ref: "#/components/schemas/Settings"}
         metrics:
@@ -424,6 +429,7 @@ components:
           description: Why the node has stopped voting, or an empty string.
         ready: {type: boolean, description: Whether `/ready` answers with 200.}
         notReadyReason: {type: string}
+        stale: {$ref: "#/components/schemas/Stale"}
         startedMs: {$ref: "#/components/schemas/TimeMs"}
     Event:
       type: object
@@ -494,6 +500,11 @@ components:
         nodeId: {type: integer, description: The node that answers.}
         number: {type: integer, description: Every change increments this number.}
         leaderId: {type: integer, description: "The leader's id, or -1 if the node knows none."}
+        ballot:
+          type: integer
+          format: int64
+          description: If nodes name different leaders, the one with the highest ballot is right.
+        stale: {$ref: "#/components/schemas/Stale"}
         members:
           type: array
           items:

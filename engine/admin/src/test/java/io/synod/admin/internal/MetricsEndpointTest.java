@@ -71,6 +71,7 @@ class MetricsEndpointTest {
             "shop_wait_seconds_total{queue=\"a/b\"} 2.0",
             "synod_is_ready 0.0",
             "synod_has_failed 0.0",
+            "synod_is_stale 1.0",
             "synod_warnings 2.0",
             "synod_node_info{application=\"shop\",cluster_id=\"7\",node_id=\"1\",role=\"server\"} 1",
             "synod_stage_duration_seconds_bucket{stage=\"commit\",le=\"1.0E-5\"} 0",
@@ -127,6 +128,7 @@ class MetricsEndpointTest {
       case "metrics" -> values;
       case "applicationMetricHelp" -> Map.of("shop_wait_nanoseconds_total", "Time spent waiting.");
       case "notReadyReason" -> "has no quorum";
+      case "isStale" -> true;
       case "failure" -> "";
       case "warnings" -> List.of("one", "two");
       case "knownMembership" -> Memberships.of(Configuration.servers(1, 2, 3), 2);

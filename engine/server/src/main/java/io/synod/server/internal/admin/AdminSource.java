@@ -64,6 +64,14 @@ public interface AdminSource {
    */
   String failure();
 
+  /**
+   * Returns true if the node's thread is blocked or has ended. The metrics and the known membership
+   * are then out of date and name no leader, and the thread answers no request.
+   */
+  default boolean isStale() {
+    return false;
+  }
+
   /** Returns why the node should not get traffic, or an empty string if it is ready. */
   default String notReadyReason() {
     return failure();

@@ -7,6 +7,11 @@ package io.synod.server.internal.health;
  * @param stalledNs for how long the thread has not run its duty cycle.
  */
 public record HostState(Phase phase, Throwable failure, long stalledNs) {
+  /** Returns true if a thread has stalled for so long that what it has published is out of date. */
+  public static boolean isStale(final long stalledNs) {
+    return stalledNs >= Readiness.MAX_STALL_NS;
+  }
+
   /** Whether the node should be running, or why not. */
   public enum Phase {
     RUNNING(""),

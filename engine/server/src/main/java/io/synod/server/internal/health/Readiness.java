@@ -141,7 +141,7 @@ public final class Readiness {
     if (host.phase() != HostState.Phase.RUNNING) {
       return host.phase().text;
     }
-    if (host.stalledNs() >= MAX_STALL_NS) {
+    if (HostState.isStale(host.stalledNs())) {
       return Liveness.describeStall(host.stalledNs());
     }
     final State now = state;

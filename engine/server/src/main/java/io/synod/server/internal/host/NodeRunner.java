@@ -28,6 +28,7 @@ import io.synod.server.internal.latency.Stage;
 import io.synod.server.internal.membership.ChangeRequest;
 import io.synod.server.internal.membership.MembershipWatch;
 import io.synod.server.internal.membership.Memberships;
+import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.rsm.DeterminismChecker;
 import io.synod.server.internal.rsm.SupportedVersions;
 import io.synod.server.internal.runtime.NodeEvent;
@@ -387,7 +388,17 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
 
   @Override
   public Map<String, Long> metrics() {
-    return agent.counters().values();
+    final Map<String, Long> values = agent.counters().values();
+    if (isStale()) {
+      values.replace(Metric.IS_LEADER.key(), 0L);
+      values.replace(Metric.LEADER_ID.key(), (long) AdminSource.ANY);
+    }
+    return values;
+  }
+
+  @Override
+  public boolean isStale() {
+    return HostState.isStale(agent.stalledNs());
   }
 
   @Override
@@ -472,9 +483,9 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
 
   @Override
   public Membership knownMembership() {
-    // A node that has failed while it led must not present itself as the leader.
+    // A node that has failed or stalled while it led must not present itself as the leader.
     final int leaderId =
-        failure == null ? agent.group().health().role().leaderId() : AdminSource.ANY;
+        failure == null && !isStale() ? agent.group().health().role().leaderId() : AdminSource.ANY;
     return Memberships.of(agent.group().membership().view().latest(), leaderId);
   }
 

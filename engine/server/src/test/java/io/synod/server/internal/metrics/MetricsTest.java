@@ -55,6 +55,7 @@ class MetricsTest {
       | --- | --- | --- |
       | `synod_stage_duration_seconds` | histogram | Duration of commits and votes. Label `stage`: a [stage](../operations/monitoring.md#latency-breakdown), or `machine-pause`. |
       | `synod_is_ready` | gauge | 1 if `GET /ready` returns 200. |
+      | `synod_is_stale` | gauge | 1 if the node's thread has been blocked for 5 seconds. The counters above are then out of date, and name no leader. |
       | `synod_has_failed` | gauge | 1 if the node has failed and stopped voting. It then exports none of the counters above. |
       | `synod_warnings` | gauge | Current [warnings](../operations/monitoring.md#warnings). |
       | `synod_node_info` | gauge | Always 1. Labels `cluster_id`, `node_id`, `application` and `role`, which is `server`, `witness`, `proposer`, `observer`, `non-voting-witness` or `removed`. |

@@ -83,10 +83,12 @@ final class BackupRun {
     // The leader's metrics may be 10 ms and one duty cycle old.
     Thread.sleep(PUBLISH_MS);
     final StringBuilder problems = new StringBuilder();
-    for (final NodeStatus node : statuses()) {
-      if (node.metric(Metric.IS_LEADER) == 1) {
-        return node.metric(Metric.APPLIED_INSTANCE);
-      }
+    final List<NodeStatus> statuses = statuses();
+    final NodeStatus leader = NodeStatus.leader(statuses).orElse(null);
+    if (leader != null) {
+      return leader.metric(Metric.APPLIED_INSTANCE);
+    }
+    for (final NodeStatus node : statuses) {
       if (!node.isUp()) {
         problems.append("; ").append(node.endpoint()).append(": ").append(node.problem());
       }

@@ -10,7 +10,6 @@ import io.synod.cli.internal.status.ClusterFinder;
 import io.synod.cli.internal.status.NodeStatus;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.server.internal.admin.AdminSource;
-import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,20 +80,22 @@ final class TransferCommand implements Callable<Integer> {
   }
 
   private NodeStatus leader(final AdminClient client) throws InterruptedException {
-    long known = AdminSource.ANY;
+    final List<NodeStatus> statuses = new ArrayList<>();
     final List<String> unavailable = new ArrayList<>();
     final List<Endpoint> members =
         ClusterFinder.adminApis(client, nodes.stream().map(Endpoint::parse).toList());
     for (final Endpoint endpoint : members) {
       final NodeStatus status = NodeStatus.of(client, endpoint);
-      if (status.isCurrent() && status.metric(Metric.IS_LEADER) == 1) {
-        return status;
-      }
-      known = Math.max(known, status.metric(Metric.LEADER_ID));
+      statuses.add(status);
       if (!status.problem().isEmpty()) {
         unavailable.add(endpoint + ": " + status.problem());
       }
     }
+    final NodeStatus leader = NodeStatus.leader(statuses).orElse(null);
+    if (leader != null) {
+      return leader;
+    }
+    final long known = NodeStatus.leaderId(statuses);
     throw new UserException(
         "none of these nodes is the leader: "
             + String.join(", ", members.stream().map(Endpoint::toString).toList())

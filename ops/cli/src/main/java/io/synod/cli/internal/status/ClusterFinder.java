@@ -118,20 +118,29 @@ public final class ClusterFinder {
     return newest();
   }
 
-  /** Returns the answer with the newest configuration, preferably that of the leader. */
+  /**
+   * Returns an answer with the newest configuration: that of the leader, or else preferably that of
+   * a node whose thread is not blocked.
+   */
   public ClusterView newest() {
-    return ofCluster().stream()
-        .max(
-            Comparator.comparingInt((ClusterView view) -> view.membership().number())
-                .thenComparing(ClusterView::isLeader))
+    return leader()
+        .or(
+            () ->
+                ofNewestConfiguration().stream().max(Comparator.comparing(ClusterView::isCurrent)))
         .orElseThrow();
   }
 
   /** Returns the leader of the newest configuration, if it has answered. */
   public Optional<ClusterView> leader() {
-    return ofCluster().isEmpty()
-        ? Optional.empty()
-        : Optional.of(newest()).filter(ClusterView::isLeader);
+    final List<ClusterView> newest = ofNewestConfiguration();
+    final long id = LeaderClaim.leader(newest.stream().map(ClusterView::claim).toList());
+    return newest.stream().filter(view -> view.nodeId() == id).findFirst();
+  }
+
+  private List<ClusterView> ofNewestConfiguration() {
+    final int number =
+        ofCluster().stream().mapToInt(view -> view.membership().number()).max().orElse(0);
+    return ofCluster().stream().filter(view -> view.membership().number() == number).toList();
   }
 
   /** Explains why {@link #leader} is empty. */

@@ -66,6 +66,16 @@ public record ClusterView(
     return nodeId == membership.leaderId();
   }
 
+  /** Returns false if the node's thread is blocked, so that its response is out of date. */
+  boolean isCurrent() {
+    return !json.has("stale") || !json.get("stale").getAsBoolean();
+  }
+
+  LeaderClaim claim() {
+    final long ballot = json.has("ballot") ? json.get("ballot").getAsLong() : 0;
+    return new LeaderClaim(nodeId, membership.leaderId(), isLeader(), ballot, isCurrent());
+  }
+
   private static <E extends Enum<E>> JsonDeserializer<E> constants(final Class<E> type) {
     return (json, declared, context) ->
         Enum.valueOf(type, json.getAsString().toUpperCase(Locale.ROOT).replace('-', '_'));

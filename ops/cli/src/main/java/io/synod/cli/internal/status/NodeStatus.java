@@ -10,6 +10,7 @@ import java.net.http.HttpTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -90,7 +91,7 @@ public record NodeStatus(
 
   /**
    * Returns whether the node's metrics are recent. A node that has failed or whose thread is
-   * blocked keeps reporting its last role.
+   * blocked reports old values.
    */
   public boolean isCurrent() {
     return isUp() && !Liveness.isStall(notReadyReason);
@@ -99,6 +100,28 @@ public record NodeStatus(
   /** Returns the value of a metric, or -1 if the node did not report it. */
   public long metric(final Metric metric) {
     return metrics.getOrDefault(metric.key(), -1L);
+  }
+
+  /** Returns the id of the leader that the nodes name, or -1. It may not be among them. */
+  public static long leaderId(final List<NodeStatus> nodes) {
+    return LeaderClaim.leader(nodes.stream().map(NodeStatus::claim).toList());
+  }
+
+  /** Returns the leader, if it is among the nodes. */
+  public static Optional<NodeStatus> leader(final List<NodeStatus> nodes) {
+    final long id = leaderId(nodes);
+    return nodes.stream().filter(node -> id >= 0 && node.claim().nodeId() == id).findFirst();
+  }
+
+  private LeaderClaim claim() {
+    return new LeaderClaim(
+        settings.containsKey("node.id")
+            ? Long.parseLong(settings.get("node.id"))
+            : LeaderClaim.NONE,
+        metric(Metric.LEADER_ID),
+        metric(Metric.IS_LEADER) == 1,
+        metric(Metric.BALLOT),
+        isCurrent());
   }
 
   private static NodeStatus unavailable(

@@ -319,13 +319,16 @@ public final class StatusCommand implements Callable<Integer> {
             + (ids.size() == 1 ? "node " : "nodes ")
             + String.join(", ", ids));
     out.println(
-        nodes.stream().anyMatch(node -> node.metric(Metric.IS_LEADER) == 1)
+        NodeStatus.leaderId(nodes) >= 0
             ? "the leader brings them up to date, and then they vote again"
             : "if no leader is elected, too few voting nodes are left: see synod unsafe-recover --help");
   }
 
   private static String role(final NodeStatus node) {
     final String kind = node.kind().equals("server") ? "" : node.kind();
+    if (!node.isCurrent()) {
+      return kind.isEmpty() ? "stale" : kind + ", stale";
+    }
     if (node.metric(Metric.IS_RECOVERING_VOTES) == 1) {
       return kind.isEmpty() ? "recovering" : kind + ", recovering";
     }

@@ -1,6 +1,5 @@
 package io.synod.cli.internal.status;
 
-import io.synod.server.internal.metrics.Metric;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,7 +47,7 @@ record Verdict(State state, String reason) {
       }
     }
     final List<NodeStatus> unready = members.stream().filter(node -> !node.isReady()).toList();
-    final long leader = leader(members);
+    final long leader = NodeStatus.leaderId(members);
     if (leader < 0) {
       final long up = members.stream().filter(NodeStatus::isRunning).count();
       return new Verdict(
@@ -72,27 +71,6 @@ record Verdict(State state, String reason) {
   @Override
   public String toString() {
     return state + ": " + reason;
-  }
-
-  /**
-   * Returns the leader of the highest ballot, or -1. The word of a follower counts, because the
-   * leader's admin API may be out of the caller's reach, unless the leader itself contradicts it.
-   */
-  private static long leader(final List<NodeStatus> nodes) {
-    long leader = -1;
-    long ballot = Long.MIN_VALUE;
-    for (final NodeStatus node : nodes) {
-      final long id = node.metric(Metric.LEADER_ID);
-      final boolean isDenied =
-          nodes.stream()
-              .filter(other -> Long.toString(id).equals(other.settings().get("node.id")))
-              .anyMatch(other -> !other.isCurrent() || other.metric(Metric.IS_LEADER) != 1);
-      if (node.isCurrent() && id >= 0 && !isDenied && node.metric(Metric.BALLOT) > ballot) {
-        leader = id;
-        ballot = node.metric(Metric.BALLOT);
-      }
-    }
-    return leader;
   }
 
   private static String count(final long count, final List<NodeStatus> members) {
