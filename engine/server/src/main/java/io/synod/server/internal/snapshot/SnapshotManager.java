@@ -567,6 +567,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
               Locale.ROOT,
               "the state loaded from a snapshot differs from the state that was saved;"
                   + " check that saveSnapshot, loadSnapshot and stateHash cover the same fields,"
+                  + " that loadSnapshot replaces the state that it finds,"
                   + " and that a release that changes stateHash raises maxVersion():"
                   + " file=%s hash=%016x expected=%016x",
               file,
