@@ -47,6 +47,63 @@ tests:
         exp_samples:
           - {labels: '{alertname="SynodNoLeader",cluster="a"}', value: 1}
 
+  - name: A disk hangs in one cluster, the followers of another lose contact, and a third is healthy
+    interval: 1m
+    input_series:
+      - {series: 'synod_voters{job="synod",cluster="a",instance="1"}', values: 3x10}
+      - {series: 'synod_voters_needed{job="synod",cluster="a",instance="1"}', values: 2x10}
+      - {series: 'synod_is_ready{job="synod",cluster="a",instance="1"}', values: 1x10}
+      - {series: 'synod_is_leader{job="synod",cluster="a",instance="1"}', values: 1x10}
+      - {series: 'synod_can_take_over{job="synod",cluster="a",instance="1"}', values: 1x10}
+      - {series: 'synod_voters{job="synod",cluster="a",instance="2"}', values: 3x10}
+      - {series: 'synod_voters_needed{job="synod",cluster="a",instance="2"}', values: 2x10}
+      - {series: 'synod_is_ready{job="synod",cluster="a",instance="2"}', values: 1x10}
+      - {series: 'synod_is_leader{job="synod",cluster="a",instance="2"}', values: 0x10}
+      - {series: 'synod_can_take_over{job="synod",cluster="a",instance="2"}', values: 1x10}
+      - {series: 'synod_voters{job="synod",cluster="a",instance="3"}', values: 3x10}
+      - {series: 'synod_voters_needed{job="synod",cluster="a",instance="3"}', values: 2x10}
+      - {series: 'synod_is_ready{job="synod",cluster="a",instance="3"}', values: 0x10}
+      - {series: 'synod_is_leader{job="synod",cluster="a",instance="3"}', values: 0x10}
+      - {series: 'synod_can_take_over{job="synod",cluster="a",instance="3"}', values: 0x10}
+      - {series: 'synod_voters{job="synod",cluster="b",instance="4"}', values: 3x10}
+      - {series: 'synod_voters_needed{job="synod",cluster="b",instance="4"}', values: 2x10}
+      - {series: 'synod_is_ready{job="synod",cluster="b",instance="4"}', values: 1x10}
+      - {series: 'synod_is_leader{job="synod",cluster="b",instance="4"}', values: 1x10}
+      - {series: 'synod_can_take_over{job="synod",cluster="b",instance="4"}', values: 1x10}
+      - {series: 'synod_voters{job="synod",cluster="b",instance="5"}', values: 3x10}
+      - {series: 'synod_voters_needed{job="synod",cluster="b",instance="5"}', values: 2x10}
+      - {series: 'synod_is_ready{job="synod",cluster="b",instance="5"}', values: 1x10}
+      - {series: 'synod_is_leader{job="synod",cluster="b",instance="5"}', values: 0x10}
+      - {series: 'synod_can_take_over{job="synod",cluster="b",instance="5"}', values: 0x10}
+      - {series: 'synod_voters{job="synod",cluster="b",instance="6"}', values: 3x10}
+      - {series: 'synod_voters_needed{job="synod",cluster="b",instance="6"}', values: 2x10}
+      - {series: 'synod_is_ready{job="synod",cluster="b",instance="6"}', values: 1x10}
+      - {series: 'synod_is_leader{job="synod",cluster="b",instance="6"}', values: 0x10}
+      - {series: 'synod_can_take_over{job="synod",cluster="b",instance="6"}', values: 0x10}
+      - {series: 'synod_voters{job="synod",cluster="c",instance="7"}', values: 3x10}
+      - {series: 'synod_voters_needed{job="synod",cluster="c",instance="7"}', values: 2x10}
+      - {series: 'synod_is_ready{job="synod",cluster="c",instance="7"}', values: 1x10}
+      - {series: 'synod_is_leader{job="synod",cluster="c",instance="7"}', values: 1x10}
+      - {series: 'synod_can_take_over{job="synod",cluster="c",instance="7"}', values: 1x10}
+      - {series: 'synod_voters{job="synod",cluster="c",instance="8"}', values: 3x10}
+      - {series: 'synod_voters_needed{job="synod",cluster="c",instance="8"}', values: 2x10}
+      - {series: 'synod_is_ready{job="synod",cluster="c",instance="8"}', values: 1x10}
+      - {series: 'synod_is_leader{job="synod",cluster="c",instance="8"}', values: 0x10}
+      - {series: 'synod_can_take_over{job="synod",cluster="c",instance="8"}', values: 1x10}
+      - {series: 'synod_voters{job="synod",cluster="c",instance="9"}', values: 3x10}
+      - {series: 'synod_voters_needed{job="synod",cluster="c",instance="9"}', values: 2x10}
+      - {series: 'synod_is_ready{job="synod",cluster="c",instance="9"}', values: 1x10}
+      - {series: 'synod_is_leader{job="synod",cluster="c",instance="9"}', values: 0x10}
+      - {series: 'synod_can_take_over{job="synod",cluster="c",instance="9"}', values: 1x10}
+      - {series: 'up{job="synod",cluster="c",instance="7"}', values: 1x10}
+    promql_expr_test:
+      - expr: count by (alertname, cluster, instance) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="SynodNodeNotReady",cluster="a",instance="3"}', value: 1}
+          - {labels: '{alertname="SynodNoSpareVoter",cluster="a"}', value: 1}
+          - {labels: '{alertname="SynodNoSuccessor",cluster="b"}', value: 1}
+
   - name: All nodes are down
     interval: 1m
     input_series:

@@ -50,6 +50,31 @@ groups:
           description: "{{ $labels.instance }} runs, but is not ready. GET /ready says why."
           runbook_url: https://example.org/synod/blob/main/engine/doc/operations/alerts.md#synodnodenotready
 
+      # A cluster that has no spare voter by design, such as a single node, raises neither alert.
+      - alert: SynodNoSpareVoter
+        expr: |
+          count by (job, cluster) (synod_voters_needed and on (job, instance) synod_is_ready == 1)
+          <= max by (job, cluster) (synod_voters_needed < synod_voters)
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: The cluster cannot lose another voter.
+          description: "Too few voters are ready to survive the next failure. Do not stop a node."
+          runbook_url: https://example.org/synod/blob/main/engine/doc/operations/alerts.md#synodnosparevoter
+
+      - alert: SynodNoSuccessor
+        expr: |
+          max by (job, cluster) (synod_can_take_over and on (job, instance) synod_is_leader == 0) == 0
+          and on (job, cluster) synod_voters_needed < synod_voters
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: No follower could take over.
+          description: "No follower is ready and reaches a quorum without the leader. Do not stop the leader."
+          runbook_url: https://example.org/synod/blob/main/engine/doc/operations/alerts.md#synodnosuccessor
+
       - alert: SynodPeerUnreachable
         expr: |
           max by (job, cluster, peer) (

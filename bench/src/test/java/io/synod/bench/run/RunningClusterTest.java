@@ -118,7 +118,7 @@ class RunningClusterTest {
       assertTrue(
           some.out().startsWith("degraded: node 1 leads, and 2 of 3 members are ready"),
           some.out());
-      assertEquals(2, some.out().lines().filter(line -> line.endsWith(" down")).count());
+      assertEquals(1, some.out().lines().filter(line -> line.endsWith(" down")).count());
 
       cluster.kill(2);
       final CommandRun none = awaitStatus(4, nodes);

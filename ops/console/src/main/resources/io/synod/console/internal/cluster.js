@@ -93,17 +93,22 @@ export class Cluster {
     return this.members.filter((member) => member.isAnswering);
   }
 
-  /** The answering member that leads. A deposed leader may not know yet, so the ballot decides. */
+  /** The leader, if it answers. */
   get leader() {
-    return this.answering
-        .filter((member) => member.metric('is_leader') === 1)
-        .sort((a, b) => b.metric('ballot') - a.metric('ballot'))[0];
+    const id = this.leaderId;
+    return this.answering.find((member) => member.id === id);
   }
 
-  /** The id of the leader, even if this browser cannot reach it, or -1. */
+  /**
+   * The id of the leader, even if this browser cannot reach it, or -1. This is the rule of the
+   * command line's LeaderClaim: the highest ballot decides, unless its leader denies that it leads.
+   */
   get leaderId() {
-    const follower = this.answering.find((member) => member.status.ready);
-    return this.leader?.id ?? follower?.metric('leader_id') ?? -1;
+    const leads = (member) => !member.status.failure && member.metric('is_leader') === 1;
+    const isDenied = (id) => this.answering.some((member) => member.id === id && !leads(member));
+    return this.answering
+        .filter((member) => !member.status.failure && member.metric('leader_id') >= 0 && !isDenied(member.metric('leader_id')))
+        .sort((a, b) => b.metric('ballot') - a.metric('ballot') || leads(b) - leads(a))[0]?.metric('leader_id') ?? -1;
   }
 
   /** The answering member that knows most about the log. */

@@ -58,7 +58,11 @@ export function verdictOf(cluster) {
   }
   const {phase1Quorum, phase2Quorum} = cluster.configuration;
   const voters = cluster.members.filter((member) => member.isVoter && !broken.includes(member));
-  const spare = voters.length - Math.max(phase1Quorum, phase2Quorum);
+  // Each node says whether it could replace the leader. One that this browser cannot ask is assumed to.
+  const successors = cluster.members.filter((member) => member.id !== cluster.leaderId && !broken.includes(member) &&
+      ['server', 'proposer'].includes(member.role) && (!member.isAnswering || member.metric('can_take_over') === 1));
+  const spareVoters = voters.length - Math.max(phase1Quorum, phase2Quorum);
+  const spare = Math.min(spareVoters, successors.length);
   const tolerance = spare > 0 ? `tolerates ${plural(spare, 'failure')}` : 'cannot tolerate a failure';
   const detail = [...problems, capital(`node ${cluster.leaderId} leads, and the cluster ${tolerance}.`)].join(' ');
   if (broken.length > 0) {

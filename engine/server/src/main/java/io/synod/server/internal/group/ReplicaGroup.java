@@ -474,7 +474,7 @@ public final class ReplicaGroup implements AutoCloseable {
                 replica.storedThrough(),
                 replica.appliedThrough(),
                 isObserver() ? events.isIncomplete(publishedEvents()) : replica.isRecoveringVotes(),
-                replica.hasCapacity(),
+                health.canStore(),
                 replica.hasForeignDisk(),
                 isLearner && !replica.isApplyingPaused(),
                 minVersion,
@@ -535,6 +535,9 @@ public final class ReplicaGroup implements AutoCloseable {
     metrics.register(Metric.TIMERS, () -> applier.systemState().timers().size());
     metrics.register(Metric.CLUSTER_TIME_NANOSECONDS, applier::clusterTimeNs);
     metrics.register(Metric.JOURNAL_HAS_CAPACITY, health::hasCapacity);
+    metrics.register(
+        Metric.VOTERS_NEEDED, () -> health.isVoter() ? health.votersNeeded() : Metrics.ABSENT);
+    metrics.register(Metric.CAN_TAKE_OVER, () -> health.canTakeOver() ? 1 : 0);
     metrics.register(Metric.STATE_HASHES, divergence::comparisons);
     metrics.register(Metric.STATE_AGREED_INSTANCE, divergence::agreedThrough);
     metrics.register(Metric.PEER_DIVERGED_INSTANCE, () -> peerDivergedInstance);

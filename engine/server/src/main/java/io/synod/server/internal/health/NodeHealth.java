@@ -1,6 +1,7 @@
 package io.synod.server.internal.health;
 
 import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.Replica;
 import io.synod.paxos.internal.ReplicaSettings;
 import io.synod.server.common.NodeRole;
@@ -27,6 +28,8 @@ public final class NodeHealth {
 
   private volatile NodeRole role = new NodeRole(false, Replica.NO_LEADER);
   private volatile String outOfSpaceReason = "";
+  private Member self;
+  private int votersNeeded;
   private long updatedNs;
   private boolean isRecovering;
   private boolean isCorrupt;
@@ -71,12 +74,47 @@ public final class NodeHealth {
     return hasCapacity ? 1 : 0;
   }
 
+  /** Takes the result of the {@link StorageCheck}, which is empty if there is no fault. */
+  public void onStorageFault(final String fault) {
+    if (!fault.equals(readiness.storageFault())) {
+      readiness.storageFault(fault);
+      log.onWarning(fault.isEmpty() ? "can use its storage again" : fault);
+    }
+  }
+
+  /** Returns true if the node could store a promise and a vote now. */
+  public boolean canStore() {
+    return replica.hasCapacity() && readiness.storageFault().isEmpty();
+  }
+
+  public boolean isVoter() {
+    return self != null && self.isAcceptor();
+  }
+
+  /** Returns the number of voters that a new leader needs. */
+  public int votersNeeded() {
+    return votersNeeded;
+  }
+
+  /**
+   * Returns true if this node could replace the leader, as far as it can tell. Only {@link
+   * ClusterHealth} also knows whether the voters that it reaches are ready.
+   */
+  public boolean canTakeOver() {
+    return self != null
+        && self.isProposer()
+        && readiness.isReady()
+        && contact.votersUpBesides(role.leaderId()) + (isVoter() ? 1 : 0) >= votersNeeded;
+  }
+
   public void start(final long nowNs) {
     updatedNs = nowNs;
     update(nowNs);
   }
 
   public void reconfigure(final Configuration latest) {
+    self = latest.indexOf(nodeId) < 0 ? null : latest.member(nodeId);
+    votersNeeded = Math.max(latest.quorums().phase1(), latest.quorums().phase2());
     contact.reconfigure(latest);
     readiness.reconfigure(latest);
   }
@@ -179,13 +217,19 @@ public final class NodeHealth {
       if (!outOfSpaceReason.isEmpty()) {
         return Readiness.State.OUT_OF_SPACE;
       }
+      if (!readiness.storageFault().isEmpty()) {
+        return Readiness.State.STORAGE_FAULT;
+      }
       if (isLoading.getAsBoolean()) {
         return Readiness.State.LOADING;
       }
       if (replica.configuration().indexOf(nodeId) < 0) {
         return Readiness.State.JOINING;
       }
-      return isRecovering ? Readiness.State.RECOVERING_VOTES : Readiness.State.READY;
+      if (isRecovering) {
+        return Readiness.State.RECOVERING_VOTES;
+      }
+      return isCorrupt ? Readiness.State.CORRUPT : Readiness.State.READY;
     }
   }
 }

@@ -104,6 +104,7 @@ public final class NodeWarnings {
     if (sessions > settings.sessionLimit()) {
       warnings.add(exceedsSetting("session.limit", sessions));
     }
+    warnings.add(health.readiness().storageFault());
     final String outOfSpaceReason = health.outOfSpaceReason();
     if (!outOfSpaceReason.isEmpty()) {
       warnings.add("cannot create the next journal segment: " + outOfSpaceReason);

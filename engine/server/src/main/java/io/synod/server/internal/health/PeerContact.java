@@ -122,6 +122,14 @@ public final class PeerContact {
     return null;
   }
 
+  int votersUpBesides(final int id) {
+    int count = 0;
+    for (final Peer peer : peers) {
+      count += peer.id != id && peer.isUp() && peer.member.isAcceptor() ? 1 : 0;
+    }
+    return count;
+  }
+
   boolean isDown(final int id) {
     final Peer peer = find(id);
     return peer != null && peer.isDown;

@@ -12,9 +12,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 
 /**
- * Decides whether a node is ready: its thread runs, it is a working member of a cluster that has a
- * leader, and its state is recent. Any thread may call {@link #notReadyReason} and {@link
- * #warnings}.
+ * Decides whether a node is ready: its thread and its storage work, it is a member of a cluster
+ * that has a leader, and its state is recent. Any thread may call {@link #notReadyReason} and
+ * {@link #warnings}.
  *
  * <p>A leader steps down if it hears no quorum, so a node that knows a leader has a quorum. An
  * election leaves a node without a leader for a moment, which must not make it unready. The quorum
@@ -41,11 +41,13 @@ public final class Readiness {
     REMOVED("was removed from the cluster"),
     FOREIGN_DISK("does not vote, because the cluster knows it with another data directory"),
     OUT_OF_SPACE("cannot extend its journal: its warnings say why"),
+    STORAGE_FAULT("cannot use its storage"),
     LOADING("is loading a snapshot"),
     NO_QUORUM("has no quorum"),
     STARTING("has not heard a leader since it started"),
     JOINING("is joining: it is fetching the log up to the change that added it"),
     RECOVERING_VOTES("is recovering its votes from the leader"),
+    CORRUPT("has a corrupt journal, which its peers have yet to repair"),
     LEADER_UNREACHABLE("hears the leader, but the leader does not answer its messages"),
     RESUMING("was out of contact, and does not know yet how far behind it is"),
     BEHIND("is catching up"),
@@ -106,6 +108,7 @@ public final class Readiness {
   private volatile State state = State.STARTING;
   private volatile boolean isQuorumLost;
   private volatile long lag;
+  private volatile String storageFault = "";
   private boolean hadLeader;
   private long leaderlessNs;
 
@@ -145,7 +148,9 @@ public final class Readiness {
       return Liveness.describeStall(host.stalledNs());
     }
     final State now = state;
+    final String fault = storageFault;
     return switch (now) {
+      case STORAGE_FAULT -> fault.isEmpty() ? now.text : fault;
       case NO_QUORUM -> quorumLoss().toString();
       case BEHIND -> now.text + ": it is " + lag + " instances behind";
       default -> now.text;
@@ -170,6 +175,18 @@ public final class Readiness {
       }
     }
     return warnings;
+  }
+
+  boolean isReady() {
+    return state == State.READY;
+  }
+
+  String storageFault() {
+    return storageFault;
+  }
+
+  void storageFault(final String fault) {
+    storageFault = fault;
   }
 
   void reconfigure(final Configuration latest) {

@@ -9,12 +9,14 @@ import io.synod.server.common.IdleStrategyType;
 import io.synod.server.common.StateDivergedException;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.datadir.Directories;
+import io.synod.server.internal.datadir.Disk;
 import io.synod.server.internal.datadir.SafetyStop;
 import io.synod.server.internal.group.DivergenceException;
 import io.synod.server.internal.group.Environment;
 import io.synod.server.internal.group.Interceptor;
 import io.synod.server.internal.group.ReplicaGroup;
 import io.synod.server.internal.group.TransferCoordinator;
+import io.synod.server.internal.health.StorageCheck;
 import io.synod.server.internal.ingress.AeronClientTransport;
 import io.synod.server.internal.journal.Journal;
 import io.synod.server.internal.journal.JournalSettings;
@@ -80,6 +82,7 @@ public final class NodeAgent implements Agent {
   private PeerTransport peers;
   private AeronClientTransport clients;
   private ReplicaGroup group;
+  private StorageCheck storage;
 
   /** Null if the node runs on the caller's thread. */
   private IdleStrategy ownIdle;
@@ -153,6 +156,7 @@ public final class NodeAgent implements Agent {
       clients.start(group.frontend());
       group.start(System.nanoTime());
       journal.prepareSeal();
+      startStorageCheck();
       registerMetrics();
       latency.start(group.replica(), journal, group::isSnapshotInProgress);
       nowNs = System.nanoTime();
@@ -226,6 +230,7 @@ public final class NodeAgent implements Agent {
     // Stopping the group's workers can take long, so the streams close first. A worker deletes
     // segments, so the journal closes afterwards.
     CloseHelper.closeAll(
+        storage,
         latency,
         feed,
         group == null ? null : group.frontend(),
@@ -321,6 +326,7 @@ public final class NodeAgent implements Agent {
 
   private void doSlowWork() {
     checkStall();
+    group.health().onStorageFault(storage.fault());
     group.doSlowWork(nowNs);
     // A removal that only a peer has reported may be false, so the next start asks again.
     if (!isRemoved
@@ -352,6 +358,17 @@ public final class NodeAgent implements Agent {
           "did not run its duty cycle for {} ms, which exceeds election.timeout.ms",
           stallMs);
     }
+  }
+
+  private void startStorageCheck() {
+    storage =
+        new StorageCheck(
+            config.dataDirectory(),
+            runtime.aeron().context().cncFile().toPath(),
+            Disk.SYSTEM,
+            journal::pendingSyncNs,
+            SystemNanoClock.INSTANCE);
+    storage.start();
   }
 
   private void logRecovery(final long startNs) {

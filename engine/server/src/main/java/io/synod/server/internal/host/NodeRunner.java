@@ -391,6 +391,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     final Map<String, Long> values = agent.counters().values();
     if (isStale()) {
       values.replace(Metric.IS_LEADER.key(), 0L);
+      values.replace(Metric.CAN_TAKE_OVER.key(), 0L);
       values.replace(Metric.LEADER_ID.key(), (long) AdminSource.ANY);
     }
     return values;

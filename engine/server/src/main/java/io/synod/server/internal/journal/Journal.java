@@ -16,6 +16,7 @@ import io.synod.server.internal.datadir.JournalException;
 import io.synod.server.internal.datadir.ManifestMembership;
 import io.synod.server.internal.datadir.NodeManifest;
 import io.synod.server.internal.datadir.SealFile;
+import io.synod.server.internal.datadir.TimedDisk;
 import io.synod.server.internal.datadir.TruncationMark;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -26,6 +27,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.SystemNanoClock;
 
 /**
  * A node's write-ahead log of promises, votes and learned values, stored in memory-mapped segment
@@ -84,7 +86,7 @@ public final class Journal implements LogStore, AutoCloseable {
    * @throws JournalException if the directory is refused. The message gives the reason.
    */
   public Journal(final JournalSettings settings, final RecoveryProgress progress) {
-    this(settings, progress, Disk.SYSTEM);
+    this(settings, progress, new TimedDisk(Disk.SYSTEM, SystemNanoClock.INSTANCE));
   }
 
   Journal(final JournalSettings settings, final RecoveryProgress progress, final Disk disk) {
@@ -462,6 +464,11 @@ public final class Journal implements LogStore, AutoCloseable {
    */
   public boolean hasFsyncFailed() {
     return hasFsyncFailed || (syncer != null && syncer.failure() != null);
+  }
+
+  /** Returns for how long the oldest unfinished sync has run, or 0. Any thread may call this. */
+  public long pendingSyncNs() {
+    return host.disk() instanceof TimedDisk timed ? timed.pendingNs() : 0;
   }
 
   /** Returns the number of segments found at start-up plus those started since. */

@@ -49,7 +49,7 @@ record Reports(Map<Integer, Answer> byId, boolean isComplete, long maxLag) {
       return "runs on a data directory that may not vote (run synod members replace " + id + ")";
     }
     if (!report.hasCapacity()) {
-      return "cannot extend its journal (synod status says why)";
+      return "cannot extend its journal or use its storage (synod status says why)";
     }
     if (!report.isRecovering()) {
       return null;

@@ -33,6 +33,12 @@ public enum Metric {
   CONFIGURATION(GAUGE, ID, "Number of the configuration that is in effect on this node."),
   MEMBERS(GAUGE, NONE, "Members of the effective configuration."),
   VOTERS(GAUGE, NONE, "Voting members of the effective configuration."),
+  VOTERS_NEEDED(
+      GAUGE, NONE, "Voters that a new leader needs: the larger quorum. Only voters report it."),
+  CAN_TAKE_OVER(
+      GAUGE,
+      BOOLEAN,
+      "1 if this node is ready, may lead, and has contact with enough voters besides the leader."),
   PHASE2_QUORUM(GAUGE, NONE, "Voters that must store a command before it is chosen."),
   CHOSEN_INSTANCE(
       GAUGE, INSTANCE, "All instances up to this one are chosen (Raft's commit index)."),

@@ -9,7 +9,9 @@ import io.synod.cli.internal.UserException;
 import io.synod.cli.internal.status.ClusterFinder;
 import io.synod.cli.internal.status.NodeStatus;
 import io.synod.client.internal.protocol.Endpoint;
+import io.synod.server.common.Membership.Role;
 import io.synod.server.internal.admin.AdminSource;
+import io.synod.server.internal.health.ClusterHealth;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,11 +67,15 @@ final class TransferCommand implements Callable<Integer> {
     nodes.addAll(named);
     Arguments.check(spec, !nodes.isEmpty(), "specify the nodes as HOST:PORT, or a settings file");
     final AdminClient client = admin.client(config);
-    final NodeStatus leader = leader(client);
+    final ClusterFinder finder =
+        new ClusterFinder(client, nodes.stream().map(Endpoint::parse).toList());
+    final List<NodeStatus> statuses = NodeStatus.of(client, finder.adminApis());
+    final NodeStatus leader = leader(statuses);
     if (leader.settings().get("node.id").equals(Integer.toString(transferee))) {
       spec.commandLine().getOut().println("node " + transferee + " leads already");
       return 0;
     }
+    finder.health(statuses).ifPresent(this::checkTransferee);
     try {
       final int id = client.transferLeadership(leader.endpoint(), transferee);
       spec.commandLine().getOut().println("node " + id + " leads");
@@ -79,18 +85,27 @@ final class TransferCommand implements Callable<Integer> {
     }
   }
 
-  private NodeStatus leader(final AdminClient client) throws InterruptedException {
-    final List<NodeStatus> statuses = new ArrayList<>();
-    final List<String> unavailable = new ArrayList<>();
-    final List<Endpoint> members =
-        ClusterFinder.adminApis(client, nodes.stream().map(Endpoint::parse).toList());
-    for (final Endpoint endpoint : members) {
-      final NodeStatus status = NodeStatus.of(client, endpoint);
-      statuses.add(status);
-      if (!status.problem().isEmpty()) {
-        unavailable.add(endpoint + ": " + status.problem());
-      }
+  /** The leader itself checks that the successor is a member that answers and has caught up. */
+  private void checkTransferee(final ClusterHealth health) {
+    final boolean knowsAll = health.conditions().size() >= health.membership().members().size();
+    final boolean isServer =
+        health
+            .membership()
+            .member(transferee)
+            .filter(each -> each.role() == Role.SERVER)
+            .isPresent();
+    if (knowsAll && isServer && !health.candidates().contains(transferee)) {
+      throw new UserException(
+          "node " + transferee + " cannot take over: " + String.join(", and ", health.problems()));
     }
+  }
+
+  private static NodeStatus leader(final List<NodeStatus> statuses) {
+    final List<String> unavailable =
+        statuses.stream()
+            .filter(each -> !each.isUp())
+            .map(each -> each.endpoint() + ": " + each.problem())
+            .toList();
     final NodeStatus leader = NodeStatus.leader(statuses).orElse(null);
     if (leader != null) {
       return leader;
@@ -98,7 +113,7 @@ final class TransferCommand implements Callable<Integer> {
     final long known = NodeStatus.leaderId(statuses);
     throw new UserException(
         "none of these nodes is the leader: "
-            + String.join(", ", members.stream().map(Endpoint::toString).toList())
+            + String.join(", ", statuses.stream().map(each -> each.endpoint().toString()).toList())
             + (known <= 0 ? "; they know of no leader" : "; node " + known + " is")
             + (unavailable.isEmpty() ? "" : " (" + String.join(", ", unavailable) + ")"));
   }

@@ -26,6 +26,7 @@ import picocli.CommandLine.Parameters;
     subcommands = {
       MembersCommand.ListMembers.class,
       WaitCommand.class,
+      OkToStopCommand.class,
       MembersCommand.Add.class,
       MembersCommand.Promote.class,
       MembersCommand.Demote.class,

@@ -3,6 +3,7 @@ package io.synod.cli.internal.status;
 import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.UserException;
 import io.synod.client.internal.protocol.Endpoint;
+import io.synod.server.internal.health.ClusterHealth;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,15 +50,19 @@ public final class ClusterFinder {
    */
   public static List<Endpoint> adminApis(final AdminClient client, final List<Endpoint> seeds)
       throws InterruptedException {
-    final ClusterFinder finder = new ClusterFinder(client, seeds);
-    finder.askAll();
-    if (finder.views.isEmpty()) {
+    return new ClusterFinder(client, seeds).adminApis();
+  }
+
+  /** Asks all known nodes, and returns {@link #adminApis(AdminClient, List)}. */
+  public List<Endpoint> adminApis() throws InterruptedException {
+    askAll();
+    if (views.isEmpty()) {
       return seeds;
     }
-    final ClusterView newest = finder.newest();
+    final ClusterView newest = newest();
     final Map<Integer, Endpoint> members = new LinkedHashMap<>(newest.adminApis());
     // A seed may reach a member through a tunnel or on a port of its own.
-    for (final ClusterView view : finder.ofCluster()) {
+    for (final ClusterView view : ofCluster()) {
       if (seeds.contains(view.endpoint())) {
         members.replace(view.nodeId(), view.endpoint());
       }
@@ -66,7 +71,7 @@ public final class ClusterFinder {
     // Two names of one member must not count as two members. A node that answers at the address of
     // another member is misconfigured, and stays in the list.
     final Set<Endpoint> aliases =
-        finder.ofCluster().stream()
+        ofCluster().stream()
             .filter(view -> members.containsKey(view.nodeId()))
             .filter(
                 view ->
@@ -76,7 +81,7 @@ public final class ClusterFinder {
             .collect(Collectors.toSet());
     seeds.stream()
         .filter(seed -> !aliases.contains(seed))
-        .filter(seed -> newest.membership().number() == 1 || !finder.problems.containsKey(seed))
+        .filter(seed -> newest.membership().number() == 1 || !problems.containsKey(seed))
         .forEach(result::add);
     return List.copyOf(result);
   }
@@ -128,6 +133,18 @@ public final class ClusterFinder {
             () ->
                 ofNewestConfiguration().stream().max(Comparator.comparing(ClusterView::isCurrent)))
         .orElseThrow();
+  }
+
+  /** Returns the admin APIs of the cluster's nodes that have answered. */
+  public List<Endpoint> answering() {
+    return ofCluster().stream().map(ClusterView::endpoint).toList();
+  }
+
+  /** Returns the health of the newest configuration, unless no node has answered. */
+  public Optional<ClusterHealth> health(final List<NodeStatus> nodes) {
+    return ofCluster().isEmpty()
+        ? Optional.empty()
+        : Optional.of(new ClusterHealth(newest().membership(), NodeStatus.conditions(nodes)));
   }
 
   /** Returns the leader of the newest configuration, if it has answered. */

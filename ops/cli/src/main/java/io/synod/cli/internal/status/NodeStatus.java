@@ -3,6 +3,7 @@ package io.synod.cli.internal.status;
 import com.google.gson.JsonObject;
 import io.synod.cli.internal.AdminClient;
 import io.synod.client.internal.protocol.Endpoint;
+import io.synod.server.internal.health.ClusterHealth.Condition;
 import io.synod.server.internal.health.Liveness;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
@@ -11,7 +12,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Collectors;
 
 /**
  * A node's response to {@code GET /v1/status}.
@@ -73,6 +81,45 @@ public record NodeStatus(
     } catch (final RuntimeException e) {
       return unavailable(endpoint, "is not a Synod node", true);
     }
+  }
+
+  /**
+   * Asks in parallel, so that the answers are of the same moment and dead hosts cost one timeout.
+   */
+  public static List<NodeStatus> of(final AdminClient client, final List<Endpoint> endpoints)
+      throws InterruptedException {
+    final List<Callable<NodeStatus>> requests = new ArrayList<>();
+    endpoints.forEach(endpoint -> requests.add(() -> of(client, endpoint)));
+    final ExecutorService threads = Executors.newCachedThreadPool();
+    try {
+      final List<NodeStatus> nodes = new ArrayList<>();
+      for (final Future<NodeStatus> answer : threads.invokeAll(requests)) {
+        nodes.add(answer.get());
+      }
+      return nodes;
+    } catch (final ExecutionException e) {
+      throw new IllegalStateException(e.getCause());
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+
+  /** Returns the condition of each node that has answered, by id. */
+  public static Map<Integer, Condition> conditions(final List<NodeStatus> nodes) {
+    final Map<Integer, NodeStatus> byId = new TreeMap<>();
+    nodes.forEach(node -> byId.put((int) node.claim().nodeId(), node));
+    byId.remove((int) LeaderClaim.NONE);
+    final Map<Integer, Condition> conditions = new TreeMap<>();
+    byId.forEach((id, node) -> conditions.put(id, node.condition(byId.keySet())));
+    return conditions;
+  }
+
+  private Condition condition(final Set<Integer> peers) {
+    return new Condition(
+        isUp() ? notReadyReason : problem,
+        peers.stream()
+            .filter(id -> metrics.getOrDefault(Metric.PEER_IS_UP.key(id), 1L) == 0)
+            .collect(Collectors.toSet()));
   }
 
   /** Returns whether the node answered and has not failed. */

@@ -8,26 +8,23 @@ import io.synod.cli.internal.Terminal;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.codec.internal.frame.DropReason;
 import io.synod.paxos.internal.Ballot;
+import io.synod.server.internal.health.ClusterHealth;
 import io.synod.server.internal.metrics.Metric;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -46,7 +43,7 @@ import picocli.CommandLine.Spec;
       "Says whether the cluster is healthy, degraded or unavailable, and shows every current"
           + " member, which it finds through the given nodes.",
       "The exit code is 0 if all members are ready, 3 if a node leads but a member is down or"
-          + " not ready, and 4 if no node leads."
+          + " not ready or lacks contact with a voter, and 4 if no node leads."
     },
     exitCodeList = {
       "0:healthy",
@@ -101,7 +98,7 @@ public final class StatusCommand implements Callable<Integer> {
   private boolean watch;
 
   @Override
-  public Integer call() throws InterruptedException, ExecutionException {
+  public Integer call() throws InterruptedException {
     final Set<Endpoint> seeds = new LinkedHashSet<>(cluster.adminEndpoints());
     final AdminClient client = admin.client(cluster.config());
     final PrintWriter out = spec.commandLine().getOut();
@@ -110,10 +107,13 @@ public final class StatusCommand implements Callable<Integer> {
       // The members of the last round lead to the cluster after the given nodes have stopped.
       final Set<Endpoint> known = new LinkedHashSet<>(seeds);
       known.addAll(members);
-      members = ClusterFinder.adminApis(client, List.copyOf(known));
-      final List<NodeStatus> nodes = watch ? fetch(client, members) : fetchSettled(client, members);
-      final Verdict verdict = Verdict.of(nodes);
-      out.print(json ? json(verdict, nodes) : text(verdict, nodes));
+      final ClusterFinder finder = new ClusterFinder(client, List.copyOf(known));
+      members = finder.adminApis();
+      final List<NodeStatus> nodes =
+          watch ? NodeStatus.of(client, members) : fetchSettled(finder, members);
+      final Optional<ClusterHealth> health = finder.health(nodes);
+      final Verdict verdict = health.map(Verdict.of(nodes)::with).orElse(Verdict.of(nodes));
+      out.print(json ? json(verdict, health, nodes) : text(verdict, health, nodes));
       // This also flushes. An error means that the reader of a pipe has gone.
       if (out.checkError() || !watch) {
         return verdict.state().exitCode;
@@ -122,56 +122,47 @@ public final class StatusCommand implements Callable<Integer> {
     }
   }
 
-  /** Waits for the end of an election, during which nodes are ready although none leads. */
+  /**
+   * Waits for the end of an election, and for the first contact with a node that has just started.
+   */
   private static List<NodeStatus> fetchSettled(
-      final AdminClient client, final List<Endpoint> endpoints)
-      throws InterruptedException, ExecutionException {
-    List<NodeStatus> nodes = fetch(client, endpoints);
+      final ClusterFinder finder, final List<Endpoint> endpoints) throws InterruptedException {
+    List<NodeStatus> nodes = NodeStatus.of(finder.client(), endpoints);
     final long deadlineNs = System.nanoTime() + ELECTION_WAIT_NS;
-    while (Verdict.of(nodes).state() == Verdict.State.UNAVAILABLE
-        && nodes.stream().anyMatch(NodeStatus::isReady)
-        && System.nanoTime() - deadlineNs < 0) {
+    while (isSettling(finder, nodes) && System.nanoTime() - deadlineNs < 0) {
       Thread.sleep(ELECTION_POLL_MS);
-      nodes = fetch(client, endpoints);
+      nodes = NodeStatus.of(finder.client(), endpoints);
     }
     return nodes;
   }
 
-  /**
-   * Asks in parallel, so that the answers are of the same moment and dead hosts cost one timeout.
-   */
-  private static List<NodeStatus> fetch(final AdminClient client, final List<Endpoint> endpoints)
-      throws InterruptedException, ExecutionException {
-    final List<Callable<NodeStatus>> requests = new ArrayList<>();
-    endpoints.forEach(endpoint -> requests.add(() -> NodeStatus.of(client, endpoint)));
-    final ExecutorService threads = Executors.newCachedThreadPool();
-    try {
-      final List<NodeStatus> nodes = new ArrayList<>();
-      for (final Future<NodeStatus> answer : threads.invokeAll(requests)) {
-        nodes.add(answer.get());
-      }
-      return nodes;
-    } finally {
-      threads.shutdownNow();
+  private static boolean isSettling(final ClusterFinder finder, final List<NodeStatus> nodes) {
+    if (Verdict.of(nodes).state() == Verdict.State.UNAVAILABLE) {
+      return nodes.stream().anyMatch(NodeStatus::isReady);
     }
+    return finder.health(nodes).filter(health -> !health.brokenLinks().isEmpty()).isPresent();
   }
 
-  private String json(final Verdict verdict, final List<NodeStatus> nodes) {
+  private String json(
+      final Verdict verdict, final Optional<ClusterHealth> health, final List<NodeStatus> nodes) {
     final Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("verdict", verdict.state().toString());
     fields.put("reason", verdict.reason());
+    fields.put("tolerance", health.map(ClusterHealth::tolerance).orElse(-1));
+    fields.put("canTakeOver", health.map(ClusterHealth::candidates).orElse(List.of()));
     fields.put("timeMs", System.currentTimeMillis());
     fields.put("nodes", nodes.stream().map(StatusCommand::fields).toList());
     return watch ? Json.line(fields) + System.lineSeparator() : Json.text(fields);
   }
 
-  private String text(final Verdict verdict, final List<NodeStatus> nodes) {
+  private String text(
+      final Verdict verdict, final Optional<ClusterHealth> health, final List<NodeStatus> nodes) {
     final StringWriter text = new StringWriter();
     final PrintWriter out = new PrintWriter(text);
     if (watch && Terminal.columns() > 0) {
       out.print(CLEAR_SCREEN);
     }
-    out.println(verdict);
+    out.println(verdict + health.map(each -> "; " + each.describeTolerance()).orElse(""));
     print(nodes, out);
     printRecovering(nodes, out);
     if (watch) {

@@ -1,5 +1,6 @@
 package io.synod.cli.internal.status;
 
+import io.synod.server.internal.health.ClusterHealth;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -66,6 +67,16 @@ record Verdict(State state, String reason) {
     return unready.isEmpty()
         ? new Verdict(State.HEALTHY, summary)
         : new Verdict(State.DEGRADED, summary + problems(unready));
+  }
+
+  /** Ready nodes are not enough if they could not reach each other in an election. */
+  Verdict with(final ClusterHealth health) {
+    final List<String> problems = state == State.HEALTHY ? health.problems() : health.brokenLinks();
+    return problems.isEmpty()
+        ? this
+        : new Verdict(
+            state == State.HEALTHY ? State.DEGRADED : state,
+            reason + "; " + String.join("; ", problems));
   }
 
   @Override

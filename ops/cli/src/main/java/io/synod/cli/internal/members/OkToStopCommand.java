@@ -1,0 +1,60 @@
+package io.synod.cli.internal.members;
+
+import io.synod.cli.internal.DurationConverter;
+import io.synod.cli.internal.UserException;
+import io.synod.server.internal.health.ClusterHealth;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code synod members ok-to-stop}: the check before a planned stop. */
+@Command(
+    name = "ok-to-stop",
+    description =
+        "Succeeds only if the other members could elect a leader and commit without the given one."
+            + " Run it before you stop or restart a node.")
+final class OkToStopCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+  @Mixin private SeedOptions seeds;
+
+  @Parameters(paramLabel = "ID", description = "The member that is to be stopped.")
+  private int id;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "TIME",
+      converter = DurationConverter.class,
+      description = "How long to wait for that, such as 30s (default: check once).")
+  private Duration timeout = Duration.ZERO;
+
+  @Override
+  public Integer call() throws InterruptedException {
+    final String obstacle =
+        Waiting.until(seeds.finder(), this::obstacle, timeout, spec.commandLine().getErr());
+    if (!obstacle.isEmpty()) {
+      throw new UserException("do not stop node " + id + ": " + obstacle);
+    }
+    spec.commandLine().getOut().println("node " + id + " may be stopped");
+    return 0;
+  }
+
+  private String obstacle(final ClusterHealth health) {
+    if (health.membership().member(id).isEmpty()) {
+      throw new UserException("node " + id + " is not a member: see synod members list");
+    }
+    if (health.survivesWithout(id)) {
+      return "";
+    }
+    final List<String> problems = health.problems();
+    return "a leader needs a server and "
+        + health.quorum()
+        + " ready voters, but "
+        + (problems.isEmpty() ? "the other members are too few" : String.join(", and ", problems));
+  }
+}
