@@ -116,6 +116,17 @@ class StatusTest {
     assertFalse(Files.exists(directory.resolve("manifest")));
   }
 
+  @Test
+  void shouldRestartUnpinnedIfTheHostHasLostItsCore() {
+    SynodNode.launch(context().bootstrap(true), new EchoMachine()).close();
+    try (SynodNode node = SynodNode.launch(context().set("cpu", 4095), new EchoMachine());
+        SynodClient client =
+            SynodClient.connect(new ClientContext().clusterId(3).ingressEndpoints(ENDPOINT))) {
+      client.call(new UnsafeBuffer(new byte[8]), 0, 8, Duration.ofSeconds(30));
+      assertEquals("", node.failure());
+    }
+  }
+
   /**
    * The journal's threads must not inherit the node's pinned core, on which they would wait for the
    * node.

@@ -102,7 +102,7 @@ public final class AdminServer implements AdminService {
                   .collect(Collectors.joining(" and "))
               + ": "
               + (e.getCause() == null ? e : e.getCause()).getMessage()
-              + "; choose another http.port, or set http.port=off",
+              + "; free the port, choose another http.port, or set http.port=off",
           e);
     }
     if (certificate != null) {

@@ -97,7 +97,14 @@ public final class SafetyStop implements AutoCloseable {
         Disk.SYSTEM.sync(directory);
       }
     } catch (final IOException e) {
-      throw new UncheckedIOException("cannot create " + file + ": " + e.getMessage(), e);
+      throw new UncheckedIOException(
+          "cannot create "
+              + file
+              + ": "
+              + e.getMessage()
+              + "; the node must not vote unless it can record a safety stop: make the directory"
+              + " writable, with 4 KiB of free space",
+          e);
     }
   }
 

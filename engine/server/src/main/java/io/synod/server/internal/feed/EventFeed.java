@@ -12,6 +12,7 @@ import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.metrics.Metrics;
 import io.synod.server.internal.rsm.EventSink;
 import io.synod.server.internal.runtime.ErrorLog;
+import io.synod.server.internal.runtime.SideFunction;
 import io.synod.server.internal.runtime.ThreadWorker;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -39,6 +40,7 @@ public final class EventFeed implements AutoCloseable {
   public static final String PATH = FeedHttp.PATH;
 
   private static final int READ_LIMIT = 256;
+  private static final int UNAVAILABLE = 503;
 
   /**
    * Bounds a fetch from another node. The buffer fills meanwhile, so a node that is down must not
@@ -58,12 +60,13 @@ public final class EventFeed implements AutoCloseable {
   private final EventMessage message;
   private final EventBuffer buffer;
   private final FeedNodes sources = new FeedNodes(List.of());
-  private final EventQueue queue;
-  private final EventOrder order;
+  private final SideFunction storage;
   private final LiveStream live;
-  private final FeedPage page;
   private final ThreadWorker worker = new ThreadWorker("synod-feed");
   private final ControlledMessageHandler handler = this::onMessage;
+  private EventQueue queue;
+  private volatile EventOrder order;
+  private volatile FeedPage page;
   private volatile FeedMembers members;
   private volatile boolean isRunning = true;
   private volatile String problem = "";
@@ -71,11 +74,11 @@ public final class EventFeed implements AutoCloseable {
   private long outOfSpaceNs;
 
   /**
-   * Opens the queue and the live stream, and starts the feed's thread.
+   * Opens the queue and the live stream, and starts the feed's thread. Either is opened later if
+   * that is not possible now.
    *
    * @param isLeader tells whether this node leads. The feed's thread calls it.
    * @param log receives warnings and errors.
-   * @throws IllegalStateException if the queue or the stream cannot be opened.
    */
   public EventFeed(
       final FeedSettings settings, final BooleanSupplier isLeader, final ErrorLog log) {
@@ -91,12 +94,18 @@ public final class EventFeed implements AutoCloseable {
     message = new EventMessage(settings.clusterId());
     buffer = new EventBuffer(settings.clusterId(), this::lacks);
     members = settings.members();
-    queue = new EventQueue(settings, freeSpace, log::onWarning);
+    live = settings.channel().isEmpty() ? null : new LiveStream(settings, isLeader, log);
+    storage = new SideFunction("its event feed", () -> open(settings, freeSpace), log::onWarning);
+  }
+
+  /** Until this succeeds, the buffer keeps the first events, and later ones must be fetched. */
+  private void open(final FeedSettings settings, final FreeSpaceProbe freeSpace) {
     try {
-      live = settings.channel().isEmpty() ? null : new LiveStream(settings, isLeader, log);
+      queue = new EventQueue(settings, freeSpace, log::onWarning);
     } catch (final RuntimeException e) {
-      queue.close();
-      throw e;
+      buffer.longestWait(0);
+      throw new IllegalStateException(
+          e.getMessage() + "; repair or delete " + settings.directory(), e);
     }
     order =
         new EventOrder(
@@ -142,7 +151,9 @@ public final class EventFeed implements AutoCloseable {
 
   /** Answers an HTTP request for {@link #PATH}. Any thread may call this method. */
   public AdminResponse answer(final String query) {
-    return page.answer(query);
+    return page == null
+        ? AdminResponse.error(UNAVAILABLE, "the event feed is not open")
+        : page.answer(query);
   }
 
   /**
@@ -150,12 +161,16 @@ public final class EventFeed implements AutoCloseable {
    * thread may call this method.
    */
   public String problem() {
+    if (order == null) {
+      return storage.problem();
+    }
     return problem.isEmpty() && live != null ? live.problem() : problem;
   }
 
   /** Registers the metrics of this component. */
   public void registerMetrics(final Metrics metrics) {
-    metrics.register(Metric.FEED_STORED_SEQUENCE, () -> Math.max(0, order.next() - 1));
+    metrics.register(
+        Metric.FEED_STORED_SEQUENCE, () -> order == null ? 0 : Math.max(0, order.next() - 1));
     metrics.register(Metric.FEED_BUFFER_OVERFLOWS, buffer::skipped);
     metrics.register(Metric.FEED_LIVE_EVENTS_DROPPED, () -> live == null ? 0 : live.skipped());
     metrics.register(
@@ -165,14 +180,17 @@ public final class EventFeed implements AutoCloseable {
   /** Stores the events that are still buffered, and then stops the feed's thread. */
   @Override
   public void close() {
+    storage.close();
     isRunning = false;
-    worker.join();
+    if (order != null) {
+      worker.join();
+    }
     CloseHelper.closeAll(live, queue);
   }
 
   /** A feed that has failed or has no disk space cannot take the place of another, either. */
   private boolean lacks(final long through) {
-    return !problem.isEmpty() || (through > 0 && through >= order.next());
+    return order == null || !problem.isEmpty() || (through > 0 && through >= order.next());
   }
 
   private void run() {

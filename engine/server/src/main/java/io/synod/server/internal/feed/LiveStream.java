@@ -4,7 +4,6 @@ import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
 import io.aeron.ExclusivePublication;
 import io.aeron.Publication;
-import io.aeron.exceptions.AeronException;
 import io.synod.client.internal.driver.ExternalDriverClock;
 import io.synod.client.internal.feed.LiveSignature;
 import io.synod.client.internal.net.ClientDriver;
@@ -51,13 +50,13 @@ final class LiveStream implements AutoCloseable {
   private final AtomicLong skipped = new AtomicLong();
 
   /**
-   * Opens the stream.
+   * Opens the stream. If that fails, {@link #doWork} tries again.
    *
    * @param settings the feed's settings, which must have a channel.
    * @param isLeader tells whether this node leads. A channel with an endpoint is shared by all
    *     nodes, so only the leader sends on it.
    * @param log receives an error if the stream fails.
-   * @throws IllegalStateException if the channel cannot be used.
+   * @throws IllegalArgumentException if the channel is malformed.
    */
   LiveStream(final FeedSettings settings, final BooleanSupplier isLeader, final ErrorLog log) {
     this.settings = settings;
@@ -83,7 +82,14 @@ final class LiveStream implements AutoCloseable {
               Math.max(MIN_TERM_LENGTH, BitUtil.findNextPositivePowerOfTwo(minTermLength))));
     }
     channel = uri.toString();
-    open();
+    triedNs = System.nanoTime();
+    problem =
+        "the event feed sends no live events until a media driver runs in feed.aeron.dir="
+            + settings.aeronDirectory();
+    reopen();
+    if (!problem.isEmpty()) {
+      log.onWarning(problem);
+    }
   }
 
   /** Runs the media driver. After a driver failure, periodically tries to reopen the stream. */
@@ -104,7 +110,7 @@ final class LiveStream implements AutoCloseable {
   }
 
   void publish(final EventMessage event) {
-    if (!publication.isConnected() || !isPublisher.getAsBoolean()) {
+    if (publication == null || !publication.isConnected() || !isPublisher.getAsBoolean()) {
       return;
     }
     if (signatureLength + event.length() > publication.maxMessageLength()) {
@@ -128,7 +134,7 @@ final class LiveStream implements AutoCloseable {
 
   /** Returns how many datagrams the current media driver has dropped. Any thread may call this. */
   long droppedDatagrams() {
-    return driver.guard().dropped();
+    return driver == null ? 0 : driver.guard().dropped();
   }
 
   /** Returns how many events were back-pressured or too long to send. Any thread may call this. */
@@ -145,7 +151,7 @@ final class LiveStream implements AutoCloseable {
     try {
       driver = new ClientDriver(settings.aeronDirectory(), false, settings.driverTuning());
       publication = driver.aeron().addExclusivePublication(channel, ClientStreams.FEED);
-    } catch (final AeronException | IllegalArgumentException | IllegalStateException e) {
+    } catch (final RuntimeException e) {
       CloseHelper.quietClose(driver);
       throw new IllegalStateException(
           "events cannot be published on feed.channel="
@@ -163,7 +169,7 @@ final class LiveStream implements AutoCloseable {
         open();
         problem = "";
       } catch (final IllegalStateException e) {
-        problem = e.getMessage();
+        problem = e.getMessage() + "; free the port or correct the setting; the node keeps trying";
       }
     }
   }

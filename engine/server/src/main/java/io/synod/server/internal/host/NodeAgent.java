@@ -36,6 +36,7 @@ import io.synod.server.internal.transport.AeronRuntime;
 import io.synod.server.internal.transport.PeerTransport;
 import io.synod.server.internal.transport.TransportSettings;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -136,7 +137,7 @@ public final class NodeAgent implements Agent {
       safetyStop.check();
       journal = journals.apply(PackageSettings.journal(config), this::onRecovering);
       safetyStop.reserve();
-      countersFile = CountersFile.create(config.dataDirectory().resolve(COUNTERS_FILE_NAME));
+      countersFile = openCounters();
       metrics = new Metrics(countersFile);
       // These three steps may take a long time. Aeron must be served once it is launched.
       warmUp.run();
@@ -440,6 +441,19 @@ public final class NodeAgent implements Agent {
     } catch (final RuntimeException e) {
       onFailure(e);
       throw e;
+    }
+  }
+
+  private CountersFile openCounters() {
+    try {
+      return CountersFile.create(config.dataDirectory().resolve(COUNTERS_FILE_NAME));
+    } catch (final UncheckedIOException e) {
+      log.onWarning(
+          e.getMessage()
+              + " ("
+              + e.getCause()
+              + "), so only the admin API has the metrics: repair or delete the file before the next start");
+      return CountersFile.inMemory();
     }
   }
 

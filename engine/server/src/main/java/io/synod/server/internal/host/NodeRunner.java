@@ -173,7 +173,11 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       return;
     }
     if (adminServer == null) {
-      adminServer = AdminProvider.find().orElseThrow().start(settings, log);
+      // Before the first start, a fault is a mistake in the settings, and no vote is at stake.
+      adminServer =
+          StoredMembership.exists(settings.dataDirectory())
+              ? new NodeHttp(settings, log)
+              : AdminProvider.find().orElseThrow().start(settings, log);
     }
     adminServer.notReady(notReadyReason);
   }
@@ -215,7 +219,10 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       return config;
     }
     if (provider != null) {
-      provider.check(config);
+      // Before the first start, a fault here is a mistake in the settings.
+      if (!StoredMembership.exists(config.dataDirectory())) {
+        provider.check(config);
+      }
       return config;
     }
     if (config.feedMaxBytes() > 0) {
@@ -584,8 +591,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   private void start() {
     // The core is checked before anything is written, so a failed start can be repeated.
     final BitSet allowedCores = config.cpu() < 0 ? null : Affinity.getAffinity();
-    pin(config);
-    if (allowedCores == null) {
+    if (allowedCores == null || !tryPin()) {
       agent.onStart();
       return;
     }
@@ -593,6 +599,20 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     Affinity.setAffinity(allowedCores);
     agent.onStart();
     Affinity.setAffinity(config.cpu());
+  }
+
+  /** A node that has run before starts unpinned if the host has lost its core. */
+  private boolean tryPin() {
+    try {
+      pin(config);
+      return true;
+    } catch (final IllegalStateException e) {
+      if (!StoredMembership.exists(config.dataDirectory())) {
+        throw e;
+      }
+      log.onWarning("runs unpinned: " + e.getMessage());
+      return false;
+    }
   }
 
   private static void pin(final NodeConfig config) {

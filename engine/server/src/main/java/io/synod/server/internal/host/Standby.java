@@ -61,7 +61,8 @@ public final class Standby {
     final Discovery discovery = new Discovery(config);
     long remindedNs = System.nanoTime() - REMINDER_INTERVAL_NS;
     try (NodeLogger log = new NodeLogger();
-        AdminService http = listen(config, log, WAITING)) {
+        AdminService http = AdminProvider.find().orElseThrow().start(config, log)) {
+      http.notReady(WAITING);
       // A node that joins a running cluster does not use the bootstrap settings.
       if (!ClusterBootstrap.running(config, discovery).isEmpty()) {
         return false;
@@ -89,19 +90,14 @@ public final class Standby {
     try (NodeLogger log = new NodeLogger()) {
       log.identify(config.nodeId());
       log.onWarning(REMOVED);
-      final AdminService http = hasHttp ? listen(config, log, REMOVED) : null;
-      try (http) {
+      try (AdminService http = hasHttp ? new NodeHttp(config, log) : null) {
+        if (hasHttp) {
+          http.notReady(REMOVED);
+        }
         new CountDownLatch(1).await();
       }
     } catch (final InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-  }
-
-  private static AdminService listen(
-      final NodeConfig config, final NodeLogger log, final String notReadyReason) {
-    final AdminService http = AdminProvider.find().orElseThrow().start(config, log);
-    http.notReady(notReadyReason);
-    return http;
   }
 }

@@ -81,6 +81,11 @@ public final class CountersFile implements AutoCloseable {
     }
   }
 
+  /** Creates counters that only this process can read. */
+  public static CountersFile inMemory() {
+    return new CountersFile((MappedByteBuffer) ByteBuffer.allocateDirect(FILE_LENGTH));
+  }
+
   /**
    * Reads all counters of a file by name, in the order of their creation. The node may be running.
    *

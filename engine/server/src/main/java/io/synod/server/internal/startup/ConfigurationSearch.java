@@ -7,6 +7,7 @@ import io.synod.server.internal.group.ReplicaGroup;
 import io.synod.server.internal.membership.MembershipWatch;
 import io.synod.server.internal.runtime.NodeLogger;
 import io.synod.server.internal.runtime.ThreadWorker;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
@@ -24,6 +25,9 @@ public final class ConfigurationSearch implements AutoCloseable {
   private final BooleanSupplier hasEnded;
   private final NodeLogger log;
   private final ThreadWorker worker;
+
+  /** The nodes of other clusters that have been reported. */
+  private final Set<Endpoint> strangers = new HashSet<>();
 
   /** Starts the thread, which runs until the node has ended or this object is closed. */
   public ConfigurationSearch(
@@ -75,8 +79,9 @@ public final class ConfigurationSearch implements AutoCloseable {
     for (final Discovery.Answer answer : discovery.ask(nodes, caller, TIMEOUT_MS)) {
       final ConfigurationPage page = answer.page();
       if (page != null && page.isOfCluster(config)) {
+        strangers.remove(answer.node());
         membership.onDiscovered(page.latest(), page.isSettled());
-      } else if (page != null) {
+      } else if (page != null && strangers.add(answer.node())) {
         log.onWarning(
             "ignores the node at "
                 + answer.node()

@@ -3,7 +3,6 @@ package io.synod.server.internal.startup;
 import io.aeron.CommonContext;
 import io.synod.client.internal.protocol.ClientStreams;
 import io.synod.client.internal.protocol.Endpoint;
-import io.synod.paxos.internal.Member;
 import io.synod.server.common.DriverMode;
 import io.synod.server.internal.config.ClusterMember;
 import io.synod.server.internal.config.NodeConfig;
@@ -16,7 +15,10 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/** Tries every UDP port on which a node will listen, so that a port in use is reported at once. */
+/**
+ * Tries a node's first two UDP ports, so that a second process for the node or a wrong address is
+ * reported at once. The ports for peers and for the feed are opened whenever they become free.
+ */
 public final class EndpointCheck {
   private static final long DRIVER_TIMEOUT_MS = 5_000;
 
@@ -44,18 +46,8 @@ public final class EndpointCheck {
     if (config.driverMode() != DriverMode.EXTERNAL) {
       checkUdp(config, host, self);
       checkUdp(config, host, ClientStreams.responseEndpoint(self));
-      for (final Member member : config.latestConfiguration().members()) {
-        if (member.id() != config.nodeId()) {
-          checkUdp(config, host, ClusterMember.peerEndpoint(self, member.slot()));
-        }
-      }
     } else {
       checkDriver(Path.of(config.aeronDirectory()));
-    }
-    if (config.hasFeed()
-        && config.feedChannel().equals(NodeSettings.AUTO)
-        && config.feedAeronDirectory().isEmpty()) {
-      checkUdp(config, host, config.feedEndpoint(self));
     }
   }
 

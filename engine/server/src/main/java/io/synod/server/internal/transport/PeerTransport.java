@@ -5,6 +5,7 @@ import io.aeron.logbuffer.BufferClaim;
 import io.synod.codec.internal.frame.MessageSigner;
 import io.synod.paxos.internal.Member;
 import io.synod.server.internal.runtime.ErrorLog;
+import io.synod.server.internal.runtime.SideFunction;
 import io.synod.server.internal.wire.DecoderListener;
 import io.synod.server.internal.wire.MessageKind;
 import io.synod.server.internal.wire.PeerDecoder;
@@ -58,7 +59,9 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
   private final ArrivalCounter arrivals;
 
   /** Null if crash hints are off or the port is in use. */
-  private final SentinelSocket sentinel;
+  private SentinelSocket sentinel;
+
+  private final SideFunction crashHints;
 
   private PeerLink[] links = {};
   private Broadcast broadcast = new Broadcast(List.of(), new PeerPublication[0], counts);
@@ -88,7 +91,7 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
     channels = new PeerChannels(settings, runtime.socketBufferBytes());
     arrivals = new ArrivalCounter(settings, counts, listener);
     adapter = new PeerAdapter(runtime, channels, counts, listener);
-    sentinel = settings.crashHints() ? openSentinel() : null;
+    crashHints = new SideFunction("crash hints", this::openSentinel, listener::onWarning);
   }
 
   /**
@@ -208,6 +211,7 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
         () ->
             Stream.of(
                     invalid.stream(),
+                    Stream.of(crashHints.problem()),
                     Arrays.stream(linked).flatMap(PeerLink::problems),
                     receivers.stream().flatMap(PeerReceiver::problems))
                 .flatMap(stream -> stream);
@@ -303,22 +307,26 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
   public void close() {
     CloseHelper.quietCloseAll(links);
     CloseHelper.quietCloseAll(retiring);
+    crashHints.close();
     CloseHelper.quietClose(sentinel);
     adapter.close();
   }
 
-  private SentinelSocket openSentinel() {
+  private void openSentinel() {
     try {
-      return new SentinelSocket(settings.bindAddress(), "synod-sentinel-" + settings.nodeId());
+      sentinel =
+          settings.crashHints()
+              ? new SentinelSocket(settings.bindAddress(), "synod-sentinel-" + settings.nodeId())
+              : null;
     } catch (final IOException e) {
-      listener.onWarning(
+      throw new TransportException(
           "cannot listen on TCP port "
               + SentinelSocket.portOf(settings.bindAddress())
               + " ("
               + e.getMessage()
-              + "), so its peers notice a crash only after election.timeout.ms: free the port and"
-              + " restart the node, or set crash.hints=false");
-      return null;
+              + "), so its peers notice a crash only after election.timeout.ms: free the port, or"
+              + " set crash.hints=false",
+          e);
     }
   }
 

@@ -96,7 +96,7 @@ final class NodeChecks {
       AdminProvider.find().ifPresent(provider -> provider.check(node));
       return Finding.good(ADMIN_API, "its settings and files are valid");
     } catch (final IllegalArgumentException e) {
-      return Finding.change(ADMIN_API, "the node would not start", e.getMessage());
+      return Finding.change(ADMIN_API, "the HTTP server would not start", e.getMessage());
     }
   }
 

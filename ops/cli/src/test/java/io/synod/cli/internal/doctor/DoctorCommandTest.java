@@ -36,7 +36,7 @@ class DoctorCommandTest {
     final StringWriter out = new StringWriter();
     DoctorCommand.print(
         new NodeChecks(node, new SystemFiles(root), 2, null).findings(), new PrintWriter(out));
-    assertTrue(out.toString().contains("the node would not start"), out.toString());
+    assertTrue(out.toString().contains("the HTTP server would not start"), out.toString());
   }
 
   @Test

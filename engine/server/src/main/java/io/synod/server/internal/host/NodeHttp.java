@@ -1,0 +1,65 @@
+package io.synod.server.internal.host;
+
+import io.synod.server.internal.admin.AdminProvider;
+import io.synod.server.internal.admin.AdminResponse;
+import io.synod.server.internal.admin.AdminService;
+import io.synod.server.internal.admin.AdminSource;
+import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.runtime.NodeLogger;
+import io.synod.server.internal.runtime.SideFunction;
+import java.util.Map;
+import java.util.function.Function;
+import org.agrona.CloseHelper;
+
+/** A node's HTTP server, which starts as soon as its port, address and TLS files are usable. */
+final class NodeHttp implements AdminService {
+  private final SideFunction opening;
+  private volatile AdminService server;
+  private String notReadyReason = "is starting";
+  private AdminSource node;
+  private Map<String, Function<String, AdminResponse>> pages;
+
+  NodeHttp(final NodeConfig config, final NodeLogger log) {
+    final AdminProvider provider = AdminProvider.find().orElseThrow();
+    opening =
+        new SideFunction(
+            "its HTTP server", () -> onStarted(provider.start(config, log)), log::onWarning);
+  }
+
+  @Override
+  public synchronized void serve(
+      final AdminSource source, final Map<String, Function<String, AdminResponse>> dataPages) {
+    node = source;
+    pages = dataPages;
+    if (server != null) {
+      server.serve(node, pages);
+    }
+  }
+
+  @Override
+  public String warning() {
+    return server == null ? opening.problem() : server.warning();
+  }
+
+  @Override
+  public synchronized void notReady(final String reason) {
+    notReadyReason = reason;
+    if (server != null) {
+      server.notReady(reason);
+    }
+  }
+
+  @Override
+  public void close() {
+    opening.close();
+    CloseHelper.close(server);
+  }
+
+  private synchronized void onStarted(final AdminService started) {
+    started.notReady(notReadyReason);
+    if (node != null) {
+      started.serve(node, pages);
+    }
+    server = started;
+  }
+}
