@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
       "Each round starts a new cluster in private network namespaces and injects each fault once,"
           + " in an order given by the round's seed. It fails on a safety violation, on a process"
           + " that exits by itself or does not recover, and on a gap in commits above --max-gap"
-          + " while a quorum is connected. A round with all faults takes about four minutes.",
+          + " while a quorum is connected. A round with all faults takes about six minutes.",
       "",
       "Needs Linux, root or user namespaces, iproute2 and nftables. Clock steps need libfaketime,"
           + " and power loss needs root and loop devices. See engine/doc/internals/fault-campaign.md.",
@@ -227,7 +227,8 @@ public final class ChaosCommand implements Callable<Integer> {
           spec.commandLine(),
           faults.isEmpty()
               ? "--skip leaves no fault to inject"
-              : "only durable clusters survive power-loss-all: choose --topology durable-three");
+              : "only durable clusters survive power-loss-all, and missed-change needs three"
+                  + " voters: choose --topology durable-three");
     }
   }
 
@@ -235,7 +236,7 @@ public final class ChaosCommand implements Callable<Integer> {
     return topologies.stream()
         .filter(
             topology -> !isMembership || (topology.servers == 3 && topology.nodes().size() == 3))
-        .filter(topology -> faults.stream().anyMatch(fault -> fault.isSurvivedBy(topology)))
+        .filter(topology -> faults.stream().anyMatch(fault -> fault.appliesTo(topology)))
         .toList();
   }
 

@@ -21,8 +21,14 @@ public final class ChaosNodeCommand extends NodeCommand {
   @Option(names = "--release", required = true)
   private Path release;
 
+  @Option(names = "--sync-delay")
+  private Path syncDelay;
+
   @Override
   protected Application application(final ApplicationLoader loader, final String configuredName) {
+    if (syncDelay != null) {
+      new SyncDelay(syncDelay).install();
+    }
     return new Application() {
       @Override
       public String name() {

@@ -9,8 +9,8 @@ import java.util.List;
  * @param fault the kind.
  * @param hosts ids of the nodes and clients whose process, disk or clock is affected.
  * @param links the affected directions of the network.
- * @param amount the percentage of packets lost, the path MTU in bytes, or the clock step in
- *     seconds.
+ * @param amount the percentage of packets lost, the path MTU in bytes, the clock step in seconds,
+ *     the delay of a sync in milliseconds, or the link's rate in kbit/s.
  * @param duration the minimum time until the fault is healed.
  * @param description for the progress output.
  */
@@ -21,6 +21,9 @@ record Disruption(
     long amount,
     Duration duration,
     String description) {
+
+  /** An election and a commit need about five syncs in a row, and twice as many after a duel. */
+  private static final int SYNCS_PER_FAILOVER = 10;
 
   /** One direction of the network between two hosts. */
   record Link(int from, int to) {}
@@ -35,6 +38,11 @@ record Disruption(
         .anyMatch(server -> acceptorsReachedBy(server, topology) >= topology.quorum());
   }
 
+  /** Returns the longest acceptable gap in commits, which slow disks extend beyond the limit. */
+  Duration maxGap(final Duration limit) {
+    return fault == Fault.SLOW_DISK ? limit.plusMillis(SYNCS_PER_FAILOVER * amount) : limit;
+  }
+
   private long acceptorsReachedBy(final int server, final Topology topology) {
     return topology.nodes().stream()
         .filter(
@@ -42,10 +50,11 @@ record Disruption(
         .count();
   }
 
-  /** A node with a wrong wall clock, or one that is falsely reported dead, counts as working. */
+  /** A node works even if its wall clock is wrong, its disk is slow, or it is reported dead. */
   private boolean works(final int node) {
     return fault.action == Fault.Action.STEP_CLOCK
         || fault.action == Fault.Action.FORGE_CRASH
+        || fault == Fault.SLOW_DISK
         || !hosts.contains(node);
   }
 

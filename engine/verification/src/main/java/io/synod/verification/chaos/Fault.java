@@ -29,7 +29,11 @@ enum Fault {
   KILL_CLIENT(Action.KILL),
   UNREACHABLE_LEADER(Action.DROP),
   REPLACE_DISK(Action.WIPE_DISK),
-  FALSE_HINTS(Action.FORGE_CRASH);
+  FALSE_HINTS(Action.FORGE_CRASH),
+  SLOW_DISK(Action.DELAY_SYNCS),
+  HUNG_DISK(Action.DELAY_SYNCS),
+  NARROW_LINK(Action.LIMIT_RATE),
+  MISSED_CHANGE(Action.DROP);
 
   /** What is done to the targets. */
   enum Action {
@@ -44,7 +48,9 @@ enum Fault {
     DROP_SOME,
     DROP_LONG,
     FAIL_SENDS,
-    FORGE_CRASH
+    FORGE_CRASH,
+    DELAY_SYNCS,
+    LIMIT_RATE
   }
 
   final Action action;
@@ -54,11 +60,16 @@ enum Fault {
   }
 
   /**
-   * Whether a cluster is promised to survive this fault (see durability.md). If votes are not
-   * synced to disk, a power loss of all hosts may lose acknowledged commands.
+   * Whether this fault runs on a topology. If votes are not synced to disk, a power loss of all
+   * hosts may lose acknowledged commands (see durability.md). A missed change would need four more
+   * nodes in a cluster of five.
    */
-  boolean isSurvivedBy(final Topology topology) {
-    return this != POWER_LOSS_ALL || topology.durability == Durability.DURABLE;
+  boolean appliesTo(final Topology topology) {
+    return switch (this) {
+      case POWER_LOSS_ALL -> topology.durability == Durability.DURABLE;
+      case MISSED_CHANGE -> topology.acceptors() == 3;
+      default -> true;
+    };
   }
 
   @Override

@@ -29,8 +29,8 @@ final class Host {
       """
       touch "$1"
       unshare --net="$1" true
-      ip link add name "v$2" mtu 1500 type veth peer name eth0 mtu 1500 netns "$1"
-      ip link set "v$2" master br0 up
+      ip link add name "$2" mtu 1500 type veth peer name eth0 mtu 1500 netns "$1"
+      ip link set "$2" master br0 up
       nsenter --net="$1" sh -ec "ip link set lo up; ip addr add $3/24 dev eth0; ip link set eth0 up"
       """;
 
@@ -68,12 +68,17 @@ final class Host {
     this.log = log;
     this.arguments = arguments;
     clock = new WallClock(directory.resolve("clock"));
-    Shell.run(CONNECT, directory.resolve("net"), id, address(id));
+    Shell.run(CONNECT, directory.resolve("net"), bridgePort(id), address(id));
     reboot();
   }
 
   static String address(final int id) {
     return "10.29.0." + id;
+  }
+
+  /** The device through which the bridge sends to a host. */
+  static String bridgePort(final int id) {
+    return "v" + id;
   }
 
   WallClock clock() {

@@ -1,5 +1,6 @@
 package io.synod.verification.chaos;
 
+import io.synod.cli.internal.process.Shell;
 import io.synod.verification.chaos.Disruption.Link;
 import java.io.IOException;
 import java.util.HashSet;
@@ -26,6 +27,10 @@ final class Injector {
         add rule ip hints in tcp dport $1 reject with tcp reset"
       ss -K -t state established sport = ":$1" || true
       """;
+
+  /** Limits a device to a rate in kbit/s, and drops the packets that would wait for 100 ms. */
+  static final String LIMIT_RATE =
+      "tc qdisc add dev $1 root tbf rate $2kbit burst 16kb latency 100ms";
 
   private final Testbed testbed;
   private final Operator operator;
@@ -57,6 +62,9 @@ final class Injector {
       case FAIL_SENDS -> route("add", links);
       case FORGE_CRASH ->
           forEach(ids, id -> testbed.host(id).run(FORGE_CRASH, Testbed.endpoint(id).port() + 1));
+      case DELAY_SYNCS -> forEach(ids, id -> testbed.syncDelay(id).set(disruption.amount()));
+      case LIMIT_RATE ->
+          forEach(ids, id -> Shell.run(LIMIT_RATE, Host.bridgePort(id), disruption.amount()));
     }
   }
 
@@ -74,11 +82,14 @@ final class Injector {
       case FORGE_CRASH ->
           forEach(
               ids, id -> testbed.host(id).run("nft 'add table ip hints; delete table ip hints'"));
+      case DELAY_SYNCS -> forEach(ids, id -> testbed.syncDelay(id).set(0));
+      case LIMIT_RATE ->
+          forEach(ids, id -> Shell.run("tc qdisc del dev $1 root", Host.bridgePort(id)));
     }
   }
 
   /** Stops all processes first, so that none of them sees the others die. */
-  private void kill(final List<Integer> ids) throws IOException, InterruptedException {
+  void kill(final List<Integer> ids) throws IOException, InterruptedException {
     testbed.signal("STOP", ids);
     forEach(ids, testbed::crash);
   }

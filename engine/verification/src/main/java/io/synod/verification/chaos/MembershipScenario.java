@@ -87,9 +87,7 @@ final class MembershipScenario {
       case REPLACE_DISK -> replaceDisk(random.nextBoolean() ? leader : follower);
     }
     for (final int host : removed) {
-      testbed.leave(host);
-      monitor.require(
-          () -> testbed.hasSucceeded(host) ? "" : "removed node " + host + " still runs");
+      monitor.awaitRemoval(host);
     }
     removed.clear();
   }

@@ -79,17 +79,22 @@ final class Monitor {
    * Only then can the cluster tolerate the next fault.
    */
   void awaitRecovery() throws IOException, InterruptedException {
+    awaitRecovery(testbed.nodes());
+  }
+
+  /** Waits for the recovery of the clients and of some nodes, one of which must lead. */
+  void awaitRecovery(final List<Integer> nodes) throws IOException, InterruptedException {
     final long sinceNs = System.nanoTime();
     for (final int id : Schedule.CLIENTS) {
       awaitService(id, sinceNs);
     }
     long chosen = 0;
-    for (final int id : testbed.nodes()) {
+    for (final int id : nodes) {
       awaitAnswer(id);
       chosen = Math.max(chosen, status(id).metric(Metric.CHOSEN_INSTANCE));
     }
     final long target = chosen;
-    require(() -> obstacleToRecovery(target));
+    require(() -> obstacleToRecovery(nodes, target));
   }
 
   /** Waits until a client receives a reply or an answer after the given time. */
@@ -101,6 +106,12 @@ final class Monitor {
   /** Waits until a node answers on its HTTP port. */
   void awaitAnswer(final int node) throws IOException, InterruptedException {
     require(() -> status(node).isUp() ? "" : "node " + node + " does not answer");
+  }
+
+  /** Waits until a node that is no longer a member has exited with code 0. */
+  void awaitRemoval(final int node) throws IOException, InterruptedException {
+    testbed.leave(node);
+    require(() -> testbed.hasSucceeded(node) ? "" : "removed node " + node + " still runs");
   }
 
   /** Waits until all learners have applied the same instances, and compares their states. */
@@ -182,17 +193,20 @@ final class Monitor {
     }
   }
 
-  private String obstacleToRecovery(final long chosen) throws InterruptedException {
-    final List<Integer> nodes = testbed.nodes();
-    final long leaderId = status(nodes.get(0)).metric(Metric.LEADER_ID);
-    leader = 0;
+  private String obstacleToRecovery(final List<Integer> nodes, final long chosen)
+      throws InterruptedException {
+    final List<NodeStatus> statuses = new ArrayList<>();
     for (final int id : nodes) {
-      final NodeStatus status = status(id);
-      leader = status.metric(Metric.IS_LEADER) == 1 ? id : leader;
-      if (leaderId < 1 || status.metric(Metric.LEADER_ID) != leaderId) {
+      statuses.add(status(id));
+    }
+    leader = NodeStatus.leader(statuses).map(statuses::indexOf).map(nodes::get).orElse(0);
+    final int members = testbed.nodes().size();
+    for (final int id : nodes) {
+      final NodeStatus status = statuses.get(nodes.indexOf(id));
+      if (!status.isCurrent() || status.metric(Metric.LEADER_ID) != NodeStatus.leaderId(statuses)) {
         return "node " + id + " does not follow a common leader";
-      } else if (status.metric(Metric.MEMBERS) != nodes.size()) {
-        return "node " + id + " does not have " + nodes.size() + " members";
+      } else if (status.metric(Metric.MEMBERS) != members) {
+        return "node " + id + " does not have " + members + " members";
       } else if (status.metric(Metric.IS_RECOVERING_VOTES) == 1
           || status.metric(Metric.JOURNAL_HAS_CAPACITY) == 0) {
         return "node " + id + " does not vote";

@@ -43,6 +43,7 @@ public final class RoundCommand implements Callable<Integer> {
   private final List<RoundResult.Gap> gaps = new ArrayList<>();
   private final List<String> failures = new ArrayList<>();
   private RoundPlan plan;
+  private Testbed testbed;
   private ClientLog clients;
   private Monitor monitor;
   private Operator operator;
@@ -58,7 +59,7 @@ public final class RoundCommand implements Callable<Integer> {
       throw new UserException("a round needs its own namespaces: run synod chaos instead");
     }
     plan = Json.read(directory.resolve(RoundPlan.FILE), RoundPlan.class);
-    final Testbed testbed = new Testbed(plan, directory);
+    testbed = new Testbed(plan, directory);
     clients = new ClientLog(directory);
     monitor = new Monitor(plan.topology(), testbed, clients);
     operator = new Operator(testbed, monitor, directory.resolve("operator.log"));
@@ -66,20 +67,20 @@ public final class RoundCommand implements Callable<Integer> {
     scenario = new MembershipScenario(testbed, monitor, operator, plan.seed());
     exchange = new ExchangeScenario(plan, testbed, monitor, injector);
     try {
-      run(testbed);
+      run();
     } catch (final UserException e) {
       fail(activity + ": " + e.getMessage());
     }
     testbed.killAll();
     clients.poll();
-    report(testbed);
+    report();
     if (!failures.isEmpty()) {
       testbed.saveData();
     }
     return 0;
   }
 
-  private void run(final Testbed testbed) throws IOException, InterruptedException {
+  private void run() throws IOException, InterruptedException {
     testbed.startAll();
     if (plan.isExchange()) {
       exchange.start(directory);
@@ -127,6 +128,7 @@ public final class RoundCommand implements Callable<Integer> {
       final long endNs = System.nanoTime();
       judge(
           new Episode(step.toString(), beginNs, endNs, beginNs, endNs),
+          maxGap(),
           time + "  " + pad(step, 19) + pad(description, 58));
     }
   }
@@ -187,7 +189,7 @@ public final class RoundCommand implements Callable<Integer> {
               Math.min(healedNs, endNs),
               Math.min(quorumNs, endNs),
               endNs);
-      judge(episode, time + "  " + pad(fault, 19) + pad(targets, 58));
+      judge(episode, last.maxGap(maxGap()), time + "  " + pad(fault, 19) + pad(targets, 58));
     }
   }
 
@@ -196,10 +198,17 @@ public final class RoundCommand implements Callable<Integer> {
    * again. Healing it on time would hide a cluster that is stuck for as long as the fault lasts.
    */
   private void hold(final Disruption phase) throws IOException, InterruptedException {
-    if (phase.fault() == Fault.FALSE_HINTS) {
-      holdFalseHints(phase);
-      return;
+    switch (phase.fault()) {
+      case FALSE_HINTS -> holdFalseHints(phase);
+      case SLOW_DISK -> holdSlowDisks(phase);
+      case NARROW_LINK -> holdNarrowLink(phase);
+      case MISSED_CHANGE ->
+          new MissedChange(testbed, monitor, operator, injector).run(phase, maxGap());
+      default -> holdUntilCommit(phase);
     }
+  }
+
+  private void holdUntilCommit(final Disruption phase) throws IOException, InterruptedException {
     injector.inject(phase);
     if (phase.fault() == Fault.FULL_DISK) {
       awaitOutOfSpace(phase);
@@ -213,9 +222,44 @@ public final class RoundCommand implements Callable<Integer> {
       // The other writer's commits would hide that no follower relays for this one.
       monitor.awaitService(Schedule.FIRST_WRITER, System.nanoTime());
     }
-    if (phase.leavesQuorum(plan.topology())) {
-      monitor.awaitCommit(Duration.ofMillis(plan.maxGapMs()));
+    if (phase.fault() == Fault.HUNG_DISK) {
+      awaitDelayedSync(phase);
     }
+    if (phase.leavesQuorum(plan.topology())) {
+      monitor.awaitCommit(maxGap());
+    }
+  }
+
+  /** The other nodes must elect a leader and commit while their disks are slow. */
+  private void holdSlowDisks(final Disruption phase) throws IOException, InterruptedException {
+    injector.inject(phase);
+    testbed.crash(monitor.leader());
+    monitor.sleep(phase.duration());
+    monitor.awaitCommit(phase.maxGap(maxGap()));
+    awaitDelayedSync(phase);
+    testbed.start(monitor.leader());
+  }
+
+  /** A disk fault that no sync has met would prove nothing. */
+  private void awaitDelayedSync(final Disruption phase) throws IOException, InterruptedException {
+    monitor.require(
+        () ->
+            phase.hosts().stream().map(testbed::syncDelay).anyMatch(SyncDelay::hasDelayed)
+                ? ""
+                : "no sync has been delayed");
+  }
+
+  /** The node falls behind while it is down, and must catch up while its link is narrow. */
+  private void holdNarrowLink(final Disruption phase) throws IOException, InterruptedException {
+    injector.kill(phase.hosts());
+    injector.inject(phase);
+    monitor.sleep(phase.duration());
+    phase.hosts().forEach(testbed::start);
+    monitor.awaitRecovery();
+  }
+
+  private Duration maxGap() {
+    return Duration.ofMillis(plan.maxGapMs());
   }
 
   /**
@@ -286,18 +330,19 @@ public final class RoundCommand implements Callable<Integer> {
     }
   }
 
-  private void judge(final Episode episode, final String line) throws IOException {
+  private void judge(final Episode episode, final Duration maxGap, final String line)
+      throws IOException {
     clients.poll();
     final long gapMs = TimeUnit.NANOSECONDS.toMillis(episode.longestGapNs(clients.commitTimesNs()));
     episodes.add(episode);
     gaps.add(new RoundResult.Gap(episode.name(), gapMs));
     print(String.format(Locale.ROOT, "%s gap %,6d ms", line, gapMs));
-    if (gapMs > plan.maxGapMs()) {
+    if (gapMs > maxGap.toMillis()) {
       fail(activity + ": no commit for " + gapMs + " ms while a quorum was connected");
     }
   }
 
-  private void checkSafety(final Testbed testbed) throws IOException {
+  private void checkSafety() throws IOException {
     final SafetyCheck safety =
         SafetyCheck.of(clients, directory, testbed.allNodes(), scenario.upgradeCheck());
     safety.violations().forEach(this::fail);
@@ -306,9 +351,9 @@ public final class RoundCommand implements Callable<Integer> {
     }
   }
 
-  private void report(final Testbed testbed) throws IOException {
+  private void report() throws IOException {
     if (!plan.isExchange()) {
-      checkSafety(testbed);
+      checkSafety();
     }
     final List<Operation> completed =
         clients.toHistory().operations().stream().filter(Operation::isCompleted).toList();

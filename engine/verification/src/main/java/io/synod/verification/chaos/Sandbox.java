@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionException;
 
 /**
  * The private namespaces in which a round runs, and what this machine can do in them.
@@ -43,25 +44,35 @@ record Sandbox(List<String> launcher, Map<Fault.Action, String> unavailable) {
   static Sandbox probe() throws InterruptedException {
     final List<String> launcher = findLauncher();
     final Map<Fault.Action, String> unavailable = new EnumMap<>(Fault.Action.class);
+    final Sandbox sandbox = new Sandbox(launcher, unavailable);
+    sandbox.tryScript(
+        Fault.Action.CUT_POWER, "root, loop devices and mkfs.ext4", LOOP_DEVICE_PROBE);
+    sandbox.tryScript(
+        Fault.Action.FORGE_CRASH, "the reject statement of nftables", Injector.FORGE_CRASH, 1);
+    sandbox.tryScript(
+        Fault.Action.LIMIT_RATE, "the tbf queue of tc", Injector.LIMIT_RATE, "lo", 1000);
     try {
-      Shell.run(launcher, LOOP_DEVICE_PROBE);
-    } catch (final UserException e) {
+      SyncDelay.probe();
+    } catch (final CompletionException e) {
       unavailable.put(
-          Fault.Action.CUT_POWER,
-          "it needs root, loop devices and mkfs.ext4 (" + e.getMessage() + ")");
-    }
-    try {
-      Shell.run(launcher, Injector.FORGE_CRASH, 1);
-    } catch (final UserException e) {
-      unavailable.put(
-          Fault.Action.FORGE_CRASH,
-          "it needs the reject statement of nftables (" + e.getMessage() + ")");
+          Fault.Action.DELAY_SYNCS,
+          "it needs the seccomp notifications of Linux 5.7 (" + e.getCause().getMessage() + ")");
     }
     if (WallClock.library().isEmpty()) {
       unavailable.put(
           Fault.Action.STEP_CLOCK, "it needs libfaketime (apt-get install libfaketime)");
     }
-    return new Sandbox(launcher, unavailable);
+    return sandbox;
+  }
+
+  private void tryScript(
+      final Fault.Action action, final String need, final String script, final Object... arguments)
+      throws InterruptedException {
+    try {
+      Shell.run(launcher, script, arguments);
+    } catch (final UserException e) {
+      unavailable.put(action, "it needs " + need + " (" + e.getMessage() + ")");
+    }
   }
 
   /** Without root, a user namespace is enough for everything except loop devices. */

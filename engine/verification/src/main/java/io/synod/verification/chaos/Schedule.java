@@ -23,9 +23,20 @@ final class Schedule {
   static final int READER = 103;
   static final List<Integer> CLIENTS = List.of(FIRST_WRITER, SECOND_WRITER, READER);
 
+  /** The hosts of the voters that {@code missed-change} adds. */
+  static final List<Integer> NEW_HOSTS = List.of(11, 12);
+
   /** Longer than all of Aeron's liveness timeouts. */
   private static final Duration LONG_PAUSE = Duration.ofSeconds(70);
 
+  /** At the default rate, this covers several journal segments and a snapshot. */
+  private static final Duration HANG = Duration.ofSeconds(15);
+
+  /** At the default rate, a node falls behind by megabytes in this time. */
+  private static final Duration ABSENCE = Duration.ofSeconds(8);
+
+  private static final int SLOW_SYNC_MS = 1000;
+  private static final int NARROW_LINK_KBIT = 12_000;
   private static final int MIN_DURATION_MS = 1500;
   private static final int MAX_DURATION_MS = 4000;
   private static final int PATH_MTU = 1200;
@@ -40,11 +51,11 @@ final class Schedule {
     this.seed = seed;
   }
 
-  /** Each selected fault that the topology is promised to survive, once, in a random order. */
+  /** Each selected fault that applies to the topology, once, in a random order. */
   List<Fault> order(final Collection<Fault> selected) {
     final List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
     Collections.shuffle(faults, random("order"));
-    faults.removeIf(fault -> !selected.contains(fault) || !fault.isSurvivedBy(topology));
+    faults.removeIf(fault -> !selected.contains(fault) || !fault.appliesTo(topology));
     return faults;
   }
 
@@ -91,9 +102,12 @@ final class Schedule {
       this.leader = leader;
       random = random(fault.name());
       duration =
-          fault == Fault.LONG_PAUSE
-              ? LONG_PAUSE
-              : Duration.ofMillis(random.nextInt(MIN_DURATION_MS, MAX_DURATION_MS));
+          switch (fault) {
+            case LONG_PAUSE -> LONG_PAUSE;
+            case HUNG_DISK -> HANG;
+            case NARROW_LINK -> ABSENCE;
+            default -> Duration.ofMillis(random.nextInt(MIN_DURATION_MS, MAX_DURATION_MS));
+          };
       others = new ArrayList<>(without(nodes, List.of(leader)));
       Collections.shuffle(others, random);
     }
@@ -114,6 +128,10 @@ final class Schedule {
         case SEND_ERRORS -> sendErrors();
         case MTU_BLACK_HOLE -> mtuBlackHole();
         case CLOCK_STEP -> clockStep();
+        case SLOW_DISK -> onHosts(nodes, SLOW_SYNC_MS, "all nodes; " + name(leader) + " is killed");
+        case HUNG_DISK -> hungDisk();
+        case NARROW_LINK -> narrowLink();
+        case MISSED_CHANGE -> missedChange();
       };
     }
 
@@ -176,7 +194,24 @@ final class Schedule {
       final List<Integer> hosts = random.nextInt(3) == 0 ? concat(nodes, CLIENTS) : anyNode();
       final int step = pick(CLOCK_STEPS_S) * (random.nextBoolean() ? 1 : -1);
       final String description = (step > 0 ? "+" : "") + step + " s on " + names(hosts);
-      return List.of(new Disruption(fault, hosts, List.of(), step, duration, description));
+      return onHosts(hosts, step, description);
+    }
+
+    private List<Disruption> hungDisk() {
+      final List<Integer> node = anyNode();
+      return onHosts(node, Long.MAX_VALUE, names(node));
+    }
+
+    private List<Disruption> narrowLink() {
+      final List<Integer> node = others.stream().filter(topology::isLearner).limit(1).toList();
+      return onHosts(node, NARROW_LINK_KBIT, NARROW_LINK_KBIT / 1000 + " Mbit/s to " + names(node));
+    }
+
+    private List<Disruption> missedChange() {
+      final List<Integer> voter = others.stream().filter(topology::isAcceptor).limit(1).toList();
+      final List<Link> links = concat(between(voter, nodes), oneWay(NEW_HOSTS, voter));
+      final String description = names(voter) + " misses two new voters; its peers are killed";
+      return List.of(new Disruption(fault, voter, links, 0, duration, description));
     }
 
     /** The leader and possibly other nodes, no more than the cluster tolerates. */
@@ -194,7 +229,12 @@ final class Schedule {
     }
 
     private List<Disruption> onHosts(final List<Integer> hosts) {
-      return List.of(new Disruption(fault, hosts, List.of(), 0, duration, names(hosts)));
+      return onHosts(hosts, 0, names(hosts));
+    }
+
+    private List<Disruption> onHosts(
+        final List<Integer> hosts, final long amount, final String description) {
+      return List.of(new Disruption(fault, hosts, List.of(), amount, duration, description));
     }
 
     private List<Disruption> onLinks(

@@ -123,6 +123,10 @@ final class Testbed extends ProcessCluster {
     return disks.get(node);
   }
 
+  SyncDelay syncDelay(final int node) {
+    return new SyncDelay(scratch.resolve(node + "/sync-delay"));
+  }
+
   /** The hosts of the current members. */
   List<Integer> nodes() {
     return List.copyOf(nodes);
@@ -229,6 +233,10 @@ final class Testbed extends ProcessCluster {
         new ArrayList<>(List.of("chaos-node", settingsFile(id).toString()));
     arguments.addAll(
         List.of("--applied=" + AppliedLog.file(output, id), "--release=" + releaseFile()));
+    if (!plan.isMembership()
+        && plan.faults().stream().anyMatch(fault -> fault.action == Fault.Action.DELAY_SYNCS)) {
+      arguments.add("--sync-delay=" + syncDelay(id).file());
+    }
     arguments.addAll(List.of(options));
     return arguments;
   }

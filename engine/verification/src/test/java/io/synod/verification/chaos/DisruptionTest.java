@@ -1,5 +1,6 @@
 package io.synod.verification.chaos;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -47,6 +48,21 @@ class DisruptionTest {
   @Test
   void shouldNotExcuseWrongClocks() {
     assertTrue(on(Fault.CLOCK_STEP, 1, 2, 3).leavesQuorum(Topology.THREE));
+  }
+
+  @Test
+  void shouldExcuseHungDisksButNotSlowOnes() {
+    assertFalse(on(Fault.HUNG_DISK, 1, 2).leavesQuorum(Topology.THREE));
+    assertTrue(on(Fault.SLOW_DISK, 1, 2, 3).leavesQuorum(Topology.THREE));
+  }
+
+  @Test
+  void shouldExtendTheGapOnlyForSlowDisks() {
+    final Duration limit = Duration.ofSeconds(3);
+    for (final Fault fault : Fault.values()) {
+      final Disruption phase = new Disruption(fault, List.of(1), List.of(), 200, Duration.ZERO, "");
+      assertEquals(fault == Fault.SLOW_DISK ? limit.plusSeconds(2) : limit, phase.maxGap(limit));
+    }
   }
 
   private static Disruption on(final Fault fault, final Integer... hosts) {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class ScheduleTest {
@@ -35,11 +36,14 @@ class ScheduleTest {
   }
 
   @Test
-  void shouldInjectEachFaultOnceAndCutAllPowerOnlyIfVotesAreSynced() {
+  void shouldInjectEachFaultOnceIfItAppliesToTheTopology() {
     for (final Topology topology : Topology.values()) {
       final List<Fault> expected = new ArrayList<>(ALL);
       if (topology.durability != Durability.DURABLE) {
         expected.remove(Fault.POWER_LOSS_ALL);
+      }
+      if (topology.acceptors() != 3) {
+        expected.remove(Fault.MISSED_CHANGE);
       }
       assertEquals(expected, new Schedule(topology, 1).order(ALL).stream().sorted().toList());
     }
@@ -82,6 +86,27 @@ class ScheduleTest {
   }
 
   @Test
+  void shouldHangTheDiskOfTheLeaderOrOfAnyOtherNode() {
+    assertEquals(Set.of(1, 2, 3), targets(Topology.THREE, Fault.HUNG_DISK));
+  }
+
+  @Test
+  void shouldNarrowTheLinkOfAFollowerThatFetchesTheState() {
+    assertEquals(Set.of(1, 3, 6), targets(Topology.MIXED, Fault.NARROW_LINK));
+  }
+
+  @Test
+  void shouldHideTheChangeFromAVoterThatDoesNotLead() {
+    assertEquals(Set.of(1, 3), targets(Topology.OBSERVER, Fault.MISSED_CHANGE));
+    for (final Disruption phase : phases(Topology.OBSERVER, Fault.MISSED_CHANGE)) {
+      final int voter = phase.hosts().get(0);
+      final List<Integer> senders = new ArrayList<>(Topology.OBSERVER.nodes());
+      senders.addAll(Schedule.NEW_HOSTS);
+      senders.forEach(id -> assertEquals(id != voter, phase.links().contains(new Link(id, voter))));
+    }
+  }
+
+  @Test
   void shouldNeverPartitionTheSecondWriter() {
     for (final Fault fault : EnumSet.complementOf(EnumSet.of(Fault.PACKET_LOSS))) {
       for (final Disruption phase : phases(Topology.FIVE, fault)) {
@@ -90,6 +115,12 @@ class ScheduleTest {
         }
       }
     }
+  }
+
+  private static Set<Integer> targets(final Topology topology, final Fault fault) {
+    return phases(topology, fault).stream()
+        .flatMap(phase -> phase.hosts().stream())
+        .collect(Collectors.toSet());
   }
 
   private static List<Disruption> round(final long seed) {
