@@ -15,8 +15,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -89,6 +91,37 @@ class QueryTest implements QueryListener {
     }
     cluster.await("its count", () -> cluster.metric(4, Metric.QUERIES_ANSWERED) == 20);
     assertThrows(IllegalStateException.class, () -> reader.offer(COMMAND, 0, 1));
+  }
+
+  /** The readers' own timeouts outlast the test, so only the node can make one move. */
+  @Test
+  void shouldMoveOnlyTheReadersThatNeedALeaderAwayFromANodeWithoutOne() {
+    start(0);
+    final int leader = cluster.awaitLeader();
+    final long hourMs = TimeUnit.HOURS.toMillis(1);
+    final SynodClient confirmed =
+        cluster.connect(context(4, leader).readOnly(true).leaderTimeoutMs(hourMs));
+    final SynodClient stale =
+        cluster.connect(context(4, leader).readOnly(true).leaderTimeoutMs(hourMs));
+    final SynodClient alone = cluster.connect(context(4).readOnly(true).leaderTimeoutMs(hourMs));
+    read(confirmed, ReadConsistency.LINEARIZABLE);
+    read(stale, ReadConsistency.STALE);
+    read(alone, ReadConsistency.LINEARIZABLE);
+
+    // Without the voters, the observer has no leader but still reaches its clients.
+    IntStream.rangeClosed(1, 3).forEach(cluster::pause);
+    answers.clear();
+    offer(confirmed, "", ReadConsistency.LINEARIZABLE);
+    offer(alone, "", ReadConsistency.LINEARIZABLE);
+    cluster.await("a redirect", () -> !confirmed.isConnected() && alone.connectionCount() > 1);
+    cluster.pause(4);
+    IntStream.rangeClosed(1, 3).forEach(cluster::resume);
+    cluster.await("an answer from the other node", () -> answers.size() == 1);
+
+    cluster.resume(4);
+    cluster.await("an answer from the only node", () -> answers.size() == 2);
+    read(stale, ReadConsistency.STALE);
+    assertEquals(1, stale.connectionCount());
   }
 
   @Test

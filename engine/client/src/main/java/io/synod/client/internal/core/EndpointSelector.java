@@ -115,6 +115,16 @@ final class EndpointSelector {
     return current;
   }
 
+  /** Returns true if more than one node is known. */
+  boolean hasChoice() {
+    return endpoints.size() > 1;
+  }
+
+  /** Makes an endpoint the last one that the search tries. */
+  void continueAfter(final String endpoint) {
+    index = endpoints.indexOf(endpoint);
+  }
+
   /** Returns true if a node has announced a configuration after the first. */
   boolean hasMembers() {
     return !members.isEmpty();

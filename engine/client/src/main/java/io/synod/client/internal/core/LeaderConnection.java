@@ -271,7 +271,11 @@ final class LeaderConnection {
       }
     }
     final String reason = redirect.describe(link.endpoint());
-    if (link == leader) {
+    if (link == leader && config.readOnly() && redirect.leaderId() < 0 && selector.hasChoice()) {
+      // The node cannot confirm reads without a leader, and another node may have one.
+      selector.continueAfter(link.endpoint());
+      abandonLeader(reason);
+    } else if (link == leader) {
       // The node will name the next leader, or lead again.
       reconnect(reason);
       nextStepNs = nowNs + searchStepNs;

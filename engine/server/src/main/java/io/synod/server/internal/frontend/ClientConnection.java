@@ -123,6 +123,8 @@ final class ClientConnection {
   private long commandsAcceptedThrough;
   private long queriesAcceptedThrough;
   private long lastHeardNs;
+  private boolean needsLeader;
+  private long leaderlessSinceNs;
 
   // Egress.
   private Response response = Response.NONE;
@@ -299,6 +301,7 @@ final class ClientConnection {
   /** Admits a client without a session. It gets a negative id, which no session can have. */
   void admitReadOnly() {
     transitionTo(State.READ_ONLY);
+    needsLeader = false;
     assignSession(sender.clientId() | Long.MIN_VALUE, Admission.NONE);
     respond(Response.CONNECTED);
   }
@@ -341,6 +344,24 @@ final class ClientConnection {
         redirect();
       }
       default -> {}
+    }
+  }
+
+  /** The client has sent a query that only a node with a leader can answer. */
+  void onLeaderNeeded(final long nowNs) {
+    if (!needsLeader) {
+      needsLeader = true;
+      leaderlessSinceNs = nowNs;
+    }
+  }
+
+  /** Sends a read-only client to another node if it has needed a leader in vain for too long. */
+  void checkLeader(final boolean hasLeader, final long nowNs, final long timeoutNs) {
+    if (hasLeader) {
+      leaderlessSinceNs = nowNs;
+    } else if (state == State.READ_ONLY && needsLeader && nowNs - leaderlessSinceNs >= timeoutNs) {
+      release();
+      redirect();
     }
   }
 

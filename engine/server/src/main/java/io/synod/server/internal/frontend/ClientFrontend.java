@@ -232,6 +232,7 @@ public final class ClientFrontend implements AutoCloseable {
       lastSweepNs = nowNs;
       expiry.onStall(nowNs, stallNs);
       work += connections.sweep(nowNs, stallNs) + expiry.doWork(nowNs);
+      releaseReadersWithoutLeader(nowNs);
     }
     return work + tunnels.send();
   }
@@ -270,6 +271,17 @@ public final class ClientFrontend implements AutoCloseable {
   @Override
   public void close() {
     connections.close();
+  }
+
+  /**
+   * An election ends within about one timeout, so after that this node is probably cut off. A new
+   * reader is also given that long, which paces its search while the whole cluster has no leader.
+   */
+  private void releaseReadersWithoutLeader(final long nowNs) {
+    final long timeoutNs = TimeUnit.MILLISECONDS.toNanos(settings.electionTimeoutMs());
+    for (int i = 0; i < connections.all().size(); i++) {
+      connections.all().get(i).checkLeader(leaderId >= 0, nowNs, timeoutNs);
+    }
   }
 
   /** Does a connection's pending work, in the order in which the client must see the messages. */

@@ -202,7 +202,7 @@ final class ControlPublisher {
         .wrapAndApplyHeader(channel.buffer(), channel.offset(), header)
         .clientId(connection.sender().clientId())
         .epoch(connection.epoch())
-        .leaderId(leader == null ? -1 : leaderId)
+        .leaderId(leader == null && !connection.wantsReadOnly() ? -1 : leaderId)
         .latestEpoch(connection.latestEpoch())
         .endpoint(endpoint);
     commit(channel, connection, length);

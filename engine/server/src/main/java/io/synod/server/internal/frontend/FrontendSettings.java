@@ -37,7 +37,8 @@ public record FrontendSettings(
     int sessionLimit,
     int sessionLimitPerPrincipal,
     int sessionWindow,
-    long sessionTimeoutMs) {
+    long sessionTimeoutMs,
+    long electionTimeoutMs) {
   public int nodeId() {
     return self.id();
   }

@@ -298,6 +298,9 @@ final class IngressAdapter {
       connection.redirect();
       return true;
     }
+    if (kind != QueryConsistency.STALE.value()) {
+      connection.onLeaderNeeded(clock.nanoTime());
+    }
     run.identify(
         connection.sessionId(),
         connection.epoch(),

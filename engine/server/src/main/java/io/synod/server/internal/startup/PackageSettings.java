@@ -149,7 +149,8 @@ public final class PackageSettings {
         config.sessionLimit(),
         config.get(NodeSettings.SESSION_LIMIT_PER_PRINCIPAL).intValue(),
         sessionWindow,
-        config.get(NodeSettings.SESSION_TIMEOUT_MS));
+        config.get(NodeSettings.SESSION_TIMEOUT_MS),
+        config.electionTimeoutMs());
   }
 
   public static HealthSettings health(final NodeConfig config) {
