@@ -69,8 +69,10 @@ public final class ConfigurationCodec {
           .id(member.id())
           .upstream(member.upstream())
           .slot((short) member.slot())
-          .roles((short) member.roles().stream().mapToInt(role -> 1 << ROLES.indexOf(role)).sum())
+          .roles(bits(member.roles()))
           .removed((short) (i < configuration.members().size() ? 0 : 1))
+          .predecessorId(member.predecessor().id())
+          .pendingRoles(bits(member.predecessor().pendingRoles()))
           .address(member.address());
     }
     return Arrays.copyOf(buffer.byteArray(), change.limit());
@@ -116,7 +118,8 @@ public final class ConfigurationCodec {
                   node.slot(),
                   node.address(),
                   node.diskId(),
-                  node.upstream()));
+                  node.upstream(),
+new Predecessor(node.predecessorId(), roles(node.pendingRoles()))));
     }
     final int acceptors = (int) members.stream().filter(Member::isAcceptor).count();
     return new Configuration(
@@ -148,6 +151,10 @@ public final class ConfigurationCodec {
       throw new IllegalArgumentException("a configuration has no durability level");
     }
     return Durability.get(level);
+  }
+
+  private static short bits(final Set<Role> roles) {
+    return (short) roles.stream().mapToInt(role -> 1 << ROLES.indexOf(role)).sum();
   }
 
   private static Set<Role> roles(final int bits) {

@@ -13,13 +13,13 @@ import java.util.Set;
  *     keeps its slot for life.
  * @param address the advertised {@code host:port} in ASCII, which the protocol does not interpret.
  * @param diskId identifies the data directory with which the member may vote and lead, or is {@link
- *     #BOOTSTRAP_DISK}. The protocol ignores it for a member that does neither, so a replacement
- *     records there whose place the member takes.
+ *     #BOOTSTRAP_DISK}.
  * @param upstream the member from which this one fetches chosen values instead of receiving the
  *     leader's Accepts, or {@link #NO_UPSTREAM}. Only a member that neither votes nor leads has
  *     one.
+ * @param predecessor the node that this one replaces, or {@link Predecessor#NONE}.
  */
-public record Member(int id, Set<Role> roles, int slot, String address, long diskId, int upstream) {
+public record Member(int id, Set<Role> roles, int slot, String address, long diskId, int upstream, Predecessor predecessor) {
   /** Stands for any data directory that was created by the bootstrap of the cluster. */
   public static final long BOOTSTRAP_DISK = 0;
 
@@ -69,6 +69,11 @@ public record Member(int id, Set<Role> roles, int slot, String address, long dis
     roles = Set.copyOf(roles);
   }
 
+  /** Creates a member that replaces no other. */
+  public Member(final int id, final Set<Role> roles, final int slot, final String address, final long diskId, final int upstream) {
+    this(id, roles, slot, address, diskId, upstream, Predecessor.NONE);
+  }
+
   /** Creates a member in slot 0 that has no address and was created by the bootstrap. */
   public Member(final int id, final Set<Role> roles) {
     this(id, roles, 0, "", BOOTSTRAP_DISK, NO_UPSTREAM);
@@ -80,23 +85,27 @@ public record Member(int id, Set<Role> roles, int slot, String address, long dis
   }
 
   public Member withRoles(final Set<Role> value) {
-    return new Member(id, value, slot, address, diskId, upstream);
+    return new Member(id, value, slot, address, diskId, upstream, predecessor);
   }
 
   public Member withSlot(final int value) {
-    return new Member(id, roles, value, address, diskId, upstream);
+    return new Member(id, roles, value, address, diskId, upstream, predecessor);
   }
 
   public Member withAddress(final String value) {
-    return new Member(id, roles, slot, value, diskId, upstream);
+    return new Member(id, roles, slot, value, diskId, upstream, predecessor);
   }
 
   public Member withDiskId(final long value) {
-    return new Member(id, roles, slot, address, value, upstream);
+    return new Member(id, roles, slot, address, value, upstream, predecessor);
   }
 
   public Member withUpstream(final int value) {
-    return new Member(id, roles, slot, address, diskId, value);
+    return new Member(id, roles, slot, address, diskId, value, predecessor);
+  }
+
+  public Member withPredecessor(final Predecessor value) {
+    return new Member(id, roles, slot, address, diskId, upstream, value);
   }
 
   /** Returns true if the node has all three roles. */

@@ -72,9 +72,9 @@ final class SnapshotMutants {
                   ".confirmedThrough(session.appliedThrough())")
               .edit(
                   "SessionTable",
-                  ".evictedThrough(unrecordedThrough(session))",
+                  ".evictedThrough(session.evictedThrough())",
                   ".evictedThrough(session.appliedThrough())")
-              .edit("SessionTable", "if (replies.hasEvictedRejections()) {", "if (false) {")
+              .edit("SessionTable", "replies.evictedRejections().toByteArray()", "new byte[0]")
               .edit(
                   "SessionTable",
                   "for (long i = session.evictedThrough() + 1; i <= session.appliedThrough(); i++)",

@@ -37,9 +37,10 @@ public final class ReplyReader {
     final long instance = replies.instance();
     final int count = replies.replyCount();
     final short kind = replies.kindRaw();
-    if (kind > ReplyKind.EVICTED_COMMAND.value()) {
+    if (kind > ReplyKind.TOO_LONG_REPLY.value()) {
       return false;
     }
+    final int minLength = kind == ReplyKind.TOO_LONG_REPLY.value() ? Integer.BYTES : 0;
     final int end = offset + length;
     int at = replies.limit();
     RuntimeException failure = null;
@@ -50,7 +51,7 @@ public final class ReplyReader {
       }
       reply.wrap(buffer, at, ReplyDecoder.BLOCK_LENGTH, ReplyDecoder.SCHEMA_VERSION);
       final int payloadLength = reply.payloadLength();
-      if (payloadLength < 0 || payloadLength > remaining) {
+      if (payloadLength < minLength || payloadLength > remaining) {
         return finish(failure, false);
       }
       try {
@@ -61,7 +62,9 @@ public final class ReplyReader {
           final String reason = buffer.getStringWithoutLengthAscii(payload, payloadLength);
           handler.onCommandRejected(reply.sequence(), RejectCode.NOT_AUTHORISED, reason);
         } else if (kind == ReplyKind.EVICTED_COMMAND.value()) {
-          onReplyLost(handler, buffer, payload, payloadLength);
+          handler.onReplyEvicted(reply.sequence());
+        } else if (kind == ReplyKind.TOO_LONG_REPLY.value()) {
+          handler.onReplyTooLong(reply.sequence(), buffer.getInt(payload, ByteOrder.LITTLE_ENDIAN));
         } else {
           handler.onQueryResult(
               reply.sequence(),
@@ -78,15 +81,6 @@ public final class ReplyReader {
           BitUtil.align(ReplyBuilder.ENTRY_OVERHEAD + payloadLength, ReplyBuilder.ENTRY_ALIGNMENT);
     }
     return finish(failure, count > 0 && at == end);
-  }
-
-  private void onReplyLost(
-      final EgressHandler handler, final DirectBuffer buffer, final int offset, final int length) {
-    if (length == Integer.BYTES) {
-      handler.onReplyTooLong(reply.sequence(), buffer.getInt(offset, ByteOrder.LITTLE_ENDIAN));
-    } else {
-      handler.onReplyEvicted(reply.sequence());
-    }
   }
 
   private static boolean finish(final RuntimeException failure, final boolean isValid) {

@@ -90,7 +90,7 @@ final class ReplyBatcher implements ReplySink, QueryApplier.Sink {
   @Override
   public void onReplyTooLong(final long sessionId, final long sequence, final int maxLength) {
     limit.putInt(0, maxLength, ByteOrder.LITTLE_ENDIAN);
-    reply(ReplyKind.EVICTED_COMMAND, sessionId, sequence, 0, limit, 0, Integer.BYTES);
+    reply(ReplyKind.TOO_LONG_REPLY, sessionId, sequence, 0, limit, 0, Integer.BYTES);
   }
 
   @Override

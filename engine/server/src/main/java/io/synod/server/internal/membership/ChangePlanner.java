@@ -8,6 +8,7 @@ import io.synod.paxos.internal.ClusterTerms;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.ConfigurationCodec;
 import io.synod.paxos.internal.Member;
+import io.synod.paxos.internal.Predecessor;
 import io.synod.paxos.internal.Quorums;
 import io.synod.paxos.internal.Role;
 import io.synod.server.common.MembershipChangeException;
@@ -151,7 +152,12 @@ final class ChangePlanner {
     }
     final long diskId = requireReport(member).diskId();
     put(member.withUpstream(Member.NO_UPSTREAM).withRoles(roles).withDiskId(diskId));
+    setPredecessor(member.id(), member.predecessor().id(), Set.of());
     mustCatchUp.add(member.id());
+  }
+
+  private void setPredecessor(final int id, final int predecessorId, final Set<Role> pendingRoles) {
+    put(member(id).withPredecessor(new Predecessor(predecessorId, pendingRoles)));
   }
 
   private MemberReport requireReport(final Member member) {
@@ -182,9 +188,39 @@ final class ChangePlanner {
 
   /** Derives the next step from the configuration alone, so that any leader can continue. */
   private void replace(final int id, final String text) {
-    if (!members.containsKey(id) && resumeReplacement(id, text)) {
+    final Member successor = successorOf(id, text);
+    if (successor == null) {
+      replaceWithoutSuccessor(id, text);
       return;
     }
+    final Member old = members.get(id);
+    // The roles of a node that is still a member may have changed since the first step.
+    if (old == null ? successor.predecessor().isPending() : takesPart(old)) {
+      grant(successor, old == null ? successor.predecessor().pendingRoles() : old.roles());
+    } else if (old != null) {
+      mustCatchUp.add(successor.id());
+      setPredecessor(successor.id(), id, Set.of());
+    }
+    remove(id);
+  }
+
+  /**
+   * Returns the member that an earlier step has added in place of another, or null. If both are
+   * members and no promotion is pending, the operator may have kept both, and must name the address.
+   */
+  private Member successorOf(final int id, final String text) {
+    return current.members().stream()
+        .filter(member -> id > 0 && member.predecessor().id() == id)
+        .filter(
+            member ->
+                text.isEmpty()
+                    ? member.predecessor().isPending() || !members.containsKey(id)
+                    : member.address().equalsIgnoreCase(normalised(text)))
+        .reduce((older, newer) -> newer)
+        .orElse(null);
+  }
+
+  private void replaceWithoutSuccessor(final int id, final String text) {
     final int index = Configuration.indexOf(current.peers(), id);
     if (index < 0) {
       checkReplaced(id, text.isEmpty() ? null : memberAt(normalised(text)));
@@ -206,26 +242,12 @@ final class ChangePlanner {
     } else if (takesPart(old)) {
       remove(id);
       grant(member(next.id()), old.roles());
+      setPredecessor(next.id(), id, Set.of());
     } else if (members.containsKey(id)) {
       remove(id);
       mustCatchUp.add(next.id());
+      setPredecessor(next.id(), id, Set.of());
     }
-  }
-
-  /** Promotes the member that was added in place of a removed one, or returns false if none was. */
-  private boolean resumeReplacement(final int id, final String text) {
-    for (final Member member : current.members()) {
-      final Predecessor old = Predecessor.of(member);
-      if (old != null
-          && old.id() == id
-          && (text.isEmpty() || member.address().equalsIgnoreCase(normalised(text)))) {
-        if (!old.roles().equals(member.roles())) {
-          grant(member, old.roles());
-        }
-        return true;
-      }
-    }
-    return false;
   }
 
   /**
@@ -258,7 +280,7 @@ final class ChangePlanner {
           old.id(), address);
     }
     add(address, old.isLearner(), old.upstream());
-    put(memberAt(address).withDiskId(Predecessor.diskIdFor(old)));
+    setPredecessor(memberAt(address).id(), old.id(), takesPart(old) ? old.roles() : Set.of());
     isLastStep = !isRunning && !takesPart(old);
   }
 

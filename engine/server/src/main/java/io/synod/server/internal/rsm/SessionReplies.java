@@ -162,22 +162,14 @@ final class SessionReplies {
     return rejected != null && rejected.get((int) (sequence - rejectedFrom));
   }
 
-  /** Returns true if {@link #wasRejected} holds for any command. */
-  boolean hasEvictedRejections() {
-    return rejected != null;
-  }
-
   /** Returns a copy of the evicted rejections, in which bit 0 is the first unconfirmed command. */
   BitSet evictedRejections() {
-    return rejected.get((int) (confirmed + 1 - rejectedFrom), rejected.length());
+    return rejected == null ? new BitSet(0) : rejected.get((int) (confirmed + 1 - rejectedFrom), rejected.length());
   }
 
-  /** Restores the evicted commands of a snapshot, before any reply is added. */
-  void restoreEvicted(final long through, final BitSet rejections) {
-    first = through + 1;
-    next = first;
-    unhashed = first;
-    rejected = rejections;
+  /** Restores the result of {@link #evictedRejections} from a snapshot. */
+  void restoreRejections(final BitSet rejections) {
+    rejected = rejections.isEmpty() ? null : rejections;
     rejectedFrom = confirmed + 1;
   }
 

@@ -29,9 +29,6 @@ public final class SessionTable {
   private static final int MAX_REPLY_LENGTH = 1 << 24;
   private static final int MIN_CAPACITY = 8;
 
-  /** Marks a snapshot record that stands for all evicted commands of a session. */
-  private static final short EVICTED_RANGE = 2;
-
   /** Both halves of a client's random id. */
   private record Client(long clientId, long nonce) {}
 
@@ -193,6 +190,7 @@ public final class SessionTable {
   private void save(final ClientSession session, final SnapshotOutput output) {
     final byte[] principal = session.principal().getBytes(StandardCharsets.UTF_8);
     final SessionReplies replies = session.replies();
+    final byte[] rejections = replies.evictedRejections().toByteArray();
     new SessionEncoder()
         .wrap(block, 0)
         .sessionId(session.id())
@@ -201,18 +199,19 @@ public final class SessionTable {
         .timeoutNs(session.timeoutNs())
         .lastActiveNs(session.lastActiveNs())
         .confirmedThrough(session.confirmedThrough())
-        .evictedThrough(unrecordedThrough(session))
+        .evictedThrough(session.evictedThrough())
         .appliedThrough(session.appliedThrough())
         .epoch(session.epoch())
         .pushOffset(session.pushOffset())
         .window(session.window())
+        .evictedRejectionsLength(rejections.length)
         .principalLength(principal.length);
     output.write(block, 0, SessionEncoder.BLOCK_LENGTH);
     if (principal.length > 0) {
       output.write(new UnsafeBuffer(principal), 0, principal.length);
     }
-    if (replies.hasEvictedRejections()) {
-      saveEvicted(replies, output);
+    if (rejections.length > 0) {
+      output.write(new UnsafeBuffer(rejections), 0, rejections.length);
     }
     final CachedReplyEncoder reply = new CachedReplyEncoder();
     for (long i = session.evictedThrough() + 1; i <= session.appliedThrough(); i++) {
@@ -227,24 +226,6 @@ public final class SessionTable {
         output.write(cached.payload(), 0, cached.length());
       }
     }
-  }
-
-  /** Returns the last command for which a snapshot has no record. */
-  private static long unrecordedThrough(final ClientSession session) {
-    return session.replies().hasEvictedRejections()
-        ? session.confirmedThrough()
-        : session.evictedThrough();
-  }
-
-  private void saveEvicted(final SessionReplies replies, final SnapshotOutput output) {
-    final byte[] bits = replies.evictedRejections().toByteArray();
-    new CachedReplyEncoder()
-        .wrap(block, 0)
-        .instance(replies.evictedThrough())
-        .length(bits.length)
-        .rejected(EVICTED_RANGE);
-    output.write(block, 0, CachedReplyEncoder.BLOCK_LENGTH);
-    output.write(new UnsafeBuffer(bits), 0, bits.length);
   }
 
   private ClientSession loadSession(final SnapshotInput input) {
@@ -272,15 +253,26 @@ public final class SessionTable {
             decoder.lastActiveNs());
     session.onEpoch(decoder.epoch());
     session.pushOffset(decoder.pushOffset());
-    while (session.appliedThrough() < applied) {
-      loadReply(session.replies(), applied, input);
+    session
+        .replies()
+        .restoreRejections(
+            loadRejections(decoder.evictedRejectionsLength(), evicted - confirmed, input));
+    for (long i = evicted + 1; i <= applied; i++) {
+      loadReply(session.replies(), input);
       require(replyCache.bytes() <= replyCache.limit(), "cachedBytes", replyCache.bytes());
     }
     return session;
   }
 
-  private void loadReply(
-      final SessionReplies replies, final long applied, final SnapshotInput input) {
+  private static BitSet loadRejections(
+      final int length, final long evictedCount, final SnapshotInput input) {
+    require(length >= 0 && length <= MAX_REPLY_LENGTH, "evictedRejectionsLength", length);
+    final BitSet bits = BitSet.valueOf(loadBytes(length, input).byteArray());
+    require(bits.length() <= evictedCount, "evictedRejectionsLength", length);
+    return bits;
+  }
+
+  private void loadReply(final SessionReplies replies, final SnapshotInput input) {
     input.read(block, 0, CachedReplyDecoder.BLOCK_LENGTH);
     final CachedReplyDecoder decoder =
         new CachedReplyDecoder()
@@ -288,15 +280,6 @@ public final class SessionTable {
     final long instance = decoder.instance();
     final int length = decoder.length();
     require(length >= 0 && length <= MAX_REPLY_LENGTH, "length", length);
-    if (decoder.rejected() == EVICTED_RANGE) {
-      final BitSet bits = BitSet.valueOf(loadBytes(length, input).byteArray());
-      final long confirmed = replies.confirmedThrough();
-      require(replies.appliedThrough() == confirmed && !bits.isEmpty(), "rejected", EVICTED_RANGE);
-      require(instance > confirmed && instance <= applied, "evictedThrough", instance);
-      require(bits.length() <= instance - confirmed, "length", length);
-      replies.restoreEvicted(instance, bits);
-      return;
-    }
     final boolean isRejection = decoder.rejected() == 1;
     replies.add(instance, isRejection, loadBytes(length, input), 0, length);
   }

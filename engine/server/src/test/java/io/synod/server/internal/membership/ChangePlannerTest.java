@@ -13,6 +13,7 @@ import io.synod.paxos.internal.ClusterTerms;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.ConfigurationCodec;
 import io.synod.paxos.internal.Member;
+import io.synod.paxos.internal.Predecessor;
 import io.synod.paxos.internal.Quorums;
 import io.synod.paxos.internal.Role;
 import io.synod.server.common.MembershipChangeException;
@@ -361,10 +362,10 @@ class ChangePlannerTest {
     assertEquals(ChangeRequest.of(REQUEST).firstStepId(), current.requestId());
     assertEquals(-1, current.indexOf(3));
     assertTrue(change(replace).isLastStep());
-    assertEquals(new Member(4, Set.of(Role.values()), 3, "h3:9000", 104, 0), current.member(4));
+    assertEquals(new Member(4, Set.of(Role.values()), 3, "h3:9000", 104, 0, new Predecessor(3, Set.of())), current.member(4));
 
     assertNull(check(new Edit.Replace(3, "h3:9000")).next());
-    rejected(INVALID, "removed by an earlier change", replace);
+    assertNull(check(replace).next());
   }
 
   @Test
@@ -393,7 +394,7 @@ class ChangePlannerTest {
     node(5).isDown = true;
     assertTrue(change(new Edit.Replace(5, "f:9000")).isLastStep());
     assertEquals(
-        new Member(6, Set.of(Role.LEARNER), 3, "f:9000", 0, 2), current.member(6).withDiskId(0));
+        new Member(6, Set.of(Role.LEARNER), 3, "f:9000", 0, 2), current.member(6).withPredecessor(Predecessor.NONE));
     change(new Edit.Add("g:9000", false, 0));
     assertNull(check(new Edit.Replace(5, "f:9000")).next());
   }
@@ -428,6 +429,38 @@ class ChangePlannerTest {
     assertEquals(105, current.member(5).diskId());
     assertEquals(Set.of(Role.ACCEPTOR), current.member(6).roles());
     assertTrue(current.member(7).isObserver());
+  }
+
+  @Test
+  void shouldChangeNothingIfAFinishedReplacementIsRepeatedAfterOtherChanges() {
+    final Edit replace = new Edit.Replace(3, "");
+    node(3).isDown = true;
+    change(replace);
+    change(replace);
+    assertNull(check(replace).next());
+    change(new Edit.Add("f:9000", false, 0));
+    assertNull(check(replace).next());
+
+    change(new Edit.Demote(4));
+    assertNull(check(replace).next(), "a later demotion stands");
+  }
+
+  @Test
+  void shouldContinueWithTheFirstAddressIfARepeatedReplacementNamesNone() {
+    assertFalse(change(new Edit.Replace(3, "d:9000")).isLastStep());
+    node(3).isDown = true;
+    assertTrue(change(new Edit.Replace(3, "")).isLastStep());
+    assertEquals(List.of(1, 2, 4), current.members().stream().map(Member::id).toList());
+    assertTrue(current.member(4).isServer());
+  }
+
+  @Test
+  void shouldRemoveTheOldNodeIfItsSuccessorWasPromotedInBetween() {
+    change(new Edit.Replace(3, "d:9000"));
+    change(new Edit.Promote(4));
+    rejected(INVALID, "node 3 is running", new Edit.Replace(3, ""));
+    change(new Edit.Replace(3, "d:9000"));
+    assertEquals(List.of(1, 2, 4), current.members().stream().map(Member::id).toList());
   }
 
   private static Configuration servers(final Quorums quorums) {
