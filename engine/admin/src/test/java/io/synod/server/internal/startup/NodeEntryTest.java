@@ -121,6 +121,20 @@ class NodeEntryTest {
   }
 
   @Test
+  void shouldMakeAWipedObserverWaitForTheIdentityOfItsRestoredCluster() throws Exception {
+    final NodeConfig.Builder observer = bootstrap().set("bootstrap", "false");
+    final String members = "1=localhost:25500/observer,2=127.0.0.1:";
+    assertWaitsUntilInterrupted(
+        observer.set("members", members + 25_520).build(), "waits for the admin API");
+    try (Seed peer = new Seed(null)) {
+      final NodeConfig config = observer.set("members", members + peer.port()).build();
+      final Configuration origin = config.configuration().restoredFrom(99);
+      publish(origin, origin, List.of());
+      assertEquals(page.fingerprint(), NodeEntry.resolve(config, log::add).fingerprint());
+    }
+  }
+
+  @Test
   void shouldIgnoreEditedSettingsAfterTheBootstrapAndSayHowToChangeThem() {
     final NodeConfig first = bootstrap().build();
     new Journal(PackageSettings.journal(first)).close();

@@ -64,7 +64,7 @@ public final class NodeEntry {
         checkBootstrap(config);
         return config;
       }
-      return takesPart(config.self().member()) ? config : rejoin(config);
+      return takesPart(config.self().member()) ? config : new NodeEntry(config, log).rejoin();
     } catch (final InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted while waiting to enter the cluster", e);
@@ -144,14 +144,13 @@ public final class NodeEntry {
   /**
    * Lets a non-voting node start on an empty directory although its settings no longer yield the
    * cluster's first configuration, as happens after an upgrade of the state machine or a change of
-   * the durability. The node then takes its identity from a member, like a joining node. This must
+   * the durability, and in a restored cluster. The node then takes its identity from a member, like a joining node. This must
    * never precede a bootstrap, whose directory could vote in that first configuration.
    */
-  private static NodeConfig rejoin(final NodeConfig config) throws InterruptedException {
-    final Discovery discovery = new Discovery(config);
+  private NodeConfig rejoin() throws InterruptedException {
     final ConfigurationPage page =
         Discovery.newest(
-                Discovery.pages(discovery.ask(discovery.nodes(null), BOOTSTRAP_TIMEOUT_MS))
+                awaitPages().stream()
                     .filter(each -> each.clusterId() == config.clusterId())
                     .filter(each -> each.application().equals(config.applicationName())))
             .orElse(null);
@@ -162,6 +161,23 @@ public final class NodeEntry {
     return self.isLearner() == config.self().member().isLearner()
         ? enrol(config, page, self)
         : config;
+  }
+
+  /** An identity that is guessed from the settings would be stored for good, so the node waits. */
+  private List<ConfigurationPage> awaitPages() throws InterruptedException {
+    final Discovery discovery = new Discovery(config);
+    final Set<Endpoint> nodes = discovery.nodes(null);
+    while (true) {
+      final List<ConfigurationPage> pages =
+          Discovery.pages(discovery.ask(nodes, JOIN_TIMEOUT_MS)).toList();
+      if (!pages.isEmpty() || nodes.isEmpty()) {
+        return pages;
+      }
+      report(
+          "has no data and waits for the admin API of another node in members: start one, or"
+              + " start this node with synod node --join, or with bootstrap=true in a new cluster");
+      Thread.sleep(JOIN_INTERVAL_MS);
+    }
   }
 
   private static NodeConfig enrol(
