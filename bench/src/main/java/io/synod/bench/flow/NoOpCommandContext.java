@@ -76,5 +76,7 @@ public class NoOpCommandContext implements CommandContext {
       final long sessionId, final DirectBuffer buffer, final int offset, final int length) {}
 
   @Override
-  public void publish(final DirectBuffer buffer, final int offset, final int length) {}
+  public boolean publish(final DirectBuffer buffer, final int offset, final int length) {
+    return length <= MAX_EVENT_LENGTH;
+  }
 }

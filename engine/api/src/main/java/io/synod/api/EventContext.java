@@ -16,6 +16,9 @@ public interface EventContext {
   /** The largest value of {@link StateMachine#maxTimers()}. */
   int MAX_TIMERS = 1 << 20;
 
+  /** The maximum length of a published event, in bytes. */
+  int MAX_EVENT_LENGTH = 1 << 20;
+
   /** The maximum interval of a repeating timer, in nanoseconds (about 36 years). */
   long MAX_INTERVAL_NS = 1L << 60;
 
@@ -91,8 +94,9 @@ public interface EventContext {
    * failovers, as long as a node still retains it ({@code feed.max.bytes}).
    *
    * @param buffer the event, which is copied before the call returns.
-   * @param length the event's length in bytes, at most {@code max.reply.length}. A longer event
-   *     keeps its number, but subscribers receive it empty.
+   * @param length the event's length in bytes.
+   * @return false, on every node alike, if the event is longer than {@link #MAX_EVENT_LENGTH}. It
+   *     is then not published and gets no number.
    */
-  void publish(DirectBuffer buffer, int offset, int length);
+  boolean publish(DirectBuffer buffer, int offset, int length);
 }

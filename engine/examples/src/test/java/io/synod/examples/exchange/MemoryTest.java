@@ -228,8 +228,9 @@ class MemoryTest {
     }
 
     @Override
-    public void publish(final DirectBuffer buffer, final int offset, final int length) {
+    public boolean publish(final DirectBuffer buffer, final int offset, final int length) {
       events++;
+      return true;
     }
 
     @Override

@@ -207,7 +207,7 @@ public final class NodeSettings {
   public static final Setting<Long> MAX_REPLY_LENGTH =
       add(
           number("max.reply.length", "bytes", 16 * KIB, 0, ReplyCache.MAX_REPLY_LENGTH),
-          "The maximum length of a reply, push or event. Each client takes about 50 times"
+          "The maximum length of a reply, push or query result. Each client takes about 50 times"
               + " this much shared memory and can have 8 times this much in flight, so a value below"
               + " the default slows busy clients down. Raise it by a rolling restart before the"
               + " state machine needs it.");

@@ -10,7 +10,7 @@ import java.nio.file.Path;
  * @param directory the queue's directory, to which no other process may write.
  * @param maxBytes the maximum total length of the queue's files.
  * @param reserveBytes the disk space to leave free.
- * @param maxEventLength the maximum length of an event in bytes.
+ * @param maxEventLength the length in bytes of the longest event that must fit the live stream.
  * @param channel the Aeron channel for live events, or empty for none.
  * @param advertisedChannel the same channel with the address at which subscribers reach the node.
  * @param aeronDirectory the directory of an external media driver, or null to embed one.

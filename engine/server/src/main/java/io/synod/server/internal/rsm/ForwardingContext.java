@@ -65,7 +65,7 @@ public abstract class ForwardingContext implements CommandContext {
   }
 
   @Override
-  public void publish(final DirectBuffer buffer, final int offset, final int length) {
-    context.publish(buffer, offset, length);
+  public boolean publish(final DirectBuffer buffer, final int offset, final int length) {
+    return context.publish(buffer, offset, length);
   }
 }

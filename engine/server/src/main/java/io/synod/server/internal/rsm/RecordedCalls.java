@@ -95,11 +95,12 @@ final class RecordedCalls extends ForwardingContext {
   }
 
   @Override
-  public void publish(final DirectBuffer buffer, final int offset, final int length) {
+  public boolean publish(final DirectBuffer buffer, final int offset, final int length) {
     if (first == null) {
       super.publish(buffer, offset, length);
     }
     add("publish", List.of(), bytes(buffer, offset, length), true);
+    return length <= MAX_EVENT_LENGTH;
   }
 
   private void add(

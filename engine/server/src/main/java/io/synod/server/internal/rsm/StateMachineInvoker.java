@@ -215,11 +215,15 @@ final class StateMachineInvoker implements CommandContext {
   }
 
   @Override
-  public void publish(final DirectBuffer buffer, final int offset, final int length) {
-    final int published = fits(length, "an event is published without its bytes") ? length : 0;
+  public boolean publish(final DirectBuffer buffer, final int offset, final int length) {
+    // Every node stores the events, so a node's own max.reply.length must not apply.
+    if (!fits(length, MAX_EVENT_LENGTH, "an event is not published", "split the event")) {
+      return false;
+    }
     isSending = true;
-    events.onEvent(systemState.publish(), clusterTimeNs, buffer, offset, published);
+    events.onEvent(systemState.publish(), clusterTimeNs, buffer, offset, length);
     isSending = false;
+    return true;
   }
 
   private void answer(final DirectBuffer buffer, final int offset, final int length) {
@@ -237,25 +241,29 @@ final class StateMachineInvoker implements CommandContext {
     isSending = false;
   }
 
-  /** Checks a message's length. Warnings become ever rarer, because a client can provoke them. */
   private boolean fits(final int length, final String consequence) {
+    return fits(length, maxReplyLength, consequence, "raise max.reply.length on every node");
+  }
+
+  /** Checks a message's length. Warnings become ever rarer, because a client can provoke them. */
+  private boolean fits(final int length, final int limit, final String consequence, final String remedy) {
     if (length < 0) {
       throw new IllegalArgumentException("the length of a message is negative: length=" + length);
     }
-    if (length > maxReplyLength && Long.bitCount(++tooLong) == 1) {
+    if (length > limit && Long.bitCount(++tooLong) == 1) {
       warnings.accept(
           consequence
               + " because it is too long: length="
               + length
-              + " max.reply.length="
-              + maxReplyLength
+              + " limit="
+              + limit
               + " instance="
               + instance
               + " occurrences="
               + tooLong
-              + "; raise max.reply.length on every node");
+              + "; " + remedy);
     }
-    return length <= maxReplyLength;
+    return length <= limit;
   }
 
   private RuntimeException withContext(final Throwable thrown, final String operation) {

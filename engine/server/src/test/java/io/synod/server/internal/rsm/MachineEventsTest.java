@@ -175,8 +175,14 @@ class MachineEventsTest {
     final List<String> warnings = new ArrayList<>();
     applier.warnings(warnings::add);
     command(session, 130);
-    assertEquals("5@130=0", published.get(4));
-    assertTrue(warnings.get(0).contains("too long: length=65"), warnings::toString);
+    assertEquals("5@130=65", published.get(4), "max.reply.length does not limit events");
+
+    final UnsafeBuffer huge = new UnsafeBuffer(new byte[EventContext.MAX_EVENT_LENGTH + 1]);
+    onCommand = context -> assertFalse(context.publish(huge, 0, huge.capacity()));
+    command(session, 140);
+    assertEquals(5, published.size());
+    assertEquals(5, applier.systemState().published());
+    assertTrue(warnings.get(0).contains("an event is not published"), warnings::toString);
   }
 
   @Test

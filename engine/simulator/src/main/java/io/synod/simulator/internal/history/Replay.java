@@ -117,5 +117,7 @@ final class Replay implements CommandContext, QueryContext {
       final long sessionId, final DirectBuffer buffer, final int offset, final int length) {}
 
   @Override
-  public void publish(final DirectBuffer buffer, final int offset, final int length) {}
+  public boolean publish(final DirectBuffer buffer, final int offset, final int length) {
+    return length <= MAX_EVENT_LENGTH;
+  }
 }
