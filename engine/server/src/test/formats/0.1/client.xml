@@ -52,7 +52,8 @@
       <validValue name="QUERY" description="Query results as of the last applied instance">1</validValue>
       <validValue name="REJECTED_QUERY" description="Rejected queries; the payload is the reason as text">2</validValue>
       <validValue name="REJECTED_COMMAND" description="Commands that are unauthorised or exceed a lowered limit, which are never applied; the payload is the reason as text">3</validValue>
-      <validValue name="EVICTED_COMMAND" description="Applied commands whose replies are lost. The payload is empty if the reply is no longer cached, or max.reply.length as an int32 if the reply exceeds it">4</validValue>
+      <validValue name="EVICTED_COMMAND" description="Applied commands whose replies are no longer cached; no payload">4</validValue>
+      <validValue name="TOO_LONG_REPLY" description="Applied commands whose replies exceed max.reply.length; the payload is that limit as an int32">5</validValue>
     </enum>
     <enum name="QueryConsistency" encodingType="uint8">
       <validValue name="LINEARIZABLE" description="Reflects every completed command, as confirmed by a quorum">1</validValue>

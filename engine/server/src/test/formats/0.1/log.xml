@@ -98,6 +98,8 @@
       <field name="slot" id="18" type="uint8" description="Selects the port on which other nodes receive from this one"/>
       <field name="roles" id="19" type="uint8" description="Sum of 1 for proposer, 2 for acceptor and 4 for learner"/>
       <field name="removed" id="20" type="uint8" description="1 if this change removes the node, otherwise 0"/>
+      <field name="predecessorId" id="22" type="uint16" description="Node whose place this one takes or has taken; 0 for none"/>
+      <field name="pendingRoles" id="23" type="uint8" description="Roles that the node gets when its replacement finishes, encoded like roles; 0 if no promotion is pending"/>
       <data name="address" id="21" type="varAsciiEncoding" description="Advertised host:port"/>
     </group>
   </sbe:message>

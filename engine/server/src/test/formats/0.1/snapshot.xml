@@ -61,7 +61,7 @@
     <field name="count" id="1" type="int32" description="Number of sessions that follow"/>
   </sbe:message>
 
-  <sbe:message name="Session" id="5" semanticType="Headerless" description="A client session, without a message header. Its principal in UTF-8 and its CachedReplies follow">
+  <sbe:message name="Session" id="5" semanticType="Headerless" description="A client session, without a message header. Its principal in UTF-8, its evicted rejections and its CachedReplies follow">
     <field name="sessionId" id="1" type="int64" description="Session id, derived from the place in the log that opened the session"/>
     <field name="clientId" id="2" type="int64" description="First half of the client's random identifier"/>
     <field name="nonce" id="3" type="int64" description="Second half of the client's random identifier"/>
@@ -74,12 +74,13 @@
     <field name="pushOffset" id="10" type="int64" description="Messages sent to this session alone, minus the broadcasts before it was opened. Adding SessionTable.pushes gives the number of its last message"/>
     <field name="window" id="9" type="int32" description="Maximum number of in-flight commands"/>
     <field name="principalLength" id="11" type="int32" description="Length of the principal in bytes"/>
+    <field name="evictedRejectionsLength" id="13" type="int32" description="Length in bytes of a little-endian bit set. Bit i is set if command confirmedThrough + 1 + i was rejected and then evicted"/>
   </sbe:message>
 
   <sbe:message name="CachedReply" id="6" semanticType="Headerless" description="Precedes the payload of each cached reply. It has no message header">
     <field name="instance" id="1" type="int64" description="Instance in which the command was chosen"/>
     <field name="length" id="2" type="int32" description="Length of the payload in bytes"/>
-    <field name="rejected" id="3" type="uint8" description="1 if the command was rejected and the payload gives the reason; otherwise 0. A first record with 2 stands for all unconfirmed commands up to the sequence number in instance: they were evicted, and the payload is a little-endian bit set of the rejected ones"/>
+    <field name="rejected" id="3" type="uint8" description="1 if the command was rejected and the payload gives the reason; otherwise 0"/>
   </sbe:message>
 
   <sbe:message name="TimerTable" id="7" semanticType="Headerless" description="Follows the sessions. It has no message header">

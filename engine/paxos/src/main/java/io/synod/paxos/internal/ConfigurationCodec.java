@@ -119,7 +119,7 @@ public final class ConfigurationCodec {
                   node.address(),
                   node.diskId(),
                   node.upstream(),
-new Predecessor(node.predecessorId(), roles(node.pendingRoles()))));
+                  new Predecessor(node.predecessorId(), roles(node.pendingRoles()))));
     }
     final int acceptors = (int) members.stream().filter(Member::isAcceptor).count();
     return new Configuration(

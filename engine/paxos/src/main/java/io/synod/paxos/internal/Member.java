@@ -19,7 +19,14 @@ import java.util.Set;
  *     one.
  * @param predecessor the node that this one replaces, or {@link Predecessor#NONE}.
  */
-public record Member(int id, Set<Role> roles, int slot, String address, long diskId, int upstream, Predecessor predecessor) {
+public record Member(
+    int id,
+    Set<Role> roles,
+    int slot,
+    String address,
+    long diskId,
+    int upstream,
+    Predecessor predecessor) {
   /** Stands for any data directory that was created by the bootstrap of the cluster. */
   public static final long BOOTSTRAP_DISK = 0;
 
@@ -70,7 +77,13 @@ public record Member(int id, Set<Role> roles, int slot, String address, long dis
   }
 
   /** Creates a member that replaces no other. */
-  public Member(final int id, final Set<Role> roles, final int slot, final String address, final long diskId, final int upstream) {
+  public Member(
+      final int id,
+      final Set<Role> roles,
+      final int slot,
+      final String address,
+      final long diskId,
+      final int upstream) {
     this(id, roles, slot, address, diskId, upstream, Predecessor.NONE);
   }
 

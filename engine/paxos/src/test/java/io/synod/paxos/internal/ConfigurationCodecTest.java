@@ -28,7 +28,8 @@ class ConfigurationCodecTest {
               List.of(
                   Member.server(1).withAddress("[::1]:9000").withDiskId(-7),
                   new Member(3, Set.of(Role.ACCEPTOR, Role.LEARNER), 2, "b:9000", 0, 0),
-                  new Member(65_535, Set.of(Role.LEARNER), 31, "c.example:9000", 9, 3).withPredecessor(new Predecessor(2, Set.of(Role.ACCEPTOR)))),
+                  new Member(65_535, Set.of(Role.LEARNER), 31, "c.example:9000", 9, 3)
+                      .withPredecessor(new Predecessor(2, Set.of(Role.ACCEPTOR)))),
               new Quorums(2, 1, 2),
               new ClusterTerms(new LeaseTerms(5_000, 3), Durability.DURABLE, 100, 200, 4, 5),
               Long.MIN_VALUE);

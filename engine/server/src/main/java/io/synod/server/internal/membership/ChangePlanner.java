@@ -206,7 +206,8 @@ final class ChangePlanner {
 
   /**
    * Returns the member that an earlier step has added in place of another, or null. If both are
-   * members and no promotion is pending, the operator may have kept both, and must name the address.
+   * members and no promotion is pending, the operator may have kept both, and must name the
+   * address.
    */
   private Member successorOf(final int id, final String text) {
     return current.members().stream()

@@ -258,7 +258,8 @@ public enum Metric {
       "Last instance at which another node's state differed from the majority's, or 0."),
 
   // Journal
-  JOURNAL_HAS_CAPACITY(GAUGE, BOOLEAN, "1 if the journal has room for more votes. If 0, the log gives the cause."),
+  JOURNAL_HAS_CAPACITY(
+      GAUGE, BOOLEAN, "1 if the journal has room for more votes. If 0, the log gives the cause."),
   JOURNAL_COMPACTED_INSTANCE(
       GAUGE, INSTANCE, "All instances up to this one were removed from the journal."),
   JOURNAL_WRITTEN_BYTES(COUNTER, BYTES, "Size of the records appended to the journal."),

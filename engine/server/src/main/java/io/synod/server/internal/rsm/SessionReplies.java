@@ -164,7 +164,9 @@ final class SessionReplies {
 
   /** Returns a copy of the evicted rejections, in which bit 0 is the first unconfirmed command. */
   BitSet evictedRejections() {
-    return rejected == null ? new BitSet(0) : rejected.get((int) (confirmed + 1 - rejectedFrom), rejected.length());
+    return rejected == null
+        ? new BitSet(0)
+        : rejected.get((int) (confirmed + 1 - rejectedFrom), rejected.length());
   }
 
   /** Restores the result of {@link #evictedRejections} from a snapshot. */

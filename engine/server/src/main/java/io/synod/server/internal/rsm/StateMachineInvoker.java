@@ -246,7 +246,8 @@ final class StateMachineInvoker implements CommandContext {
   }
 
   /** Checks a message's length. Warnings become ever rarer, because a client can provoke them. */
-  private boolean fits(final int length, final int limit, final String consequence, final String remedy) {
+  private boolean fits(
+      final int length, final int limit, final String consequence, final String remedy) {
     if (length < 0) {
       throw new IllegalArgumentException("the length of a message is negative: length=" + length);
     }
@@ -261,7 +262,8 @@ final class StateMachineInvoker implements CommandContext {
               + instance
               + " occurrences="
               + tooLong
-              + "; " + remedy);
+              + "; "
+              + remedy);
     }
     return length <= limit;
   }

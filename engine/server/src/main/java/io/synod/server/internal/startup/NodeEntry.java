@@ -144,8 +144,9 @@ public final class NodeEntry {
   /**
    * Lets a non-voting node start on an empty directory although its settings no longer yield the
    * cluster's first configuration, as happens after an upgrade of the state machine or a change of
-   * the durability, and in a restored cluster. The node then takes its identity from a member, like a joining node. This must
-   * never precede a bootstrap, whose directory could vote in that first configuration.
+   * the durability, and in a restored cluster. The node then takes its identity from a member, like
+   * a joining node. This must never precede a bootstrap, whose directory could vote in that first
+   * configuration.
    */
   private NodeConfig rejoin() throws InterruptedException {
     final ConfigurationPage page =

@@ -362,7 +362,9 @@ class ChangePlannerTest {
     assertEquals(ChangeRequest.of(REQUEST).firstStepId(), current.requestId());
     assertEquals(-1, current.indexOf(3));
     assertTrue(change(replace).isLastStep());
-    assertEquals(new Member(4, Set.of(Role.values()), 3, "h3:9000", 104, 0, new Predecessor(3, Set.of())), current.member(4));
+    assertEquals(
+        new Member(4, Set.of(Role.values()), 3, "h3:9000", 104, 0, new Predecessor(3, Set.of())),
+        current.member(4));
 
     assertNull(check(new Edit.Replace(3, "h3:9000")).next());
     assertNull(check(replace).next());
@@ -394,7 +396,8 @@ class ChangePlannerTest {
     node(5).isDown = true;
     assertTrue(change(new Edit.Replace(5, "f:9000")).isLastStep());
     assertEquals(
-        new Member(6, Set.of(Role.LEARNER), 3, "f:9000", 0, 2), current.member(6).withPredecessor(Predecessor.NONE));
+        new Member(6, Set.of(Role.LEARNER), 3, "f:9000", 0, 2),
+        current.member(6).withPredecessor(Predecessor.NONE));
     change(new Edit.Add("g:9000", false, 0));
     assertNull(check(new Edit.Replace(5, "f:9000")).next());
   }
