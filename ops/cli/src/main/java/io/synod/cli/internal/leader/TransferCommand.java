@@ -11,7 +11,7 @@ import io.synod.cli.internal.status.NodeStatus;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.server.common.Membership.Role;
 import io.synod.server.internal.admin.AdminSource;
-import io.synod.server.internal.health.ClusterHealth;
+import io.synod.server.internal.membership.ClusterHealth;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

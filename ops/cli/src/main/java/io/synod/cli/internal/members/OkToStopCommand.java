@@ -2,7 +2,7 @@ package io.synod.cli.internal.members;
 
 import io.synod.cli.internal.DurationConverter;
 import io.synod.cli.internal.UserException;
-import io.synod.server.internal.health.ClusterHealth;
+import io.synod.server.internal.membership.ClusterHealth;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;

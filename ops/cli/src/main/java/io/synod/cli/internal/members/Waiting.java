@@ -4,7 +4,7 @@ import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.status.ClusterFinder;
 import io.synod.cli.internal.status.ClusterView;
 import io.synod.cli.internal.status.NodeStatus;
-import io.synod.server.internal.health.ClusterHealth;
+import io.synod.server.internal.membership.ClusterHealth;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.synod.cli.internal.status;
 import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.UserException;
 import io.synod.client.internal.protocol.Endpoint;
-import io.synod.server.internal.health.ClusterHealth;
+import io.synod.server.internal.membership.ClusterHealth;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.synod.cli.internal.status;
 import com.google.gson.JsonObject;
 import io.synod.cli.internal.AdminClient;
 import io.synod.client.internal.protocol.Endpoint;
-import io.synod.server.internal.health.ClusterHealth.Condition;
+import io.synod.server.internal.membership.ClusterHealth.Condition;
 import io.synod.server.internal.health.Liveness;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import io.synod.cli.internal.Terminal;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.codec.internal.frame.DropReason;
 import io.synod.paxos.internal.Ballot;
-import io.synod.server.internal.health.ClusterHealth;
+import io.synod.server.internal.membership.ClusterHealth;
 import io.synod.server.internal.metrics.Metric;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -1,6 +1,6 @@
 package io.synod.cli.internal.status;
 
-import io.synod.server.internal.health.ClusterHealth;
+import io.synod.server.internal.membership.ClusterHealth;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

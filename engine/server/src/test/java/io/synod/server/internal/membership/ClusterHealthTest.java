@@ -1,4 +1,4 @@
-package io.synod.server.internal.health;
+package io.synod.server.internal.membership;
 
 import static io.synod.server.common.Membership.Role.OBSERVER;
 import static io.synod.server.common.Membership.Role.SERVER;
@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.server.common.Membership;
-import io.synod.server.internal.health.ClusterHealth.Condition;
+import io.synod.server.internal.membership.ClusterHealth.Condition;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.synod.server.internal.health;
+package io.synod.server.internal.membership;
 
 import io.synod.server.common.Membership;
 import io.synod.server.common.Membership.Member;
