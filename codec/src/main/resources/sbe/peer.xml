@@ -48,6 +48,11 @@
       <validValue name="NO">0</validValue>
       <validValue name="YES">1</validValue>
     </enum>
+    <enum name="Fitness" encodingType="uint8">
+      <validValue name="FAULTY" description="The storage or a background thread does not work">0</validValue>
+      <validValue name="READY">1</validValue>
+      <validValue name="NOT_READY" description="Works, but is not ready, for example because it is catching up">2</validValue>
+    </enum>
   </types>
 
   <sbe:message name="PreVote" id="1" description="Asks whether the receiver would support a campaign">
@@ -232,7 +237,7 @@
     <field name="maxValueLength" id="12" type="int32" description="Longest value that the sender's buffers hold"/>
     <field name="durability" id="13" type="Durability" description="Level at which the sender stores its votes"/>
     <field name="recovering" id="14" type="Flag" description="YES if the sender is a voter that may have lost votes, or an observer whose event feed is incomplete"/>
-    <field name="capacity" id="15" type="Flag" description="YES if the sender has disk space for votes"/>
+    <field name="fitness" id="15" type="Fitness" description="Whether the sender works and is ready"/>
     <field name="foreignDisk" id="16" type="Flag" description="YES if the sender may vote or lead only with another data directory"/>
     <field name="canLead" id="17" type="Flag" description="YES if the sender has a state machine that is not being saved or loaded"/>
     <field name="disconnectedSlots" id="18" type="int32" description="Bit mask of the slots of the other members to which the sender cannot send"/>

@@ -63,6 +63,7 @@ antiAffinity: required
 topologyKey: kubernetes.io/hostname
 
 # With OnDelete, an upgrade restarts no pod, and you delete them in your own order.
+# Run "synod members ok-to-stop" in a pod before you delete it.
 updateStrategy: RollingUpdate
 
 # The cluster's DNS domain.

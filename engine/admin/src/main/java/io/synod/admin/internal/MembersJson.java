@@ -7,8 +7,10 @@ import io.synod.server.common.MembershipChangeException;
 import io.synod.server.internal.admin.AdminResponse;
 import io.synod.server.internal.admin.AdminSource;
 import io.synod.server.internal.config.NodeSettings;
+import io.synod.server.internal.membership.ClusterHealth;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,6 +52,9 @@ final class MembersJson {
       status(json.name(status.getKey().toString()), status.getValue());
     }
     json.endObject();
+    if (!membership.statuses().isEmpty()) {
+      health(json.name("health"), ClusterHealth.probed(membership));
+    }
     json.name("adminApis").beginObject();
     for (final Membership.Member member : membership.members()) {
       json.name(Integer.toString(member.id())).value(adminApi(settings, member));
@@ -102,6 +107,25 @@ final class MembersJson {
         : adminApi(port, Endpoint.parse(member.address())).toString();
   }
 
+  private static void health(final JsonWriter json, final ClusterHealth health) throws IOException {
+    json.beginObject();
+    json.name("tolerance").value(health.tolerance());
+    ids(json.name("canTakeOver"), health.candidates());
+    json.name("problems").beginArray();
+    for (final String problem : health.problems()) {
+      json.value(problem);
+    }
+    json.endArray().endObject();
+  }
+
+  private static void ids(final JsonWriter json, final Collection<Integer> ids) throws IOException {
+    json.beginArray();
+    for (final int id : ids) {
+      json.value(id);
+    }
+    json.endArray();
+  }
+
   private static void status(final JsonWriter json, final Membership.Status status)
       throws IOException {
     json.beginObject();
@@ -110,6 +134,8 @@ final class MembersJson {
     json.name("lag").value(status.lag());
     json.name("isCaughtUp").value(status.isCaughtUp());
     json.name("problem").value(status.problem());
+    json.name("isReady").value(status.isReady());
+    ids(json.name("unreachable"), status.unreachable());
     json.name("minApplicationVersion").value(status.minApplicationVersion());
     json.name("maxApplicationVersion").value(status.maxApplicationVersion());
     json.name("maxFormatVersion").value(status.maxFormatVersion());

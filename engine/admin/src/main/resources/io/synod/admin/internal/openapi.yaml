@@ -526,20 +526,30 @@ components:
           type: object
           description: The status of each member that has answered, by id.
           additionalProperties: {$ref: "#/components/schemas/MemberStatus"}
+        health:
+          type: object
+          description: What follows from `statuses`. It is absent if the members were not probed.
+          required: [tolerance, canTakeOver, problems]
+          properties:
+            tolerance: {type: integer, description: "How many more members can fail, or -1 if no leader could be elected."}
+            canTakeOver: {type: array, items: {type: integer}, description: The members that could be elected now.}
+            problems: {type: array, items: {type: string}}
         adminApis:
           type: object
           description: Each member's host and HTTP port by id, if all have this node's `http.port`.
           additionalProperties: {type: string}
     MemberStatus:
       type: object
-      required: [storedThrough, appliedThrough, lag, isCaughtUp, problem, minApplicationVersion,
-        maxApplicationVersion, maxFormatVersion, durability, maxCommandLength]
+      required: [storedThrough, appliedThrough, lag, isCaughtUp, problem, isReady, unreachable,
+        minApplicationVersion, maxApplicationVersion, maxFormatVersion, durability, maxCommandLength]
       properties:
         storedThrough: {type: integer, format: int64}
         appliedThrough: {type: integer, format: int64}
         lag: {type: integer, format: int64, description: The chosen instances that it has yet to apply.}
         isCaughtUp: {type: boolean}
         problem: {type: string, description: "Why it could not vote, or an empty string."}
+        isReady: {type: boolean, description: Whether it passes its own readiness check.}
+        unreachable: {type: array, items: {type: integer}, description: The members to which it cannot send.}
         minApplicationVersion: {type: integer}
         maxApplicationVersion: {type: integer}
         maxFormatVersion: {type: integer}

@@ -5,7 +5,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * An immutable view of a cluster's configuration: its members, quorums, active versions and agreed
@@ -65,6 +67,8 @@ public record Membership(
    *     witness, the number that it had yet to store.
    * @param isCaughtUp whether the lag is small enough for a promotion.
    * @param problem why it could not vote now, or an empty string.
+   * @param isReady whether it passes its own readiness check.
+   * @param unreachable the ids of the members to which it cannot send.
    * @param minApplicationVersion the oldest version that its state machine supports; 0 for a
    *     witness.
    * @param maxApplicationVersion the newest version that its state machine supports; 0 for a
@@ -79,11 +83,18 @@ public record Membership(
       long lag,
       boolean isCaughtUp,
       String problem,
+      boolean isReady,
+      Set<Integer> unreachable,
       int minApplicationVersion,
       int maxApplicationVersion,
       int maxFormatVersion,
       Durability durability,
-      int maxCommandLength) {}
+      int maxCommandLength) {
+    /** Copies the set. */
+    public Status {
+      unreachable = Collections.unmodifiableSet(new TreeSet<>(unreachable));
+    }
+  }
 
   /** Copies the collections, and sorts the maps by key. */
   public Membership {

@@ -97,8 +97,16 @@ final class GroupMutants {
                   "failed transfer reported as done",
                   "a transfer succeeds only if another node leads")
               .edit("TransferCoordinator", "} else if (leader == nodeId) {", "} else if (false) {"),
+          mutant("successor chosen by its log alone", "a successor must be able to take over")
+              .failsTest(
+                  "simulator.internal.run.SuccessorTest",
+                  "shouldPassOverEitherFollowerIfItsDiskHangs")
+              .edit(
+                  "TransferCoordinator",
+                  "successor(request, candidates::contains)",
+                  "successor(request, id -> true)"),
           mutant("preferred leader ignored", "a healthy preferred node gets the leadership")
-              .edit("TransferCoordinator", "checkPreferred(nowNs);", ""),
+              .edit("TransferCoordinator", "checkPreferred();", ""),
           mutant(
                   "snapshot request answered with an old one",
                   "a requested snapshot covers the applied log")

@@ -163,16 +163,16 @@ final class ReconfigurationMutants {
       List.of(
           mutant("change needs only a phase-2 quorum", "a change needs the quorum of an election")
               .edit(
-                  "ChangeCheck",
-                  "Math.max(next.quorums().phase1(), next.quorums().phase2())",
-                  "next.quorums().phase2()")
+                  "ClusterHealth",
+                  "Math.max(membership.phase1Quorum(), membership.phase2Quorum())",
+                  "membership.phase2Quorum()")
               .caughtBy(LOST_QUORUM)
               .needs(Fault.RISKY_REQUEST),
           mutant("voter with a full disk counted", "a change needs voters that can store votes")
               .failsTest(
                   "server.internal.membership.ChangePlannerTest",
                   "shouldCountOnlyVotersThatCouldTakePartInTheNextElection")
-              .edit("Reports", "if (!report.hasCapacity()) {", "if (false) {")
+              .edit("Reports", "if (report.fitness() == Fitness.FAULTY) {", "if (false) {")
               .caughtBy(LOST_QUORUM)
               .needs(Fault.RISKY_REQUEST),
           mutant("lagging voter counted", "a change needs voters that hold the whole log")
@@ -183,14 +183,14 @@ final class ReconfigurationMutants {
               .caughtBy(LOST_QUORUM)
               .needs(Fault.RISKY_REQUEST),
           mutant("links between the next voters ignored", "a successor must reach a quorum")
-              .edit("ChangeCheck", "return reached >= neededVoters(plan.next());", "return true;")
+              .edit("ChangeCheck", "candidates.contains(member.id())", "true")
               .caughtBy(LOST_QUORUM)
               .needs(Fault.RISKY_REQUEST),
           mutant("silent voter counted", "a change needs voters that answer")
               .edit(
                   "ChangeCheck",
-                  "\"the change would cost the cluster its quorum\", this::problem",
-                  "\"\", member -> reports.of(member.id()) == null ? null : problem(member)")
+                  "plan.next(), this::problem",
+                  "plan.next(), member -> reports.of(member.id()) == null ? null : problem(member)")
               .caughtBy(LOST_QUORUM)
               .needs(Fault.RISKY_REQUEST),
           mutant(

@@ -93,7 +93,7 @@ final class RunbookHosts extends ProcessCluster {
   void run(final String host, final String line) throws IOException, InterruptedException {
     settings(host);
     // Fail before the test's own timeout, which would not say what the command was waiting for.
-    final boolean waits = line.matches("synod members (wait|promote|replace) .*");
+    final boolean waits = line.matches("synod members (wait|ok-to-stop|promote|replace) .*");
     final String command = translate(host, waits ? line + " --timeout 3m" : line);
     final List<String> words = List.of(command.split(" "));
     record(host + "$ " + line + "\n");

@@ -73,7 +73,7 @@ class RunbookTest {
 
   private void run(final String block, final List<String> targets) throws Exception {
     for (final String host : targets) {
-      for (final String line : block.lines().toList()) {
+      for (final String line : block.replace(" && ", "\n").lines().toList()) {
         hosts.run(host, line);
       }
       load.awaitProgress(hosts);

@@ -177,6 +177,19 @@ public final class ClusterOptions {
     return client.localNode(node.ownEndpoint().toString(), Path.of(node.aeronDirectory()));
   }
 
+  /**
+   * Returns the id of the node that the settings describe. Its data directory decides, because a
+   * replaced node has a new id.
+   */
+  public int nodeId() {
+    final int id = stored().orElseGet(() -> read(NodeConfig.Builder::build)).nodeId();
+    if (id <= 0) {
+      throw new UserException(
+          origin() + " names no node.id, and its data.dir cannot be read: specify the ID");
+    }
+    return id;
+  }
+
   /** After the bootstrap, the data directory knows the members better than the settings do. */
   private List<Endpoint> configuredEndpoints() {
     if (isWaitingToJoin()) {

@@ -3,6 +3,7 @@ package io.synod.cli.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.agrona.CloseHelper;
@@ -47,6 +48,17 @@ class OkToStopTest {
     assertRun(1, "node 3 cannot take over", "leader transfer --to 3");
     assertRun(3, "cannot lose another voter", "status");
     assertRun(0, "may be stopped", "members ok-to-stop 3 --timeout 1m");
+    assertRun(2, "specify the ID", "members ok-to-stop");
+    final Path config = temp.resolve("node-2.properties");
+    Files.writeString(
+        config,
+        "cluster.id=5\nnode.id=2\ndata.dir="
+            + temp.resolve("unreadable")
+            + "\nmembers=1=127.0.0.1:"
+            + port
+            + ",2=127.0.0.2:1,3=127.0.0.3:1\n");
+    final CommandRun own = CommandRun.of("members", "ok-to-stop", "--config", config.toString());
+    assertTrue(own.err().contains("do not stop node 2"), own.err());
     while (cluster.runner(3).metric("synod_can_take_over", -1) != 0) {
       Thread.sleep(50);
     }

@@ -81,6 +81,8 @@ export class Cluster {
   #seeds;
   #membersDueMs = 0;
   #membersTurn = 0;
+  /** The #state at the last probe. */
+  #judged = null;
   #latencyAfterMs = 0;
   #isReadingMembers = false;
 
@@ -99,16 +101,27 @@ export class Cluster {
     return this.answering.find((member) => member.id === id);
   }
 
-  /**
-   * The id of the leader, even if this browser cannot reach it, or -1. This is the rule of the
-   * command line's LeaderClaim: the highest ballot decides, unless its leader denies that it leads.
-   */
+  /** The id of the leader, even if this browser cannot reach it, or -1. */
   get leaderId() {
-    const leads = (member) => !member.status.failure && member.metric('is_leader') === 1;
-    const isDenied = (id) => this.answering.some((member) => member.id === id && !leads(member));
-    return this.answering
-        .filter((member) => !member.status.failure && member.metric('leader_id') >= 0 && !isDenied(member.metric('leader_id')))
-        .sort((a, b) => b.metric('ballot') - a.metric('ballot') || leads(b) - leads(a))[0]?.metric('leader_id') ?? -1;
+    return this.#informant?.metric('leader_id') ?? -1;
+  }
+
+  /** The member whose view counts. A node that has failed or is stale names no leader. */
+  get #informant() {
+    return this.answering.filter((member) => member.metric('leader_id') >= 0)
+        .sort((a, b) => b.metric('ballot') - a.metric('ballot'))[0];
+  }
+
+  /** The nodes' own judgement of the cluster, or undefined until they have judged its present state. */
+  get health() {
+    return this.#judged === this.#state ? this.configuration?.health : undefined;
+  }
+
+  /** Changes with everything that affects the health. */
+  get #state() {
+    const stateOf = (member) => member.isAnswering &&
+        [member.status.ready, member.status.warnings.length, member.metric('can_take_over')];
+    return JSON.stringify([this.leaderId, this.members.map(stateOf)]);
   }
 
   /** The answering member that knows most about the log. */
@@ -147,18 +160,22 @@ export class Cluster {
   }
 
   async #readMembers() {
-    const isChanged = this.answering.some((each) => each.metric('configuration') > this.configuration.number);
+    const state = this.#state;
+    const isChanged = this.answering.length > 0 && (state !== this.#judged ||
+        this.answering.some((each) => each.metric('configuration') > this.configuration.number));
     if (this.#isReadingMembers || (Date.now() < this.#membersDueMs && !isChanged)) {
       return;
     }
     const sources = this.answering.length > 0 ? this.answering.map((each) => each.base) : this.#seeds;
-    const base = this.leader?.base ?? sources[this.#membersTurn++ % sources.length];
-    // A probe costs the node's thread some work, so it is only used to tell a member that is down
-    // from one that this browser cannot reach.
-    const isProbing = this.members.some((member) => member.error !== null);
+    const base = (this.leader ?? this.#informant)?.base ?? sources[this.#membersTurn++ % sources.length];
+    // A probe costs the node's thread some work, so a healthy cluster is probed only after a change.
+    const health = this.health;
+    const isProbing = this.configuration !== null &&
+        (health?.problems.length !== 0 || isChanged || this.members.some((member) => member.error !== null));
     this.#isReadingMembers = true;
     try {
-      this.#adopt(await read(base, isProbing ? 'members' : 'members?probe=false'), base);
+      this.#adopt({health, ...await read(base, isProbing ? 'members' : 'members?probe=false')}, base);
+      this.#judged = state;
       this.error = null;
       this.#membersDueMs = Date.now() + MEMBERS_MS;
     } catch (error) {

@@ -1,7 +1,7 @@
 // Judges the health of each member and of the cluster. A tone is good, warn, bad or muted.
-import {ago, capital, plural, sentence} from './format.js';
+import {ago, plural, sentence} from './format.js';
 
-/** Returns a member's health. `isWorking` says whether the member counts towards a quorum. */
+/** Returns a member's health. `isWorking` says whether the member is up and ready. */
 export function healthOf(member) {
   const health = (tone, label, isWorking, ...reasons) => ({tone, label, isWorking, reasons: reasons.map(sentence)});
   if (member.isAnswering) {
@@ -16,9 +16,9 @@ export function healthOf(member) {
   }
   const cause = member.error?.message ?? 'no answer';
   if (member.probed) {
-    const {problem, isCaughtUp} = member.probed;
+    const {problem, isCaughtUp, isReady} = member.probed;
     const remark = `It answers its peers, but not this browser (${cause})`;
-    return problem || !isCaughtUp ?
+    return problem || !isCaughtUp || !isReady ?
         health('warn', 'Not ready', false, problem || 'it is catching up', remark) :
         health('muted', 'Up', true, remark);
   }
@@ -56,16 +56,13 @@ export function verdictOf(cluster) {
   if (cluster.leaderId < 0 || !cluster.answering.some((member) => member.status.ready)) {
     return {tone: 'bad', title: 'Unavailable', detail: ['No node reports a leader with a quorum.', ...problems].join(' ')};
   }
-  const {phase1Quorum, phase2Quorum} = cluster.configuration;
-  const voters = cluster.members.filter((member) => member.isVoter && !broken.includes(member));
-  // Each node says whether it could replace the leader. One that this browser cannot ask is assumed to.
-  const successors = cluster.members.filter((member) => member.id !== cluster.leaderId && !broken.includes(member) &&
-      ['server', 'proposer'].includes(member.role) && (!member.isAnswering || member.metric('can_take_over') === 1));
-  const spareVoters = voters.length - Math.max(phase1Quorum, phase2Quorum);
-  const spare = Math.min(spareVoters, successors.length);
-  const tolerance = spare > 0 ? `tolerates ${plural(spare, 'failure')}` : 'cannot tolerate a failure';
-  const detail = [...problems, capital(`node ${cluster.leaderId} leads, and the cluster ${tolerance}.`)].join(' ');
-  if (broken.length > 0) {
+  const {health} = cluster;
+  const tolerance = health?.tolerance > 0 ? `tolerates ${plural(health.tolerance, 'failure')}` : 'cannot tolerate a failure';
+  const leads = `Node ${cluster.leaderId} leads${health ? `, and the cluster ${tolerance}` : ''}.`;
+  // Only the nodes know about a broken link between two of them.
+  const shown = problems.length > 0 ? problems : (health?.problems ?? []).map(sentence);
+  const detail = [...shown, leads].join(' ');
+  if (shown.length > 0) {
     return {tone: 'warn', title: 'Degraded', detail};
   }
   const warnings = cluster.answering.flatMap((member) => member.status.warnings).length;

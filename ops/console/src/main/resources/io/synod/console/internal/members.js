@@ -73,7 +73,7 @@ function updateRow(cluster, row) {
   setText(row.snapshot, member.metric('snapshot_instance') === 0 ? 'none' : integer(member.metric('snapshot_instance')));
   setText(row.disk, bytes(member.metric('disk_free_bytes')));
   row.transfer.hidden = role === 'leader' || !['server', 'proposer'].includes(member.role);
-  row.transfer.disabled = !cluster.leader || !health.isWorking;
+  row.transfer.disabled = !cluster.leader || !(cluster.health?.canTakeOver.includes(member.id) ?? health.isWorking);
   // A witness has no state, and a leader with peers refuses because it would pause its clients.
   row.save.hidden = member.role.endsWith('witness') || (role === 'leader' && cluster.members.length > 1);
   row.save.disabled = !member.isAnswering;

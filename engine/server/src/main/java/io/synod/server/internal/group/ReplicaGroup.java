@@ -151,10 +151,9 @@ public final class ReplicaGroup implements AutoCloseable {
     snapshots = createSnapshotManager(stateMachine, env);
     queries = createQueries(stateMachine, env);
     divergence = createDivergenceDetector(members, encoder, listener);
-    transfer =
-        new TransferCoordinator(
-            config.replica(), config.preferredLeaders(), replica, peers::isConnected, log);
-    health = new NodeHealth(config.replica(), replica, store, snapshots::isLoading, log);
+    health =
+        new NodeHealth(
+            config.replica(), replica, store, snapshots::isLoading, snapshots::progress, log);
     roles = new RoleLog(replica, config.replica().electionTimeoutNs(), log);
     crashes =
         new CrashDetector(replica, peers, peerClocks, config.replica().electionTimeoutNs(), log);
@@ -169,7 +168,13 @@ public final class ReplicaGroup implements AutoCloseable {
     applicationCheck =
         new ApplicationCheck(config.application(), members, nodeId, encoder, log::onWarning);
     decoder.foreignHelloHandler(applicationCheck::onForeignHello);
-    changes = createChangeCoordinator(config.replica(), env.events());
+    final MemberSurvey survey = createSurvey(config.replica(), env.events());
+    changes =
+        new ChangeCoordinator(
+            config.replica(), config.preferredLeaders(), config.locator(), replica, survey);
+    transfer =
+        new TransferCoordinator(
+            config.replica(), config.preferredLeaders(), replica, survey, peers::isConnected, log);
     peerSelection = new PeerSelection(nodeId, config.locator(), replica, peers);
     membership = new MembershipWatch(nodeId, replica, metrics, log);
     frontend.start(applier, proposer, queries, clusterClock, encoder, env.random());
@@ -461,8 +466,7 @@ public final class ReplicaGroup implements AutoCloseable {
         config.frontend().maxReplyLength());
   }
 
-  private ChangeCoordinator createChangeCoordinator(
-      final ReplicaSettings settings, final EventSink events) {
+  private MemberSurvey createSurvey(final ReplicaSettings settings, final EventSink events) {
     final Capabilities capabilities = config.capabilities();
     final int minVersion = isLearner ? applier.supportedVersions().min() : 0;
     final int maxVersion = isLearner ? applier.supportedVersions().max() : 0;
@@ -474,7 +478,7 @@ public final class ReplicaGroup implements AutoCloseable {
                 replica.storedThrough(),
                 replica.appliedThrough(),
                 isObserver() ? events.isIncomplete(publishedEvents()) : replica.isRecoveringVotes(),
-                health.canStore(),
+                health.fitness(),
                 replica.hasForeignDisk(),
                 isLearner && !replica.isApplyingPaused(),
                 minVersion,
@@ -488,8 +492,7 @@ public final class ReplicaGroup implements AutoCloseable {
     final MemberSurvey survey =
         new MemberSurvey(settings, store.incarnation(), replica, encoder, report);
     decoder.memberHandler(survey);
-    return new ChangeCoordinator(
-        settings, config.preferredLeaders(), config.locator(), replica, survey);
+    return survey;
   }
 
   private boolean isObserver() {

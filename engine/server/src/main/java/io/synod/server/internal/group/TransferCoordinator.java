@@ -3,8 +3,12 @@ package io.synod.server.internal.group;
 import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.Replica;
 import io.synod.paxos.internal.ReplicaSettings;
+import io.synod.server.internal.membership.ClusterHealth;
+import io.synod.server.internal.membership.HealthProbe;
+import io.synod.server.internal.membership.MemberSurvey;
 import io.synod.server.internal.runtime.ErrorLog;
 import io.synod.server.internal.runtime.NodeEvent;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -13,8 +17,9 @@ import java.util.function.IntPredicate;
 import org.agrona.collections.Int2IntCounterMap;
 
 /**
- * Transfers the leadership to another node, on request or because that node is preferred. Other
- * threads may call only {@link #request}.
+ * Transfers the leadership to another node, on request or because that node is preferred. A
+ * follower whose disk hangs still looks caught up, so the leader first asks the members for their
+ * health. Other threads may call only {@link #request}.
  */
 public final class TransferCoordinator {
   /** Lets the node choose its successor. */
@@ -34,7 +39,9 @@ public final class TransferCoordinator {
 
   private final int nodeId;
   private final long electionTimeoutNs;
+  private final long heartbeatIntervalNs;
   private final Replica replica;
+  private final MemberSurvey survey;
   private final IntPredicate isConnected;
   private final ErrorLog log;
   private final int[] preferred;
@@ -42,6 +49,11 @@ public final class TransferCoordinator {
   private final long aliveNs;
   private final AtomicReference<Request> requested = new AtomicReference<>();
   private int[] peers;
+
+  // The request that waits for the members' health, and the probe that asks for it.
+  private Request probing;
+  private HealthProbe probe;
+
   private Request running;
   private int transferee = ANY;
   private long deadlineNs;
@@ -51,7 +63,8 @@ public final class TransferCoordinator {
   /** By peer: the number of consecutive checks in which it was caught up. */
   private final Int2IntCounterMap checks = new Int2IntCounterMap(0);
 
-  private record Request(int successor, CompletableFuture<Integer> answer) {}
+  private record Request(
+      int successor, boolean isForPreferred, CompletableFuture<Integer> answer) {}
 
   /**
    * Creates the coordinator of one node.
@@ -63,12 +76,15 @@ public final class TransferCoordinator {
       final ReplicaSettings settings,
       final List<Integer> preferred,
       final Replica replica,
+      final MemberSurvey survey,
       final IntPredicate isConnected,
       final ErrorLog log) {
     this.log = log;
     nodeId = settings.nodeId();
     electionTimeoutNs = settings.electionTimeoutNs();
+    heartbeatIntervalNs = settings.heartbeatIntervalNs();
     this.replica = replica;
+    this.survey = survey;
     this.isConnected = isConnected;
     this.preferred = preferred.stream().mapToInt(Integer::intValue).toArray();
     aliveNs = electionTimeoutNs / 2;
@@ -93,7 +109,7 @@ public final class TransferCoordinator {
    *     successor did not take over.
    */
   public CompletableFuture<Integer> request(final int successor) {
-    final Request request = new Request(successor, new CompletableFuture<>());
+    final Request request = new Request(successor, false, new CompletableFuture<>());
     if (!requested.compareAndSet(null, request)) {
       reject(request, "is already transferring its leadership");
     }
@@ -105,12 +121,14 @@ public final class TransferCoordinator {
     this.nowNs = nowNs;
     if (running != null) {
       pollTransfer(nowNs);
+    } else if (probing != null) {
+      pollProbe();
     } else if (requested.get() != null) {
-      begin(requested.get(), "on request", nowNs);
+      startProbe(requested.get());
     } else if (nowNs - checkedNs >= POLL_INTERVAL_NS) {
       checkedNs = nowNs;
       checkPeers();
-      checkPreferred(nowNs);
+      checkPreferred();
     }
   }
 
@@ -129,8 +147,43 @@ public final class TransferCoordinator {
     }
   }
 
-  private void begin(final Request request, final String cause, final long nowNs) {
-    final int successor = request.successor == ANY ? successor() : request.successor;
+  private void startProbe(final Request request) {
+    final int successor = successor(request, id -> true);
+    if (replica.isLeader() && Arrays.stream(peers).anyMatch(id -> id == successor)) {
+      probing = request;
+      probe = new HealthProbe(survey, replica.configuration(), heartbeatIntervalNs, nowNs);
+    } else {
+      // This rejects the request with the reason.
+      begin(request, successor);
+    }
+  }
+
+  private void pollProbe() {
+    final Request request = probing;
+    final ClusterHealth health = probe.poll(nowNs);
+    final List<Integer> candidates = health.candidates();
+    final int successor = successor(request, candidates::contains);
+    final boolean isFound = candidates.contains(successor);
+    if (replica.isLeader() && !probe.isComplete() && (!isFound || mayFindBetter(request))) {
+      return;
+    }
+    probing = null;
+    if (isFound || !replica.isLeader()) {
+      begin(request, successor);
+    } else {
+      final String subject = successor == ANY ? "no peer can" : "node " + successor + " cannot";
+      reject(
+          request,
+          "is still the leader, because " + subject + " take over: " + health.describeObstacle());
+    }
+  }
+
+  private boolean mayFindBetter(final Request request) {
+    return request.successor == ANY
+        && Arrays.stream(peers).anyMatch(id -> isAlive(id) && !probe.hasAnswered(id));
+  }
+
+  private void begin(final Request request, final int successor) {
     if (!replica.isLeader()) {
       final int leader = replica.leaderId();
       reject(
@@ -141,8 +194,14 @@ public final class TransferCoordinator {
     } else {
       try {
         replica.transferLeadership(successor);
+        if (request.isForPreferred) {
+          checks.remove(successor);
+        }
         log.onInfo(
-            NodeEvent.Kind.ROLE, "is transferring leadership to node {} {}", successor, cause);
+            NodeEvent.Kind.ROLE,
+            "is transferring leadership to node {} {}",
+            successor,
+            request.isForPreferred ? "because of preferred.leaders" : "on request");
         running = request;
         transferee = successor;
         deadlineNs = nowNs + TIMEOUTS_TO_WAIT * electionTimeoutNs;
@@ -191,24 +250,30 @@ public final class TransferCoordinator {
     }
   }
 
-  private void checkPreferred(final long nowNs) {
-    final int better = replica.isLeader() ? preferredBeforeThis() : ANY;
-    if (checks.get(better) >= CONSECUTIVE_CHECKS) {
-      checks.remove(better);
-      begin(new Request(better, new CompletableFuture<>()), "because of preferred.leaders", nowNs);
+  private void checkPreferred() {
+    if (replica.isLeader() && betterPreferred(id -> true) != ANY) {
+      startProbe(new Request(ANY, true, new CompletableFuture<>()));
     }
   }
 
-  private int preferredBeforeThis() {
+  /** Returns the best node that is preferred to this one, once it has passed enough checks. */
+  private int betterPreferred(final IntPredicate isFit) {
     for (final int id : preferred) {
       if (id == nodeId) {
         return ANY;
       }
-      if (isCaughtUp(id)) {
-        return id;
+      if (isCaughtUp(id) && isFit.test(id)) {
+        return checks.get(id) >= CONSECUTIVE_CHECKS ? id : ANY;
       }
     }
     return ANY;
+  }
+
+  private int successor(final Request request, final IntPredicate isFit) {
+    if (request.successor != ANY) {
+      return request.successor;
+    }
+    return request.isForPreferred ? betterPreferred(isFit) : bestPeer(isFit);
   }
 
   /**
@@ -216,15 +281,15 @@ public final class TransferCoordinator {
    * caught up for longest, because a JVM that has just started is slow. The longer log breaks a
    * tie.
    */
-  private int successor() {
+  private int bestPeer(final IntPredicate isFit) {
     for (final int id : preferred) {
-      if (isCaughtUp(id) && isAlive(id)) {
+      if (isCaughtUp(id) && isAlive(id) && isFit.test(id)) {
         return id;
       }
     }
     int best = ANY;
     for (final int id : peers) {
-      if (isCaughtUp(id) && (best == ANY || isBetter(id, best))) {
+      if (isCaughtUp(id) && isFit.test(id) && (best == ANY || isBetter(id, best))) {
         best = id;
       }
     }

@@ -1,5 +1,6 @@
 package io.synod.server.internal.health;
 
+import io.synod.codec.internal.peer.Fitness;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.Replica;
@@ -11,6 +12,7 @@ import io.synod.server.internal.runtime.ErrorLog;
 import io.synod.server.internal.runtime.NodeEvent.Kind;
 import io.synod.server.internal.runtime.NodeEvent.Level;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * Tracks a node's role, vote recovery, journal corruption, free space, contact with its peers and
@@ -22,6 +24,7 @@ public final class NodeHealth {
   private final LogStore journal;
   private final int nodeId;
   private final BooleanSupplier isLoading;
+  private final LongSupplier snapshotProgress;
   private final ErrorLog log;
   private final PeerContact contact;
   private final Readiness readiness;
@@ -31,20 +34,29 @@ public final class NodeHealth {
   private Member self;
   private int votersNeeded;
   private long updatedNs;
+  private long seenSnapshotProgress;
+  private long snapshotStalledNs;
   private boolean isRecovering;
   private boolean isCorrupt;
   private boolean isUpstreamDown;
   private boolean hasCapacity = true;
 
+  /**
+   * Creates the health of one node.
+   *
+   * @param snapshotProgress changes while a snapshot is being written.
+   */
   public NodeHealth(
       final ReplicaSettings settings,
       final Replica replica,
       final LogStore journal,
       final BooleanSupplier isLoading,
+      final LongSupplier snapshotProgress,
       final ErrorLog log) {
     this.replica = replica;
     this.journal = journal;
     this.isLoading = isLoading;
+    this.snapshotProgress = snapshotProgress;
     this.log = log;
     nodeId = settings.nodeId();
     contact = new PeerContact(nodeId, log);
@@ -76,15 +88,23 @@ public final class NodeHealth {
 
   /** Takes the result of the {@link StorageCheck}, which is empty if there is no fault. */
   public void onStorageFault(final String fault) {
-    if (!fault.equals(readiness.storageFault())) {
+    // After a pause of the whole process, the check is overdue although the disk works.
+    if (!readiness.isResuming() && !fault.equals(readiness.storageFault())) {
       readiness.storageFault(fault);
       log.onWarning(fault.isEmpty() ? "can use its storage again" : fault);
     }
   }
 
-  /** Returns true if the node could store a promise and a vote now. */
-  public boolean canStore() {
-    return replica.hasCapacity() && readiness.storageFault().isEmpty();
+  /** Returns what the node tells the members that probe it. */
+  public Fitness fitness() {
+    if (!replica.hasCapacity()
+        || !outOfSpaceReason.isEmpty()
+        || !readiness.storageFault().isEmpty()
+        || isCorrupt
+        || isSnapshotStuck()) {
+      return Fitness.FAULTY;
+    }
+    return readiness.isReady() ? Fitness.READY : Fitness.NOT_READY;
   }
 
   public boolean isVoter() {
@@ -98,7 +118,8 @@ public final class NodeHealth {
 
   /**
    * Returns true if this node could replace the leader, as far as it can tell. Only {@link
-   * ClusterHealth} also knows whether the voters that it reaches are ready.
+   * io.synod.server.internal.membership.ClusterHealth} also knows whether the voters that it
+   * reaches are ready.
    */
   public boolean canTakeOver() {
     return self != null
@@ -132,6 +153,7 @@ public final class NodeHealth {
     final long elapsedNs = Math.min(nowNs - updatedNs, PeerClocks.PROBE_INTERVAL_NS);
     readiness.onGap(nowNs - updatedNs);
     updatedNs = nowNs;
+    watchSnapshot(elapsedNs);
     contact.update(elapsedNs);
     readiness.update(elapsedNs);
   }
@@ -141,6 +163,19 @@ public final class NodeHealth {
     return "its journal is corrupt from instance "
         + firstCorrupt
         + " on: it applies nothing from there until it has fetched the missing values from its peers; synod journal verify lists each corrupt record";
+  }
+
+  /** A node that must lead abandons a snapshot, but only the snapshot's next write notices that. */
+  private void watchSnapshot(final long elapsedNs) {
+    final long progress = snapshotProgress.getAsLong();
+    final boolean isSaving = replica.isApplyingPaused() && !isLoading.getAsBoolean();
+    snapshotStalledNs =
+        isSaving && progress == seenSnapshotProgress ? snapshotStalledNs + elapsedNs : 0;
+    seenSnapshotProgress = progress;
+  }
+
+  private boolean isSnapshotStuck() {
+    return snapshotStalledNs >= Readiness.MAX_STALL_NS;
   }
 
   private void logVoteRecovery() {
@@ -222,6 +257,9 @@ public final class NodeHealth {
       }
       if (isLoading.getAsBoolean()) {
         return Readiness.State.LOADING;
+      }
+      if (isSnapshotStuck()) {
+        return Readiness.State.SNAPSHOT_STUCK;
       }
       if (replica.configuration().indexOf(nodeId) < 0) {
         return Readiness.State.JOINING;

@@ -43,6 +43,8 @@ public final class Readiness {
     OUT_OF_SPACE("cannot extend its journal: its warnings say why"),
     STORAGE_FAULT("cannot use its storage"),
     LOADING("is loading a snapshot"),
+    SNAPSHOT_STUCK(
+        "is saving a snapshot that makes no progress: take a thread dump to see where it is blocked"),
     NO_QUORUM("has no quorum"),
     STARTING("has not heard a leader since it started"),
     JOINING("is joining: it is fetching the log up to the change that added it"),
@@ -179,6 +181,10 @@ public final class Readiness {
 
   boolean isReady() {
     return state == State.READY;
+  }
+
+  boolean isResuming() {
+    return resumingNs > 0;
   }
 
   String storageFault() {

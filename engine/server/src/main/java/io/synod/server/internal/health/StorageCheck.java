@@ -9,6 +9,9 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
@@ -29,6 +32,12 @@ public final class StorageCheck implements AutoCloseable {
           + TimeUnit.NANOSECONDS.toSeconds(HUNG_NS)
           + " s; repair the disk, or replace the node";
 
+  /**
+   * A thread that misses this many checks in a row is dead or hung. One step may need several
+   * syncs.
+   */
+  static final int MAX_MISSED_PINGS = 10;
+
   private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
   private final ThreadWorker thread = new ThreadWorker("synod-storage-check");
@@ -37,6 +46,7 @@ public final class StorageCheck implements AutoCloseable {
   private final Path driverFile;
   private final Disk disk;
   private final LongSupplier journalPendingNs;
+  private final List<WatchedThread> threads = new ArrayList<>();
   private final NanoClock clock;
   private FileChannel scratch;
   private volatile long dueNs;
@@ -48,17 +58,21 @@ public final class StorageCheck implements AutoCloseable {
    *
    * @param driverFile a file that exists for as long as the media driver's directory is intact.
    * @param journalPendingNs tells for how long the journal's oldest unfinished sync has run.
+   * @param pings by the job of a background thread, a function whose result changes between two
+   *     calls if that thread works.
    */
   public StorageCheck(
       final Path dataDirectory,
       final Path driverFile,
       final Disk disk,
       final LongSupplier journalPendingNs,
+      final Map<String, LongSupplier> pings,
       final NanoClock clock) {
     this.dataDirectory = dataDirectory;
     this.driverFile = driverFile;
     this.disk = disk;
     this.journalPendingNs = journalPendingNs;
+    pings.forEach((job, ping) -> threads.add(new WatchedThread(job, ping)));
     this.clock = clock;
     dueNs = clock.nanoTime();
   }
@@ -87,6 +101,7 @@ public final class StorageCheck implements AutoCloseable {
 
   /** Runs all checks once. */
   void check() {
+    threads.forEach(WatchedThread::ping);
     finding = find();
     dueNs = clock.nanoTime() + INTERVAL_NS;
   }
@@ -106,6 +121,13 @@ public final class StorageCheck implements AutoCloseable {
     }
     if (Files.notExists(dataDirectory.resolve(NodeManifest.FILE_NAME))) {
       return "has lost its data directory: mount data.dir again, or replace the node";
+    }
+    for (final WatchedThread watched : threads) {
+      if (watched.missed >= MAX_MISSED_PINGS) {
+        return "has a dead or hung thread that "
+            + watched.job
+            + ": take a thread dump, and restart the node";
+      }
     }
     return Files.isWritable(dataDirectory) && trySync()
         ? ""
@@ -132,6 +154,25 @@ public final class StorageCheck implements AutoCloseable {
       CloseHelper.quietClose(scratch);
       scratch = null;
       return false;
+    }
+  }
+
+  /** Counts checks instead of time, so that a pause of the whole process accuses no thread. */
+  private static final class WatchedThread {
+    private final String job;
+    private final LongSupplier ping;
+    private long progress = -1;
+    private int missed;
+
+    WatchedThread(final String job, final LongSupplier ping) {
+      this.job = job;
+      this.ping = ping;
+    }
+
+    void ping() {
+      final long now = ping.getAsLong();
+      missed = now == progress ? missed + 1 : 0;
+      progress = now;
     }
   }
 }

@@ -44,9 +44,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.BusySpinIdleStrategy;
@@ -327,8 +329,8 @@ public final class NodeAgent implements Agent {
 
   private void doSlowWork() {
     checkStall();
-    group.health().onStorageFault(storage.fault());
     group.doSlowWork(nowNs);
+    group.health().onStorageFault(storage.fault());
     // A removal that only a peer has reported may be false, so the next start asks again.
     if (!isRemoved
         && group.membership().isReleased()
@@ -362,12 +364,15 @@ public final class NodeAgent implements Agent {
   }
 
   private void startStorageCheck() {
+    final Map<String, LongSupplier> threads = new TreeMap<>(runtime.threadPings());
+    threads.put("allocates journal segments", journal::pingPreallocator);
     storage =
         new StorageCheck(
             config.dataDirectory(),
             runtime.aeron().context().cncFile().toPath(),
             Disk.SYSTEM,
             journal::pendingSyncNs,
+            threads,
             SystemNanoClock.INSTANCE);
     storage.start();
   }

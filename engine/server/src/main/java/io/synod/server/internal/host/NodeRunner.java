@@ -396,7 +396,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   @Override
   public Map<String, Long> metrics() {
     final Map<String, Long> values = agent.counters().values();
-    if (isStale()) {
+    if (isStale() || failure != null) {
       values.replace(Metric.IS_LEADER.key(), 0L);
       values.replace(Metric.CAN_TAKE_OVER.key(), 0L);
       values.replace(Metric.LEADER_ID.key(), (long) AdminSource.ANY);

@@ -466,6 +466,11 @@ public final class Journal implements LogStore, AutoCloseable {
     return hasFsyncFailed || (syncer != null && syncer.failure() != null);
   }
 
+  /** See {@link SegmentPreallocator#ping}. */
+  public long pingPreallocator() {
+    return preallocator.ping();
+  }
+
   /** Returns for how long the oldest unfinished sync has run, or 0. Any thread may call this. */
   public long pendingSyncNs() {
     return host.disk() instanceof TimedDisk timed ? timed.pendingNs() : 0;

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.agrona.CloseHelper;
 
@@ -31,6 +32,7 @@ final class SegmentPreallocator implements AutoCloseable {
   private final Host host;
   private final Queue<AutoCloseable> released = new ConcurrentLinkedQueue<>();
   private final AtomicReference<SegmentAppender> next = new AtomicReference<>();
+  private final AtomicLong cycles = new AtomicLong();
   private final Worker worker;
   private volatile long wanted;
   private volatile int retainedSegments;
@@ -123,6 +125,12 @@ final class SegmentPreallocator implements AutoCloseable {
     return freeBytes;
   }
 
+  /** Wakes the background thread, and returns its number of cycles. Any thread may call this. */
+  long ping() {
+    worker.wake();
+    return cycles.get();
+  }
+
   /** Waits briefly for the requested segment. */
   void await() {
     worker.await();
@@ -155,6 +163,7 @@ final class SegmentPreallocator implements AutoCloseable {
 
   private void run() {
     while (!isClosed) {
+      cycles.incrementAndGet();
       final AutoCloseable unused = released.poll();
       if (unused != null) {
         CloseHelper.quietClose(unused);

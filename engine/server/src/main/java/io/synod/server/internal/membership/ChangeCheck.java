@@ -12,7 +12,6 @@ import io.synod.server.internal.config.Capabilities;
 import io.synod.server.internal.wire.MemberReport;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
@@ -38,7 +37,9 @@ record ChangeCheck(
   void check() {
     // A leader that is cut off must not leave a proposal behind, nor call a request done.
     requireVoters(
-        current, current.quorums().phase2(), "the cluster cannot commit", reports::problem);
+        reports.health(current, reports::problem),
+        current.quorums().phase2(),
+        "the cluster cannot commit");
     final Configuration next = plan.next();
     if (next == null) {
       return;
@@ -51,8 +52,8 @@ record ChangeCheck(
         requireSupport(member, next.terms());
       }
     }
-    requireVoters(
-        next, neededVoters(next), "the change would cost the cluster its quorum", this::problem);
+    final ClusterHealth health = nextHealth();
+    requireVoters(health, health.quorum(), "the change would cost the cluster its quorum");
   }
 
   /**
@@ -75,9 +76,10 @@ record ChangeCheck(
           "no server could lead after the change, because each one is down, lags or is"
               + " busy with a snapshot: see synod members list, and try again");
     }
+    final List<Integer> candidates = nextHealth().candidates();
     // The answers to the probes prove that the leader itself reaches the voters.
     return ready.stream()
-        .filter(member -> member.id() == leaderId || reachesQuorum(member))
+        .filter(member -> member.id() == leaderId || candidates.contains(member.id()))
         .min(
             Comparator.comparing((Member member) -> member.id() != leaderId)
                 .thenComparing(member -> !preferred.contains(member.id()))
@@ -94,38 +96,20 @@ record ChangeCheck(
         .id();
   }
 
-  /** Returns true if a member and enough of the next voters can send to each other. */
-  private boolean reachesQuorum(final Member candidate) {
-    final long reached =
-        plan.next().members().stream()
-            .filter(voter -> voter.isAcceptor() && problem(voter) == null)
-            .filter(
-                voter ->
-                    reports.of(candidate.id()).reaches(voter)
-                        && reports.of(voter.id()).reaches(candidate))
-            .count();
-    return reached >= neededVoters(plan.next());
-  }
-
-  private static int neededVoters(final Configuration next) {
-    return Math.max(next.quorums().phase1(), next.quorums().phase2());
+  private ClusterHealth nextHealth() {
+    return reports.health(plan.next(), this::problem);
   }
 
   private static void requireVoters(
-      final Configuration configuration,
-      final int needed,
-      final String consequence,
-      final Function<Member, String> problem) {
-    final List<String> problems =
-        configuration.members().stream()
-            .filter(member -> member.isAcceptor() && problem.apply(member) != null)
-            .map(member -> "node " + member.id() + " " + problem.apply(member))
-            .toList();
-    final int voters = configuration.quorums().acceptors();
-    if (voters - problems.size() < needed) {
+      final ClusterHealth health, final int needed, final String consequence) {
+    if (health.readyVoters() < needed) {
+      final List<String> problems = health.unreadyVoters();
       throw notReady(
           "%s: it needs %d of %d voters, but %s; bring enough voters back first",
-          consequence, needed, voters, String.join(", and ", problems));
+          consequence,
+          needed,
+          health.readyVoters() + problems.size(),
+          String.join(", and ", problems));
     }
   }
 

@@ -5,14 +5,16 @@ import io.synod.server.common.Membership.Member;
 import io.synod.server.common.Membership.Role;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
- * Derives from the {@link Readiness} of the members which of them could take over, and how many
- * more the cluster can lose. A running leader needs only a phase-2 quorum, but its successor needs
- * both quorums, so the larger one counts.
+ * Derives from the conditions of the members which of them could take over, and how many more the
+ * cluster can lose. A running leader needs only a phase-2 quorum, but its successor needs both
+ * quorums, so the larger one counts.
  *
  * @param conditions by node id. A member without an entry is down.
  */
@@ -23,7 +25,13 @@ public record ClusterHealth(Membership membership, Map<Integer, Condition> condi
    * @param problem why it is not ready, in words that follow its name, or an empty string.
    * @param unreachable the members that it has no contact with.
    */
-  public record Condition(String problem, Set<Integer> unreachable) {}
+  public record Condition(String problem, Set<Integer> unreachable) {
+    private Condition with(final Condition own) {
+      final Set<Integer> both = new HashSet<>(unreachable);
+      both.addAll(own.unreachable);
+      return new Condition(own.problem.isEmpty() ? problem : own.problem, both);
+    }
+  }
 
   private static final Condition DOWN = new Condition("does not answer", Set.of());
 
@@ -37,26 +45,35 @@ public record ClusterHealth(Membership membership, Map<Integer, Condition> condi
   /** Adds what members say about themselves. A problem from either source counts. */
   public ClusterHealth with(final Map<Integer, Condition> own) {
     final Map<Integer, Condition> merged = new HashMap<>(conditions);
-    own.forEach(
-        (id, condition) -> {
-          if (!condition.problem().isEmpty()
-              || conditions.getOrDefault(id, DOWN).problem().isEmpty()) {
-            merged.put(id, condition);
-          }
-        });
+    own.forEach((id, condition) -> merged.put(id, merged.getOrDefault(id, DOWN).with(condition)));
     return new ClusterHealth(membership, merged);
   }
 
   /** Describes each member that is not ready, and each broken link that an election could need. */
   public List<String> problems() {
-    final List<String> problems = new ArrayList<>();
-    for (final Member member : membership.members()) {
-      if (!isReady(member)) {
-        problems.add("node " + member.id() + " " + condition(member).problem());
-      }
-    }
+    final List<String> problems = new ArrayList<>(describeUnready(member -> true));
     problems.addAll(brokenLinks());
     return problems;
+  }
+
+  /** Describes each voter that is not ready. */
+  List<String> unreadyVoters() {
+    return describeUnready(ClusterHealth::votes);
+  }
+
+  int readyVoters() {
+    return (int) membership.members().stream().filter(each -> votes(each) && isReady(each)).count();
+  }
+
+  /** Says why the members cannot elect a leader, or not the one that is wanted. */
+  public String describeObstacle() {
+    final List<String> problems =
+        new ArrayList<>(describeUnready(each -> votes(each) || mayLead(each)));
+    problems.addAll(brokenLinks());
+    return "a leader must be ready and reach "
+        + quorum()
+        + " ready voters, but "
+        + (problems.isEmpty() ? "the other members are too few" : String.join(", and ", problems));
   }
 
   /** Describes each ready server that has no contact with a ready voter. */
@@ -107,9 +124,8 @@ public record ClusterHealth(Membership membership, Map<Integer, Condition> condi
             .filter(member -> isReady(member) && (votes(member) || mayLead(member)))
             .map(Member::id)
             .toList();
-    final long voters = membership.members().stream().filter(m -> votes(m) && isReady(m)).count();
     final long leaders = candidates().size();
-    final int most = (int) Math.max(-1, Math.min(voters - quorum(), leaders - 1));
+    final int most = (int) Math.max(-1, Math.min(readyVoters() - quorum(), leaders - 1));
     if (brokenLinks().isEmpty()) {
       return most;
     }
@@ -123,6 +139,13 @@ public record ClusterHealth(Membership membership, Map<Integer, Condition> condi
   /** Returns the number of voters that a new leader needs. */
   public int quorum() {
     return Math.max(membership.phase1Quorum(), membership.phase2Quorum());
+  }
+
+  private List<String> describeUnready(final Predicate<Member> filter) {
+    return membership.members().stream()
+        .filter(member -> filter.test(member) && !isReady(member))
+        .map(member -> "node " + member.id() + " " + condition(member).problem())
+        .toList();
   }
 
   private boolean survivesAny(final int more, final List<Integer> ids, final List<Integer> lost) {
@@ -168,9 +191,13 @@ public record ClusterHealth(Membership membership, Map<Integer, Condition> condi
   }
 
   private static Condition condition(final Membership.Status status) {
-    final boolean onlyLags = status.problem().isEmpty() && !status.isCaughtUp();
-    return new Condition(
-        onlyLags ? "lags by " + status.lag() + " instances" : status.problem(), Set.of());
+    String problem = status.problem();
+    if (problem.isEmpty() && !status.isCaughtUp()) {
+      problem = "lags by " + status.lag() + " instances";
+    } else if (problem.isEmpty() && !status.isReady()) {
+      problem = "is not ready";
+    }
+    return new Condition(problem, status.unreachable());
   }
 
   private static boolean votes(final Member member) {

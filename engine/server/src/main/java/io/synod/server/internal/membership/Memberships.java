@@ -1,6 +1,7 @@
 package io.synod.server.internal.membership;
 
 import io.synod.api.Durability;
+import io.synod.codec.internal.peer.Fitness;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
 import io.synod.server.common.Membership;
@@ -23,7 +24,7 @@ public final class Memberships {
     final Map<Integer, Membership.Status> statuses = new HashMap<>();
     for (final Member member : configuration.members()) {
       if (reports.of(member.id()) != null) {
-        statuses.put(member.id(), status(member, reports));
+        statuses.put(member.id(), status(member, configuration, reports));
       }
     }
     return new Membership(
@@ -42,7 +43,8 @@ public final class Memberships {
         statuses);
   }
 
-  private static Membership.Status status(final Member member, final Reports reports) {
+  private static Membership.Status status(
+      final Member member, final Configuration configuration, final Reports reports) {
     final MemberReport report = reports.of(member.id());
     return new Membership.Status(
         report.storedThrough(),
@@ -50,6 +52,8 @@ public final class Memberships {
         reports.lag(member),
         reports.lag(member) <= reports.maxLag(),
         Objects.requireNonNullElse(reports.problem(member), ""),
+        report.fitness() == Fitness.READY,
+        reports.unreachable(member.id(), configuration),
         report.minApplicationVersion(),
         report.maxApplicationVersion(),
         report.maxFormatVersion(),

@@ -1,8 +1,16 @@
 package io.synod.server.internal.membership;
 
+import io.synod.codec.internal.peer.Fitness;
+import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
+import io.synod.paxos.internal.Replica;
 import io.synod.server.internal.wire.MemberReport;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * The fresh reports of the members at one moment, against which a change is planned and checked.
@@ -38,6 +46,33 @@ record Reports(Map<Integer, Answer> byId, boolean isComplete, long maxLag) {
     return Math.max(storageLag(member.id()), member.isLearner() ? unapplied : 0);
   }
 
+  /** Returns the members of a configuration to which a node says that it cannot send. */
+  Set<Integer> unreachable(final int id, final Configuration configuration) {
+    return configuration.members().stream()
+        .filter(member -> of(id) != null && !of(id).reaches(member))
+        .map(Member::id)
+        .collect(Collectors.toSet());
+  }
+
+  /**
+   * Returns the health of the members of a configuration that vote or may lead.
+   *
+   * @param problem returns why a member does not count, or null.
+   */
+  ClusterHealth health(final Configuration configuration, final Function<Member, String> problem) {
+    final Map<Integer, ClusterHealth.Condition> conditions = new HashMap<>();
+    for (final Member member : configuration.members()) {
+      if (member.isAcceptor() || member.isProposer()) {
+        conditions.put(
+            member.id(),
+            new ClusterHealth.Condition(
+                Objects.requireNonNullElse(problem.apply(member), ""),
+                unreachable(member.id(), configuration)));
+      }
+    }
+    return new ClusterHealth(Memberships.of(configuration, Replica.NO_LEADER), conditions);
+  }
+
   /** Returns why a node could not vote, in words that follow its name, or null if it could. */
   String problem(final Member member) {
     final int id = member.id();
@@ -48,8 +83,8 @@ record Reports(Map<Integer, Answer> byId, boolean isComplete, long maxLag) {
     if (report.hasForeignDisk()) {
       return "runs on a data directory that may not vote (run synod members replace " + id + ")";
     }
-    if (!report.hasCapacity()) {
-      return "cannot extend its journal or use its storage (synod status says why)";
+    if (report.fitness() == Fitness.FAULTY) {
+      return "has a fault in its storage or its threads (synod status says which)";
     }
     if (!report.isRecovering()) {
       return null;

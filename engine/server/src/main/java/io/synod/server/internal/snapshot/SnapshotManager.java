@@ -181,6 +181,11 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     return task.isInProgress();
   }
 
+  /** Returns a number that changes while a snapshot is being written. */
+  public long progress() {
+    return task.writes();
+  }
+
   /** Whether another thread is loading a snapshot into the state machine. */
   public boolean isLoading() {
     return isLoading;

@@ -4,6 +4,7 @@ import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
 import io.synod.paxos.internal.Replica;
 import io.synod.server.internal.runtime.Worker;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 
@@ -18,6 +19,7 @@ final class SnapshotTask implements AutoCloseable {
   private final Replica replica;
   private boolean isInProgress;
   private volatile boolean isAbandoned;
+  private final AtomicLong writes = new AtomicLong();
 
   SnapshotTask(final StateMachine stateMachine, final Replica replica, final Worker worker) {
     this.replica = replica;
@@ -77,6 +79,11 @@ final class SnapshotTask implements AutoCloseable {
     return new PacedOutput(output);
   }
 
+  /** Returns the number of writes of all snapshots so far. */
+  long writes() {
+    return writes.get();
+  }
+
   int doWork() {
     return worker.doWork();
   }
@@ -121,6 +128,7 @@ final class SnapshotTask implements AutoCloseable {
         final int part = Math.min(PART_LENGTH, length - taken);
         output.write(buffer, offset + taken, part);
         taken += part;
+        writes.lazySet(writes.get() + 1);
         worker.throttle();
       }
     }

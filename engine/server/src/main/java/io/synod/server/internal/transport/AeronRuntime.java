@@ -26,8 +26,13 @@ import io.synod.server.internal.metrics.Metrics;
 import io.synod.server.internal.runtime.ErrorLog;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.BackoffIdleStrategy;
@@ -234,6 +239,28 @@ public final class AeronRuntime implements AutoCloseable {
     return responses;
   }
 
+  /**
+   * Returns a ping for each thread that only a new stream needs, by the thread's job. A ping
+   * returns a number that grows while the thread works, and any thread may call it. The loss of the
+   * driver's other threads needs no ping, because it stops the traffic or closes the client.
+   */
+  public Map<String, LongSupplier> threadPings() {
+    final AtomicLong answers = new AtomicLong();
+    final Map<String, LongSupplier> pings = new HashMap<>();
+    pings.put(
+        "prepares log buffers",
+        () -> {
+          worker.execute(answers::incrementAndGet);
+          return answers.get();
+        });
+    if (driver != null
+        && driver.context().asyncExecutorEnabled()
+        && driver.context().asyncExecutorIdleStrategy() instanceof CountingIdleStrategy idle) {
+      pings.put("opens the media driver's streams", idle.cycles()::get);
+    }
+    return pings;
+  }
+
   LogBufferWorker worker() {
     return worker;
   }
@@ -296,6 +323,11 @@ public final class AeronRuntime implements AutoCloseable {
             new BackoffIdleStrategy(
                 0, 0, TimeUnit.MILLISECONDS.toNanos(1), TimeUnit.MILLISECONDS.toNanos(32)));
       }
+      context.asyncExecutorIdleStrategy(
+          new CountingIdleStrategy(
+              Objects.requireNonNullElseGet(
+                  context.asyncExecutorIdleStrategy(), DriverTuning::asyncExecutorIdleStrategy),
+              new AtomicLong()));
       return DriverGuard.launch(context);
     } catch (final RuntimeException ex) {
       throw new TransportException(

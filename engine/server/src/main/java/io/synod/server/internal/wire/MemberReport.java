@@ -1,6 +1,7 @@
 package io.synod.server.internal.wire;
 
 import io.synod.codec.internal.peer.Durability;
+import io.synod.codec.internal.peer.Fitness;
 import io.synod.paxos.internal.Member;
 
 /**
@@ -13,6 +14,7 @@ import io.synod.paxos.internal.Member;
  * @param isRecovering whether the node must fetch something before it votes. For a voter these are
  *     votes that it may have lost. For an observer they are the events that other nodes have
  *     stored, which would be lost if a promotion were followed by the removal of those nodes.
+ * @param fitness whether its storage and threads work, and whether it is ready.
  * @param hasForeignDisk whether the node may vote or lead only with another data directory.
  * @param canLead whether the node has a state machine that is not being saved or loaded.
  * @param minApplicationVersion the oldest version of the state machine; 0 if there is none.
@@ -29,7 +31,7 @@ public record MemberReport(
     long storedThrough,
     long appliedThrough,
     boolean isRecovering,
-    boolean hasCapacity,
+    Fitness fitness,
     boolean hasForeignDisk,
     boolean canLead,
     int minApplicationVersion,

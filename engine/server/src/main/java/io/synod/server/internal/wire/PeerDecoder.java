@@ -12,6 +12,7 @@ import io.synod.codec.internal.peer.Durability;
 import io.synod.codec.internal.peer.FetchChosenDecoder;
 import io.synod.codec.internal.peer.FetchSnapshotDecoder;
 import io.synod.codec.internal.peer.FetchVotesDecoder;
+import io.synod.codec.internal.peer.Fitness;
 import io.synod.codec.internal.peer.Flag;
 import io.synod.codec.internal.peer.HeartbeatDecoder;
 import io.synod.codec.internal.peer.HelloDecoder;
@@ -680,12 +681,10 @@ public final class PeerDecoder {
 
   private boolean onMemberReport(final int from, final DirectBuffer buffer, final int body) {
     final MemberReportDecoder report = memberReport.wrap(buffer, body, blockLength, version);
-    final int flags =
-        report.recoveringRaw()
-            | report.capacityRaw()
-            | report.foreignDiskRaw()
-            | report.canLeadRaw();
+    final int flags = report.recoveringRaw() | report.foreignDiskRaw() | report.canLeadRaw();
+
     if (flags > Flag.YES.value()
+        || report.fitnessRaw() > Fitness.NOT_READY.value()
         || report.diskId() == Member.BOOTSTRAP_DISK
         || report.configuration() < 1
         || !isThrough(report.storedThrough())
@@ -702,7 +701,7 @@ public final class PeerDecoder {
             report.storedThrough(),
             report.appliedThrough(),
             report.recovering() == Flag.YES,
-            report.capacity() == Flag.YES,
+            report.fitness(),
             report.foreignDisk() == Flag.YES,
             report.canLead() == Flag.YES,
             report.minApplicationVersion(),

@@ -510,7 +510,7 @@ public final class PeerEncoder
         .maxValueLength(report.maxValueLength())
         .durability(report.durability())
         .recovering(report.isRecovering() ? Flag.YES : Flag.NO)
-        .capacity(report.hasCapacity() ? Flag.YES : Flag.NO)
+        .fitness(report.fitness())
         .foreignDisk(report.hasForeignDisk() ? Flag.YES : Flag.NO)
         .canLead(report.canLead() ? Flag.YES : Flag.NO);
     return commit();

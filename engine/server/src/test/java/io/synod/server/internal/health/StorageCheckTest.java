@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -22,6 +23,7 @@ class StorageCheckTest {
   private final List<String> faultsDuringSyncs = new ArrayList<>();
   private long nowNs;
   private long syncNs;
+  private long cycles;
   private boolean isFailing;
   private TimedDisk journal;
   private StorageCheck check;
@@ -32,7 +34,13 @@ class StorageCheckTest {
     final Path driverFile = Files.createFile(directory.resolve("cnc.dat"));
     journal = new TimedDisk(new SlowDisk(), () -> nowNs);
     check =
-        new StorageCheck(directory, driverFile, new SlowDisk(), journal::pendingNs, () -> nowNs);
+        new StorageCheck(
+            directory,
+            driverFile,
+            new SlowDisk(),
+            journal::pendingNs,
+            Map.of("counts", () -> cycles),
+            () -> nowNs);
   }
 
   @Test
@@ -63,6 +71,19 @@ class StorageCheckTest {
     assertFault("has lost its data directory");
     Files.delete(directory.resolve("cnc.dat"));
     assertFault("has lost its Aeron directory");
+  }
+
+  @Test
+  void shouldReportAThreadThatHasStoppedUntilItRunsAgain() {
+    for (int i = 0; i < StorageCheck.MAX_MISSED_PINGS; i++) {
+      check.check();
+      assertEquals("", check.fault());
+    }
+    assertFault("has a dead or hung thread that counts");
+
+    cycles++;
+    check.check();
+    assertEquals("", check.fault());
   }
 
   private void assertFault(final String start) {

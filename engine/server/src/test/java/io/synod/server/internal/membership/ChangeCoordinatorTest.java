@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.codec.internal.peer.Durability;
+import io.synod.codec.internal.peer.Fitness;
 import io.synod.paxos.internal.ClockHandler;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
@@ -311,7 +312,7 @@ class ChangeCoordinatorTest {
           replica.storedThrough(),
           replica.appliedThrough(),
           false,
-          true,
+          Fitness.READY,
           false,
           true,
           1,

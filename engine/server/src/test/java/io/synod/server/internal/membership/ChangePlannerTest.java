@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.codec.internal.peer.Durability;
+import io.synod.codec.internal.peer.Fitness;
 import io.synod.paxos.internal.ClusterTerms;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.ConfigurationCodec;
@@ -242,7 +243,7 @@ class ChangePlannerTest {
     rejected(NOT_READY, "node 2 is recovering", remove);
     nodes.clear();
     node(2).hasCapacity = false;
-    rejected(NOT_READY, "node 2 cannot extend its journal", remove);
+    rejected(NOT_READY, "node 2 has a fault in its storage", remove);
     nodes.clear();
     node(2).hasForeignDisk = true;
     rejected(NOT_READY, "synod members replace 2", remove);
@@ -508,7 +509,7 @@ class ChangePlannerTest {
         node.stored,
         node.applied,
         node.isRecovering,
-        node.hasCapacity,
+        node.hasCapacity ? Fitness.READY : Fitness.FAULTY,
         node.hasForeignDisk,
         node.canLead,
         node.minVersion,

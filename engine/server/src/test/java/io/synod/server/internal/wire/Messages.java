@@ -7,6 +7,7 @@ import io.synod.codec.internal.peer.Durability;
 import io.synod.codec.internal.peer.FetchChosenEncoder;
 import io.synod.codec.internal.peer.FetchSnapshotEncoder;
 import io.synod.codec.internal.peer.FetchVotesEncoder;
+import io.synod.codec.internal.peer.Fitness;
 import io.synod.codec.internal.peer.Flag;
 import io.synod.codec.internal.peer.HeartbeatEncoder;
 import io.synod.codec.internal.peer.HelloEncoder;
@@ -52,7 +53,22 @@ public final class Messages {
 
   static final MemberReport REPORT =
       new MemberReport(
-          -9, 2, 7, 6, false, true, false, true, 3, 4, 5, Durability.DURABLE, 100, 200, 300, 6);
+          -9,
+          2,
+          7,
+          6,
+          false,
+          Fitness.READY,
+          false,
+          true,
+          3,
+          4,
+          5,
+          Durability.DURABLE,
+          100,
+          200,
+          300,
+          6);
   private static final int CHECKSUM_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH;
   private static final int CHECKSUM_END = CHECKSUM_OFFSET + Integer.BYTES;
 
@@ -242,7 +258,7 @@ public final class Messages {
         .storedThrough(7)
         .appliedThrough(6)
         .recovering(Flag.NO)
-        .capacity(Flag.YES)
+        .fitness(Fitness.READY)
         .foreignDisk(Flag.NO)
         .canLead(Flag.YES)
         .minApplicationVersion(3)

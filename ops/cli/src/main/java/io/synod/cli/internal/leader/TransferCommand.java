@@ -9,9 +9,7 @@ import io.synod.cli.internal.UserException;
 import io.synod.cli.internal.status.ClusterFinder;
 import io.synod.cli.internal.status.NodeStatus;
 import io.synod.client.internal.protocol.Endpoint;
-import io.synod.server.common.Membership.Role;
 import io.synod.server.internal.admin.AdminSource;
-import io.synod.server.internal.membership.ClusterHealth;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,36 +65,21 @@ final class TransferCommand implements Callable<Integer> {
     nodes.addAll(named);
     Arguments.check(spec, !nodes.isEmpty(), "specify the nodes as HOST:PORT, or a settings file");
     final AdminClient client = admin.client(config);
-    final ClusterFinder finder =
-        new ClusterFinder(client, nodes.stream().map(Endpoint::parse).toList());
-    final List<NodeStatus> statuses = NodeStatus.of(client, finder.adminApis());
-    final NodeStatus leader = leader(statuses);
+    final NodeStatus leader =
+        leader(
+            NodeStatus.of(
+                client,
+                ClusterFinder.adminApis(client, nodes.stream().map(Endpoint::parse).toList())));
     if (leader.settings().get("node.id").equals(Integer.toString(transferee))) {
       spec.commandLine().getOut().println("node " + transferee + " leads already");
       return 0;
     }
-    finder.health(statuses).ifPresent(this::checkTransferee);
     try {
       final int id = client.transferLeadership(leader.endpoint(), transferee);
       spec.commandLine().getOut().println("node " + id + " leads");
       return 0;
     } catch (final IOException e) {
       throw new UserException("leadership was not transferred: " + AdminClient.describe(e), e);
-    }
-  }
-
-  /** The leader itself checks that the successor is a member that answers and has caught up. */
-  private void checkTransferee(final ClusterHealth health) {
-    final boolean knowsAll = health.conditions().size() >= health.membership().members().size();
-    final boolean isServer =
-        health
-            .membership()
-            .member(transferee)
-            .filter(each -> each.role() == Role.SERVER)
-            .isPresent();
-    if (knowsAll && isServer && !health.candidates().contains(transferee)) {
-      throw new UserException(
-          "node " + transferee + " cannot take over: " + String.join(", and ", health.problems()));
     }
   }
 

@@ -2,9 +2,9 @@ package io.synod.cli.internal.members;
 
 import io.synod.cli.internal.DurationConverter;
 import io.synod.cli.internal.UserException;
+import io.synod.cli.internal.status.ClusterFinder;
 import io.synod.server.internal.membership.ClusterHealth;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,8 +23,12 @@ final class OkToStopCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private SeedOptions seeds;
 
-  @Parameters(paramLabel = "ID", description = "The member that is to be stopped.")
-  private int id;
+  @Parameters(
+      paramLabel = "ID",
+      arity = "0..1",
+      description =
+          "The member that is to be stopped (default: the node of --config or of the environment).")
+  private Integer id;
 
   @Option(
       names = "--timeout",
@@ -35,8 +39,10 @@ final class OkToStopCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    final ClusterFinder finder = seeds.finder();
+    id = id == null ? seeds.nodeId() : id;
     final String obstacle =
-        Waiting.until(seeds.finder(), this::obstacle, timeout, spec.commandLine().getErr());
+        Waiting.until(finder, this::obstacle, timeout, spec.commandLine().getErr());
     if (!obstacle.isEmpty()) {
       throw new UserException("do not stop node " + id + ": " + obstacle);
     }
@@ -48,13 +54,6 @@ final class OkToStopCommand implements Callable<Integer> {
     if (health.membership().member(id).isEmpty()) {
       throw new UserException("node " + id + " is not a member: see synod members list");
     }
-    if (health.survivesWithout(id)) {
-      return "";
-    }
-    final List<String> problems = health.problems();
-    return "a leader needs a server and "
-        + health.quorum()
-        + " ready voters, but "
-        + (problems.isEmpty() ? "the other members are too few" : String.join(", and ", problems));
+    return health.survivesWithout(id) ? "" : health.describeObstacle();
   }
 }

@@ -44,6 +44,15 @@ final class SeedOptions {
     private Path config;
   }
 
+  /** Returns the id of the node that the settings file or the environment describes. */
+  int nodeId() {
+    if (source != null && source.nodes != null) {
+      throw new ParameterException(
+          spec.commandLine(), "specify the ID, or the node's --config=FILE");
+    }
+    return ClusterOptions.of(source == null ? null : source.config).nodeId();
+  }
+
   ClusterFinder finder() {
     if (source == null && !SettingsSources.isClusterInEnvironment()) {
       throw new ParameterException(

@@ -112,8 +112,8 @@ public final class StatusCommand implements Callable<Integer> {
       final List<NodeStatus> nodes =
           watch ? NodeStatus.of(client, members) : fetchSettled(finder, members);
       final Optional<ClusterHealth> health = finder.health(nodes);
-      final Verdict verdict = health.map(Verdict.of(nodes)::with).orElse(Verdict.of(nodes));
-      out.print(json ? json(verdict, health, nodes) : text(verdict, health, nodes));
+      final Verdict verdict = Verdict.of(nodes, health);
+      out.print(json ? json(verdict, health, nodes) : text(verdict, nodes));
       // This also flushes. An error means that the reader of a pipe has gone.
       if (out.checkError() || !watch) {
         return verdict.state().exitCode;
@@ -137,7 +137,7 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   private static boolean isSettling(final ClusterFinder finder, final List<NodeStatus> nodes) {
-    if (Verdict.of(nodes).state() == Verdict.State.UNAVAILABLE) {
+    if (NodeStatus.leaderId(nodes) < 0) {
       return nodes.stream().anyMatch(NodeStatus::isReady);
     }
     return finder.health(nodes).filter(health -> !health.brokenLinks().isEmpty()).isPresent();
@@ -155,14 +155,13 @@ public final class StatusCommand implements Callable<Integer> {
     return watch ? Json.line(fields) + System.lineSeparator() : Json.text(fields);
   }
 
-  private String text(
-      final Verdict verdict, final Optional<ClusterHealth> health, final List<NodeStatus> nodes) {
+  private String text(final Verdict verdict, final List<NodeStatus> nodes) {
     final StringWriter text = new StringWriter();
     final PrintWriter out = new PrintWriter(text);
     if (watch && Terminal.columns() > 0) {
       out.print(CLEAR_SCREEN);
     }
-    out.println(verdict + health.map(each -> "; " + each.describeTolerance()).orElse(""));
+    out.println(verdict);
     print(nodes, out);
     printRecovering(nodes, out);
     if (watch) {

@@ -6,6 +6,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * The state of a cluster in one line, as {@code synod status} derives it from the nodes' answers.
@@ -36,7 +38,12 @@ record Verdict(State state, String reason) {
     }
   }
 
-  static Verdict of(final List<NodeStatus> nodes) {
+  /**
+   * Words the verdict.
+   *
+   * @param health is empty if no node has told its configuration.
+   */
+  static Verdict of(final List<NodeStatus> nodes, final Optional<ClusterHealth> health) {
     // A removed node may answer for a while, but the cluster does not need it.
     final List<NodeStatus> members =
         nodes.stream().filter(node -> !node.kind().equals("removed")).toList();
@@ -64,19 +71,17 @@ record Verdict(State state, String reason) {
             + " leads, and "
             + count(members.size() - unready.size(), members)
             + " ready";
-    return unready.isEmpty()
-        ? new Verdict(State.HEALTHY, summary)
-        : new Verdict(State.DEGRADED, summary + problems(unready));
-  }
-
-  /** Ready nodes are not enough if they could not reach each other in an election. */
-  Verdict with(final ClusterHealth health) {
-    final List<String> problems = state == State.HEALTHY ? health.problems() : health.brokenLinks();
-    return problems.isEmpty()
-        ? this
-        : new Verdict(
-            state == State.HEALTHY ? State.DEGRADED : state,
-            reason + "; " + String.join("; ", problems));
+    // The nodes' own words are more exact than the model's, and cover addresses that are no
+    // members.
+    final List<String> others =
+        health
+            .map(each -> unready.isEmpty() ? each.problems() : each.brokenLinks())
+            .orElse(List.of());
+    final String problems =
+        problems(unready) + others.stream().map(each -> "; " + each).collect(Collectors.joining());
+    return new Verdict(
+        problems.isEmpty() ? State.HEALTHY : State.DEGRADED,
+        summary + problems + health.map(each -> "; " + each.describeTolerance()).orElse(""));
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.synod.server.common.Membership;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -23,7 +24,8 @@ class ClusterViewTest {
        "phase1Quorum":1,"phase2Quorum":1,"applicationVersion":2,"formatVersion":1,
        "settings":{"lease.ms":"0"},
        "statuses":{"1":{NEW"storedThrough":9,"appliedThrough":8,"lag":0,"isCaughtUp":true,
-         "problem":"","minApplicationVersion":1,"maxApplicationVersion":2,"maxFormatVersion":1,
+         "problem":"","isReady":true,"unreachable":[2],
+         "minApplicationVersion":1,"maxApplicationVersion":2,"maxFormatVersion":1,
          "durability":"durable","maxCommandLength":100}},
        "adminApis":{"1":"a:9000"}}
       """;
@@ -46,7 +48,10 @@ class ClusterViewTest {
             2,
             1,
             Map.of("lease.ms", "0"),
-            Map.of(1, new Membership.Status(9, 8, 0, true, "", 1, 2, 1, Durability.DURABLE, 100))),
+            Map.of(
+                1,
+                new Membership.Status(
+                    9, 8, 0, true, "", true, Set.of(2), 1, 2, 1, Durability.DURABLE, 100))),
         view.membership());
   }
 }

@@ -78,7 +78,13 @@ class StatusCommandTest {
         "",
         "server",
         Map.of("node.id", Integer.toString(id)),
-        Map.of(Metric.IS_LEADER.key(), leads, Metric.IS_RECOVERING_VOTES.key(), isRecoveringVotes),
+        Map.of(
+            Metric.IS_LEADER.key(),
+            leads,
+            Metric.LEADER_ID.key(),
+            leads == 1 ? id : -1L,
+            Metric.IS_RECOVERING_VOTES.key(),
+            isRecoveringVotes),
         List.of(),
         "",
         false);

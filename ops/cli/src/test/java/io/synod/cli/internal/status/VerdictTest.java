@@ -3,9 +3,14 @@ package io.synod.cli.internal.status;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.synod.client.internal.protocol.Endpoint;
+import io.synod.server.common.Membership;
+import io.synod.server.internal.membership.ClusterHealth;
 import io.synod.server.internal.metrics.Metric;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class VerdictTest {
@@ -87,8 +92,26 @@ class VerdictTest {
         silent(2, "wrong token", true));
   }
 
+  @Test
+  void shouldBeDegradedIfReadyFollowersHaveNoContact() {
+    final List<Membership.Member> members =
+        IntStream.rangeClosed(1, 3)
+            .mapToObj(id -> new Membership.Member(id, Membership.Role.SERVER, "h:" + id, 0))
+            .toList();
+    final List<NodeStatus> nodes = List.of(node(1, 1, ""), node(2, 1, ""), node(3, 1, ""));
+    final ClusterHealth health =
+        new ClusterHealth(
+                new Membership(1, 1, members, 2, 2, 1, 1, Map.of(), Map.of()),
+                NodeStatus.conditions(nodes))
+            .with(Map.of(3, new ClusterHealth.Condition("", Set.of(2))));
+
+    assertEquals(
+        "degraded: node 1 leads, and 3 of 3 members are ready; nodes 2 and 3 have no contact; the cluster cannot lose another voter",
+        Verdict.of(nodes, Optional.of(health)).toString());
+  }
+
   private static void check(final int exitCode, final String line, final NodeStatus... nodes) {
-    final Verdict verdict = Verdict.of(List.of(nodes));
+    final Verdict verdict = Verdict.of(List.of(nodes), Optional.empty());
     assertEquals(line, verdict.toString());
     assertEquals(exitCode, verdict.state().exitCode);
   }
