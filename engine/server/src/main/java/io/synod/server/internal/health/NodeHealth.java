@@ -86,7 +86,7 @@ public final class NodeHealth {
     return hasCapacity ? 1 : 0;
   }
 
-  /** Takes the result of the {@link StorageCheck}, which is empty if there is no fault. */
+  /** Takes the result of the host's storage check, which is empty if there is no fault. */
   public void onStorageFault(final String fault) {
     // After a pause of the whole process, the check is overdue although the disk works.
     if (!readiness.isResuming() && !fault.equals(readiness.storageFault())) {

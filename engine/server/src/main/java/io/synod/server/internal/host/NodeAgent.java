@@ -16,7 +16,6 @@ import io.synod.server.internal.group.Environment;
 import io.synod.server.internal.group.Interceptor;
 import io.synod.server.internal.group.ReplicaGroup;
 import io.synod.server.internal.group.TransferCoordinator;
-import io.synod.server.internal.health.StorageCheck;
 import io.synod.server.internal.ingress.AeronClientTransport;
 import io.synod.server.internal.journal.Journal;
 import io.synod.server.internal.journal.JournalSettings;

@@ -1,4 +1,4 @@
-package io.synod.server.internal.health;
+package io.synod.server.internal.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

@@ -1,4 +1,4 @@
-package io.synod.server.internal.health;
+package io.synod.server.internal.host;
 
 import io.synod.server.internal.datadir.Disk;
 import io.synod.server.internal.datadir.NodeManifest;
