@@ -60,7 +60,8 @@ class ShortLeadershipsTest implements ReplicaListener {
   private ClientFrontend frontend;
   private CommandProposer proposer;
   private CommandApplier applier;
-  private long nowNs = 1;
+  private long heartbeatSequence;
+private long nowNs = 1;
 
   @BeforeEach
   void start() {
@@ -81,7 +82,9 @@ class ShortLeadershipsTest implements ReplicaListener {
             Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {PeerSender.class},
-                (proxy, method, arguments) -> true);
+                (proxy, method, arguments) -> {
+if (method.getName().equals("heartbeat")) { heartbeatSequence = (long) arguments[4]; }
+return true; });
     replica =
         new Replica(
             config.replicaSettings(), acceptAll, new MemoryVoteStore(false), this, new Random(1));
@@ -119,7 +122,7 @@ class ShortLeadershipsTest implements ReplicaListener {
   @Test
   void shouldEndASessionBeyondItsLogOnceAQuorumHasConfirmedIt() {
     connect(FAR_SESSION, 1);
-    replica.onAccepted(2, 1, replica.ballot(), replica.tail(), 0, Integer.MAX_VALUE);
+    replica.onAccepted(2, 1, replica.ballot(), replica.tail(), 0, heartbeatSequence);
     run();
     assertEquals(List.of("SESSION_ENDED"), client.responses);
   }
