@@ -21,6 +21,9 @@ public interface SnapshotHandler {
             final DirectBuffer buffer,
             final int offset,
             final int length) {}
+
+        @Override
+        public void onRetainLog(final int from, final long after) {}
       };
 
   /** Handles {@link SnapshotSender#fetchSnapshot}. */
@@ -38,4 +41,7 @@ public interface SnapshotHandler {
       DirectBuffer buffer,
       int offset,
       int length);
+
+  /** Handles {@link SnapshotSender#retainLog}. */
+  void onRetainLog(int from, long after);
 }

@@ -29,4 +29,10 @@ public interface SnapshotSender {
       DirectBuffer buffer,
       int offset,
       int length);
+
+  /**
+   * Asks a node to delay the compaction of the log after an instance, because this node is catching
+   * up from a snapshot. The request expires unless it is repeated.
+   */
+  boolean retainLog(int to, long after);
 }

@@ -34,7 +34,20 @@ final class ScriptedMutants {
               .edit("SnapshotFetcher", "Math.min(MAX_PATIENCE, 2 * patience)", "1")
               .failsTest(
                   "server.internal.snapshot.SnapshotFetcherTest",
-                  "shouldWaitLongerEachTimeThatItStartsTheSameTransferAgain"),
+                  "shouldWarnAndWaitLongerEachTimeThatItAbandonsATransfer"),
+          mutant(
+                  "log compacted during a transfer",
+                  "peers keep the log after a snapshot in transfer")
+              .edit("LogCompactor", "isAffordable ? neededAfter : coveredThrough", "coveredThrough")
+              .failsTest(
+                  "server.internal.snapshot.CompactionTest",
+                  "shouldKeepTheLogThatAPeerNeedsUntilThePeerFallsSilent"),
+          mutant("snapshot dropped during its transfer", "a begun transfer outlives its file")
+              .edit(
+                  "SnapshotServer", "isBegun ? peer.source : source(instance)", "source(instance)")
+              .failsTest(
+                  "server.internal.snapshot.SnapshotTransferTest",
+                  "shouldFinishATransferAlthoughNewerSnapshotsDeleteTheFile"),
           mutant("election during an fsync", "no campaign starts while a promise is synced")
               .edit("Log", "return store.durablePosition() < promisePosition;", "return false;")
               .failsTest(SLOW_DISK, "shouldElectALeaderIfAllDisksAreSlow"),

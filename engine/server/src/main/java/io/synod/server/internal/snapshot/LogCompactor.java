@@ -18,6 +18,9 @@ final class LogCompactor {
   /** Retries and the out-of-space timeout wait this many retry intervals. */
   private static final int TIMEOUT_MULTIPLIER = 10;
 
+  /** The journal may grow by this much, plus twice the snapshot's length, for a peer's sake. */
+  static final long MIN_RETAINED_BYTES = 1L << 30;
+
   private final LongSupplier journalBytes;
   private final Supplier<String> outOfSpaceReason;
   private final LongFunction<LogStore.Deletion> truncations;
@@ -28,6 +31,11 @@ final class LogCompactor {
   private final int kept;
 
   private long coveredThrough;
+  private long maxRetainedBytes;
+
+  /** The journal's size when it last held nothing back for a peer. */
+  private long bytesBeforeRetention;
+
   private long truncatedThrough;
   private long triedThrough;
   private long triedNs;
@@ -61,9 +69,15 @@ final class LogCompactor {
     timeoutNs = TIMEOUT_MULTIPLIER * retryNs;
   }
 
-  /** Handles a new snapshot, after which the log is no longer needed through the given instance. */
-  void onNewest(final long coveredThrough) {
+  /**
+   * Handles a new snapshot, after which this node no longer needs the log through the given
+   * instance.
+   *
+   * @param length the snapshot's length in bytes.
+   */
+  void onNewest(final long coveredThrough, final long length) {
     this.coveredThrough = coveredThrough;
+    maxRetainedBytes = MIN_RETAINED_BYTES + 2 * length;
     bytesAtNewest = journalBytes.getAsLong();
     snapshotsWhileOutOfSpace++;
   }
@@ -93,17 +107,23 @@ final class LogCompactor {
     return journalBytes.getAsLong() - bytesAtNewest;
   }
 
-  void doSlowWork(final long nowNs) {
+  /**
+   * Truncates the log if that is due.
+   *
+   * @param neededAfter the instance after which a peer needs the log, or {@link LogRetention#NONE}.
+   */
+  void doSlowWork(final long neededAfter, final long nowNs) {
     if (replica.hasCapacity()) {
       spaceCheckNs = nowNs;
       snapshotsWhileOutOfSpace = 0;
     }
     isOutOfSpace = nowNs - spaceCheckNs >= timeoutNs;
-    final boolean isWaiting = coveredThrough == triedThrough && nowNs - triedNs < timeoutNs;
-    if (isDeleting || isWaiting || (pendingDeletion == null && !truncate())) {
+    final long through = limit(neededAfter);
+    final boolean isWaiting = through == triedThrough && nowNs - triedNs < timeoutNs;
+    if (isDeleting || isWaiting || (pendingDeletion == null && !truncate(through))) {
       return;
     }
-    triedThrough = coveredThrough;
+    triedThrough = through;
     triedNs = nowNs;
     if (pendingDeletion != null) {
       final LogStore.Deletion truncation = pendingDeletion;
@@ -113,20 +133,35 @@ final class LogCompactor {
   }
 
   /**
+   * Returns the instance through which the log may be truncated. A peer's request is ignored if the
+   * next segment finds no space, or once a newer snapshot would be cheaper to send than the log.
+   */
+  private long limit(final long neededAfter) {
+    if (neededAfter >= coveredThrough) {
+      bytesBeforeRetention = journalBytes.getAsLong();
+      return coveredThrough;
+    }
+    final boolean isAffordable =
+        journalBytes.getAsLong() - bytesBeforeRetention <= maxRetainedBytes
+            && outOfSpaceReason.get().isEmpty();
+    return isAffordable ? neededAfter : coveredThrough;
+  }
+
+  /**
    * Releases the covered segments, and returns false if truncation is not due or not possible yet.
    * If the journal holds segments back because of corruption, a later call tries again.
    */
-  private boolean truncate() {
-    if (coveredThrough <= truncatedThrough
-        || coveredThrough > replica.appliedThrough()
-        || !replica.truncate(coveredThrough)) {
+  private boolean truncate(final long through) {
+    if (through <= truncatedThrough
+        || through > replica.appliedThrough()
+        || !replica.truncate(through)) {
       return false;
     }
     final long before = journalBytes.getAsLong();
-    final LogStore.Deletion truncation = truncations.apply(coveredThrough);
+    final LogStore.Deletion truncation = truncations.apply(through);
     if (!truncation.isEmpty()) {
       pendingDeletion = truncation;
-      truncatedThrough = coveredThrough;
+      truncatedThrough = through;
       // Otherwise the journal would have to regrow by the deleted length before any growth was
       // noticed.
       bytesAtNewest -= before - journalBytes.getAsLong();

@@ -40,7 +40,7 @@ final class SnapshotFetcher implements AutoCloseable {
   /** Consecutive timeouts double the timeout, up to this multiple of the retry interval. */
   private static final int MAX_BACKOFF = 4;
 
-  /** Each new start of the same transfer doubles all timeouts, up to this factor. */
+  /** Each abandoned transfer doubles all timeouts, up to this factor, until one has finished. */
   private static final int MAX_PATIENCE = 64;
 
   private final int nodeId;
@@ -165,14 +165,14 @@ final class SnapshotFetcher implements AutoCloseable {
     return state == State.IDLE ? 0 : received;
   }
 
-  /**
-   * Returns the instance of the snapshot in transfer, or 0 if there is none or its source is
-   * silent.
-   */
+  /** Returns the instance of the snapshot in transfer, or 0 if there is none. */
+  long instance() {
+    return state == State.IDLE ? 0 : instance;
+  }
+
+  /** Returns {@link #instance()}, or 0 if the source of the transfer is silent. */
   long advancingInstance() {
-    return state == State.IDLE || (state == State.FETCHING && backoff == MAX_BACKOFF)
-        ? 0
-        : instance;
+    return state == State.FETCHING && backoff == MAX_BACKOFF ? 0 : instance();
   }
 
   /** Asks the next node which snapshot it has, unless a transfer is in progress. */
@@ -204,6 +204,9 @@ final class SnapshotFetcher implements AutoCloseable {
       hasAnswered = true;
       backoff = 1;
       refusals = 0;
+      requestedNs = nowNs;
+    } else if (ofInstance == instance && position < received) {
+      // The link is busy with a repeated request. Another timeout would only add to its queue.
       requestedNs = nowNs;
     }
   }
@@ -269,13 +272,12 @@ final class SnapshotFetcher implements AutoCloseable {
       refusals++;
       requestedNs = nowNs - timeoutNs();
       if (refusals >= nodes.size()) {
-        state = State.IDLE;
-        transfer++;
+        // The only source may be slower than the timeout, and then every attempt would end here.
+        patience = Math.min(MAX_PATIENCE, 2 * patience);
+        onFailed(transfer, "its source does not answer, and no other node has the same snapshot");
       }
     }
     if (from >= 0 && state == State.IDLE && owner.wants(offered)) {
-      // If the only source is slower than the timeout, every attempt ends in the others' refusals.
-      patience = offered == instance ? Math.min(MAX_PATIENCE, 2 * patience) : 1;
       refusals = 0;
       source = from;
       instance = offered;
@@ -417,6 +419,7 @@ final class SnapshotFetcher implements AutoCloseable {
   private void onFinished(final long transferId, final long finished) {
     if (transferId == transfer) {
       state = State.IDLE;
+      patience = 1;
       owner.onFetched(finished);
     }
   }

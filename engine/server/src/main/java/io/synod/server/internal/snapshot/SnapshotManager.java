@@ -57,6 +57,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   private final CommandApplier applier;
   private final SnapshotServer server;
   private final SnapshotFetcher fetcher;
+  private final LogRetention retention;
 
   /** The applied configuration by which the turns are divided. */
   private Configuration scheduled;
@@ -77,6 +78,9 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
 
   /** The header of the newest snapshot, or null. */
   private SnapshotMetadata newestHead;
+
+  /** Whether this node has installed a snapshot and still lacks the log after it. */
+  private boolean isCatchingUp;
 
   private boolean wantsCopy;
   private String fetchProblem = "";
@@ -140,6 +144,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
             log,
             settings.retryNs(),
             directory.kept());
+    retention = new LogRetention(settings, peers);
     server = new SnapshotServer(settings, directory.disk(), peers, worker, directory::file);
     fetcher =
         new SnapshotFetcher(
@@ -205,6 +210,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   public void reconfigure(final Configuration latest) {
     server.reconfigure(latest);
     fetcher.reconfigure(latest);
+    retention.reconfigure(latest);
   }
 
   /** Offers the newest snapshot to a node that has asked for compacted instances. */
@@ -243,7 +249,8 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     }
     replaceCorruptRecords();
     pollRequests();
-    compactor.doSlowWork(nowNs);
+    requestRetention();
+    compactor.doSlowWork(retention.neededAfter(nowNs), nowNs);
     if (!isLearner && isDue()) {
       wantsCopy = true;
     }
@@ -278,7 +285,12 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
 
   @Override
   public void onFetchSnapshot(final int from, final long instance, final long position) {
-    server.onFetch(from, instance, position);
+    server.onFetch(from, instance, position, nowNs);
+  }
+
+  @Override
+  public void onRetainLog(final int from, final long after) {
+    retention.onRequest(from, after, nowNs);
   }
 
   @Override
@@ -295,7 +307,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
 
   @Override
   public void close() {
-    CloseHelper.closeAll(task, worker, fetcher);
+    CloseHelper.closeAll(task, worker, fetcher, server);
     final IllegalStateException closed = new IllegalStateException("the node is closed");
     final CompletableFuture<Long> request = requests.get();
     if (request != null) {
@@ -303,6 +315,21 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     }
     if (waiting != null) {
       waiting.completeExceptionally(closed);
+    }
+  }
+
+  /**
+   * Asks the peers for the log after a snapshot, from its transfer until this node has caught up.
+   */
+  private void requestRetention() {
+    isCatchingUp &= replica.chosenThrough() < replica.knownChosen();
+    final long incoming = fetcher.instance();
+    if (toInstall != null) {
+      retention.request(toInstall.instance(), nowNs);
+    } else if (incoming != 0 && replica.lacks(incoming)) {
+      retention.request(incoming, nowNs);
+    } else if (isCatchingUp) {
+      retention.request(replica.chosenThrough(), nowNs);
     }
   }
 
@@ -434,7 +461,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     newestHead = stored.head;
     count = stored.count;
     newestNs = nowNs;
-    compactor.onNewest(stored.coveredThrough);
+    compactor.onNewest(stored.coveredThrough, stored.bytes);
     server.newest(stored.newest, stored.bytes);
   }
 
@@ -460,6 +487,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   private void installed(final SnapshotMetadata head) {
     toInstall = null;
     installed++;
+    isCatchingUp = true;
     replica.installed(head.instance(), head.change());
   }
 

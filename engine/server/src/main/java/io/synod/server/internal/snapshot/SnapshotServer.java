@@ -11,14 +11,18 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.function.LongFunction;
+import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Serves parts of the newest snapshot to the {@link SnapshotFetcher}s of other nodes. The worker
  * reads the next part while the previous one is being sent. The node's thread only sends, and at
  * most two chunks per duty cycle.
+ *
+ * <p>The file stays open for as long as a node asks for its parts. A transfer therefore finishes
+ * even if newer snapshots cause the file's deletion meanwhile.
  */
-final class SnapshotServer {
+final class SnapshotServer implements AutoCloseable {
   private static final int CHUNKS_PER_CYCLE = 2;
   private static final int PARTS = 4;
   private static final UnsafeBuffer NO_BYTES = new UnsafeBuffer(new byte[0]);
@@ -30,6 +34,7 @@ final class SnapshotServer {
   private final int partLength;
   private final int chunkLength;
   private final long timeoutNs;
+  private final long expiryNs;
   private final Part[] parts = new Part[PARTS];
   private Peer[] nodes = {};
 
@@ -47,8 +52,13 @@ final class SnapshotServer {
   /** The pending request of one node. */
   private static final class Peer {
     private final int id;
-    private long askedInstance;
-    private long askedTotal;
+
+    /** The snapshot that the node is fetching, or null. */
+    private Source source;
+
+    /** The time of the last request from the node, or of the last chunk to it. */
+    private long activeNs;
+
     private long askedFrom;
     private long askedThrough;
     private boolean needsOffer;
@@ -58,13 +68,28 @@ final class SnapshotServer {
     }
   }
 
+  /** A snapshot file that is being sent to one node. */
+  private static final class Source {
+    private final long instance;
+    private final long total;
+    private final Path file;
+
+    /** Only the worker uses this, until the worker has ended. The first read opens it. */
+    private SeekableByteChannel channel;
+
+    private Source(final long instance, final long total, final Path file) {
+      this.instance = instance;
+      this.total = total;
+      this.file = file;
+    }
+  }
+
   /** A range of a snapshot file that is being read for, or sent to, one node. */
   private static final class Part {
     private final ByteBuffer bytes;
     private final UnsafeBuffer buffer;
     private Peer to;
-    private long instance;
-    private long total;
+    private Source source;
     private long position;
     private int length;
     private int sent;
@@ -92,6 +117,7 @@ final class SnapshotServer {
     partLength = settings.partLength();
     chunkLength = settings.chunkLength();
     timeoutNs = settings.retryNs();
+    expiryNs = settings.expiryNs();
     this.peers = peers;
     this.worker = worker;
     this.files = files;
@@ -103,7 +129,7 @@ final class SnapshotServer {
     final List<Member> members = latest.peers();
     for (final Peer peer : nodes) {
       if (Configuration.indexOf(members, peer.id) < 0) {
-        drop(peer);
+        release(peer);
       }
     }
     nodes =
@@ -134,21 +160,26 @@ final class SnapshotServer {
    * instead. A request that starts at the end of the pending range extends it, and any other
    * request replaces it.
    */
-  void onFetch(final int from, final long instance, final long firstByte) {
+  void onFetch(final int from, final long instance, final long firstByte, final long nowNs) {
     final Peer peer = find(from);
-    if (peer != null && newest > 0) {
-      final long total = totalOf(instance);
-      if (firstByte < total) {
-        if (instance != peer.askedInstance || firstByte != peer.askedThrough) {
-          peer.askedInstance = instance;
-          peer.askedTotal = total;
-          peer.askedFrom = firstByte;
-        }
-        peer.askedThrough = Math.min(total, firstByte + partLength);
-      } else {
-        peer.needsOffer = true;
-      }
+    if (peer == null || newest == 0) {
+      return;
     }
+    final boolean isBegun = peer.source != null && peer.source.instance == instance;
+    final Source source = isBegun ? peer.source : source(instance);
+    if (source == null || firstByte >= source.total) {
+      peer.needsOffer = true;
+      return;
+    }
+    if (!isBegun) {
+      release(peer);
+      peer.source = source;
+    }
+    if (firstByte != peer.askedThrough) {
+      peer.askedFrom = firstByte;
+    }
+    peer.askedThrough = Math.min(source.total, firstByte + partLength);
+    peer.activeNs = nowNs;
   }
 
   int doWork(final long nowNs) {
@@ -161,8 +192,21 @@ final class SnapshotServer {
         peer.needsOffer = false;
         work++;
       }
+      if (peer.source != null && nowNs - peer.activeNs >= expiryNs) {
+        release(peer);
+      }
     }
     return work + begin() + send(nowNs);
+  }
+
+  /** Closes the files. The worker must have ended. */
+  @Override
+  public void close() {
+    for (final Peer peer : nodes) {
+      if (peer.source != null) {
+        CloseHelper.quietClose(peer.source.channel);
+      }
+    }
   }
 
   private int begin() {
@@ -183,15 +227,13 @@ final class SnapshotServer {
   private void begin(final Peer peer) {
     final Part part = part(partsBegun++);
     part.to = peer;
-    part.instance = peer.askedInstance;
-    part.total = peer.askedTotal;
+    part.source = peer.source;
     part.position = peer.askedFrom;
     part.length = (int) Math.min(partLength, peer.askedThrough - part.position);
     part.sent = 0;
     part.isReading = true;
     peer.askedFrom += part.length;
-    final Path file = files.apply(part.instance);
-    worker.execute(() -> read(part, file));
+    worker.execute(() -> read(part));
   }
 
   private int send(final long nowNs) {
@@ -201,8 +243,8 @@ final class SnapshotServer {
       if (part.isReading) {
         break;
       }
-      if (part.sent < part.length && !send(part)) {
-        if (nowNs - movedNs >= timeoutNs) {
+      if (part.sent < part.length && !send(part, nowNs)) {
+        if (nowNs - movedNs >= timeoutNs && isBlockingOthers(part.to)) {
           drop(part.to);
         }
         return work;
@@ -215,6 +257,25 @@ final class SnapshotServer {
     }
     movedNs = nowNs;
     return work;
+  }
+
+  private boolean isBlockingOthers(final Peer slow) {
+    for (final Peer peer : nodes) {
+      if (peer != slow && peer.source != null) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Ends the transfer to a node, if there is one. The file is closed after the pending reads. */
+  private void release(final Peer peer) {
+    final Source source = peer.source;
+    if (source != null) {
+      drop(peer);
+      peer.source = null;
+      worker.execute(() -> CloseHelper.quietClose(source.channel));
+    }
   }
 
   /**
@@ -231,14 +292,16 @@ final class SnapshotServer {
     }
   }
 
-  private boolean send(final Part part) {
+  private boolean send(final Part part, final long nowNs) {
     final int chunk = Math.min(chunkLength, part.length - part.sent);
     final long at = part.position + part.sent;
     if (!peers.snapshotChunk(
-        part.to.id, part.instance, at, part.total, part.buffer, part.sent, chunk)) {
+        part.to.id, part.source.instance, at, part.source.total, part.buffer, part.sent, chunk)) {
       return false;
     }
     part.sent += chunk;
+    // On a narrow link, sending what was requested can take longer than the expiry.
+    part.to.activeNs = nowNs;
     return true;
   }
 
@@ -250,37 +313,43 @@ final class SnapshotServer {
     return parts[index];
   }
 
-  private void read(final Part part, final Path file) {
-    boolean isRead = false;
-    final ByteBuffer bytes = part.bytes;
-    try (SeekableByteChannel channel = disk.open(file, StandardOpenOption.READ)) {
-      channel.position(part.position);
-      bytes.clear().limit(part.length);
-      while (bytes.hasRemaining() && channel.read(bytes) >= 0) {
-        // Read until the part is complete or the file ends.
-      }
-      isRead = !bytes.hasRemaining();
-    } catch (final IOException e) {
-      // The file was deleted or is unreadable. The requester will time out and ask another node.
-      isRead = false;
-    }
-    final boolean isComplete = isRead;
+  private void read(final Part part) {
+    final boolean isComplete =
+        read(part.source, part.position, part.bytes.clear().limit(part.length));
     worker.complete(() -> onRead(part, isComplete));
   }
 
-  private static void onRead(final Part part, final boolean isComplete) {
-    part.isReading = false;
-    if (!isComplete) {
-      part.sent = part.length;
+  private boolean read(final Source source, final long position, final ByteBuffer bytes) {
+    try {
+      if (source.channel == null) {
+        source.channel = disk.open(source.file, StandardOpenOption.READ);
+      }
+      source.channel.position(position);
+      while (bytes.hasRemaining() && source.channel.read(bytes) >= 0) {
+        // Read until the part is complete or the file ends.
+      }
+      return !bytes.hasRemaining();
+    } catch (final IOException e) {
+      return false;
     }
   }
 
-  /** Returns the length of a snapshot that is being served, or 0 for any other instance. */
-  private long totalOf(final long instance) {
-    if (instance == newest) {
-      return newestTotal;
+  private void onRead(final Part part, final boolean isComplete) {
+    part.isReading = false;
+    if (!isComplete && part.source == part.to.source) {
+      // The file was deleted before the first read, or is unreadable.
+      release(part.to);
+      part.to.needsOffer = true;
     }
-    return instance == older ? olderTotal : 0;
+  }
+
+  /** Returns one of the two newest snapshots, or null for any other instance. */
+  private Source source(final long instance) {
+    if (instance == 0 || (instance != newest && instance != older)) {
+      return null;
+    }
+    return new Source(
+        instance, instance == newest ? newestTotal : olderTotal, files.apply(instance));
   }
 
   private Peer find(final int id) {

@@ -29,4 +29,9 @@ public record SnapshotSettings(
   public static final int PART_LENGTH = 256 * 1024;
   public static final int CHUNK_LENGTH = 32 * 1024;
   public static final long RETRY_NS = 250_000_000;
+
+  /** Returns the time for which a snapshot or the log is kept for a peer that has fallen silent. */
+  long expiryNs() {
+    return 20 * retryNs;
+  }
 }

@@ -23,6 +23,7 @@ import io.synod.codec.internal.peer.RejectDecoder;
 import io.synod.codec.internal.peer.RelayDecoder;
 import io.synod.codec.internal.peer.ResendDecoder;
 import io.synod.codec.internal.peer.ResignDecoder;
+import io.synod.codec.internal.peer.RetainLogDecoder;
 import io.synod.codec.internal.peer.SnapshotChunkDecoder;
 import io.synod.codec.internal.peer.StateHashDecoder;
 import io.synod.codec.internal.peer.VotedValueDecoder;
@@ -67,6 +68,8 @@ public enum MessageKind {
   FETCH_SNAPSHOT(FetchSnapshotDecoder.TEMPLATE_ID, FetchSnapshotDecoder.BLOCK_LENGTH, Tail.NONE),
   /** A part of a snapshot. */
   SNAPSHOT_CHUNK(SnapshotChunkDecoder.TEMPLATE_ID, SnapshotChunkDecoder.BLOCK_LENGTH, Tail.VALUE),
+  /** Asks a node to delay the compaction of its log. */
+  RETAIN_LOG(RetainLogDecoder.TEMPLATE_ID, RetainLogDecoder.BLOCK_LENGTH, Tail.NONE),
   /** Asks for a node's wall clock, or answers that request. */
   CLOCK_PROBE(ClockProbeDecoder.TEMPLATE_ID, ClockProbeDecoder.BLOCK_LENGTH, Tail.NONE),
   /** The hash of a node's state. */

@@ -31,6 +31,7 @@ import io.synod.codec.internal.peer.RejectDecoder;
 import io.synod.codec.internal.peer.RelayDecoder;
 import io.synod.codec.internal.peer.ResendDecoder;
 import io.synod.codec.internal.peer.ResignDecoder;
+import io.synod.codec.internal.peer.RetainLogDecoder;
 import io.synod.codec.internal.peer.SenderDecoder;
 import io.synod.codec.internal.peer.SnapshotChunkDecoder;
 import io.synod.codec.internal.peer.StateHashDecoder;
@@ -112,6 +113,7 @@ public final class PeerDecoder {
   private final ResignDecoder resign = new ResignDecoder();
   private final ReadIndexRequestDecoder readIndexRequest = new ReadIndexRequestDecoder();
   private final ReadIndexDecoder readIndex = new ReadIndexDecoder();
+  private final RetainLogDecoder retainLog = new RetainLogDecoder();
   private final FetchSnapshotDecoder fetchSnapshot = new FetchSnapshotDecoder();
   private final SnapshotChunkDecoder snapshotChunk = new SnapshotChunkDecoder();
   private final StateHashDecoder stateHash = new StateHashDecoder();
@@ -390,6 +392,7 @@ public final class PeerDecoder {
       case RESIGN -> onResign(from, buffer, body);
       case READ_INDEX_REQUEST -> onReadIndexRequest(from, buffer, body);
       case READ_INDEX -> onReadIndex(from, buffer, body);
+      case RETAIN_LOG -> onRetainLog(from, buffer, body);
       case FETCH_SNAPSHOT -> onFetchSnapshot(from, buffer, body);
       case SNAPSHOT_CHUNK -> onSnapshotChunk(from, buffer, body);
       case CLOCK_PROBE -> onClockProbe(from, buffer, body);
@@ -636,6 +639,15 @@ public final class PeerDecoder {
       return false;
     }
     handler.onResign(from, ballot, base, chosenThrough, successor);
+    return true;
+  }
+
+  private boolean onRetainLog(final int from, final DirectBuffer buffer, final int body) {
+    final long after = retainLog.wrap(buffer, body, blockLength, version).after();
+    if (!isThrough(after)) {
+      return false;
+    }
+    snapshots.onRetainLog(from, after);
     return true;
   }
 

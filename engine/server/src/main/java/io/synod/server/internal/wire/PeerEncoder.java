@@ -30,6 +30,7 @@ import io.synod.codec.internal.peer.RejectEncoder;
 import io.synod.codec.internal.peer.RelayEncoder;
 import io.synod.codec.internal.peer.ResendEncoder;
 import io.synod.codec.internal.peer.ResignEncoder;
+import io.synod.codec.internal.peer.RetainLogEncoder;
 import io.synod.codec.internal.peer.SenderEncoder;
 import io.synod.codec.internal.peer.SnapshotChunkEncoder;
 import io.synod.codec.internal.peer.StateHashEncoder;
@@ -71,6 +72,7 @@ public final class PeerEncoder
   private final ResignEncoder resign = new ResignEncoder();
   private final ReadIndexRequestEncoder requestReadIndex = new ReadIndexRequestEncoder();
   private final ReadIndexEncoder readIndex = new ReadIndexEncoder();
+  private final RetainLogEncoder retainLog = new RetainLogEncoder();
   private final FetchSnapshotEncoder fetchSnapshot = new FetchSnapshotEncoder();
   private final SnapshotChunkEncoder snapshotChunk = new SnapshotChunkEncoder();
   private final StateHashEncoder stateHash = new StateHashEncoder();
@@ -379,6 +381,15 @@ public final class PeerEncoder
         .incarnation(incarnation)
         .request(request)
         .index(index);
+    return commit();
+  }
+
+  @Override
+  public boolean retainLog(final int to, final long after) {
+    if (!claim(to, MessageKind.RETAIN_LOG)) {
+      return false;
+    }
+    retainLog.wrapAndApplyHeader(buffer, offset, header).after(after);
     return commit();
   }
 

@@ -21,4 +21,9 @@ class SilentSnapshotSender implements SnapshotSender {
       final int length) {
     return true;
   }
+
+  @Override
+  public boolean retainLog(final int to, final long after) {
+    return true;
+  }
 }

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.Quorums;
-import io.synod.paxos.internal.SnapshotSender;
 import io.synod.server.internal.runtime.ThreadWorker;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -126,12 +125,27 @@ class SnapshotFetcherTest {
   }
 
   @Test
-  void shouldWaitLongerEachTimeThatItStartsTheSameTransferAgain() {
+  void shouldWarnAndWaitLongerEachTimeThatItAbandonsATransfer() {
     fetcher = fetcher();
-    final long first = timeUntilAbandoned();
+    final long first = timeUntilAbandoned(100);
 
-    assertEquals(2 * first, timeUntilAbandoned());
-    assertEquals(4 * first, timeUntilAbandoned());
+    assertTrue(failure.contains("does not answer"), failure);
+    assertEquals(2 * first, timeUntilAbandoned(110));
+    assertEquals(4 * first, timeUntilAbandoned(120));
+  }
+
+  @Test
+  void shouldNotRepeatARequestWhileDuplicatesArrive() {
+    fetcher = fetcher();
+    offer(2, 100);
+    awaitAsked("2 asked for 100 from 0");
+
+    for (int i = 0; i < ROUNDS; i++) {
+      fetcher.onChunk(2, 100, 0, TOTAL, bytes, 0, bytes.capacity(), nowNs);
+      fetcher.doWork(nowNs += RETRY_NS / 2);
+    }
+
+    assertEquals(List.of("2 asked for 100 from 0"), asked);
   }
 
   /** On a full disk, a snapshot that cannot be completed must not use up the remaining space. */
@@ -187,21 +201,21 @@ class SnapshotFetcherTest {
       asked.clear();
       nowNs += RETRY_NS;
       fetcher.doWork(nowNs);
-      if (asked.contains(node + " asked for 100 from 0")) {
+      if (asked.stream().anyMatch(request -> request.startsWith(node + " asked"))) {
         offer(node, instance);
       }
     }
   }
 
   /** Node 2 is too slow to answer, and node 3 lacks the snapshot. Returns the wait for node 2. */
-  private long timeUntilAbandoned() {
+  private long timeUntilAbandoned(final long instance) {
     asked.clear();
     isWanting = true;
-    offer(2, 100);
-    awaitAsked("2 asked for 100 from 0");
+    offer(2, instance);
+    awaitAsked("2 asked for " + instance + " from 0");
     isWanting = false;
     final long startNs = nowNs;
-    while (!asked.contains("3 asked for 100 from 0")) {
+    while (!asked.contains("3 asked for " + instance + " from 0")) {
       fetcher.doWork(++nowNs);
     }
     final long waitedNs = nowNs - startNs;
@@ -253,7 +267,7 @@ class SnapshotFetcherTest {
         new Wanting());
   }
 
-  private final class Asked implements SnapshotSender {
+  private final class Asked extends SilentSnapshotSender {
     @Override
     public boolean fetchSnapshot(final int to, final long instance, final long position) {
       asked.add(to + " asked for " + instance + " from " + position);

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.Quorums;
-import io.synod.paxos.internal.SnapshotSender;
 import io.synod.server.internal.runtime.ThreadWorker;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -88,6 +87,8 @@ class SnapshotTransferTest {
   void end() {
     worker.close();
     fetcher.close();
+    servers[1].close();
+    servers[2].close();
   }
 
   @Test
@@ -125,6 +126,24 @@ class SnapshotTransferTest {
 
     assertTrue(sentBy[1] + sentBy[2] <= 1.3 * total, "sent=" + (sentBy[1] + sentBy[2]));
     assertSame();
+  }
+
+  @Test
+  void shouldFinishATransferAlthoughNewerSnapshotsDeleteTheFile() throws IOException {
+    final Path copy = Files.copy(source.file(INSTANCE), temp.resolve("copy"));
+    isQueueing = true;
+    fetcher.look(nowNs += RETRY_NS);
+    drive(() -> deliverOne() && fetcher.received() > 0);
+
+    Files.delete(source.file(INSTANCE));
+    for (int id = 1; id <= 2; id++) {
+      servers[id].newest(INSTANCE + 1, total);
+      servers[id].newest(INSTANCE + 2, total);
+    }
+    drive(() -> deliverOne() && (fetched == INSTANCE || !failures.isEmpty()));
+
+    assertEquals(List.of(), failures);
+    assertEquals(-1, Files.mismatch(copy, target.file(INSTANCE)));
   }
 
   private boolean deliverOne() {
@@ -191,7 +210,7 @@ class SnapshotTransferTest {
   @Test
   void shouldServeTheOthersWhenANodeIsGoneThatHadAsked() throws IOException {
     for (int i = 0; i < 8; i++) {
-      servers[1].onFetch(2, INSTANCE, (long) i * PART_LENGTH);
+      servers[1].onFetch(2, INSTANCE, (long) i * PART_LENGTH, nowNs);
     }
     deaf = 2;
 
@@ -278,7 +297,7 @@ class SnapshotTransferTest {
     assertEquals(-1, Files.mismatch(source.file(INSTANCE), target.file(INSTANCE)));
   }
 
-  private final class ToServers implements SnapshotSender {
+  private final class ToServers extends SilentSnapshotSender {
     @Override
     public boolean fetchSnapshot(final int to, final long instance, final long position) {
       if (to == gone) {
@@ -286,7 +305,7 @@ class SnapshotTransferTest {
         return false;
       }
       if (to != deaf) {
-        servers[to].onFetch(3, instance, position);
+        servers[to].onFetch(3, instance, position, nowNs);
       }
       return true;
     }
@@ -304,7 +323,7 @@ class SnapshotTransferTest {
     }
   }
 
-  private final class FromServer implements SnapshotSender {
+  private final class FromServer extends SilentSnapshotSender {
     private final int id;
 
     private FromServer(final int id) {

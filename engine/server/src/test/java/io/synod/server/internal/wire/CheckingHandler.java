@@ -245,6 +245,11 @@ public final class CheckingHandler
   }
 
   @Override
+  public void onRetainLog(final int from, final long after) {
+    check(from, after >= 0);
+  }
+
+  @Override
   public void onFetchSnapshot(final int from, final long instance, final long position) {
     check(from, instance >= 0 && position >= 0);
   }

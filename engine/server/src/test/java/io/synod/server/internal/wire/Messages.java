@@ -27,6 +27,7 @@ import io.synod.codec.internal.peer.RejectEncoder;
 import io.synod.codec.internal.peer.RelayEncoder;
 import io.synod.codec.internal.peer.ResendEncoder;
 import io.synod.codec.internal.peer.ResignEncoder;
+import io.synod.codec.internal.peer.RetainLogEncoder;
 import io.synod.codec.internal.peer.SenderEncoder;
 import io.synod.codec.internal.peer.SnapshotChunkEncoder;
 import io.synod.codec.internal.peer.StateHashEncoder;
@@ -167,6 +168,8 @@ public final class Messages {
             message.incarnation(2).request(6).index(9);
             yield message.encodedLength();
           }
+          case RETAIN_LOG ->
+              new RetainLogEncoder().wrapAndApplyHeader(buffer, 0, header).after(3).encodedLength();
           case FETCH_SNAPSHOT -> {
             final var message = new FetchSnapshotEncoder().wrapAndApplyHeader(buffer, 0, header);
             message.instance(3).position(12);

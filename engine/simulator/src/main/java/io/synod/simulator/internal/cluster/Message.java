@@ -320,6 +320,9 @@ public sealed interface Message {
     }
   }
 
+  /** See {@link io.synod.paxos.internal.SnapshotSender#retainLog}. */
+  public record RetainLog(long after) implements Message {}
+
   /** See {@link io.synod.paxos.internal.SnapshotSender#snapshotChunk}. */
   public record SnapshotChunk(long instance, long position, long total, byte[] bytes)
       implements Message {

@@ -23,6 +23,7 @@ import io.synod.codec.internal.peer.RejectDecoder;
 import io.synod.codec.internal.peer.RelayDecoder;
 import io.synod.codec.internal.peer.ResendDecoder;
 import io.synod.codec.internal.peer.ResignDecoder;
+import io.synod.codec.internal.peer.RetainLogDecoder;
 import io.synod.codec.internal.peer.SnapshotChunkDecoder;
 import io.synod.codec.internal.peer.StateHashDecoder;
 import io.synod.codec.internal.peer.VotedValueDecoder;
@@ -154,6 +155,9 @@ public abstract class MessageOutput implements PeerOutput {
         final var m = new ReadIndexDecoder().wrapAndApplyHeader(buffer, offset, header);
         yield new Message.ReadIndex(m.incarnation(), m.request(), m.index());
       }
+      case RETAIN_LOG ->
+          new Message.RetainLog(
+              new RetainLogDecoder().wrapAndApplyHeader(buffer, offset, header).after());
       case FETCH_SNAPSHOT -> {
         final var m = new FetchSnapshotDecoder().wrapAndApplyHeader(buffer, offset, header);
         yield new Message.FetchSnapshot(m.instance(), m.position());

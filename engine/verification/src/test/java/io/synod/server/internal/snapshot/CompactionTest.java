@@ -21,7 +21,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -61,6 +63,7 @@ class CompactionTest {
   private final SnapshotManagerTest.Tasks ofState = new SnapshotManagerTest.Tasks();
   private final SnapshotManagerTest.Tasks ofFiles = new SnapshotManagerTest.Tasks();
   private final List<String> errors = new ArrayList<>();
+  private final Map<Integer, Long> retained = new HashMap<>();
   private Journal journal;
   private LongFunction<Truncation> truncations;
   private Replica replica;
@@ -68,6 +71,7 @@ class CompactionTest {
   private CompletableFuture<Long> question;
   private boolean isAsked;
   private boolean isSegmentLate;
+  private long extraJournalBytes;
   private long nowNs;
 
   @AfterEach
@@ -181,6 +185,65 @@ class CompactionTest {
     assertEquals(1, journal.segments());
   }
 
+  @Test
+  void shouldKeepTheLogThatAPeerNeedsUntilThePeerFallsSilent() {
+    start(SERVERS, 0, 1, 0);
+    followThrough(100);
+    snapshots.onRetainLog(3, 40);
+    take();
+    pass(RETRY_NS);
+    work(ofFiles);
+    assertEquals(40, replica.compactedThrough());
+
+    pass(20 * RETRY_NS);
+    assertEquals(100, replica.compactedThrough());
+  }
+
+  @Test
+  void shouldNotKeepTheLogForAPeerIfTheJournalIsOutOfSpace() {
+    start(SERVERS, 0, 1, 6);
+    final long last = fill();
+    snapshots.onRetainLog(3, 1);
+    take();
+    pass(RETRY_NS);
+
+    assertEquals(last, replica.compactedThrough());
+  }
+
+  @Test
+  void shouldLimitTheLogThatItKeepsForAPeer() {
+    start(SERVERS, 0, 1, 0);
+    followThrough(100);
+    snapshots.onRetainLog(3, 40);
+    take();
+    pass(RETRY_NS);
+    work(ofFiles);
+
+    extraJournalBytes = 2 * LogCompactor.MIN_RETAINED_BYTES;
+    pass(RETRY_NS);
+
+    assertEquals(100, replica.compactedThrough());
+  }
+
+  @Test
+  void shouldAskForTheLogAfterASnapshotUntilItHasCaughtUp() throws IOException {
+    start(SERVERS, 0, 1, 0);
+    replica.onHeartbeat(2, BALLOT, 1, 101, 101, 1, new long[0]);
+    give(100);
+    pass(RETRY_NS);
+    assertEquals(Map.of(2, 100L, 3, 100L), retained);
+
+    work(ofState);
+    retained.clear();
+    pass(RETRY_NS);
+    assertEquals(Map.of(2, 100L, 3, 100L), retained);
+
+    replica.onLearn(2, 101, BALLOT, value, 0, VALUE_LENGTH);
+    retained.clear();
+    pass(LONG_NS);
+    assertEquals(Map.of(), retained);
+  }
+
   private void start(
       final Configuration configuration,
       final long intervalBytes,
@@ -206,7 +269,7 @@ class CompactionTest {
             machine,
             new CommandApplier(machine, new SnapshotManagerTest.NoReplies(), 1),
             replica,
-            journal::maxBytes,
+            () -> journal.maxBytes() + extraJournalBytes,
             () -> isSegmentLate ? "" : journal.outOfSpaceReason(),
             through -> truncations.apply(through),
             new Others(),
@@ -318,6 +381,12 @@ class CompactionTest {
     @Override
     public boolean fetchSnapshot(final int to, final long instance, final long position) {
       isAsked = true;
+      return true;
+    }
+
+    @Override
+    public boolean retainLog(final int to, final long after) {
+      retained.put(to, after);
       return true;
     }
   }
