@@ -1,5 +1,7 @@
 package io.synod.client.internal.driver;
 
+import java.util.Set;
+import io.aeron.driver.CongestionControl;
 import io.aeron.Image;
 import io.aeron.driver.CongestionControlSupplier;
 import io.aeron.driver.DefaultCongestionControlSupplier;
@@ -30,7 +32,8 @@ public final class DriverGuard {
 
   private final StreamLimits defaultLimits;
   private final Map<Integer, StreamLimits> limitsByStreamId = new ConcurrentHashMap<>();
-  private final Map<StreamKey, InboundStream> expected = new ConcurrentHashMap<>();
+  private final Set<Integer> adaptiveStreamIds = ConcurrentHashMap.newKeySet();
+private final Map<StreamKey, InboundStream> expected = new ConcurrentHashMap<>();
 
   /** The streams by the correlation id of their image. Access is synchronized on the map. */
   private final Long2ObjectHashMap<InboundStream> streams = new Long2ObjectHashMap<>();
@@ -97,7 +100,12 @@ public final class DriverGuard {
   }
 
   /**
-   * Marks a stream as authenticated, which lifts the limits for unauthenticated streams. Null and
+ * Makes the streams with this id slow down if their link loses datagrams. Call this before subscribing to the stream.
+ */
+public void adaptWindow(final int streamId) { adaptiveStreamIds.add(streamId); }
+
+/**
+ * Marks a stream as authenticated, which lifts the limits for unauthenticated streams. Null and
    * IPC images are ignored.
    */
   public void trust(final Image image) {
@@ -172,8 +180,8 @@ public final class DriverGuard {
     context.congestControlSupplier(
         (id, channel, streamId, sessionId, term, mtu, control, source, clock, of, counters) -> {
           onImageCreated(id, new StreamKey(channel, streamId, sessionId));
-          return standard.newInstance(
-              id, channel, streamId, sessionId, term, mtu, control, source, clock, of, counters);
+          final CongestionControl fixed = standard.newInstance( id, channel, streamId, sessionId, term, mtu, control, source, clock, of, counters);
+return adaptiveStreamIds.contains(streamId) ? new AdaptiveWindow(mtu, fixed.maxWindowLength()) : fixed;
         });
   }
 

@@ -116,6 +116,7 @@ public final class AeronRuntime implements AutoCloseable {
           errors);
     }
     final DriverGuard guard = new DriverGuard(PeerChannels.limits(settings));
+    guard.adaptWindow(PeerStream.BULK.id());
     final DriverTuning tuning = new DriverTuning(guard, settings.driverTuning());
     final OwnedDirectory directory = AeronDirectory.of(settings, listener);
     final EmbeddedDriverClock clock = new EmbeddedDriverClock();
