@@ -200,6 +200,11 @@
     <field name="hashVersion" id="4" type="int32" description="Newest application version of the code that computed the hash, from 1. Only hashes of one version are comparable"/>
   </sbe:message>
 
+  <sbe:message name="StateHashRequest" id="23" description="Asks a learner to hash its state and send a StateHash to all learners">
+    <field name="sender" id="1" type="Sender"/>
+    <field name="instance" id="2" type="int64" description="Instance after which to hash; a receiver that has passed it ignores the request"/>
+  </sbe:message>
+
   <sbe:message name="ClockProbe" id="30" description="Asks for the receiver's wall clock, or answers that request">
     <field name="sender" id="1" type="Sender"/>
     <field name="originNs" id="2" type="int64" description="Monotonic time at which the request was sent; a reply echoes it"/>

@@ -97,7 +97,7 @@ public interface StateMachine {
    * prefix of the log.
    *
    * <p>Every node, including the leader, calls this method on the node's thread once per {@code
-   * state.hash.interval} to detect divergence, and neither votes nor applies meanwhile. The hash is
+   * state.hash.interval} and after any node starts or installs a snapshot, to detect divergence. It neither votes nor applies meanwhile. The hash is
    * also stored with each snapshot and verified after the snapshot is loaded. Two hashes are
    * compared only if they were computed by code with the same {@link #maxVersion()}, so a release
    * that raises that version may change the hash freely.

@@ -9,8 +9,8 @@ import java.util.Locale;
  * deterministic. It follows the database checksums of "Paxos Made Live" (Chandra, Griesemer and
  * Redstone, 6.2).
  *
- * <p>All learners hash their state at the same instances and send the hash to each other. Each node
- * then decides about itself:
+ * <p>All learners hash their state at the instances of a {@link HashSchedule} and send the hash to
+ * each other. Each node then decides about itself:
  *
  * <ul>
  *   <li>If a majority of the nodes that can lead share a hash that differs from its own, the node
@@ -27,27 +27,32 @@ import java.util.Locale;
  * <p>Each round is judged by the members of the configuration that was applied at its instance.
  * During an upgrade, nodes may have different hash functions. A hash of another version than this
  * node's counts neither for nor against it. A node stops without a majority against it only if the
- * round could have had one: all hashes have its version, the configuration is still the latest, and
- * the node is a member. Otherwise a later round decides.
+ * round could have had one: all hashes have its version, the configuration is still the latest, the
+ * node is a member, and no learner can have missed the request for the round. Otherwise a later
+ * round decides.
  */
 public final class DivergenceDetector implements StateHashHandler {
-  private static final int ROUNDS = 8;
+  private static final int ROUNDS = 16;
 
   private final StateHashSender peers;
   private final Listener listener;
   private final int nodeId;
   private final int hashVersion;
-  private final long interval;
+  private final HashSchedule schedule;
   private final long resendNs;
   private final long graceNs;
+
+  /** A new round replaces the one that began first, whatever their instances are. */
   private final Round[] rounds = new Round[ROUNDS];
+
+  private int oldestRound;
 
   /** The latest configuration, whose members receive this node's hashes. */
   private Configuration latest;
 
   private List<Member> members;
   private int allMembers;
-  private long nextInstance;
+  private boolean hasReceivers;
   private long newest;
   private long newestHash;
   private int unsent;
@@ -71,8 +76,8 @@ public final class DivergenceDetector implements StateHashHandler {
     void onDiverged(long instance, String description);
 
     /**
-     * Called if the hashes differ, but an upgrade or a membership change prevents a majority. The
-     * node continues.
+     * Called if the hashes differ, but an upgrade, a membership change or a missed request
+     * prevents a majority. The node continues.
      */
     void onUndecided(long instance, String description);
   }
@@ -154,7 +159,7 @@ public final class DivergenceDetector implements StateHashHandler {
    * @param hashVersion identifies this node's hash function.
    * @param interval the number of instances between state hashes, or 0 to disable them. It must be
    *     the same on every node.
-   * @param resendNs the interval at which the newest hash is resent, because messages may be lost.
+   * @param resendNs the interval at which the newest hash or a request is resent, because messages may be lost.
    * @param graceNs how long to wait for missing hashes after a difference is found.
    */
   public DivergenceDetector(
@@ -168,12 +173,11 @@ public final class DivergenceDetector implements StateHashHandler {
       final Listener listener) {
     this.peers = peers;
     this.listener = listener;
-    this.interval = interval;
     this.resendNs = resendNs;
     this.graceNs = graceNs;
     this.nodeId = nodeId;
     this.hashVersion = hashVersion;
-    nextInstance = interval == 0 ? Long.MAX_VALUE : interval;
+    schedule = new HashSchedule(interval, resendNs);
     for (int i = 0; i < ROUNDS; i++) {
       rounds[i] = new Round();
     }
@@ -185,20 +189,18 @@ public final class DivergenceDetector implements StateHashHandler {
     latest = configuration;
     members = configuration.members();
     allMembers = (int) ((1L << members.size()) - 1);
+    hasReceivers = members.stream().anyMatch(this::isReceiver);
     unsent = newest > 0 ? allMembers : 0;
   }
 
   /**
-   * Returns true if the state must be hashed after applying the given instance. It does so at most
-   * once per instance.
+   * Returns true if the state must be hashed now. Call this after each applied instance, and also
+   * periodically, because a request can name an instance that is already applied.
+   *
+   * @param instance the last applied instance.
    */
   public boolean isDue(final long instance) {
-    if (instance < nextInstance) {
-      return false;
-    }
-    // Loading a snapshot may have skipped several intervals.
-    nextInstance = (instance / interval + 1) * interval;
-    return instance % interval == 0;
+    return schedule.isDue(instance) && instance > newest;
   }
 
   /**
@@ -220,13 +222,33 @@ public final class DivergenceDetector implements StateHashHandler {
 
   @Override
   public void onStateHash(final int from, final long instance, final long hash, final int version) {
-    if (from == nodeId || interval == 0 || instance % interval != 0) {
+    if (from == nodeId || !schedule.isEnabled()) {
       return;
     }
     final Round round = storeHash(from, instance, hash, version);
     if (round != null && round.configuration != null && round.ownHash != hash) {
       // The sender may need this node's hash of an older instance, which is no longer resent.
       peers.stateHash(from, instance, round.ownHash, hashVersion);
+    }
+  }
+
+  @Override
+  public void onStateHashRequest(final int from, final long instance) {
+    schedule.onRequest(instance);
+  }
+
+  /**
+   * Asks the other learners for a hash, if this node has caught up and its state has not been
+   * compared since it started or installed a snapshot. Call this as often as {@link #doWork}.
+   *
+   * @param chosen the last instance that the leader has announced, or 0 if there is no leader.
+   */
+  public void requestComparison(final long chosen, final long nowNs) {
+    final long instance = schedule.poll(hasReceivers ? chosen : 0, nowNs);
+    for (int i = 0; instance != HashSchedule.NONE && i < members.size(); i++) {
+      if (isReceiver(members.get(i))) {
+        peers.stateHashRequest(members.get(i).id(), instance);
+      }
     }
   }
 
@@ -270,21 +292,29 @@ public final class DivergenceDetector implements StateHashHandler {
   }
 
   /**
-   * Stores a member's hash and returns its round. Returns null if the hash is a duplicate or is too
-   * old.
+   * Stores a member's hash and returns its round. Returns null if the hash is a duplicate.
    */
   private Round storeHash(final int id, final long instance, final long hash, final int version) {
-    final Round round = rounds[(int) (instance / interval % ROUNDS)];
-    if (round.instance < instance) {
-      round.begin(instance);
-    }
-    if (round.instance != instance || round.hasReported(id) || round.size == round.ids.length) {
+    final Round round = roundOf(instance);
+    if (round.hasReported(id) || round.size == round.ids.length) {
       return null;
     }
     round.ids[round.size] = id;
     round.versions[round.size] = version;
     round.hashes[round.size++] = hash;
     needsComparison = true;
+    return round;
+  }
+
+  private Round roundOf(final long instance) {
+    for (final Round round : rounds) {
+      if (round.instance == instance) {
+        return round;
+      }
+    }
+    final Round round = rounds[oldestRound];
+    oldestRound = (oldestRound + 1) % ROUNDS;
+    round.begin(instance);
     return round;
   }
 
@@ -310,29 +340,38 @@ public final class DivergenceDetector implements StateHashHandler {
     if (agreeing == compared) {
       round.isSettled = isComplete;
       agreedThrough = compared > 1 ? Math.max(agreedThrough, round.instance) : agreedThrough;
+      if (Long.bitCount(reports) > 1) {
+        schedule.onCompared(round.instance);
+      }
       return;
     }
     if (!round.differs) {
       round.differs = true;
       round.differsSinceNs = nowNs;
     }
+    final boolean mayBeMissed = !isComplete && !schedule.isPeriodic(round.instance);
     final boolean isOver = isComplete || nowNs - round.differsSinceNs >= graceNs;
     round.isSettled = true;
     if (round.largestOtherGroup(ofLeaders & comparable) > leaders / 2) {
       listener.onDiverged(round.instance, describe(round, reports));
     } else if (round.count(round.ownHash, ofLeaders & comparable) > leaders / 2) {
-      listener.onPeersDiverged(round.instance, describe(round, reports));
+      onPeersDiverged(round, reports);
     } else if (!isOver) {
       round.isSettled = false;
       needsComparison = true;
-    } else if (comparable != reports || !isCurrentMember(round)) {
+    } else if (comparable != reports || !isCurrentMember(round) || mayBeMissed) {
       listener.onUndecided(round.instance, describe(round, reports));
     } else if (agreeing * 2 > compared) {
-      listener.onPeersDiverged(round.instance, describe(round, reports));
+      onPeersDiverged(round, reports);
     } else {
       listener.onDiverged(
           round.instance, describe(round, reports) + "; no majority says which is right");
     }
+  }
+
+  private void onPeersDiverged(final Round round, final long reports) {
+    schedule.onCompared(round.instance);
+    listener.onPeersDiverged(round.instance, describe(round, reports));
   }
 
   private boolean isCurrentMember(final Round round) {

@@ -10,4 +10,7 @@ public interface StateHashHandler {
 
   /** Handles {@link StateHashSender#stateHash}. The instance and the version are at least 1. */
   void onStateHash(int from, long instance, long hash, int hashVersion);
+
+  /** Handles {@link StateHashSender#stateHashRequest}. The instance is at least 1. */
+  default void onStateHashRequest(final int from, final long instance) {}
 }

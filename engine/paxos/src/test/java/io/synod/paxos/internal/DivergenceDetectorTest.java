@@ -20,6 +20,7 @@ class DivergenceDetectorTest {
   private static final long RIGHT = 0xA;
   private static final long WRONG = 0xB;
   private static final long INTERVAL = 10;
+  private static final long RARELY = 1_000_000;
   private static final long RESEND_NS = 100;
   private static final long GRACE_NS = 1_000;
 
@@ -32,6 +33,8 @@ class DivergenceDetectorTest {
   private final Map<Integer, Integer> versions = new TreeMap<>();
   private Configuration applied;
   private boolean isRefused;
+  private int requests;
+  private long chosen;
   private long nowNs = 1;
 
   @Test
@@ -222,7 +225,6 @@ class DivergenceDetectorTest {
   void shouldNotTakeAnOldStateForADifferentOne() {
     start(Configuration.servers(1, 2, 3));
     final DivergenceDetector divergence = nodes.get(1);
-    // Instances 10 and 90 are eight intervals apart, so they map to the same slot.
     divergence.record(90, RIGHT, applied);
     divergence.onStateHash(2, 10, WRONG, 1);
     divergence.doWork(nowNs);
@@ -382,6 +384,123 @@ class DivergenceDetectorTest {
     assertEquals(List.of("1>3"), sent);
   }
 
+  @Test
+  void shouldCompareOnceAfterTheStartOfAnIdleCluster() {
+    startAt(3, 1, 2, 3);
+    run(20, 0, 0);
+    nodes.values().forEach(node -> assertEquals(3, node.agreedThrough()));
+    nodes.values().forEach(node -> assertEquals(1, node.comparisons()));
+
+    requests = 0;
+    run(20, 1, 0);
+    assertEquals(0, requests);
+  }
+
+  @Test
+  void shouldStopANodeThatRestartsWithAnotherStateAtAnyLoad() {
+    for (final int load : new int[] {0, 1, 7}) {
+      startAt(3, 1, 2, 3);
+      run(3, load, 0);
+      nodes.put(2, divergence(applied, 2, RARELY));
+      run(2, load, 2);
+      assertEquals(Set.of(2), diverged.keySet(), "load=" + load);
+    }
+  }
+
+  @Test
+  void shouldCompareAgainAfterASnapshot() {
+    startAt(3, 1, 2, 3);
+    run(3, 0, 0);
+    chosen += 5;
+    for (long instance = 4; instance <= chosen; instance++) {
+      nodes.get(1).isDue(instance);
+      nodes.get(2).isDue(instance);
+    }
+    run(2, 0, 3);
+    assertEquals(Set.of(3), diverged.keySet());
+  }
+
+  @Test
+  void shouldNotStopACorrectNodeBecauseTheTieBreakerMissedARequest() {
+    startAt(3, 1, 2, 3);
+    final DivergenceDetector third = nodes.remove(3);
+    deaf.add(3);
+    run(20, 0, 2);
+    assertEquals(Map.of(), diverged);
+    assertEquals(Set.of(1, 2), undecided.keySet());
+
+    nodes.put(3, third);
+    deaf.clear();
+    run(20, 1, 2);
+    assertEquals(Set.of(2), diverged.keySet());
+  }
+
+  @Test
+  void shouldBackOffIfNoPeerAnswers() {
+    startAt(3, 1, 2);
+    nodes.put(2, divergence(applied, 2, 0));
+    run(100, 1, 0);
+    assertEquals(7, nodes.get(1).comparisons());
+    assertEquals(0, nodes.get(2).comparisons());
+  }
+
+  @Test
+  void shouldNotHashWithoutAPeer() {
+    startAt(3, 1);
+    run(5, 0, 0);
+    assertEquals(0, nodes.get(1).comparisons());
+  }
+
+  @Test
+  void shouldLimitTheHashesThatAPeerCanRequest() {
+    startAt(3, 1, 2);
+    final DivergenceDetector detector = nodes.get(1);
+    for (long instance = 1; instance <= 10 * RESEND_NS; instance++) {
+      detector.requestComparison(0, nowNs++);
+      detector.onStateHashRequest(2, instance);
+      hashIfDue(1, instance, 0);
+    }
+    assertEquals(10, detector.comparisons());
+  }
+
+  @Test
+  void shouldCompareAfterAReportAndARequestForADistantInstance() {
+    startAt(3, 1, 2, 3);
+    for (int i = 0; i < 100; i++) {
+      nodes.get(3).onStateHash(1, (1L << 30) * RARELY + i * RARELY, RIGHT, 1);
+    }
+    nodes.values().forEach(node -> node.onStateHashRequest(1, 1L << 50));
+    run(2, 0, 3);
+    assertEquals(Set.of(3), diverged.keySet());
+  }
+
+  private void startAt(final long instance, final int... ids) {
+    start(Configuration.servers(ids), RARELY);
+    chosen = instance;
+  }
+
+  /** Runs for some resend intervals, and chooses {@code load} instances in each nanosecond. */
+  private void run(final int periods, final int load, final int odd) {
+    for (long i = 0; i < periods * RESEND_NS; i++) {
+      nowNs++;
+      for (int j = 0; j < load; j++) {
+        chosen++;
+        nodes.keySet().forEach(id -> hashIfDue(id, chosen, odd));
+      }
+      for (final int id : nodes.keySet()) {
+        hashIfDue(id, chosen, odd);
+        nodes.get(id).requestComparison(chosen, nowNs);
+        nodes.get(id).doWork(nowNs);
+      }
+    }
+  }
+
+  private void hashIfDue(final int id, final long instance, final int odd) {
+    if (nodes.get(id).isDue(instance)) {
+      nodes.get(id).record(instance, of(odd, id), applied);
+    }
+  }
+
   private static Configuration successor(final Configuration first, final int... ids) {
     final List<Member> members =
         Arrays.stream(ids).mapToObj(id -> Member.server(id).withSlot(id - 1)).toList();
@@ -399,6 +518,10 @@ class DivergenceDetectorTest {
   }
 
   private void start(final Configuration configuration) {
+    start(configuration, INTERVAL);
+  }
+
+  private void start(final Configuration configuration, final long interval) {
     nodes.clear();
     diverged.clear();
     right.clear();
@@ -406,7 +529,7 @@ class DivergenceDetectorTest {
     sent.clear();
     for (final Member member : configuration.members()) {
       if (member.isLearner()) {
-        nodes.put(member.id(), divergence(configuration, member.id(), INTERVAL));
+        nodes.put(member.id(), divergence(configuration, member.id(), interval));
       }
     }
   }
@@ -421,7 +544,21 @@ class DivergenceDetectorTest {
         interval,
         RESEND_NS,
         GRACE_NS,
-        (to, instance, hash, version) -> send(id, to, instance, hash),
+        new StateHashSender() {
+          @Override
+          public boolean stateHash(final int to, final long instance, final long hash, final int version) {
+            return send(id, to, instance, hash);
+          }
+
+          @Override
+          public boolean stateHashRequest(final int to, final long instance) {
+            requests++;
+            if (!deaf.contains(to)) {
+              nodes.get(to).onStateHashRequest(id, instance);
+            }
+            return true;
+          }
+        },
         new DivergenceDetector.Listener() {
           @Override
           public void onPeersDiverged(final long instance, final String description) {

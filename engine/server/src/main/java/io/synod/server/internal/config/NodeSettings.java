@@ -354,9 +354,10 @@ public final class NodeSettings {
   public static final Setting<Long> STATE_HASH_INTERVAL =
       add(
           number("state.hash.interval", "instances", 65_536L, 0, Long.MAX_VALUE),
-          "The interval at which the nodes compare their state hashes, or 0 for never. A node"
-              + " that has diverged stops. Use the same value on every node. A rolling restart"
-              + " changes it safely; meanwhile the nodes compare only at common multiples.");
+          "The interval at which the nodes compare their state hashes, or 0 for never. They"
+              + " also compare after a node starts or installs a snapshot. A node that has"
+              + " diverged stops. Use the same value on every node. A rolling restart changes it"
+              + " safely; meanwhile the nodes compare only at common multiples.");
 
   public static final Setting<Long> DETERMINISM_CHECK_INTERVAL =
       add(

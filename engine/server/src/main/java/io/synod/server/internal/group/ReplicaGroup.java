@@ -250,7 +250,7 @@ public final class ReplicaGroup implements AutoCloseable {
     if (!snapshots.isSnapshotInProgress()) {
       // Both steps need the state machine: a divergence is followed by saving it as evidence.
       answerStateHash();
-      divergence.doWork(nowNs);
+      compareStates(nowNs);
     }
     snapshots.doSlowWork(nowNs);
     transfer.doSlowWork(nowNs);
@@ -411,6 +411,19 @@ public final class ReplicaGroup implements AutoCloseable {
     return count;
   }
 
+  private void compareStates(final long nowNs) {
+    hashIfDue(replica.appliedThrough());
+    final boolean hasLeader = replica.leaderId() != Replica.NO_LEADER;
+    divergence.requestComparison(hasLeader ? replica.knownChosen() : 0, nowNs);
+    divergence.doWork(nowNs);
+  }
+
+  private void hashIfDue(final long instance) {
+    if (divergence.isDue(instance)) {
+      divergence.record(instance, applier.stateHash(), applier.configuration());
+    }
+  }
+
   private void answerStateHash() {
     final CompletableFuture<StateHash> request = stateHashRequests.poll();
     if (request == null) {
@@ -555,9 +568,7 @@ public final class ReplicaGroup implements AutoCloseable {
       tracer.onApplying(instance);
       applier.apply(instance, value.buffer(), value.offset(), value.length());
       tracer.onApplied();
-      if (divergence.isDue(instance)) {
-        divergence.record(instance, applier.stateHash(), applier.configuration());
-      }
+      hashIfDue(instance);
       snapshots.onApplied(instance, value.length());
     }
 
@@ -610,7 +621,7 @@ public final class ReplicaGroup implements AutoCloseable {
       peerDivergedInstance = instance;
       log.onWarning(
           description
-              + "; no majority is possible during an upgrade or a membership change,"
+              + "; an upgrade, a membership change or a missing hash prevents a majority,"
               + " so this node continues until a later comparison decides");
     }
 

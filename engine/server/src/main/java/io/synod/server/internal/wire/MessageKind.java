@@ -26,6 +26,7 @@ import io.synod.codec.internal.peer.ResignDecoder;
 import io.synod.codec.internal.peer.RetainLogDecoder;
 import io.synod.codec.internal.peer.SnapshotChunkDecoder;
 import io.synod.codec.internal.peer.StateHashDecoder;
+import io.synod.codec.internal.peer.StateHashRequestDecoder;
 import io.synod.codec.internal.peer.VotedValueDecoder;
 import io.synod.paxos.internal.VoteRanges;
 
@@ -74,6 +75,8 @@ public enum MessageKind {
   CLOCK_PROBE(ClockProbeDecoder.TEMPLATE_ID, ClockProbeDecoder.BLOCK_LENGTH, Tail.NONE),
   /** The hash of a node's state. */
   STATE_HASH(StateHashDecoder.TEMPLATE_ID, StateHashDecoder.BLOCK_LENGTH, Tail.NONE),
+  /** Asks for the hash of a node's state. */
+  STATE_HASH_REQUEST(StateHashRequestDecoder.TEMPLATE_ID, StateHashRequestDecoder.BLOCK_LENGTH, Tail.NONE),
   /** Asks for a node's progress and capabilities. */
   MEMBER_PROBE(MemberProbeDecoder.TEMPLATE_ID, MemberProbeDecoder.BLOCK_LENGTH, Tail.NONE),
   /** Answers a member probe. */

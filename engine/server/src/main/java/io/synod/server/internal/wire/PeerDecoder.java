@@ -35,6 +35,7 @@ import io.synod.codec.internal.peer.RetainLogDecoder;
 import io.synod.codec.internal.peer.SenderDecoder;
 import io.synod.codec.internal.peer.SnapshotChunkDecoder;
 import io.synod.codec.internal.peer.StateHashDecoder;
+import io.synod.codec.internal.peer.StateHashRequestDecoder;
 import io.synod.codec.internal.peer.VotedValueDecoder;
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.ClockHandler;
@@ -117,6 +118,7 @@ public final class PeerDecoder {
   private final FetchSnapshotDecoder fetchSnapshot = new FetchSnapshotDecoder();
   private final SnapshotChunkDecoder snapshotChunk = new SnapshotChunkDecoder();
   private final StateHashDecoder stateHash = new StateHashDecoder();
+  private final StateHashRequestDecoder stateHashRequest = new StateHashRequestDecoder();
   private final ClockProbeDecoder clockProbe = new ClockProbeDecoder();
   private final HelloDecoder hello = new HelloDecoder();
   private final LatestConfigurationDecoder latestConfiguration = new LatestConfigurationDecoder();
@@ -399,6 +401,7 @@ public final class PeerDecoder {
       case MEMBER_PROBE -> onMemberProbe(from, buffer, body);
       case MEMBER_REPORT -> onMemberReport(from, buffer, body);
       case STATE_HASH -> onStateHash(from, buffer, body);
+      case STATE_HASH_REQUEST -> onStateHashRequest(from, buffer, body);
       case RELAY -> onRelay(from, buffer, body);
       case LATEST_CONFIGURATION -> onLatestConfiguration(from, buffer, body);
       // An equal fingerprint implies an equal application name.
@@ -682,6 +685,15 @@ public final class PeerDecoder {
       return false;
     }
     stateHashes.onStateHash(from, stateHash.instance(), stateHash.hash(), stateHash.hashVersion());
+    return true;
+  }
+
+  private boolean onStateHashRequest(final int from, final DirectBuffer buffer, final int body) {
+    stateHashRequest.wrap(buffer, body, blockLength, version);
+    if (!isInstance(stateHashRequest.instance())) {
+      return false;
+    }
+    stateHashes.onStateHashRequest(from, stateHashRequest.instance());
     return true;
   }
 

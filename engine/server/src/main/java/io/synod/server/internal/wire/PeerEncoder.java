@@ -34,6 +34,7 @@ import io.synod.codec.internal.peer.RetainLogEncoder;
 import io.synod.codec.internal.peer.SenderEncoder;
 import io.synod.codec.internal.peer.SnapshotChunkEncoder;
 import io.synod.codec.internal.peer.StateHashEncoder;
+import io.synod.codec.internal.peer.StateHashRequestEncoder;
 import io.synod.codec.internal.peer.VotedValueEncoder;
 import io.synod.paxos.internal.ClockSender;
 import io.synod.paxos.internal.Configuration;
@@ -76,6 +77,7 @@ public final class PeerEncoder
   private final FetchSnapshotEncoder fetchSnapshot = new FetchSnapshotEncoder();
   private final SnapshotChunkEncoder snapshotChunk = new SnapshotChunkEncoder();
   private final StateHashEncoder stateHash = new StateHashEncoder();
+  private final StateHashRequestEncoder stateHashRequest = new StateHashRequestEncoder();
   private final ClockProbeEncoder clockProbe = new ClockProbeEncoder();
   private final HelloEncoder hello = new HelloEncoder();
   private final LatestConfigurationEncoder latestConfiguration = new LatestConfigurationEncoder();
@@ -433,6 +435,15 @@ public final class PeerEncoder
         .instance(instance)
         .hash(hash)
         .hashVersion(hashVersion);
+    return commit();
+  }
+
+  @Override
+  public boolean stateHashRequest(final int to, final long instance) {
+    if (!claim(to, MessageKind.STATE_HASH_REQUEST)) {
+      return false;
+    }
+    stateHashRequest.wrapAndApplyHeader(buffer, offset, header).instance(instance);
     return commit();
   }
 

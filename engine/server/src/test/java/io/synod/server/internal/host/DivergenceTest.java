@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -68,6 +69,7 @@ class DivergenceTest {
     try (TestCluster cluster = cluster(2)) {
       final SynodClient client = connect(cluster);
       run(cluster, client, 1);
+      awaitFirstComparison(cluster, 2);
       cluster.machine(1).diverge();
       final StateDivergedException first =
           assertThrows(StateDivergedException.class, () -> runToTheEndOfANode(cluster, client));
@@ -77,6 +79,23 @@ class DivergenceTest {
       assertThrows(
           StateDivergedException.class, () -> cluster.await("the end of the other", () -> false));
       assertTrue(Files.exists(evidence(3 - stopped, INTERVAL)));
+    }
+  }
+
+  @Test
+  void shouldStopANodeThatRestartsWithAnotherStateInAnIdleCluster() {
+    try (TestCluster cluster = cluster(3)) {
+      run(cluster, connect(cluster), 1);
+      cluster.stop(3);
+      final EchoMachine wrong = new EchoMachine();
+      wrong.diverge();
+      cluster.start(3, false, wrong);
+
+      final StateDivergedException thrown =
+          assertThrows(StateDivergedException.class, () -> cluster.await("its end", () -> false));
+
+      assertTrue(thrown.getMessage().contains("this node 3="), thrown::getMessage);
+      assertFalse(Files.exists(evidence(3, INTERVAL)), "a periodic comparison found it");
     }
   }
 
@@ -103,6 +122,7 @@ class DivergenceTest {
     try (TestCluster cluster = cluster(3)) {
       final SynodClient client = connect(cluster);
       run(cluster, client, 1);
+      awaitFirstComparison(cluster, 3);
       final int leader = cluster.awaitLeader();
       final int odd = isLeader ? leader : leader % 3 + 1;
       cluster.machine(odd).diverge();
@@ -135,6 +155,14 @@ class DivergenceTest {
       cluster.await(
           "agreement", () -> cluster.metric(odd, Metric.STATE_AGREED_INSTANCE) >= 4 * INTERVAL);
     }
+  }
+
+  private static void awaitFirstComparison(final TestCluster cluster, final int count) {
+    cluster.await(
+        "the comparison after the start",
+        () ->
+            IntStream.rangeClosed(1, count)
+                .allMatch(id -> cluster.metric(id, Metric.STATE_AGREED_INSTANCE) > 0));
   }
 
   private void checkEvidence(final int odd) throws IOException {

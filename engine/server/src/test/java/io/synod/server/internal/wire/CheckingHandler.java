@@ -34,6 +34,11 @@ public final class CheckingHandler
   }
 
   @Override
+  public void onStateHashRequest(final int from, final long instance) {
+    check(from, instance >= 1 && instance <= PeerDecoder.MAX_INSTANCE);
+  }
+
+  @Override
   public void onClockProbe(
       final int from, final boolean isReply, final long originNs, final long wallNs) {
     check(from, wallNs >= 0);

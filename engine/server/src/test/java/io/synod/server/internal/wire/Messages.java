@@ -31,6 +31,7 @@ import io.synod.codec.internal.peer.RetainLogEncoder;
 import io.synod.codec.internal.peer.SenderEncoder;
 import io.synod.codec.internal.peer.SnapshotChunkEncoder;
 import io.synod.codec.internal.peer.StateHashEncoder;
+import io.synod.codec.internal.peer.StateHashRequestEncoder;
 import io.synod.codec.internal.peer.VotedValueEncoder;
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.Configuration;
@@ -207,6 +208,8 @@ public final class Messages {
             message.application("ledger");
             yield message.encodedLength();
           }
+          case STATE_HASH_REQUEST ->
+              new StateHashRequestEncoder().wrapAndApplyHeader(buffer, 0, header).instance(3).encodedLength();
           case STATE_HASH -> {
             final var message = new StateHashEncoder().wrapAndApplyHeader(buffer, 0, header);
             message.instance(3).hash(-5).hashVersion(1);

@@ -179,6 +179,7 @@ class PeerEncoderTest {
         yield encoder.relay(2, segment);
       }
       case HELLO -> encoder.hello(2, "ledger");
+      case STATE_HASH_REQUEST -> encoder.stateHashRequest(2, 3);
       case STATE_HASH -> encoder.stateHash(2, 3, -5, 1);
     };
   }

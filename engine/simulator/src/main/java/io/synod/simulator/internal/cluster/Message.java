@@ -344,6 +344,15 @@ public sealed interface Message {
     }
   }
 
+  /** See {@link io.synod.paxos.internal.StateHashSender#stateHashRequest}. */
+  public record StateHashRequest(long instance) implements Message {
+
+    @Override
+    public String toString() {
+      return "StateHashRequest(I=" + instance + ")";
+    }
+  }
+
   /** See {@link io.synod.paxos.internal.StateHashSender#stateHash}. */
   public record StateHash(long instance, long hash) implements Message {
 

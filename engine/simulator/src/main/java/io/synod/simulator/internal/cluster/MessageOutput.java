@@ -26,6 +26,7 @@ import io.synod.codec.internal.peer.ResignDecoder;
 import io.synod.codec.internal.peer.RetainLogDecoder;
 import io.synod.codec.internal.peer.SnapshotChunkDecoder;
 import io.synod.codec.internal.peer.StateHashDecoder;
+import io.synod.codec.internal.peer.StateHashRequestDecoder;
 import io.synod.codec.internal.peer.VotedValueDecoder;
 import io.synod.paxos.internal.ConfigurationCodec;
 import io.synod.paxos.internal.VoteRanges;
@@ -184,6 +185,9 @@ public abstract class MessageOutput implements PeerOutput {
         final var m = new ClockProbeDecoder().wrapAndApplyHeader(buffer, offset, header);
         yield new Message.ClockProbe(m.reply() == Flag.YES, m.originNs(), m.wallNs());
       }
+      case STATE_HASH_REQUEST ->
+          new Message.StateHashRequest(
+              new StateHashRequestDecoder().wrapAndApplyHeader(buffer, offset, header).instance());
       case STATE_HASH -> {
         final var m = new StateHashDecoder().wrapAndApplyHeader(buffer, offset, header);
         yield new Message.StateHash(m.instance(), m.hash());

@@ -16,6 +16,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Ends some runs with a node whose state hashes are wrong. Only that node may stop, and it must.
+ * If the node has just restarted, it must stop even though no client sends a command.
  */
 public final class DivergedNode {
 
@@ -52,11 +53,16 @@ public final class DivergedNode {
         GroupProcess.of(node).expectDivergedPeer();
       }
     }
+    final boolean isRestarted = random.nextBoolean();
+    if (isRestarted) {
+      cluster.crash(id);
+      cluster.start(id);
+    }
     final GroupProcess wrong = GroupProcess.of(cluster.node(id));
     wrong.diverge();
     final BooleanSupplier hasStopped =
         () -> {
-          if (clients.areDone()) {
+          if (!isRestarted && clients.areDone()) {
             clients.extend(COMMANDS);
           }
           return wrong.hasStoppedForDivergence();

@@ -117,6 +117,13 @@ final class GroupObserver implements Interceptor {
     isDiverged = true;
   }
 
+  /** Runs a step of the group in which the divergence detector may hash the state. */
+  void runDetector(final Runnable step) {
+    machine.reportWrongHash(isDiverged);
+    step.run();
+    machine.reportWrongHash(false);
+  }
+
   /** Records the state when a snapshot of it begins. */
   void onSaving() {
     checker.snapshots().onSaved(node.id(), node.appliedThrough(), state, state.save());
@@ -162,9 +169,7 @@ final class GroupObserver implements Interceptor {
         }
         node.onChosen(instance, ballot, value);
         position = 0;
-        machine.reportWrongHash(isDiverged);
-        target.onChosen(instance, ballot, value);
-        machine.reportWrongHash(false);
+        runDetector(() -> target.onChosen(instance, ballot, value));
         onApplied(instance);
       }
 

@@ -269,7 +269,7 @@ public final class GroupProcess implements NodeProcess, ErrorLog, CommitTracer {
   private void doSlowWork(final long nowNs) {
     final boolean wasInProgress = group.isSnapshotInProgress();
     final long compacted = replica().compactedThrough();
-    group.doSlowWork(nowNs);
+    observer.runDetector(() -> group.doSlowWork(nowNs));
     if (replica().isLeader() && replica().compactedThrough() > compacted) {
       checker.onLeaderTruncated(node.id(), replica().ballot(), replica().compactedThrough());
     }
