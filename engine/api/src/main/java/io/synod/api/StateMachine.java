@@ -97,10 +97,11 @@ public interface StateMachine {
    * prefix of the log.
    *
    * <p>Every node, including the leader, calls this method on the node's thread once per {@code
-   * state.hash.interval} and after any node starts or installs a snapshot, to detect divergence. It neither votes nor applies meanwhile. The hash is
-   * also stored with each snapshot and verified after the snapshot is loaded. Two hashes are
-   * compared only if they were computed by code with the same {@link #maxVersion()}, so a release
-   * that raises that version may change the hash freely.
+   * state.hash.interval} and after any node starts or installs a snapshot, to detect divergence. It
+   * neither votes nor applies meanwhile. The hash is also stored with each snapshot and verified
+   * after the snapshot is loaded. Two hashes are compared only if they were computed by code with
+   * the same {@link #maxVersion()}, so a release that raises that version may change the hash
+   * freely.
    *
    * <p>The default hashes the bytes that {@link #saveSnapshot} writes for {@link #maxVersion()},
    * regardless of how they are split into writes. Each call therefore costs one full serialisation,

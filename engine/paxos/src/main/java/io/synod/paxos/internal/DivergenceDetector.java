@@ -76,8 +76,8 @@ public final class DivergenceDetector implements StateHashHandler {
     void onDiverged(long instance, String description);
 
     /**
-     * Called if the hashes differ, but an upgrade, a membership change or a missed request
-     * prevents a majority. The node continues.
+     * Called if the hashes differ, but an upgrade, a membership change or a missed request prevents
+     * a majority. The node continues.
      */
     void onUndecided(long instance, String description);
   }
@@ -159,7 +159,8 @@ public final class DivergenceDetector implements StateHashHandler {
    * @param hashVersion identifies this node's hash function.
    * @param interval the number of instances between state hashes, or 0 to disable them. It must be
    *     the same on every node.
-   * @param resendNs the interval at which the newest hash or a request is resent, because messages may be lost.
+   * @param resendNs the interval at which the newest hash or a request is resent, because messages
+   *     may be lost.
    * @param graceNs how long to wait for missing hashes after a difference is found.
    */
   public DivergenceDetector(
@@ -291,9 +292,7 @@ public final class DivergenceDetector implements StateHashHandler {
     return comparisons;
   }
 
-  /**
-   * Stores a member's hash and returns its round. Returns null if the hash is a duplicate.
-   */
+  /** Stores a member's hash and returns its round. Returns null if the hash is a duplicate. */
   private Round storeHash(final int id, final long instance, final long hash, final int version) {
     final Round round = roundOf(instance);
     if (round.hasReported(id) || round.size == round.ids.length) {

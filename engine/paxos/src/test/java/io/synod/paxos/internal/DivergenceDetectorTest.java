@@ -546,7 +546,8 @@ class DivergenceDetectorTest {
         GRACE_NS,
         new StateHashSender() {
           @Override
-          public boolean stateHash(final int to, final long instance, final long hash, final int version) {
+          public boolean stateHash(
+              final int to, final long instance, final long hash, final int version) {
             return send(id, to, instance, hash);
           }
 

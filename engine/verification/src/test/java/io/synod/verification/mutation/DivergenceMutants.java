@@ -9,7 +9,8 @@ final class DivergenceMutants {
   static final List<Mutant> ALL =
       List.of(
           mutant("states of two instances compared", "states are compared as of one instance")
-              .edit("DivergenceDetector", "round.instance == instance", "round.instance >= instance"),
+              .edit(
+                  "DivergenceDetector", "round.instance == instance", "round.instance >= instance"),
           mutant("no comparison after a start", "a node compares its state soon after it starts")
               .edit("HashSchedule", "isEnabled() ? from : NONE", "NONE"),
           mutant("state hash reported for a later instance", "a state hash names its instance")

@@ -182,7 +182,10 @@ final class PhaseOneMutants {
                   "if (state == VoteRanges.VOTE) records.record(instance, ballot, state); highestRecorded"),
           mutant("new leader never gives up", "a leader that cannot repropose steps down")
               .needs(Fault.CORRUPT_VOTE)
-              .edit("Leader", "\n        || nowNs - progressNs > settings.electionTimeoutNs() + syncAllowanceNs", ""),
+              .edit(
+                  "Leader",
+                  "\n        || nowNs - progressNs > settings.electionTimeoutNs() + syncAllowanceNs",
+                  ""),
           mutant(
                   "pre-vote granted although a leader is heard",
                   "a node with a leader refuses pre-votes")

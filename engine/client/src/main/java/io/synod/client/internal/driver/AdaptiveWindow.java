@@ -74,7 +74,8 @@ final class AdaptiveWindow implements CongestionControl {
   public void onRttMeasurementSent(final long nowNs) {}
 
   @Override
-  public void onRttMeasurement(final long nowNs, final long rttNs, final InetSocketAddress source) {}
+  public void onRttMeasurement(
+      final long nowNs, final long rttNs, final InetSocketAddress source) {}
 
   @Override
   public void close() {}

@@ -1,8 +1,7 @@
 package io.synod.client.internal.driver;
 
-import java.util.Set;
-import io.aeron.driver.CongestionControl;
 import io.aeron.Image;
+import io.aeron.driver.CongestionControl;
 import io.aeron.driver.CongestionControlSupplier;
 import io.aeron.driver.DefaultCongestionControlSupplier;
 import io.aeron.driver.MediaDriver;
@@ -13,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.collections.Long2ObjectHashMap;
@@ -33,7 +33,7 @@ public final class DriverGuard {
   private final StreamLimits defaultLimits;
   private final Map<Integer, StreamLimits> limitsByStreamId = new ConcurrentHashMap<>();
   private final Set<Integer> adaptiveStreamIds = ConcurrentHashMap.newKeySet();
-private final Map<StreamKey, InboundStream> expected = new ConcurrentHashMap<>();
+  private final Map<StreamKey, InboundStream> expected = new ConcurrentHashMap<>();
 
   /** The streams by the correlation id of their image. Access is synchronized on the map. */
   private final Long2ObjectHashMap<InboundStream> streams = new Long2ObjectHashMap<>();
@@ -100,12 +100,15 @@ private final Map<StreamKey, InboundStream> expected = new ConcurrentHashMap<>()
   }
 
   /**
- * Makes the streams with this id slow down if their link loses datagrams. Call this before subscribing to the stream.
- */
-public void adaptWindow(final int streamId) { adaptiveStreamIds.add(streamId); }
+   * Makes the streams with this id slow down if their link loses datagrams. Call this before
+   * subscribing to the stream.
+   */
+  public void adaptWindow(final int streamId) {
+    adaptiveStreamIds.add(streamId);
+  }
 
-/**
- * Marks a stream as authenticated, which lifts the limits for unauthenticated streams. Null and
+  /**
+   * Marks a stream as authenticated, which lifts the limits for unauthenticated streams. Null and
    * IPC images are ignored.
    */
   public void trust(final Image image) {
@@ -180,8 +183,13 @@ public void adaptWindow(final int streamId) { adaptiveStreamIds.add(streamId); }
     context.congestControlSupplier(
         (id, channel, streamId, sessionId, term, mtu, control, source, clock, of, counters) -> {
           onImageCreated(id, new StreamKey(channel, streamId, sessionId));
-          final CongestionControl fixed = standard.newInstance( id, channel, streamId, sessionId, term, mtu, control, source, clock, of, counters);
-return adaptiveStreamIds.contains(streamId) ? new AdaptiveWindow(mtu, fixed.maxWindowLength()) : fixed;
+          final CongestionControl fixed =
+              standard.newInstance(
+                  id, channel, streamId, sessionId, term, mtu, control, source, clock, of,
+                  counters);
+          return adaptiveStreamIds.contains(streamId)
+              ? new AdaptiveWindow(mtu, fixed.maxWindowLength())
+              : fixed;
         });
   }
 

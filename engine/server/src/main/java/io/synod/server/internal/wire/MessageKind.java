@@ -76,7 +76,8 @@ public enum MessageKind {
   /** The hash of a node's state. */
   STATE_HASH(StateHashDecoder.TEMPLATE_ID, StateHashDecoder.BLOCK_LENGTH, Tail.NONE),
   /** Asks for the hash of a node's state. */
-  STATE_HASH_REQUEST(StateHashRequestDecoder.TEMPLATE_ID, StateHashRequestDecoder.BLOCK_LENGTH, Tail.NONE),
+  STATE_HASH_REQUEST(
+      StateHashRequestDecoder.TEMPLATE_ID, StateHashRequestDecoder.BLOCK_LENGTH, Tail.NONE),
   /** Asks for a node's progress and capabilities. */
   MEMBER_PROBE(MemberProbeDecoder.TEMPLATE_ID, MemberProbeDecoder.BLOCK_LENGTH, Tail.NONE),
   /** Answers a member probe. */

@@ -209,7 +209,10 @@ public final class Messages {
             yield message.encodedLength();
           }
           case STATE_HASH_REQUEST ->
-              new StateHashRequestEncoder().wrapAndApplyHeader(buffer, 0, header).instance(3).encodedLength();
+              new StateHashRequestEncoder()
+                  .wrapAndApplyHeader(buffer, 0, header)
+                  .instance(3)
+                  .encodedLength();
           case STATE_HASH -> {
             final var message = new StateHashEncoder().wrapAndApplyHeader(buffer, 0, header);
             message.instance(3).hash(-5).hashVersion(1);

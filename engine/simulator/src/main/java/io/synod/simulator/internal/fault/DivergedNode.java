@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * Ends some runs with a node whose state hashes are wrong. Only that node may stop, and it must.
- * If the node has just restarted, it must stop even though no client sends a command.
+ * Ends some runs with a node whose state hashes are wrong. Only that node may stop, and it must. If
+ * the node has just restarted, it must stop even though no client sends a command.
  */
 public final class DivergedNode {
 

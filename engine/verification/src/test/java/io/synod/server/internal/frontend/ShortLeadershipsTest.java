@@ -61,7 +61,7 @@ class ShortLeadershipsTest implements ReplicaListener {
   private CommandProposer proposer;
   private CommandApplier applier;
   private long heartbeatSequence;
-private long nowNs = 1;
+  private long nowNs = 1;
 
   @BeforeEach
   void start() {
@@ -83,8 +83,11 @@ private long nowNs = 1;
                 getClass().getClassLoader(),
                 new Class<?>[] {PeerSender.class},
                 (proxy, method, arguments) -> {
-if (method.getName().equals("heartbeat")) { heartbeatSequence = (long) arguments[4]; }
-return true; });
+                  if (method.getName().equals("heartbeat")) {
+                    heartbeatSequence = (long) arguments[4];
+                  }
+                  return true;
+                });
     replica =
         new Replica(
             config.replicaSettings(), acceptAll, new MemoryVoteStore(false), this, new Random(1));
