@@ -24,6 +24,7 @@ import io.synod.server.common.IdleStrategyType;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.metrics.Metrics;
 import io.synod.server.internal.runtime.ErrorLog;
+import io.synod.server.internal.wire.PeerStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.HashMap;
