@@ -235,7 +235,7 @@ final class Election {
    * ballot.
    */
   void onReject(final long ballot, final long nowNs) {
-    if (isPreVoting && ballot == this.ballot && nextBallot() > ballot) {
+    if (isPreVoting && ballot == this.ballot && !isOutOfRounds() && nextBallot() > ballot) {
       deadlineNs = nowNs;
     }
   }
@@ -252,7 +252,7 @@ final class Election {
     if (leaseGrant.isGranted() || !hasEffectivePromise()) {
       return Ballot.NONE;
     }
-    if (log.isPromising()) {
+    if (log.isPromising() || isOutOfRounds()) {
       return Ballot.NONE;
     }
     if (nowNs - deadlineNs >= 0) {
@@ -282,6 +282,11 @@ final class Election {
     return own.isProposer()
         && learner.appliedThrough() > candidateAppliedThrough + settings.windowInstances()
         && nowNs - heardNs < PREFERENCE_TIMEOUTS * settings.electionTimeoutNs();
+  }
+
+  /** Returns true if there is no {@link #nextBallot} in this configuration. */
+  boolean isOutOfRounds() {
+    return Ballot.round(Math.max(log.promised(), highestSeen)) == Ballot.MAX_ROUND;
   }
 
   /**

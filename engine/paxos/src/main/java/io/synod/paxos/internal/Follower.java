@@ -11,6 +11,9 @@ import org.agrona.DirectBuffer;
  * Cowling, 4.1). A node that is not an acceptor stores the values but does not acknowledge them.
  */
 final class Follower {
+  /** No heartbeat is overtaken by this many later ones. */
+  private static final long MAX_REORDERING = 1_024;
+
   private final ReplicaSettings settings;
   private final Log log;
   private final PeerSender peers;
@@ -97,6 +100,27 @@ final class Follower {
     ballot = Ballot.NONE;
   }
 
+  /** Returns false if an instance is so far ahead that a heartbeat must first confirm the lag. */
+  boolean isPlausible(final long instance) {
+    return instance <= Math.max(log.lastInstance(), heartbeatTail) + Log.MAX_GAP;
+  }
+
+  /**
+   * Returns true if a heartbeat is so far behind an earlier message that one of them is false. The
+   * numbers of a ballot only grow, so a false one would otherwise last as long as the leader.
+   */
+  boolean isRefutedBy(final long tail, final long sequence) {
+    return leaderLastInstance > tail + Log.MAX_GAP
+        || (sequence != 0 && this.sequence - sequence > MAX_REORDERING);
+  }
+
+  /** Forgets what the leader has said in its ballot. Its next messages supply that again. */
+  void forget() {
+    follow(ballot, firstInstanceOfBallot);
+    voteRecovery.forgetTarget();
+    learner.forgetAnnounced();
+  }
+
   void onAccept(
       final long instance,
       final long chosenThrough,
@@ -104,10 +128,6 @@ final class Follower {
       final int offset,
       final int length,
       final long nowNs) {
-    if (instance > Math.max(log.lastInstance(), heartbeatTail) + Log.MAX_GAP) {
-      // If this node really lags that far, a heartbeat confirms it.
-      return;
-    }
     resends.onValue(instance, nowNs);
     leaderLastInstance = Math.max(leaderLastInstance, instance);
     leaderChosen = Math.max(leaderChosen, chosenThrough);

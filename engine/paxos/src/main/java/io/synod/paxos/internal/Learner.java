@@ -161,6 +161,11 @@ final class Learner {
     trustOwnRecords();
   }
 
+  /** Forgets the leader's announcements, because one of them may have been false. */
+  void forgetAnnounced() {
+    announced = 0;
+  }
+
   /**
    * Marks announced instances as chosen if the local records are votes in the leader's ballot, at
    * or after its first instance.

@@ -8,12 +8,16 @@ import java.util.Arrays;
  * Quorums are counted here.
  */
 final class Progress {
+  /** An incarnation that is this far ahead counts only after a second message has repeated it. */
+  private static final long INCARNATION_LEAP = 256;
+
   private final boolean[] votes;
   private final int phase2;
   private final int confirming;
   private final long[] acceptedThrough;
   private final long[] appliedThrough;
   private final long[] incarnations;
+  private final long[] claimedIncarnations;
   private final long[] heardNs;
   private final long[] sequences;
   private final long[] sorted;
@@ -29,6 +33,7 @@ final class Progress {
     acceptedThrough = new long[size];
     appliedThrough = new long[size];
     incarnations = new long[size];
+    claimedIncarnations = new long[size];
     heardNs = new long[size];
     sequences = new long[size];
     sorted = new long[configuration.quorums().acceptors()];
@@ -45,7 +50,8 @@ final class Progress {
   /**
    * Records an acknowledgement.
    *
-   * @return false if it came from an earlier incarnation of the acceptor and was ignored.
+   * @return false if it came from an earlier or an unconfirmed incarnation of the acceptor and was
+   *     ignored.
    */
   boolean onAccepted(
       final int index,
@@ -55,6 +61,12 @@ final class Progress {
       final long base,
       final long nowNs) {
     if (incarnation < incarnations[index]) {
+      return false;
+    }
+    if (incarnation - incarnations[index] > INCARNATION_LEAP
+        && incarnation != claimedIncarnations[index]) {
+      // The heartbeats would name a false incarnation, which stops the real acceptor permanently.
+      claimedIncarnations[index] = incarnation;
       return false;
     }
     if (incarnation > incarnations[index]) {

@@ -138,9 +138,11 @@ final class Promises {
   boolean plan(final long base, final ReproposalPlan plan) {
     plan.reset();
     long top = base - 1;
+    long lastVote = top;
     for (int i = 0; i < complete.length; i++) {
       if (complete[i]) {
         top = Math.max(top, ranges[i].tail());
+        lastVote = Math.max(lastVote, lastVoteOf(ranges[i]));
       }
     }
     long instance = base;
@@ -151,7 +153,17 @@ final class Promises {
       }
       instance = end + 1;
     }
+    // A range of corrupt records may be false. Followers request no-ops for the real ones anyway.
+    plan.truncateAfter(lastVote + Log.MAX_GAP);
     return true;
+  }
+
+  private static long lastVoteOf(final VoteRanges records) {
+    int i = records.size() - 1;
+    while (i >= 0 && records.state(i) != VoteRanges.VOTE) {
+      i--;
+    }
+    return i < 0 ? 0 : records.last(i);
   }
 
   /** Returns true if a segment has no record, and is so long that the record after it is false. */

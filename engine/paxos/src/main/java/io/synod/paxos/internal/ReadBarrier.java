@@ -79,8 +79,8 @@ final class ReadBarrier {
 
   /** Handles the leader's read index, if it answers the current round of this incarnation. */
   void onReadIndex(final long incarnation, final long request, final long through) {
-    if (incarnation == log.incarnation() && request == inFlightRound && index == UNKNOWN) {
-      index = through;
+    if (incarnation == log.incarnation() && request == inFlightRound && isIndexWanted()) {
+      index = index == UNKNOWN ? through : Math.min(index, through);
     } else {
       counts.increment(ReplicaCounter.STALE);
     }
@@ -113,7 +113,7 @@ final class ReadBarrier {
       sequence = NOT_ASKED;
       askedOf = Replica.NO_LEADER;
     }
-    if (index == UNKNOWN) {
+    if (isIndexWanted()) {
       if (leader.isActive()) {
         confirm();
       } else if (leaderId != Replica.NO_LEADER) {
@@ -127,6 +127,11 @@ final class ReadBarrier {
     inFlightRound = 0;
     counts.increment(ReplicaCounter.READ_ROUNDS);
     return 1 + (isWanted ? advance(nowNs, leaderId) : 0);
+  }
+
+  /** An index that the leader has not announced as chosen may be false, so it is asked again. */
+  private boolean isIndexWanted() {
+    return index == UNKNOWN || index > learner.knownChosen();
   }
 
   private void confirm() {

@@ -499,6 +499,11 @@ public final class Replica implements PeerHandler {
         : NO_LEADER;
   }
 
+  /** Returns true if this node cannot campaign again before the next configuration. */
+  public boolean isOutOfRounds() {
+    return election.isOutOfRounds();
+  }
+
   /** Returns the highest ballot that this node has promised or follows. */
   public long ballot() {
     return Math.max(log.promised(), follower.ballot());
@@ -780,7 +785,7 @@ public final class Replica implements PeerHandler {
       final DirectBuffer value,
       final int offset,
       final int length) {
-    if (hears(from, ballot, base)) {
+    if (hears(from, ballot, base) && follower.isPlausible(Math.max(instance, chosenThrough))) {
       follower.onAccept(instance, chosenThrough, value, offset, length, nowNs);
       learner.onAccept(instance, nowNs);
       learner.onAnnounced(ballot, base, chosenThrough);
@@ -822,6 +827,9 @@ public final class Replica implements PeerHandler {
       final long sequence,
       final long[] incarnations) {
     if (hears(from, ballot, base)) {
+      if (follower.isRefutedBy(tail, sequence)) {
+        follower.forget();
+      }
       follower.onHeartbeat(chosenThrough, tail, sequence, incarnations);
       learner.onAnnounced(ballot, base, chosenThrough);
       enterIfSealed();
@@ -841,7 +849,9 @@ public final class Replica implements PeerHandler {
       counts.increment(ReplicaCounter.STALE);
       return;
     }
-    learner.onAnnounced(ballot, base, chosenThrough);
+    if (follower.isPlausible(chosenThrough)) {
+      learner.onAnnounced(ballot, base, chosenThrough);
+    }
     leaseGrant.release();
     election.onLeaderLost();
     election.postpone(nowNs);
@@ -929,9 +939,13 @@ public final class Replica implements PeerHandler {
     gossip.inform(from, nowNs);
   }
 
-  /** A working leader refutes a later configuration, unless that leader has proposed it. */
+  /**
+   * The held log refutes a later configuration in one of its instances. So does a working leader,
+   * unless it has proposed that configuration.
+   */
   private boolean isPlausible(final Configuration claim) {
-    return leaderId() == NO_LEADER || log.holdsChange(claim.instance());
+    return claim.instance() > log.heldThrough()
+        && (leaderId() == NO_LEADER || log.holdsChange(claim.instance()));
   }
 
   private void expireClaim() {
@@ -1079,6 +1093,9 @@ public final class Replica implements PeerHandler {
     }
     if (!election.hasEffectivePromise()) {
       return "has promised a ballot of a later configuration";
+    }
+    if (isOutOfRounds()) {
+      return "has seen the highest round of its configuration";
     }
     if (isRecoveringVotes()) {
       return "is recovering its votes";

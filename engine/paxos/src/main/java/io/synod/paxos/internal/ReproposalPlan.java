@@ -35,6 +35,16 @@ final class ReproposalPlan {
     size++;
   }
 
+  /** Drops the part of the plan that follows an instance. It must hold only no-ops. */
+  void truncateAfter(final long instance) {
+    while (size > 1 && lasts[size - 2] >= instance) {
+      size--;
+    }
+    if (size > 0) {
+      lasts[size - 1] = Math.min(lasts[size - 1], instance);
+    }
+  }
+
   /** Returns the last instance to re-propose, or 0 if there is none. */
   long through() {
     return size == 0 ? 0 : lasts[size - 1];

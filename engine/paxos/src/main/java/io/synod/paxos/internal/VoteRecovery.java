@@ -87,6 +87,11 @@ final class VoteRecovery {
     }
   }
 
+  /** Takes the target from the next heartbeat that lists this incarnation. */
+  void forgetTarget() {
+    ballot = Ballot.NONE;
+  }
+
   /**
    * Ends recovery once all instances up to the target are stored durably.
    *

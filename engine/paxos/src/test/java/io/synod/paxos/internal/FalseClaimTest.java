@@ -105,6 +105,61 @@ class FalseClaimTest {
     assertEquals(1, cluster.replica(1).latestConfiguration().number());
   }
 
+  @Test
+  void shouldNotBelieveADistantChosenPrefixOfAnAccept() {
+    cluster.replica(2).onAccept(3, NEXT, 2, 2, FAR, bytes("x"), 0, 1);
+
+    assertEquals(1, cluster.replica(2).knownChosen());
+  }
+
+  @Test
+  void shouldForgetAHeartbeatThatTheLeadersNextOneRefutes() {
+    final Replica follower = cluster.replica(2);
+    cluster.kill(3);
+    follower.onHeartbeat(1, follower.ballot(), 1, FAR, FAR, FAR, PeerSender.NO_INCARNATIONS);
+
+    cluster.pass(TIMEOUT_NS / 2);
+
+    assertEquals(1, follower.knownChosen());
+  }
+
+  @Test
+  void shouldNotStopAFollowerForOneAcknowledgementOfADistantIncarnation() {
+    final Replica leader = cluster.replica(1);
+    cluster.kill(3);
+    leader.onAccepted(2, FAR, leader.ballot(), 1, 1, 1);
+
+    cluster.pass(TIMEOUT_NS);
+
+    cluster.commit("a");
+  }
+
+  @Test
+  void shouldAskAgainForADistantReadIndex() {
+    final Replica follower = cluster.replica(2);
+    cluster.lose(message -> message.from() == 2);
+    final long round = follower.joinRead();
+    cluster.drain();
+    follower.onReadIndex(1, cluster.store(2).incarnation(), round, FAR);
+    cluster.lose(message -> false);
+
+    cluster.pass(TIMEOUT_NS / 2);
+
+    assertEquals(round, follower.readableRound());
+  }
+
+  @Test
+  void shouldKeepRunningAfterPromisingTheHighestRound() {
+    cluster.partition(2);
+    cluster.store(2).promise(HIGHEST);
+    cluster.store(2).sync();
+    cluster.restart(2);
+
+    cluster.pass(10 * TIMEOUT_NS);
+
+    assertTrue(cluster.replica(2).isOutOfRounds());
+  }
+
   private void survivePromise(final long chosenThrough, final VoteRanges votes) {
     final Replica candidate = cluster.replica(1);
     cluster.partition(1);

@@ -169,6 +169,18 @@ class PromisesTest {
     assertEquals(0, promises.chosenThrough());
   }
 
+  @Test
+  void shouldNotPlanNoOpsForAllOfAnImpossibleRangeOfCorruptRecords() {
+    final Promises promises = new Promises(Configuration.servers(1, 2, 3));
+    final VoteRanges corrupt = new VoteRanges();
+    corrupt.record(1, 1L << 50, B12, VoteRanges.FAULTY);
+    whole(promises, 0, 0, ReplicaFixture.none());
+    whole(promises, 1, 0, ReplicaFixture.none());
+    whole(promises, 2, 0, corrupt);
+
+    assertEquals("1.." + Log.MAX_GAP + "@0:0", plan(promises, 1));
+  }
+
   private static void whole(
       final Promises promises, final int index, final long chosen, final VoteRanges ranges) {
     assertTrue(promises.addPage(index, 1, 0, chosen, 0, 1, ranges));

@@ -66,9 +66,19 @@ final class ScriptedMutants {
           mutant("vote in a distant instance", "a heartbeat confirms a distant instance")
               .edit(
                   "Follower",
-                  "instance > Math.max(log.lastInstance(), heartbeatTail) + Log.MAX_GAP",
-                  "false")
+                  "instance <= Math.max(log.lastInstance(), heartbeatTail) + Log.MAX_GAP",
+                  "true")
               .failsTest(FALSE_CLAIM, "shouldNotVoteInADistantInstance"),
+          mutant("false heartbeat remembered", "the leader's next heartbeat refutes a false one")
+              .edit("Replica", "follower.isRefutedBy(tail, sequence)", "false")
+              .failsTest(FALSE_CLAIM, "shouldForgetAHeartbeatThatTheLeadersNextOneRefutes"),
+          mutant("distant incarnation believed", "a second message confirms a distant incarnation")
+              .edit("Progress", "incarnation != claimedIncarnations[index]", "false")
+              .failsTest(
+                  FALSE_CLAIM, "shouldNotStopAFollowerForOneAcknowledgementOfADistantIncarnation"),
+          mutant("distant read index kept", "a read index that is not chosen is asked again")
+              .edit("ReadBarrier", "index > learner.knownChosen()", "false")
+              .failsTest(FALSE_CLAIM, "shouldAskAgainForADistantReadIndex"),
           mutant("proposal in a distant instance", "a leader proposes near its own log")
               .edit("Leader", "&& next <= log.lastInstance() + Log.MAX_GAP", "")
               .failsTest(FALSE_CLAIM, "shouldNotProposeAfterADistantChosenPrefix"),

@@ -104,9 +104,6 @@ public final class ReplicaGroup implements AutoCloseable {
   private final PeerMetrics peerMetrics;
   private long peerDivergedInstance;
 
-  /** The instance that a joining node must apply before it serves reads; -1 until it is known. */
-  private long catchUpTarget;
-
   /**
    * Assembles the group and registers its metrics. Nothing is read or sent before {@link #start}.
    */
@@ -194,9 +191,8 @@ public final class ReplicaGroup implements AutoCloseable {
     onReconfigured();
     peerSelection.doWork(nowNs);
     queries.start();
-    catchUpTarget = replica.configuration().indexOf(nodeId) < 0 ? -1 : 0;
-    checkCaughtUp();
-    final int version = replica.latestConfiguration().terms().applicationVersion();
+    frontend.isCatchingUp(membership.isCatchingUp());
+    final int version = replica.confirmedConfiguration().terms().applicationVersion();
     if (isLearner && version > applier.supportedVersions().max()) {
       // The node would otherwise stop only after it has replayed the log up to the activation.
       applier.supportedVersions().check(version, "the log");
@@ -242,7 +238,6 @@ public final class ReplicaGroup implements AutoCloseable {
 
     replicaMetrics.doSlowWork(nowNs);
     clusterClock.doWork();
-    checkCaughtUp();
     replica.reachesQuorum(peerClocks.reachesQuorum());
     crashes.doSlowWork(nowNs);
     roles.update();
@@ -258,6 +253,7 @@ public final class ReplicaGroup implements AutoCloseable {
     applicationCheck.doSlowWork(nowNs);
     peerSelection.doSlowWork(nowNs);
     membership.doSlowWork(nowNs);
+    frontend.isCatchingUp(membership.isCatchingUp());
     store.doSlowWork(nowNs);
   }
 
@@ -362,7 +358,7 @@ public final class ReplicaGroup implements AutoCloseable {
 
   private void onReconfigured() {
     final Configuration latest = replica.latestConfiguration();
-    termsCheck.checkFormat(latest);
+    termsCheck.checkFormat(replica.confirmedConfiguration());
     termsCheck.checkEffective(replica.configuration());
     decoder.agreedDurability(replica.configuration().terms().durability());
     frontend.onTerms(replica.configuration().terms());
@@ -389,14 +385,6 @@ public final class ReplicaGroup implements AutoCloseable {
       crashes.onReply(from, originNs);
     }
     peerClocks.onClockProbe(from, isReply, originNs, wallNs);
-  }
-
-  /** The target is fixed when the node's own addition takes effect, so that load cannot move it. */
-  private void checkCaughtUp() {
-    if (catchUpTarget < 0 && replica.configuration().indexOf(nodeId) >= 0) {
-      catchUpTarget = replica.knownChosen();
-    }
-    frontend.isCatchingUp(catchUpTarget < 0 || replica.appliedThrough() < catchUpTarget);
   }
 
   private int answerQueries() {

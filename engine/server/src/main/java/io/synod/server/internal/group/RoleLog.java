@@ -26,6 +26,7 @@ final class RoleLog {
   private int followed = Replica.NO_LEADER;
 
   private boolean isFollowing;
+  private boolean wasOutOfRounds;
 
   RoleLog(final Replica replica, final long electionTimeoutNs, final ErrorLog log) {
     this.replica = replica;
@@ -93,6 +94,13 @@ final class RoleLog {
 
   /** Logs the silence of the leader that this node follows, which no callback reports. */
   void update() {
+    if (replica.isOutOfRounds() && !wasOutOfRounds) {
+      log.onWarning(
+          "cannot start another election, because the rounds of its configuration are used up:"
+              + " stop the peer that keeps raising them, and follow \"A peer sends false numbers\""
+              + " in recovery.md");
+    }
+    wasOutOfRounds = replica.isOutOfRounds();
     if (isFollowing && replica.leaderSilenceNs() >= timeoutNs) {
       isFollowing = false;
       log.onInfo(

@@ -337,7 +337,7 @@ public final class NodeAgent implements Agent {
       isRemoved = true;
       journal.markRemoved();
     }
-    feed.reconfigure(group.replica().latestConfiguration());
+    feed.reconfigure(group.replica().confirmedConfiguration());
     feed.onPublished(group.publishedEvents());
     latency.doSlowWork(nowNs);
     if (peers.peerCount() != peerCount) {

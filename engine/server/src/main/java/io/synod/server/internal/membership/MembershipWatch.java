@@ -40,12 +40,23 @@ public final class MembershipWatch {
    * The membership as a node sees it.
    *
    * @param effective the configuration in which the node acts.
-   * @param latest the newest configuration that it knows to be chosen.
+   * @param confirmed the newest configuration that its own log or data directory records.
+   * @param latest the newest configuration that it believes to be chosen, which a peer may have
+   *     claimed falsely.
    * @param isSettled whether the latest configuration is known to have chosen a value.
    * @param hasForeignDisk see {@link Replica#hasForeignDisk}.
    */
   public record View(
-      Configuration effective, Configuration latest, boolean isSettled, boolean hasForeignDisk) {}
+      Configuration effective,
+      Configuration confirmed,
+      Configuration latest,
+      boolean isSettled,
+      boolean hasForeignDisk) {
+    /** Returns true if the confirmed configuration is the latest, and is known to be settled. */
+    public boolean isConfirmedSettled() {
+      return isSettled && confirmed.equals(latest);
+    }
+  }
 
   private record Discovered(Configuration configuration, boolean isSettled) {}
 
@@ -68,6 +79,9 @@ public final class MembershipWatch {
   private long neededNs;
   private boolean isReleased;
   private boolean mayEnd;
+
+  /** The instance that a joining node must apply before it serves reads; -1 until it is known. */
+  private long catchUpTarget;
 
   public MembershipWatch(
       final int nodeId, final Replica replica, final Metrics metrics, final ErrorLog log) {
@@ -108,7 +122,7 @@ public final class MembershipWatch {
    * address to ask in turn. Any thread may call this.
    *
    * @param from the caller's id and address.
-   * @param number the number of the caller's latest configuration.
+   * @param number the number of the caller's confirmed configuration.
    */
   public void onAsked(final Member from, final int number) {
     if (number > view.latest().number()) {
@@ -154,7 +168,13 @@ public final class MembershipWatch {
   public void start(final Configuration latest, final long nowNs) {
     replica.enrolled(latest);
     neededNs = nowNs;
+    catchUpTarget = replica.configuration().indexOf(nodeId) < 0 ? -1 : 0;
     update();
+  }
+
+  /** Returns true if this node has joined and has not yet applied what was chosen by then. */
+  public boolean isCatchingUp() {
+    return catchUpTarget < 0 || replica.appliedThrough() < catchUpTarget;
   }
 
   public void onHeard(final int from) {
@@ -173,10 +193,22 @@ public final class MembershipWatch {
               : settledNumber;
     }
     update();
+    updateCatchUpTarget();
     isLost =
         replica.leaderId() == Replica.NO_LEADER && replica.leaderSilenceNs() >= ASK_INTERVAL_NS;
     neededNs = isReleased ? neededNs : nowNs;
     mayEnd = nowNs - neededNs >= REDIRECT_NS;
+  }
+
+  /**
+   * The target is set when the node's own addition takes effect. Load cannot raise it, but it falls
+   * if a later message refutes the instance that a peer has reported as chosen.
+   */
+  private void updateCatchUpTarget() {
+    if (catchUpTarget < 0 && replica.configuration().indexOf(nodeId) >= 0) {
+      catchUpTarget = Long.MAX_VALUE;
+    }
+    catchUpTarget = Math.min(catchUpTarget, replica.knownChosen());
   }
 
   private void update() {
@@ -197,12 +229,19 @@ public final class MembershipWatch {
     }
     if (view == null
         || hasChanged
+        || !view.confirmed().equals(replica.confirmedConfiguration())
         || !view.latest().equals(latest)
         || view.isSettled() != isSettled) {
       if (replica.hasForeignDisk() && (view == null || !view.hasForeignDisk())) {
         log.onWarning(describeForeignDisk(nodeId));
       }
-      view = new View(effective, latest, isSettled, replica.hasForeignDisk());
+      view =
+          new View(
+              effective,
+              replica.confirmedConfiguration(),
+              latest,
+              isSettled,
+              replica.hasForeignDisk());
     }
     // If an earlier change removed this node, that change was settled before the next was made.
     isReleased =

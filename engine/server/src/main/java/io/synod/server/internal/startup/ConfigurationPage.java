@@ -62,21 +62,22 @@ public record ConfigurationPage(
       boolean settled,
       List<Integer> heard) {}
 
+  /** Omits a configuration that a peer has only claimed, because a joining node would store it. */
   public static ConfigurationPage of(final NodeConfig config, final MembershipWatch membership) {
     final MembershipWatch.View view = membership.view();
     return new ConfigurationPage(
         config.clusterId(),
         config.applicationName(),
         config.configuration(),
-        view.latest(),
-        view.isSettled(),
+        view.confirmed(),
+        view.isConfirmedSettled(),
         membership.heard());
   }
 
   /**
    * Returns the parameters with which a running node names itself in a request.
    *
-   * @param number the number of the node's latest configuration.
+   * @param number the number of the node's confirmed configuration.
    */
   static String caller(final NodeConfig config, final int number) {
     final String address =

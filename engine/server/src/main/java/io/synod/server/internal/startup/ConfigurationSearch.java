@@ -75,7 +75,7 @@ public final class ConfigurationSearch implements AutoCloseable {
     if (membership.isLost()) {
       nodes.addAll(discovery.nodes(null));
     }
-    final String caller = ConfigurationPage.caller(config, membership.view().latest().number());
+    final String caller = ConfigurationPage.caller(config, membership.view().confirmed().number());
     for (final Discovery.Answer answer : discovery.ask(nodes, caller, TIMEOUT_MS)) {
       final ConfigurationPage page = answer.page();
       if (page != null && page.isOfCluster(config)) {

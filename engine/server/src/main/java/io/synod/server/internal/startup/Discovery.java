@@ -73,8 +73,15 @@ public final class Discovery {
 
   /** Returns the admin APIs of members other than this node. */
   Set<Endpoint> adminApis(final List<Member> members) {
-    return adminApisOf(
-        members.stream().map(each -> new ClusterMember(each, config.endpointOf(each))).toList());
+    final Set<Endpoint> nodes = new LinkedHashSet<>();
+    for (final Member member : members) {
+      try {
+        nodes.addAll(adminApisOf(List.of(new ClusterMember(member, config.endpointOf(member)))));
+      } catch (final IllegalArgumentException ignored) {
+        // A peer has claimed an invalid address, which the transport reports.
+      }
+    }
+    return nodes;
   }
 
   private Set<Endpoint> adminApisOf(final List<ClusterMember> members) {

@@ -496,7 +496,7 @@ public final class PeerDecoder {
     final long base = accept.baseInstance();
     final long instance = accept.instance();
     final long chosenThrough = accept.chosenThrough();
-    if (!isOwnedBy(from, ballot) || !isRange(base, instance) || !isThrough(chosenThrough)) {
+    if (!isOwnedBy(from, ballot) || !isRange(base, instance) || !isChosen(base, chosenThrough)) {
       return false;
     }
     final int valueOffset = body + blockLength + AcceptDecoder.valueHeaderLength();
@@ -542,9 +542,9 @@ public final class PeerDecoder {
     final long tail = heartbeat.tail();
     final long sequence = heartbeat.sequence();
     if (!isOwnedBy(from, ballot)
-        || !isInstance(base)
-        || !isThrough(chosenThrough)
+        || !isChosen(base, chosenThrough)
         || !isThrough(tail)
+        || tail < chosenThrough
         || sequence < 0) {
       return false;
     }
@@ -638,7 +638,7 @@ public final class PeerDecoder {
     final long base = resign.baseInstance();
     final long chosenThrough = resign.chosenThrough();
     final int successor = resign.successor();
-    if (!isOwnedBy(from, ballot) || !isInstance(base) || !isThrough(chosenThrough)) {
+    if (!isOwnedBy(from, ballot) || !isChosen(base, chosenThrough)) {
       return false;
     }
     handler.onResign(from, ballot, base, chosenThrough, successor);
@@ -788,6 +788,11 @@ public final class PeerDecoder {
   /** Only a ballot's owner may propose in it. */
   private static boolean isOwnedBy(final int nodeId, final long ballot) {
     return Ballot.isValid(ballot) && Ballot.nodeId(ballot) == nodeId;
+  }
+
+  /** A follower acknowledges the instances before a ballot's base, so they must be chosen. */
+  private static boolean isChosen(final long base, final long chosenThrough) {
+    return isInstance(base) && isThrough(chosenThrough) && base <= chosenThrough + 1;
   }
 
   private static boolean isInstance(final long instance) {

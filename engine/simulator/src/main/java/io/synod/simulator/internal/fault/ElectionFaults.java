@@ -75,7 +75,7 @@ public final class ElectionFaults {
             List.of(only),
             List.of(),
             Quorums.majority(1),
-            real.terms(),
+            real.terms().withFormatVersion(FALSE_NUMBER),
             real.highestId(),
             0);
     final List<SimulatedNode> deceived =

@@ -188,7 +188,7 @@ public final class Supervisor {
   /** Returns true if a joining node can reach a node whose configuration lists it. */
   private boolean hasSeed(final SimulatedNode node) {
     return cluster.nodes().stream()
-        .filter(seed -> seed.runs() && watchOf(seed).view().latest().indexOf(node.id()) >= 0)
+        .filter(seed -> seed.runs() && watchOf(seed).view().confirmed().indexOf(node.id()) >= 0)
         .anyMatch(seed -> cluster.network().connects(node.id(), listed(seed)));
   }
 
@@ -210,13 +210,13 @@ public final class Supervisor {
   private void ask(final SimulatedNode node, final MembershipWatch asked, final int askedId) {
     final Configuration known = watchOf(node).view().latest();
     final MembershipWatch.View answer = asked.view();
-    asked.onAsked(listed(node), known.number());
-    watchOf(node).onDiscovered(answer.latest(), answer.isSettled());
+    asked.onAsked(listed(node), watchOf(node).view().confirmed().number());
+    watchOf(node).onDiscovered(answer.confirmed(), answer.isConfirmedSettled());
     cluster
         .history()
         .note(
             ChangeFeature.REMOVED_NODE_RETURNED,
-            answer.latest().hasRemoved(node.id()) && !known.hasRemoved(node.id()));
+            answer.confirmed().hasRemoved(node.id()) && !known.hasRemoved(node.id()));
     cluster
         .history()
         .note(
