@@ -193,6 +193,11 @@
     <data name="bytes" id="5" type="varDataEncoding" description="Contents of the chunk"/>
   </sbe:message>
 
+  <sbe:message name="RetainLog" id="24" description="Asks the receiver to delay compaction while the sender catches up">
+    <field name="sender" id="1" type="Sender"/>
+    <field name="after" id="2" type="int64" description="The sender needs the log after this instance"/>
+  </sbe:message>
+
   <sbe:message name="StateHash" id="22" description="The hash of the sender's state">
     <field name="sender" id="1" type="Sender"/>
     <field name="instance" id="2" type="int64" description="Last instance that was applied to the state"/>
