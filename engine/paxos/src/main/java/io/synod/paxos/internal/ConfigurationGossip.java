@@ -89,6 +89,13 @@ final class ConfigurationGossip {
     return follow(configuration);
   }
 
+  /** A leader refutes the expired claims, so the next claim counts as the first one again. */
+  void onLeaderKnown() {
+    if (latest.number() == confirmed.number()) {
+      expiries = 0;
+    }
+  }
+
   /**
    * Drops a claim that has expired, and returns true if it did.
    *

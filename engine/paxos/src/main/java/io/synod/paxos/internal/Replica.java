@@ -380,7 +380,7 @@ public final class Replica implements PeerHandler {
 
   /**
    * Returns true if this node's own log or data directory confirms the latest configuration, or if
-   * peers have claimed one again after the node had time to find a leader without it.
+   * peers have claimed one again after the node has failed to find a leader without it.
    */
   public boolean isLatestCredible() {
     return gossip.isCredible();
@@ -953,6 +953,9 @@ public final class Replica implements PeerHandler {
     final boolean isCatchingUp =
         (held != heldAtLastCycle || learner.isFetchSuspended()) && leaderId() == NO_LEADER;
     heldAtLastCycle = held;
+    if (leaderId() != NO_LEADER) {
+      gossip.onLeaderKnown();
+    }
     if (gossip.expire(isCatchingUp, nowNs)) {
       followLatest();
       listener.onReconfigured();

@@ -105,6 +105,26 @@ class FalseClaimTest {
     assertEquals(1, cluster.replica(1).latestConfiguration().number());
   }
 
+  /** A leftover node repeats its claim, which is then heard in every election. */
+  @Test
+  void shouldDoubtAConfigurationAgainAfterALeaderHasRefutedIt() {
+    cluster.kill(3);
+    for (int id = 1; id <= 2; id++) {
+      cluster.restart(id);
+      cluster.replica(id).onConfiguration(3, WITHOUT_THEM);
+    }
+    cluster.commit("a");
+    cluster.partition(1);
+    cluster.pass(20 * TIMEOUT_NS);
+
+    for (int id = 1; id <= 2; id++) {
+      cluster.replica(id).onConfiguration(3, WITHOUT_THEM);
+
+      assertEquals(WITHOUT_THEM, cluster.replica(id).latestConfiguration());
+      assertFalse(cluster.replica(id).isLatestCredible());
+    }
+  }
+
   @Test
   void shouldNotBelieveADistantChosenPrefixOfAnAccept() {
     cluster.replica(2).onAccept(3, NEXT, 2, 2, FAR, bytes("x"), 0, 1);

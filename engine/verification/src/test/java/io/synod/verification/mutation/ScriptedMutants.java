@@ -101,6 +101,9 @@ final class ScriptedMutants {
           mutant("claim never expires", "an unconfirmed configuration expires")
               .edit("Replica", "expireClaim(); if (log", "if (log")
               .failsTest(FALSE_CLAIM, "shouldDropAConfigurationThatTheLogDoesNotConfirm"),
+          mutant("refuted claim remembered", "a leader refutes the expired claims")
+              .edit("Replica", "gossip.onLeaderKnown();", "")
+              .failsTest(FALSE_CLAIM, "shouldDoubtAConfigurationAgainAfterALeaderHasRefutedIt"),
           mutant("rejects ignored in the next ballot", "the next ballot exceeds a rejected one")
               .edit("Replica", "election.onSeen(promised);", "")
               .failsTest(
