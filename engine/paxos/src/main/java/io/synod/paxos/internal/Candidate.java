@@ -12,6 +12,12 @@ final class Candidate {
    */
   private static final int MAX_ALLOWANCE_TIMEOUTS = 64;
 
+  /**
+   * Bounds the delay of a late promise, relative to the patience of its campaign. The acceptor may
+   * have been paused for hours, and a waiting candidate keeps the others from campaigning.
+   */
+  private static final int MAX_LATENESS_FACTOR = 8;
+
   private final ReplicaSettings settings;
   private final Log log;
   private final PeerSender peers;
@@ -106,7 +112,7 @@ final class Candidate {
       final long nowNs) {
     if (hasTimedOut && ballot == this.ballot) {
       hasTimedOut = false;
-      lateNs = nowNs - preparedNs;
+      lateNs = Math.min(nowNs - preparedNs, MAX_LATENESS_FACTOR * patienceNs);
     }
     if (!active || ballot != this.ballot || !asked || attempt > this.attempt) {
       counts.increment(ReplicaCounter.STALE);

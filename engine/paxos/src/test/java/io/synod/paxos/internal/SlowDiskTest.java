@@ -44,4 +44,23 @@ class SlowDiskTest {
 
     assertNotEquals(Replica.NO_LEADER, cluster.leader(), cluster::toString);
   }
+
+  /** The Prepares of a candidate that hears nobody keep the other nodes from campaigning. */
+  @Test
+  void shouldNotTakeALongPauseOfAPeerForASlowDisk() {
+    final ScriptedCluster cluster = ScriptedCluster.of(1, 2, 3);
+    final Replica candidate = cluster.replica(1);
+    cluster.kill(2, 3);
+    cluster.elect(1);
+    cluster.pass(100 * TIMEOUT_NS);
+    candidate.onPromise(2, 1, candidate.ballot(), 0, 1, 0, 1, ReplicaFixture.none());
+    cluster.restart(2);
+    cluster.restart(3);
+    cluster.lose(message -> message.to() == 1);
+
+    cluster.elect(1);
+    cluster.pass(30 * TIMEOUT_NS);
+
+    assertNotEquals(Replica.NO_LEADER, cluster.leader(), cluster::toString);
+  }
 }

@@ -52,8 +52,11 @@ final class ScriptedMutants {
               .edit("Log", "return store.durablePosition() < promisePosition;", "return false;")
               .failsTest(SLOW_DISK, "shouldElectALeaderIfAllDisksAreSlow"),
           mutant("late promise ignored", "a late promise extends the next campaign")
-              .edit("Candidate", "lateNs = nowNs - preparedNs;", "")
+              .edit("Candidate", "2 * lateNs", "0")
               .failsTest(SLOW_DISK, "shouldElectALeaderIfOnlyTheOtherDisksAreSlow"),
+          mutant("pause taken for a slow disk", "the patience of a candidate grows in steps")
+              .edit("Candidate", "MAX_LATENESS_FACTOR * patienceNs", "Long.MAX_VALUE")
+              .failsTest(SLOW_DISK, "shouldNotTakeALongPauseOfAPeerForASlowDisk"),
           mutant("highest round believed", "a peer's round is bounded")
               .edit("Election", "return round <= maxRound;", "return true;")
               .failsTest(FALSE_CLAIM, "shouldSurviveTheHighestRound"),
