@@ -30,7 +30,7 @@ final class PhaseOneMutants {
                   "if (!active || log.durablePosition() < position) {",
                   "if (!active) {"),
           mutant("ballot reused after a restart", "a node's own ballots are never used again")
-              .edit("Election", "Math.max(log.promised(), highestSeen)", "highestSeen")
+              .edit("Election", "Math.max(log.promised(), highestSeen)) + 1", "highestSeen) + 1")
               .edit("Log", "if (ballot <= promised()) {", "if (false) {"),
           mutant("ballot reused at the next election", "a node's own ballots are never used again")
               .edit(
