@@ -29,6 +29,7 @@ final class LogRetention {
   private long[] neededAfter = {};
 
   private long[] heardNs = {};
+  private boolean hasSent;
   private long sentNs;
 
   LogRetention(final SnapshotSettings settings, final SnapshotSender sender) {
@@ -56,9 +57,10 @@ final class LogRetention {
 
   /** Asks all peers to retain the log after an instance, at most once in a retry interval. */
   void request(final long after, final long nowNs) {
-    if (nowNs - sentNs < retryNs) {
+    if (hasSent && nowNs - sentNs < retryNs) {
       return;
     }
+    hasSent = true;
     sentNs = nowNs;
     for (int i = 0; i < peers.size(); i++) {
       if (peers.get(i).id() != nodeId) {
