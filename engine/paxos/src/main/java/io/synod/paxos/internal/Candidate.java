@@ -13,7 +13,7 @@ final class Candidate {
   private static final int MAX_ALLOWANCE_TIMEOUTS = 64;
 
   /**
-   * Bounds the delay of a late promise, relative to the patience of its campaign. The acceptor may
+   * Bounds the delay of a late promise, relative to the timeout of its campaign. The acceptor may
    * have been paused for hours, and a waiting candidate keeps the others from campaigning.
    */
   private static final int MAX_LATENESS_FACTOR = 8;
@@ -37,7 +37,7 @@ final class Candidate {
   /** How long the acceptors took to answer the previous campaign, if that was too long. */
   private long lateNs;
 
-  private long patienceNs;
+  private long timeoutNs;
   private boolean hasTimedOut;
 
   Candidate(
@@ -72,7 +72,7 @@ final class Candidate {
     asked = false;
     attempt = 0;
     startedNs = nowNs;
-    patienceNs = settings.electionTimeoutNs() + 2 * lateNs;
+    timeoutNs = settings.electionTimeoutNs() + 2 * lateNs;
     lateNs = 0;
     hasTimedOut = false;
     promises.reset();
@@ -96,7 +96,7 @@ final class Candidate {
    * cluster with slow disks.
    */
   boolean isOverdue(final long nowNs) {
-    hasTimedOut = asked && nowNs - preparedNs > patienceNs + 2 * (preparedNs - startedNs);
+    hasTimedOut = asked && nowNs - preparedNs > timeoutNs + 2 * (preparedNs - startedNs);
     return hasTimedOut;
   }
 
@@ -112,7 +112,7 @@ final class Candidate {
       final long nowNs) {
     if (hasTimedOut && ballot == this.ballot) {
       hasTimedOut = false;
-      lateNs = Math.min(nowNs - preparedNs, MAX_LATENESS_FACTOR * patienceNs);
+      lateNs = Math.min(nowNs - preparedNs, MAX_LATENESS_FACTOR * timeoutNs);
     }
     if (!active || ballot != this.ballot || !asked || attempt > this.attempt) {
       counts.increment(ReplicaCounter.STALE);

@@ -58,7 +58,7 @@ final class CoreDigest {
   private static final Map<String, Set<String>> LEFT_OUT_FIELDS =
       Map.of(
           "Replica", Set.of("nowNs", "heldAtLastCycle", "earlyBallot", "earlyAttempt"),
-          "Candidate", Set.of("startedNs", "position", "lateNs", "patienceNs", "hasTimedOut"),
+          "Candidate", Set.of("startedNs", "position", "lateNs", "timeoutNs", "hasTimedOut"),
           "LeadershipTransfer", Set.of("startedNs"),
           "Leader",
               Set.of(

@@ -31,7 +31,7 @@ final class ScriptedMutants {
                   "server.internal.snapshot.SnapshotManagerTest",
                   "shouldSealIfItsNewestSnapshotCoversTheCorruptRecord"),
           mutant("slow snapshot source abandoned", "a repeated transfer waits longer")
-              .edit("SnapshotFetcher", "Math.min(MAX_PATIENCE, 2 * patience)", "1")
+              .edit("SnapshotFetcher", "Math.min(MAX_SLOWDOWN, 2 * slowdown)", "1")
               .failsTest(
                   "server.internal.snapshot.SnapshotFetcherTest",
                   "shouldWarnAndWaitLongerEachTimeThatItAbandonsATransfer"),
@@ -54,8 +54,8 @@ final class ScriptedMutants {
           mutant("late promise ignored", "a late promise extends the next campaign")
               .edit("Candidate", "2 * lateNs", "0")
               .failsTest(SLOW_DISK, "shouldElectALeaderIfOnlyTheOtherDisksAreSlow"),
-          mutant("pause taken for a slow disk", "the patience of a candidate grows in steps")
-              .edit("Candidate", "MAX_LATENESS_FACTOR * patienceNs", "Long.MAX_VALUE")
+          mutant("pause taken for a slow disk", "the timeout of a candidate grows in steps")
+              .edit("Candidate", "MAX_LATENESS_FACTOR * timeoutNs", "Long.MAX_VALUE")
               .failsTest(SLOW_DISK, "shouldNotTakeALongPauseOfAPeerForASlowDisk"),
           mutant("highest round believed", "a peer's round is bounded")
               .edit("Election", "return round <= maxRound;", "return true;")

@@ -41,7 +41,7 @@ final class SnapshotFetcher implements AutoCloseable {
   private static final int MAX_BACKOFF = 4;
 
   /** Each abandoned transfer doubles all timeouts, up to this factor, until one has finished. */
-  private static final int MAX_PATIENCE = 64;
+  private static final int MAX_SLOWDOWN = 64;
 
   private final int nodeId;
   private final SnapshotDisk disk;
@@ -66,7 +66,7 @@ final class SnapshotFetcher implements AutoCloseable {
   private long requestedNs;
   private long receivedAtSwitch;
   private int backoff = 1;
-  private int patience = 1;
+  private int slowdown = 1;
   private int source = NO_NODE;
 
   /** The index of this node's upstream, or {@link #NO_NODE} if it has none. */
@@ -254,7 +254,7 @@ final class SnapshotFetcher implements AutoCloseable {
   }
 
   private long timeoutNs() {
-    return retryNs * backoff * patience;
+    return retryNs * backoff * slowdown;
   }
 
   private boolean mayAskAhead() {
@@ -273,7 +273,7 @@ final class SnapshotFetcher implements AutoCloseable {
       requestedNs = nowNs - timeoutNs();
       if (refusals >= nodes.size()) {
         // The only source may be slower than the timeout, and then every attempt would end here.
-        patience = Math.min(MAX_PATIENCE, 2 * patience);
+        slowdown = Math.min(MAX_SLOWDOWN, 2 * slowdown);
         onFailed(transfer, "its source does not answer, and no other node has the same snapshot");
       }
     }
@@ -419,7 +419,7 @@ final class SnapshotFetcher implements AutoCloseable {
   private void onFinished(final long transferId, final long finished) {
     if (transferId == transfer) {
       state = State.IDLE;
-      patience = 1;
+      slowdown = 1;
       owner.onFetched(finished);
     }
   }
