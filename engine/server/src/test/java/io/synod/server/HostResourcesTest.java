@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,6 +45,14 @@ class HostResourcesTest {
   void shouldRefuseStreamsBeforeDescriptorsRunOut() throws Exception {
     assumeTrue(Files.exists(Path.of("/proc/self/limits")), "needs Linux");
     runChild(List.of(), "ulimit -n 512", "descriptors");
+  }
+
+  @Test
+  void shouldNotBlameSpaceForADeletedAeronDirectory() {
+    try (ClientDriver driver = new ClientDriver(null, false, true)) {
+      IoUtil.delete(driver.aeron().context().aeronDirectory(), false);
+      assertRefused("was deleted; restart this process", driver);
+    }
   }
 
   /** The child process. */

@@ -1,5 +1,6 @@
 package io.synod.client.internal.driver;
 
+import io.aeron.CncFileDescriptor;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.buffer.FileStoreLogFactory;
 import io.aeron.driver.buffer.LogFactory;
@@ -11,6 +12,8 @@ import io.aeron.exceptions.AeronException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -163,7 +166,7 @@ final class ReservingLogFactory implements LogFactory {
 
   private void requireSpace(final long bytes) {
     if (context.aeronDirectory().getUsableSpace() < bytes) {
-      throw rejection(HostLimits.outOfSpace(context.aeronDirectory().toPath()));
+      throw rejection(directoryFault());
     }
   }
 
@@ -184,10 +187,18 @@ final class ReservingLogFactory implements LogFactory {
     // The cause's own message names the file, so each failure would take its own entry in the
     // driver's error log.
     final boolean isDescriptors = String.valueOf(cause.getMessage()).contains("open files");
-    return rejection(
-        isDescriptors
-            ? HostLimits.outOfDescriptors()
-            : HostLimits.outOfSpace(context.aeronDirectory().toPath()));
+    return rejection(isDescriptors ? HostLimits.outOfDescriptors() : directoryFault());
+  }
+
+  /** Explains why a file cannot be created. A deleted directory also reports no usable space. */
+  private String directoryFault() {
+    final Path directory = context.aeronDirectory().toPath();
+    return Files.notExists(directory.resolve(CncFileDescriptor.CNC_FILE))
+        ? "the Aeron directory "
+            + directory
+            + " was deleted; restart this process, and keep cleaners such as systemd's RemoveIPC"
+            + " away from it"
+        : HostLimits.outOfSpace(directory);
   }
 
   private static AeronEvent rejection(final String reason) {
