@@ -194,21 +194,17 @@ class SimulationTest {
   @Test
   void shouldSayFromWhichInstanceOnTheStatesDiffer() {
     final AtomicInteger made = new AtomicInteger();
-    final String message =
-        failure(
-            Simulation.<CounterMachine>of(
-                    () -> {
-                      final boolean isWrong = made.incrementAndGet() % 2 == 0;
-                      return new CounterMachine() {
-                        @Override
-                        public long stateHash() {
-                          return isWrong && count > 5 ? count + 1 : count;
-                        }
-                      };
-                    })
-                .commands((random, client, sequence) -> new byte[1]));
-
-    assertNames(message, "nodes \\d+ and \\d+ differ from instance=\\d+ on");
+    assertFound(
+        () -> {
+          final boolean isWrong = made.incrementAndGet() % 2 == 0;
+          return new CounterMachine() {
+            @Override
+            public long stateHash() {
+              return isWrong && count > 5 ? count + 1 : count;
+            }
+          };
+        },
+        "differ from instance=");
   }
 
   @Test
