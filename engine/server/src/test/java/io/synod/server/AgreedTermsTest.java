@@ -176,13 +176,20 @@ class AgreedTermsTest implements ReplyListener {
     send(client, SHORT);
   }
 
+  /** A node that already holds the chosen change stops during its start. */
   private void assertStops(final int id, final String remedy) {
-    start(id, false);
     final String failure =
-        assertThrows(RuntimeException.class, () -> cluster.await("the stop", () -> false))
+        assertThrows(
+                RuntimeException.class,
+                () -> {
+                  start(id, false);
+                  cluster.await("the stop", () -> false);
+                })
             .getMessage();
     assertTrue(failure.startsWith("node " + id) && failure.contains(remedy), failure);
-    cluster.stop(id);
+    if (cluster.runner(id) != null) {
+      cluster.stop(id);
+    }
   }
 
   private void assertNotReady(final MembershipChange change, final String reason) {
