@@ -217,12 +217,16 @@ final class NodeRoutes {
    */
   private static <T> CompletableFuture<T> watch(
       final AdminSource node, final CompletableFuture<T> result) {
+    failOnceStale(node, result);
+    return result;
+  }
+
+  private static void failOnceStale(final AdminSource node, final CompletableFuture<?> result) {
     if (node.isStale()) {
       result.completeExceptionally(new IllegalStateException(describeStale(node)));
     } else if (!result.isDone()) {
-      STALL_CHECK.execute(() -> watch(node, result));
+      STALL_CHECK.execute(() -> failOnceStale(node, result));
     }
-    return result;
   }
 
   private static String describeStale(final AdminSource node) {
