@@ -24,6 +24,7 @@ import io.synod.codec.internal.frame.FrameWriter;
 import io.synod.codec.internal.frame.MessageKeys;
 import io.synod.codec.internal.frame.MessageSigner;
 import io.synod.server.internal.metrics.Metric;
+import io.synod.server.internal.transport.TransportException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -441,16 +442,13 @@ class FeedTest {
       cluster.stop(1);
       final Path events = directory.resolve("node-1").resolve("feed");
       delete(events);
-      Files.createFile(events);
       final Path noDirectory = Files.createFile(directory.resolve("aeron"));
       final NodeContext context = cluster.context(1).aeronDirectory(noDirectory);
 
-      final IllegalStateException thrown =
-          assertThrows(
-              IllegalStateException.class,
-              () -> SynodNode.launchOnCallerThread(context, new Publisher()));
+      assertThrows(
+          TransportException.class, () -> SynodNode.launchOnCallerThread(context, new Publisher()));
 
-      assertTrue(thrown.getMessage().contains("events"), thrown::getMessage);
+      assertTrue(Files.isDirectory(events));
     }
   }
 

@@ -286,10 +286,9 @@ class BrokenNetworkTest {
     final int instance = ++sequence;
     for (int i = 0; i < count; i++) {
       cluster.send(
-          () ->
-              cluster.node(1).peers().accept(BALLOT, instance, instance, 0, value, 0, VALUE_BYTES));
+          () -> cluster.node(1).peers().accept(BALLOT, 1, instance, 0, value, 0, VALUE_BYTES));
     }
-    final String accept = "accept 1 " + BALLOT + " " + instance + " ";
+    final String accept = "accept 1 " + BALLOT + " 1 " + instance + " ";
     cluster.await(
         "the Accepts arrive",
         () ->
