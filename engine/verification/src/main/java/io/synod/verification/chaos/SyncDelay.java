@@ -95,8 +95,12 @@ record SyncDelay(Path file) {
     final long[] program = {FILTER.length, Memory.nativeValue(filter)};
     final long flags = SECCOMP_FILTER_FLAG_NEW_LISTENER | SECCOMP_FILTER_FLAG_TSYNC_ESRCH;
     call("prctl", PR_SET_NO_NEW_PRIVS, 1L, 0L, 0L, 0L);
-    final int listener = call("syscall", SYS_SECCOMP, SECCOMP_SET_MODE_FILTER, flags, program);
-    Reference.reachabilityFence(filter);
+    final int listener;
+    try {
+      listener = call("syscall", SYS_SECCOMP, SECCOMP_SET_MODE_FILTER, flags, program);
+    } finally {
+      Reference.reachabilityFence(filter);
+    }
     if (listener < 0) {
       throw new UserException("seccomp failed with errno " + Native.getLastError());
     }

@@ -30,6 +30,7 @@ class StuckLeaderTest {
   private volatile CompletableFuture<Void> released = CompletableFuture.completedFuture(null);
 
   @Test
+  @SuppressWarnings("FutureReturnValueIgnored") // The hash only serves to block the thread.
   void shouldFindTheNewLeaderAndRemoveTheStuckOne(@TempDir final Path temp) {
     try (SumCluster cluster = new SumCluster(5, temp, CommandRun.freePort(), 3)) {
       final NodeRunner stuck = startWithLeader(cluster);
