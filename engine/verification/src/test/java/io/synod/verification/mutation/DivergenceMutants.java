@@ -12,7 +12,10 @@ final class DivergenceMutants {
               .edit(
                   "DivergenceDetector", "round.instance == instance", "round.instance >= instance"),
           mutant("no comparison after a start", "a node compares its state soon after it starts")
-              .edit("HashSchedule", "isEnabled() ? from : NONE", "NONE"),
+              .edit("HashSchedule", "isEnabled() ? from : NONE", "NONE")
+              .failsTest(
+                  "paxos.internal.DivergenceDetectorTest",
+                  "shouldCompareOnceAfterTheStartOfAnIdleCluster"),
           mutant("state hash reported for a later instance", "a state hash names its instance")
               .edit(
                   "DivergenceDetector",
