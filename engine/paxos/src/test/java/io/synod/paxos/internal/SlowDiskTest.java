@@ -1,6 +1,7 @@
 package io.synod.paxos.internal;
 
 import static io.synod.paxos.internal.ScriptedCluster.TIMEOUT_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.util.List;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.Test;
 /** An election needs a few fsyncs, however long they take. */
 class SlowDiskTest {
   private static final int SYNCS = 8;
+  private static final long RIVAL = Ballot.of(5, 3);
 
   @Test
   void shouldElectALeaderIfAllDisksAreSlow() {
@@ -62,5 +64,34 @@ class SlowDiskTest {
     cluster.pass(30 * TIMEOUT_NS);
 
     assertNotEquals(Replica.NO_LEADER, cluster.leader(), cluster::toString);
+  }
+
+  @Test
+  void shouldNotCampaignWhileItSyncsAPromise() {
+    final ScriptedCluster cluster =
+        new ScriptedCluster(Configuration.servers(1, 2, 3), id -> 20 * TIMEOUT_NS);
+    cluster.kill(3);
+    cluster.replica(2).onPrepare(3, RIVAL, 1, 0);
+
+    cluster.pass(10 * TIMEOUT_NS);
+
+    assertEquals(RIVAL, cluster.replica(2).ballot());
+  }
+
+  @Test
+  void shouldGiveARivalTheTimeThatItsOwnFsyncTook() {
+    final ScriptedCluster cluster =
+        new ScriptedCluster(Configuration.servers(1, 2, 3), id -> 5 * TIMEOUT_NS);
+    final Replica candidate = cluster.replica(1);
+    cluster.kill(3);
+    cluster.lose(message -> message.name().equals(message.from() == 1 ? "prepare" : "preVote"));
+    cluster.elect(1);
+    cluster.pass(6 * TIMEOUT_NS);
+    final long ballot = candidate.ballot();
+
+    candidate.onReject(2, ballot, RIVAL);
+    cluster.pass(4 * TIMEOUT_NS);
+
+    assertEquals(ballot, candidate.ballot());
   }
 }

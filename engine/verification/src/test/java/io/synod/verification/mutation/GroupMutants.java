@@ -18,12 +18,12 @@ final class GroupMutants {
               .edit("ReplicaGroup", "changes::close,", "")
               .caughtBy("not answered at a shutdown"),
           mutant("no wait after being outbid", "a rival gets time to sync its ballot")
-              .needs(Fault.SLOW_ELECTION)
               .edit(
                   "RoleTransitions",
                   "isOutbid ? nowNs + candidate.syncAllowanceNs() : nowNs",
                   "nowNs")
-              .caughtBy("slow disks"),
+              .failsTest(
+                  "paxos.internal.SlowDiskTest", "shouldGiveARivalTheTimeThatItsOwnFsyncTook"),
           mutant("claim passed on", "a node sends only confirmed configurations")
               .needs(Fault.FALSE_CLAIM)
               .edit(

@@ -50,7 +50,7 @@ final class ScriptedMutants {
                   "shouldFinishATransferAlthoughNewerSnapshotsDeleteTheFile"),
           mutant("election during an fsync", "no campaign starts while a promise is synced")
               .edit("Log", "return store.durablePosition() < promisePosition;", "return false;")
-              .failsTest(SLOW_DISK, "shouldElectALeaderIfAllDisksAreSlow"),
+              .failsTest(SLOW_DISK, "shouldNotCampaignWhileItSyncsAPromise"),
           mutant("late promise ignored", "a late promise extends the next campaign")
               .edit("Candidate", "2 * lateNs", "0")
               .failsTest(SLOW_DISK, "shouldElectALeaderIfOnlyTheOtherDisksAreSlow"),
