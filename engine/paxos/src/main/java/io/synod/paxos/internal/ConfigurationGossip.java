@@ -30,6 +30,8 @@ final class ConfigurationGossip {
   private final long claimNs;
   private Configuration confirmed;
   private Configuration latest;
+  private int claimant;
+  private boolean isWithdrawn;
   private int expiries;
   private long expiredNs;
   private long progressNs;
@@ -80,13 +82,25 @@ final class ConfigurationGossip {
   }
 
   /** Records a peer's claim, and returns true if it is the new latest configuration. */
-  boolean onClaimed(final Configuration configuration, final long nowNs) {
+  boolean onClaimed(final int from, final Configuration configuration, final long nowNs) {
     if (configuration.number() <= latest.number()
         || (expiries > 0 && nowNs - expiredNs < claimNs)) {
       return false;
     }
     progressNs = nowNs;
+    claimant = from;
+    isWithdrawn = false;
     return follow(configuration);
+  }
+
+  /**
+   * Records the number of a peer's configuration. If the claimant contradicts its claim, the values
+   * that it supplies lead to no change, so they no longer postpone the expiry.
+   */
+  void onReported(final int from, final int number) {
+    if (from == claimant) {
+      isWithdrawn = number < latest.number();
+    }
   }
 
   /** A leader refutes the expired claims, so the next claim counts as the first one again. */
@@ -102,7 +116,7 @@ final class ConfigurationGossip {
    * @param isCatchingUp whether this node has made progress towards the change since the last call.
    */
   boolean expire(final boolean isCatchingUp, final long nowNs) {
-    if (latest.number() == confirmed.number() || isCatchingUp) {
+    if (latest.number() == confirmed.number() || (isCatchingUp && !isWithdrawn)) {
       progressNs = nowNs;
     }
     if (nowNs - progressNs <= claimNs << Math.min(expiries, MAX_DOUBLINGS)) {

@@ -926,7 +926,8 @@ public final class Replica implements PeerHandler {
 
   @Override
   public void onConfiguration(final int from, final Configuration latest) {
-    if (isPlausible(latest) && gossip.onClaimed(latest, nowNs)) {
+    gossip.onReported(from, latest.number());
+    if (isPlausible(latest) && gossip.onClaimed(from, latest, nowNs)) {
       followLatest();
       listener.onReconfigured();
     } else if (latest.number() < gossip.confirmed().number()) {

@@ -180,6 +180,21 @@ class FalseClaimTest {
     assertTrue(cluster.replica(2).isOutOfRounds());
   }
 
+  /** The claimant supplies new values, which must not count as progress towards its claim. */
+  @Test
+  void shouldDropAConfigurationThatItsSenderNoLongerClaims() {
+    cluster.restart(2);
+    cluster.replica(2).onConfiguration(3, WITHOUT_THEM);
+    cluster.replica(2).onConfiguration(3, cluster.replica(3).configuration());
+
+    for (int i = 0; i < 15; i++) {
+      cluster.propose(1, "v" + i);
+      cluster.pass(TIMEOUT_NS);
+    }
+
+    assertEquals(1, cluster.replica(2).latestConfiguration().number());
+  }
+
   private void survivePromise(final long chosenThrough, final VoteRanges votes) {
     final Replica candidate = cluster.replica(1);
     cluster.partition(1);

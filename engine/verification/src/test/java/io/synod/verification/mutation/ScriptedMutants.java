@@ -72,6 +72,9 @@ final class ScriptedMutants {
                   "instance <= Math.max(log.lastInstance(), heartbeatTail) + Log.MAX_GAP",
                   "true")
               .failsTest(FALSE_CLAIM, "shouldNotVoteInADistantInstance"),
+          mutant("withdrawn claim kept", "a claim expires once its sender contradicts it")
+              .edit("ConfigurationGossip", "isCatchingUp && !isWithdrawn", "isCatchingUp")
+              .failsTest(FALSE_CLAIM, "shouldDropAConfigurationThatItsSenderNoLongerClaims"),
           mutant("false heartbeat remembered", "the leader's next heartbeat refutes a false one")
               .edit("Replica", "follower.isRefutedBy(tail, sequence)", "false")
               .failsTest(FALSE_CLAIM, "shouldForgetAHeartbeatThatTheLeadersNextOneRefutes"),
