@@ -19,7 +19,6 @@ import io.synod.server.internal.health.HealthSettings;
 import io.synod.server.internal.journal.DiskQuota;
 import io.synod.server.internal.journal.JournalSettings;
 import io.synod.server.internal.snapshot.SnapshotSettings;
-import io.synod.server.internal.transport.SentinelSocket;
 import io.synod.server.internal.transport.TransportSettings;
 import io.synod.server.internal.wire.WireConfig;
 import java.nio.file.Path;
@@ -86,8 +85,7 @@ public final class PackageSettings {
         config.termLength(),
         config.maxValueLength(),
         maxSenders,
-        config.get(NodeSettings.CRASH_HINTS)
-            && !config.httpPort().equals(Integer.toString(SentinelSocket.portOf(bindAddress))),
+        config.get(NodeSettings.CRASH_HINTS),
         config.profile() == Profile.SMALL
             ? TransportSettings.Limits.SMALL
             : TransportSettings.Limits.DEFAULT);

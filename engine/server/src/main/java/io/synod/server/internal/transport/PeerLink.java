@@ -1,6 +1,5 @@
 package io.synod.server.internal.transport;
 
-import io.synod.client.internal.protocol.Endpoint;
 import io.synod.paxos.internal.Member;
 import io.synod.server.internal.runtime.ErrorLog;
 import io.synod.server.internal.transport.PeerMonitor.Activity;
@@ -31,7 +30,6 @@ final class PeerLink implements AutoCloseable {
   private final PeerPublication[] publications;
   private final Activity activity = new Activity();
   private final PeerMonitor monitor;
-  private final SentinelWatcher watcher;
 
   private Route route;
   private long naks;
@@ -63,16 +61,8 @@ final class PeerLink implements AutoCloseable {
     bulk = new PeerPublication(runtime, PeerStream.BULK.id(), retryNs, counts, listener);
     publications = new PeerPublication[] {broadcast, control, bulk};
     monitor = new PeerMonitor(settings, channels, peer, activity, listener);
-    watcher =
-        new SentinelWatcher(
-            monitor::address,
-            SentinelSocket.portOf(Endpoint.parse(peer.address())),
-            "synod-watch-" + settings.nodeId() + "-" + peer.id());
     // A thread that the node's thread started would inherit its CPU affinity.
     runtime.worker().execute(monitor::start);
-    if (settings.crashHints()) {
-      runtime.worker().execute(watcher::start);
-    }
   }
 
   /** Whether this link leads to a member at its current address. */
@@ -102,12 +92,12 @@ final class PeerLink implements AutoCloseable {
 
   /** Whether the death of the peer's process would raise a hint. */
   boolean hasCrashHintConnection() {
-    return watcher.isConnected();
+    return false;
   }
 
   /** Returns true once after the peer's process seems to have died. */
   boolean takeCrashHint() {
-    return watcher.takeHint();
+    return false;
   }
 
   /** Whether Accepts and heartbeats would reach the peer now, as far as this node can tell. */
@@ -168,7 +158,6 @@ final class PeerLink implements AutoCloseable {
    */
   boolean retire(final long nowNs) {
     monitor.close();
-    watcher.close();
     boolean isDone = true;
     for (final PeerPublication publication : publications) {
       publication.revoke();
@@ -180,7 +169,7 @@ final class PeerLink implements AutoCloseable {
 
   @Override
   public void close() {
-    CloseHelper.quietCloseAll(monitor, watcher, broadcast, control, bulk);
+    CloseHelper.quietCloseAll(monitor, broadcast, control, bulk);
   }
 
   private void watchBroadcast(final long nowNs) {

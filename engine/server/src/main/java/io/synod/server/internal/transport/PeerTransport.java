@@ -5,14 +5,12 @@ import io.aeron.logbuffer.BufferClaim;
 import io.synod.codec.internal.frame.MessageSigner;
 import io.synod.paxos.internal.Member;
 import io.synod.server.internal.runtime.ErrorLog;
-import io.synod.server.internal.runtime.SideFunction;
 import io.synod.server.internal.wire.DecoderListener;
 import io.synod.server.internal.wire.MessageKind;
 import io.synod.server.internal.wire.PeerDecoder;
 import io.synod.server.internal.wire.PeerNetwork;
 import io.synod.server.internal.wire.PeerOutput;
 import io.synod.server.internal.wire.PeerStream;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -58,11 +56,6 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
   private final PeerAdapter adapter;
   private final ArrivalCounter arrivals;
 
-  /** Null if crash hints are off or the port is in use. */
-  private SentinelSocket sentinel;
-
-  private final SideFunction crashHints;
-
   private PeerLink[] links = {};
   private Broadcast broadcast = new Broadcast(List.of(), new PeerPublication[0], counts);
 
@@ -91,7 +84,6 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
     channels = new PeerChannels(settings, runtime.socketBufferBytes());
     arrivals = new ArrivalCounter(settings, counts, listener);
     adapter = new PeerAdapter(runtime, channels, counts, listener);
-    crashHints = new SideFunction("crash hints", this::openSentinel, listener::onWarning);
   }
 
   /**
@@ -211,7 +203,6 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
         () ->
             Stream.of(
                     invalid.stream(),
-                    Stream.of(crashHints.problem()),
                     Arrays.stream(linked).flatMap(PeerLink::problems),
                     receivers.stream().flatMap(PeerReceiver::problems))
                 .flatMap(stream -> stream);
@@ -307,27 +298,7 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
   public void close() {
     CloseHelper.quietCloseAll(links);
     CloseHelper.quietCloseAll(retiring);
-    crashHints.close();
-    CloseHelper.quietClose(sentinel);
     adapter.close();
-  }
-
-  private void openSentinel() {
-    try {
-      sentinel =
-          settings.crashHints()
-              ? new SentinelSocket(settings.bindAddress(), "synod-sentinel-" + settings.nodeId())
-              : null;
-    } catch (final IOException e) {
-      throw new TransportException(
-          "cannot listen on TCP port "
-              + SentinelSocket.portOf(settings.bindAddress())
-              + " ("
-              + e.getMessage()
-              + "), so its peers notice a crash only after election.timeout.ms: free the port, or"
-              + " set crash.hints=false",
-          e);
-    }
   }
 
   private boolean offerGathered(final DirectBuffer value, final int offset, final int length) {

@@ -24,7 +24,7 @@ import java.util.List;
  * @param driverIdle the idle strategy of the media driver's own threads.
  * @param termBytes the term length of the streams that carry values.
  * @param maxSenders the maximum number of senders on one stream, authenticated or not.
- * @param crashHints whether the node has a {@link SentinelSocket} and watches those of its peers.
+ * @param crashHints whether the loss of a connection to a peer counts as a sign of its crash.
  */
 public record TransportSettings(
     long clusterId,
