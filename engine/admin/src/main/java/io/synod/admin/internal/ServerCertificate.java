@@ -1,5 +1,6 @@
 package io.synod.admin.internal;
 
+import io.synod.client.internal.tls.Pem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.client.internal.tls.Pem;
 import io.synod.server.EchoMachine;
 import io.synod.server.NodeContext;
 import io.synod.server.SynodNode;

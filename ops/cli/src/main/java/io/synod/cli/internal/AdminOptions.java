@@ -1,6 +1,6 @@
 package io.synod.cli.internal;
 
-import io.synod.admin.internal.Pem;
+import io.synod.client.internal.tls.Pem;
 import io.synod.codec.internal.frame.PrivateFile;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;

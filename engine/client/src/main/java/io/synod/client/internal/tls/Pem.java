@@ -1,4 +1,4 @@
-package io.synod.admin.internal;
+package io.synod.client.internal.tls;
 
 import io.synod.codec.internal.frame.PrivateFile;
 import java.io.ByteArrayOutputStream;
@@ -58,7 +58,7 @@ public final class Pem {
   }
 
   /** Returns the private key that belongs to a certificate's public key. */
-  static PrivateKey privateKey(final Path file, final PublicKey publicKey) {
+  public static PrivateKey privateKey(final Path file, final PublicKey publicKey) {
     final Matcher block = KEY.matcher(String.join("", PrivateFile.lines(file)));
     if (!block.find()) {
       throw new IllegalArgumentException(
