@@ -62,6 +62,7 @@
     <agrona.version>2.4.1</agrona.version>
     <archunit.version>1.5.0</archunit.version>
     <batik.version>1.19</batik.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <byte-buddy.version>1.18.17</byte-buddy.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>
     <commonmark.version>0.33.0</commonmark.version>
@@ -341,6 +342,11 @@
         <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
         <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcpkix-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
         <groupId>com.code-intelligence</groupId>

@@ -7,6 +7,8 @@ import io.synod.client.internal.core.SessionToken;
 import io.synod.client.internal.net.TransportConfig;
 import io.synod.client.internal.protocol.ClientLimits;
 import io.synod.client.internal.protocol.Endpoint;
+import io.synod.client.internal.tls.Identity;
+import io.synod.client.internal.tls.TlsContext;
 import io.synod.codec.internal.frame.CommandEntry;
 import io.synod.codec.internal.frame.MessageKeys;
 import java.nio.file.Path;
@@ -55,6 +57,8 @@ public final class ClientContext {
   private long leaderTimeoutMs = 400;
   private Credentials credentials = Credentials.NONE;
   private Path keyFile;
+  private List<Path> tlsFiles = List.of();
+  private TlsContext tls;
   private String resumeToken = "";
   private long resumeFrom;
   private boolean readOnly;
@@ -253,6 +257,31 @@ public final class ClientContext {
   }
 
   /**
+   * Turns on mutual TLS with a directory that {@code synod init} or {@code synod cert issue} has
+   * written. It holds {@code tls.crt}, {@code tls.key} and {@code ca.crt}.
+   */
+  public ClientContext tls(final Path directory) {
+    return tls(
+        directory.resolve(TlsContext.CERTIFICATE_FILE),
+        directory.resolve(TlsContext.KEY_FILE),
+        directory.resolve(TlsContext.AUTHORITIES_FILE));
+  }
+
+  /**
+   * Turns on mutual TLS, which a cluster with TLS requires. The name in the certificate is the
+   * client's principal. New connections use renewed files without a restart.
+   *
+   * @param certificate the PEM file with the client's certificate, followed by those of
+   *     intermediate authorities.
+   * @param key the PEM file with the private key. Only its owner may have access to it.
+   * @param authorities the PEM file with the authorities that issue the nodes' certificates.
+   */
+  public ClientContext tls(final Path certificate, final Path key, final Path authorities) {
+    tlsFiles = List.of(certificate, key, authorities);
+    return this;
+  }
+
+  /**
    * Resumes the session of an earlier client, for example after a restart, instead of opening a new
    * one. The session must not have ended, and the credentials must be those of the same principal.
    * If the earlier client is still running, it fails with {@link SessionEndedException}.
@@ -379,6 +408,7 @@ public final class ClientContext {
     checkTransport(problems);
     checkLimits(problems);
     final SessionToken token = checkSession(problems);
+    tls = loadTls(problems);
     MessageKeys keys = null;
     try {
       keys = keyFile == null ? null : MessageKeys.load(keyFile);
@@ -411,6 +441,11 @@ public final class ClientContext {
         aeronDirectory, sharedDriver, driverTuning, Map.copyOf(localNodes), mtuLength);
   }
 
+  /** Returns the files that {@link #validate} has loaded, or null without TLS. */
+  TlsContext tlsContext() {
+    return tls;
+  }
+
   ClientListeners listeners() {
     return new ClientListeners(replyListener, queryListener, pushListener, connectionListener);
   }
@@ -419,6 +454,26 @@ public final class ClientContext {
     return idleStrategy == null
         ? new BackoffIdleStrategy(IDLE_SPINS, IDLE_YIELDS, MIN_PARK_NS, MAX_PARK_NS)
         : idleStrategy;
+  }
+
+  private TlsContext loadTls(final List<String> problems) {
+    if (tlsFiles.isEmpty()) {
+      return null;
+    }
+    try {
+      final TlsContext loaded = new TlsContext(tlsFiles.get(0), tlsFiles.get(1), tlsFiles.get(2));
+      final String refusal =
+          loaded.own().role() == Identity.Role.CLIENT
+              ? loaded.refusal()
+              : tlsFiles.get(0) + " is the certificate of " + loaded.own() + ": use a client's";
+      if (!refusal.isEmpty()) {
+        problems.add("tls: " + refusal);
+      }
+      return loaded;
+    } catch (final IllegalArgumentException e) {
+      problems.add("tls: " + e.getMessage());
+      return null;
+    }
   }
 
   private void checkTransport(final List<String> problems) {

@@ -24,8 +24,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads certificates and private keys from PEM files, for the server and for the {@code synod}
- * command. Every method throws an IllegalArgumentException that names the file and the remedy.
+ * Reads certificates and private keys from PEM files. Every method throws an
+ * IllegalArgumentException that names the file and the remedy.
  */
 public final class Pem {
   private static final Pattern KEY =
@@ -59,15 +59,9 @@ public final class Pem {
 
   /** Returns the private key that belongs to a certificate's public key. */
   public static PrivateKey privateKey(final Path file, final PublicKey publicKey) {
-    final Matcher block = KEY.matcher(String.join("", PrivateFile.lines(file)));
-    if (!block.find()) {
-      throw new IllegalArgumentException(
-          file
-              + " must hold a private key in PEM format without a passphrase; openssl pkey -in"
-              + " FILE prints one");
-    }
+    final Matcher block = checkPrivateKey(file);
     final String mismatch =
-        file + " is not the key of the first certificate in admin.tls.certificate.file";
+        file + " is not the key of the first certificate in the certificate file";
     try {
       final byte[] der = Base64.getDecoder().decode(block.group(2));
       final PrivateKey key =
@@ -81,6 +75,24 @@ public final class Pem {
       throw new IllegalArgumentException(mismatch, e);
     }
     throw new IllegalArgumentException(mismatch);
+  }
+
+  /** Returns a certificate or a key in PEM format. */
+  public static String text(final String label, final byte[] der) {
+    final String body = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
+    return "-----BEGIN " + label + "-----\n" + body + "\n-----END " + label + "-----\n";
+  }
+
+  /** Checks that a file is private and holds a key, and returns the key's block. */
+  static Matcher checkPrivateKey(final Path file) {
+    final Matcher block = KEY.matcher(String.join("", PrivateFile.lines(file)));
+    if (!block.find()) {
+      throw new IllegalArgumentException(
+          file
+              + " must hold a private key in PEM format without a passphrase; openssl pkey -in"
+              + " FILE prints one");
+    }
+    return block;
   }
 
   private static boolean isPair(final PrivateKey key, final PublicKey publicKey)

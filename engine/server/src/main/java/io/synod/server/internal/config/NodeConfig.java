@@ -6,6 +6,8 @@ import io.synod.api.Authoriser;
 import io.synod.api.Durability;
 import io.synod.api.WarmUpWorkload;
 import io.synod.client.internal.protocol.Endpoint;
+import io.synod.client.internal.tls.Identity;
+import io.synod.client.internal.tls.TlsContext;
 import io.synod.codec.internal.frame.MessageKeys;
 import io.synod.codec.internal.frame.MessageSigner;
 import io.synod.codec.internal.frame.PrivateFile;
@@ -33,6 +35,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.agrona.concurrent.EpochNanoClock;
 
@@ -54,6 +57,7 @@ public final class NodeConfig {
   private NodeIdentity identity;
 
   private final MessageKeys keys;
+  private final TlsContext tls;
   private final String adminToken;
   private final String readToken;
   private final Authenticator authenticator;
@@ -206,6 +210,7 @@ public final class NodeConfig {
         builder.keys != null
             ? builder.keys
             : readFile(NodeSettings.KEY_FILE, MessageKeys::load, problems);
+    tls = readTls(problems);
     adminToken = readFile(NodeSettings.ADMIN_TOKEN_FILE, PrivateFile::token, problems);
     readToken = readFile(NodeSettings.ADMIN_READ_TOKEN_FILE, PrivateFile::token, problems);
     authenticator = chooseAuthenticator(builder.authenticator, problems);
@@ -252,6 +257,7 @@ public final class NodeConfig {
     statedNames = other.statedNames;
     identity = other.identity;
     keys = other.keys;
+    tls = other.tls;
     adminToken = other.adminToken;
     readToken = other.readToken;
     authenticator = other.authenticator;
@@ -280,6 +286,43 @@ public final class NodeConfig {
       return custom;
     }
     return readFile(NodeSettings.CLIENTS_FILE, SharedSecretAuthenticator::load, problems);
+  }
+
+  private TlsContext readTls(final List<String> problems) {
+    final List<Path> files =
+        Stream.of(
+                NodeSettings.TLS_CERTIFICATE_FILE,
+                NodeSettings.TLS_KEY_FILE,
+                NodeSettings.TLS_CA_FILE)
+            .map(this::get)
+            .filter(file -> !file.isEmpty())
+            .map(Path::of)
+            .toList();
+    if (files.size() < 3) {
+      if (!files.isEmpty()) {
+        problems.add(
+            "TLS needs tls.certificate.file, tls.key.file and tls.ca.file: set all or none");
+      }
+      return null;
+    }
+    try {
+      final TlsContext context = new TlsContext(files.get(0), files.get(1), files.get(2));
+      if (context.own().role() != Identity.Role.MEMBER) {
+        problems.add(
+            "tls.certificate.file is the certificate of "
+                + context.own()
+                + ": a node needs a member's");
+      }
+      return context;
+    } catch (final IllegalArgumentException e) {
+      problems.add("TLS: " + e.getMessage());
+      return null;
+    }
+  }
+
+  /** Returns this node's certificate and authorities, or null without TLS. All copies share it. */
+  public TlsContext tls() {
+    return tls;
   }
 
   private <T> T readFile(

@@ -383,6 +383,25 @@ public final class NodeSettings {
               + " admits a client decides. Only its owner may have access to the file. If empty,"
               + " every client is admitted unless the application sets an authenticator.");
 
+  public static final Setting<String> TLS_CERTIFICATE_FILE =
+      add(
+          optionalPath("tls.certificate.file"),
+          "The PEM file with this member's certificate, followed by those of intermediate"
+              + " authorities. If it is set, every connection needs mutual TLS, and the datagrams"
+              + " between members are encrypted. If empty, nothing is authenticated or encrypted."
+              + " Set it on all nodes or on none. The three TLS files are reloaded when they change.");
+
+  public static final Setting<String> TLS_KEY_FILE =
+      add(
+          optionalPath("tls.key.file"),
+          "The PEM file with the private key of tls.certificate.file, without a passphrase."
+              + " Only its owner may have access to the file.");
+
+  public static final Setting<String> TLS_CA_FILE =
+      add(
+          optionalPath("tls.ca.file"),
+          "The PEM file with the authorities whose certificates this node accepts.");
+
   public static final Setting<Long> SESSION_LIMIT =
       add(
           number("session.limit", "sessions", 1024L, 1, 1 << 16),

@@ -1,0 +1,88 @@
+package io.synod.client.internal.tls;
+
+import java.math.BigInteger;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The party that a certificate names. It is stated by one subject alternative name of the form
+ * {@code synod://cluster-ID/ROLE/NAME}, which any PKI can issue.
+ *
+ * @param name a client's principal, an operator's name, or a member's advertised host and port.
+ * @param serial the certificate's serial number.
+ */
+public record Identity(long clusterId, Role role, String name, BigInteger serial) {
+  /** The names that a client or an operator may have, as a regular expression. */
+  public static final String NAME = "[A-Za-z0-9][A-Za-z0-9._@-]{0,63}";
+
+  private static final int URI_NAME = 6;
+  private static final Pattern URI =
+      Pattern.compile(
+          "synod://cluster-(\\d{1,19})/(?:(client|operator)/("
+              + NAME
+              + ")|member/((?:[\\w.-]{1,253}|%5B[\\p{XDigit}:.]{2,45}%5D):\\d{1,5}))");
+
+  /** What a party may do. No role includes another. */
+  public enum Role {
+    /** Replicates the log, and serves clients and operators. */
+    MEMBER,
+    /** Opens sessions and reads the event feed. */
+    CLIENT,
+    /** Uses the admin API. */
+    OPERATOR;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /**
+   * Reads the identity of a certificate, without verifying the certificate.
+   *
+   * @throws IllegalArgumentException if the certificate does not name exactly one party.
+   */
+  public static Identity of(final X509Certificate certificate) {
+    try {
+      final Collection<List<?>> names = certificate.getSubjectAlternativeNames();
+      final List<String> uris =
+          (names == null ? List.<List<?>>of() : names)
+              .stream()
+                  .filter(name -> name.get(0).equals(URI_NAME))
+                  .map(name -> (String) name.get(1))
+                  .filter(uri -> uri.startsWith("synod:"))
+                  .toList();
+      final Matcher uri = URI.matcher(uris.size() == 1 ? uris.get(0) : "");
+      if (uri.matches()) {
+        final boolean isMember = uri.group(2) == null;
+        return new Identity(
+            Long.parseLong(uri.group(1)),
+            isMember ? Role.MEMBER : Role.valueOf(uri.group(2).toUpperCase(Locale.ROOT)),
+            isMember ? uri.group(4).replace("%5B", "[").replace("%5D", "]") : uri.group(3),
+            certificate.getSerialNumber());
+      }
+    } catch (final CertificateParsingException | NumberFormatException e) {
+      throw new IllegalArgumentException("the certificate has a malformed name: " + e, e);
+    }
+    throw new IllegalArgumentException(
+        "the certificate needs exactly one subject alternative name of the form"
+            + " URI:synod://cluster-ID/ROLE/NAME, with the role member, client or operator");
+  }
+
+  /** Returns the subject alternative name that states this identity. */
+  public String uri() {
+    final String path = name.replace("[", "%5B").replace("]", "%5D");
+    return "synod://cluster-" + clusterId + "/" + role + "/" + path;
+  }
+
+  /** Returns the role and the name, such as "client app". */
+  @Override
+  public String toString() {
+    return role + " " + name;
+  }
+}
