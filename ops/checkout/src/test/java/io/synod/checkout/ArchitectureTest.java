@@ -67,6 +67,7 @@ class ArchitectureTest {
           "host",
           "startup",
           "feed admin ingress transport",
+          "listener",
           "group",
           "health",
           "membership frontend snapshot journal",

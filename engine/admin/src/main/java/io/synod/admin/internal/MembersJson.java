@@ -95,7 +95,7 @@ final class MembersJson {
   /** Returns a member's admin API, assuming that it has the same {@code http.port} as this node. */
   static Endpoint adminApi(final String httpPort, final Endpoint member) {
     return httpPort.equals(NodeSettings.AUTO)
-        ? member
+        ? member.adminApi()
         : new Endpoint(member.host(), Integer.parseInt(httpPort));
   }
 

@@ -120,11 +120,8 @@ public final class ClusterOptions {
       throw new UserException(
           "the admin API is disabled: http.port=off in " + origin() + "; set it to auto or a port");
     }
-    if (hasSettings() && isWaitingToJoin()) {
-      return endpoints();
-    }
     return port.equals(NodeSettings.AUTO)
-        ? endpoints()
+        ? endpoints().stream().map(Endpoint::adminApi).toList()
         : endpoints().stream()
             .map(each -> new Endpoint(each.host(), Integer.parseInt(port)))
             .distinct()

@@ -2,8 +2,10 @@ package io.synod.client.internal.net;
 
 import io.synod.client.internal.protocol.Endpoint;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,20 +20,20 @@ public final class HostLookup {
   private static final int MAX_IN_FLIGHT = 64;
 
   /** Shared by all clients of the process, so that a name has at most one thread. */
-  private static final Map<String, CompletableFuture<InetAddress>> IN_FLIGHT =
+  private static final Map<String, CompletableFuture<List<InetAddress>>> IN_FLIGHT =
       new ConcurrentHashMap<>();
 
   /** Tests replace the system's name service. */
-  static volatile Resolver resolver = InetAddress::getByName;
+  static volatile Resolver resolver = host -> List.of(InetAddress.getAllByName(host));
 
   @FunctionalInterface
   interface Resolver {
-    InetAddress resolve(String host) throws UnknownHostException;
+    List<InetAddress> resolve(String host) throws UnknownHostException;
   }
 
   private final Endpoint endpoint;
   private final boolean isNumeric;
-  private CompletableFuture<InetAddress> pending;
+  private CompletableFuture<List<InetAddress>> pending;
   private Endpoint address;
   private boolean hasResult;
   private long resultNs;
@@ -54,14 +56,14 @@ public final class HostLookup {
    */
   public Endpoint address(final long nowNs) {
     if (pending != null && pending.isDone()) {
-      final InetAddress found = pending.join();
-      address = found == null ? address : numeric(found, endpoint.port());
+      final List<InetAddress> found = pending.join();
+      address = found.isEmpty() ? address : numeric(found.get(0), endpoint.port());
       pending = null;
       hasResult = true;
       resultNs = nowNs;
     }
     if (!isNumeric && pending == null && (!hasResult || nowNs - resultNs >= REFRESH_NS)) {
-      pending = start(endpoint.host());
+      pending = start(endpoint);
     }
     return address;
   }
@@ -105,12 +107,21 @@ public final class HostLookup {
     return new Endpoint(host.indexOf(':') < 0 ? host : "[" + host + "]", port);
   }
 
-  private static CompletableFuture<InetAddress> start(final String host) {
+  /**
+   * Starts a look-up, whose result is empty if the name has no address. Returns null if too many
+   * are running.
+   */
+  static CompletableFuture<List<InetAddress>> start(final Endpoint endpoint) {
+    final String host = endpoint.host();
+    if (endpoint.isNumeric()) {
+      final InetAddress address = new InetSocketAddress(host, 0).getAddress();
+      return CompletableFuture.completedFuture(address == null ? List.of() : List.of(address));
+    }
     if (IN_FLIGHT.size() >= MAX_IN_FLIGHT) {
       return IN_FLIGHT.get(host);
     }
-    final CompletableFuture<InetAddress> result = new CompletableFuture<>();
-    final CompletableFuture<InetAddress> running = IN_FLIGHT.putIfAbsent(host, result);
+    final CompletableFuture<List<InetAddress>> result = new CompletableFuture<>();
+    final CompletableFuture<List<InetAddress>> running = IN_FLIGHT.putIfAbsent(host, result);
     if (running != null) {
       return running;
     }
@@ -120,14 +131,15 @@ public final class HostLookup {
     return result;
   }
 
-  private static void resolve(final String host, final CompletableFuture<InetAddress> result) {
+  private static void resolve(
+      final String host, final CompletableFuture<List<InetAddress>> result) {
     try {
       result.complete(resolver.resolve(host));
     } catch (final UnknownHostException ignored) {
-      // Reported as a null address below.
+      // Reported as an empty list below.
     } finally {
       IN_FLIGHT.remove(host);
-      result.complete(null);
+      result.complete(List.of());
     }
   }
 }

@@ -75,6 +75,11 @@ public record Endpoint(String host, int port) {
     }
   }
 
+  /** Returns the default address of the admin API of the node at this address: the next port. */
+  public Endpoint adminApi() {
+    return new Endpoint(host, port + 1);
+  }
+
   /** Returns true if the host is an IP address, which needs no name resolution. */
   public boolean isNumeric() {
     if (host.startsWith("[")) {

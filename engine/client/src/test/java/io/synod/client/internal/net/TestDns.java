@@ -1,7 +1,9 @@
 package io.synod.client.internal.net;
 
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -12,7 +14,7 @@ public final class TestDns implements AutoCloseable {
   public static final String SLOW = "slow.test";
 
   private final HostLookup.Resolver system = HostLookup.resolver;
-  private final Map<String, String> addresses = new ConcurrentHashMap<>();
+  private final Map<String, List<String>> addresses = new ConcurrentHashMap<>();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
   private TestDns() {}
@@ -23,8 +25,8 @@ public final class TestDns implements AutoCloseable {
     return dns;
   }
 
-  public void put(final String name, final String address) {
-    addresses.put(name, address);
+  public void put(final String name, final String... all) {
+    addresses.put(name, List.of(all));
   }
 
   @Override
@@ -33,13 +35,15 @@ public final class TestDns implements AutoCloseable {
     closed.complete(null);
   }
 
-  private InetAddress resolve(final String name) throws UnknownHostException {
+  private List<InetAddress> resolve(final String name) throws UnknownHostException {
     if (name.equals(SLOW)) {
       closed.join();
     }
     if (!addresses.containsKey(name)) {
       throw new UnknownHostException(name);
     }
-    return InetAddress.getByName(addresses.get(name));
+    return addresses.get(name).stream()
+        .map(each -> new InetSocketAddress(each, 0).getAddress())
+        .toList();
   }
 }

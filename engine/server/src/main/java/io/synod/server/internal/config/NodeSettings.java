@@ -443,8 +443,7 @@ public final class NodeSettings {
   public static final Setting<String> HTTP_PORT =
       add(
           text("http.port", "port, auto or off", AUTO, NodeSettings::checkHttpPort),
-          "The TCP port of the admin API. With auto it has the same number as the node's"
-              + " first UDP port.");
+          "The TCP port of the admin API. With auto it is the node's port plus 1.");
 
   public static final Setting<String> ADMIN_BIND_ADDRESS =
       add(

@@ -5,6 +5,7 @@ import io.aeron.exceptions.AeronException;
 import io.synod.api.Durability;
 import io.synod.api.StateMachine;
 import io.synod.client.internal.tuning.AutoIdleStrategy;
+import io.synod.paxos.internal.Configuration;
 import io.synod.server.common.IdleStrategyType;
 import io.synod.server.common.StateDivergedException;
 import io.synod.server.internal.config.NodeConfig;
@@ -20,6 +21,7 @@ import io.synod.server.internal.ingress.AeronClientTransport;
 import io.synod.server.internal.journal.Journal;
 import io.synod.server.internal.journal.JournalSettings;
 import io.synod.server.internal.journal.RecoveryProgress;
+import io.synod.server.internal.listener.Listener;
 import io.synod.server.internal.membership.ConfigurationDiff;
 import io.synod.server.internal.metrics.ApplicationMetrics;
 import io.synod.server.internal.metrics.CountersFile;
@@ -69,6 +71,7 @@ public final class NodeAgent implements Agent {
   private final NodeConfig config;
   private final StateMachine stateMachine;
   private final BiFunction<JournalSettings, RecoveryProgress, Journal> journals;
+  private final Listener listener;
   private final NodeLogger log;
   private final Runnable warmUp;
   private final SafetyStop safetyStop;
@@ -90,6 +93,7 @@ public final class NodeAgent implements Agent {
   private IdleStrategy ownIdle;
 
   private int peerCount;
+  private Configuration forwardedTo;
   private boolean isStarted;
   private boolean isFailed;
   private boolean isRemoved;
@@ -105,6 +109,7 @@ public final class NodeAgent implements Agent {
    * Creates an agent that opens nothing before {@link #onStart}.
    *
    * @param journals opens the journal.
+   * @param listener is closed with the agent.
    * @param warmUp runs after the data directory has been locked and accepted, so that a start that
    *     must fail does so at once.
    */
@@ -112,8 +117,10 @@ public final class NodeAgent implements Agent {
       final NodeConfig config,
       final StateMachine stateMachine,
       final BiFunction<JournalSettings, RecoveryProgress, Journal> journals,
+      final Listener listener,
       final NodeLogger log,
       final Runnable warmUp) {
+    this.listener = listener;
     this.warmUp = warmUp;
     this.config = config;
     this.journals = journals;
@@ -232,6 +239,7 @@ public final class NodeAgent implements Agent {
     // Stopping the group's workers can take long, so the streams close first. A worker deletes
     // segments, so the journal closes afterwards.
     CloseHelper.closeAll(
+        listener,
         storage,
         latency,
         feed,
@@ -336,6 +344,10 @@ public final class NodeAgent implements Agent {
         && group.replica().configuration().hasRemoved(config.nodeId())) {
       isRemoved = true;
       journal.markRemoved();
+    }
+    if (forwardedTo != group.replica().configuration()) {
+      forwardedTo = group.replica().configuration();
+      listener.forwardTo(NodeListener.members(config, forwardedTo));
     }
     feed.reconfigure(group.replica().confirmedConfiguration());
     feed.onPublished(group.publishedEvents());
@@ -512,6 +524,7 @@ public final class NodeAgent implements Agent {
   private void registerMetrics() {
     peers.counts().registerMetrics(metrics);
     runtime.registerMetrics(metrics);
+    listener.registerMetrics(metrics);
     feed.registerMetrics(metrics);
     metrics.register(Metric.IS_SPINNING, () -> isSpinning() ? 1 : 0);
     metrics.register(Metric.DUTY_CYCLE_MAX_NANOSECONDS, () -> longestCycleNs);

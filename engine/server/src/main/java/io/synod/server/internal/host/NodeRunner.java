@@ -25,6 +25,7 @@ import io.synod.server.internal.journal.RecoveryProgress;
 import io.synod.server.internal.latency.LatencyInterval;
 import io.synod.server.internal.latency.LatencyStats;
 import io.synod.server.internal.latency.Stage;
+import io.synod.server.internal.listener.Listener;
 import io.synod.server.internal.membership.ChangeRequest;
 import io.synod.server.internal.membership.MembershipWatch;
 import io.synod.server.internal.membership.Memberships;
@@ -86,6 +87,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   /** Null if the node runs on the caller's thread. */
   private ThreadWorker thread;
 
+  private Listener listener;
   private AdminService adminServer;
   private NodeWarnings warnings;
   private Promotion promotion;
@@ -109,6 +111,9 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       NativeLibraries.load();
       config = named.withIndexableJournalBytes(new MemoryBudget(named, stateMachine).check());
       settings = config.asText();
+      // The ports are checked before anything is written, so a failed start can be repeated.
+      EndpointCheck.check(config, log);
+      openPort(config).identify(config.nodeId(), config.clusterId());
       agent =
           new NodeAgent(
               config,
@@ -116,16 +121,15 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
                   ? new DeterminismChecker(stateMachine, config.determinismCheckInterval())
                   : stateMachine,
               journals,
+              listener,
               log,
               this::warmUp);
-      // The ports are checked before anything is written, so a failed start can be repeated.
-      EndpointCheck.check(config, log);
       listen(config, RECOVERING);
       logStart();
       NodeWarnings.atStart(PackageSettings.health(config)).forEach(log::onWarning);
       OverruledSettings.find(config, config.latestConfiguration()).forEach(log::onWarning);
     } catch (final RuntimeException | Error e) {
-      CloseHelper.quietCloseAll(adminServer, log);
+      CloseHelper.quietCloseAll(adminServer, listener, log);
       throw e;
     }
   }
@@ -152,6 +156,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   /** Finds the node's place in its cluster. A joining node answers probes while it waits. */
   private NodeConfig enter(final NodeConfig settings) {
     if (settings.isJoining() && !StoredMembership.exists(settings.dataDirectory())) {
+      openPort(settings);
       listen(settings, "waits to join the cluster");
     }
     return NodeEntry.resolve(
@@ -165,6 +170,13 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
               text);
           listen(settings, text);
         });
+  }
+
+  private Listener openPort(final NodeConfig settings) {
+    if (listener == null) {
+      listener = NodeListener.open(settings, log);
+    }
+    return listener;
   }
 
   /** Starts the HTTP server unless it runs, and sets why the starting node is not ready. */
@@ -374,14 +386,15 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   }
 
   /**
-   * Drops all datagrams to and from peers and clients, or stops doing so. The test kit simulates a
-   * network partition with this.
+   * Drops all datagrams and silences all TCP connections except those of the admin API, or stops
+   * doing so. The test kit simulates a network partition with this.
    */
   public void isolate(final boolean isolated) {
     if (config.driverMode() == DriverMode.EXTERNAL) {
       throw new IllegalStateException("a node with driver.mode=external cannot be isolated");
     }
     agent.isolate(isolated);
+    listener.isolate(isolated);
   }
 
   public long metric(final String name, final long otherwise) {

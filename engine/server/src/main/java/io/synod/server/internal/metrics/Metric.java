@@ -177,6 +177,16 @@ public enum Metric {
   STREAMS_REJECTED(
       COUNTER, NONE, "New streams rejected for lack of shared memory or file descriptors."),
 
+  // TCP port
+  CONNECTIONS(GAUGE, NONE, "Established TCP connections from clients, subscribers and members."),
+  CONNECTIONS_UNFINISHED(
+      GAUGE, NONE, "TCP connections that are in the greeting or the TLS handshake."),
+  CONNECTIONS_FORWARDED(GAUGE, NONE, "TCP connections that this node forwards to another member."),
+  CONNECTIONS_REFUSED(
+      COUNTER,
+      NONE,
+      "TCP connections refused for a limit, a timeout, a certificate or a wrong greeting."),
+
   // Clients
   CLIENT_CONNECTIONS(GAUGE, NONE, "Clients that are connected to this node."),
   CLIENT_CONNECT_REQUESTS(COUNTER, NONE, "Connect requests that this node has handled."),

@@ -54,14 +54,14 @@ public final class EndpointCheck {
   /** The local port on which the HTTP server listens. */
   public static int httpPort(final NodeConfig config) {
     return config.httpPort().equals(NodeSettings.AUTO)
-        ? config.bindAddress().port()
+        ? config.bindAddress().adminApi().port()
         : Integer.parseInt(config.httpPort());
   }
 
   /** The advertised HTTP port of a member, assuming that it has the same setting. */
   public static int httpPort(final NodeConfig config, final ClusterMember member) {
     return config.httpPort().equals(NodeSettings.AUTO)
-        ? member.endpoint().port()
+        ? member.endpoint().adminApi().port()
         : Integer.parseInt(config.httpPort());
   }
 
@@ -71,18 +71,28 @@ public final class EndpointCheck {
       socket.setReuseAddress(false);
       socket.bind(new InetSocketAddress(host, endpoint.port()));
     } catch (final IOException e) {
-      throw new IllegalStateException(
-          "node "
-              + config.nodeId()
-              + " cannot listen on UDP "
-              + endpoint
-              + ": "
-              + e.getMessage()
-              + (isInUse(e)
-                  ? owner(config, e) + "; the ports come from members"
-                  : "; bind.address must be an address of this host"),
-          e);
+      throw cannotListen(config, "UDP", endpoint, e);
     }
+  }
+
+  /** Explains why a port cannot be bound. */
+  public static IllegalStateException cannotListen(
+      final NodeConfig config,
+      final String protocol,
+      final Endpoint endpoint,
+      final IOException e) {
+    return new IllegalStateException(
+        (config.hasIdentity() ? "node " + config.nodeId() : "the node")
+            + " cannot listen on "
+            + protocol
+            + " "
+            + endpoint
+            + ": "
+            + e.getMessage()
+            + (isInUse(e)
+                ? owner(config, e) + "; the ports come from members"
+                : "; bind.address must be an address of this host"),
+        e);
   }
 
   /** Runs before the data directory is created, so that the same start can be retried. */

@@ -113,7 +113,7 @@ public final class LoopbackCluster extends ProcessCluster {
   /** Asks a node's readiness probe. */
   public boolean isReady(final int id) {
     try {
-      final URI probe = URI.create("http://" + endpoint(id) + "/ready");
+      final URI probe = URI.create("http://" + endpoint(id).adminApi() + "/ready");
       final HttpURLConnection http =
           (HttpURLConnection) probe.toURL().openConnection(Proxy.NO_PROXY);
       http.setConnectTimeout(PROBE_TIMEOUT_MS);

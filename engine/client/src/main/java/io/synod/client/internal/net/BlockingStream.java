@@ -1,0 +1,107 @@
+package io.synod.client.internal.net;
+
+import io.synod.client.internal.protocol.ByteStream;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.util.concurrent.TimeUnit;
+import org.agrona.CloseHelper;
+
+/**
+ * A {@link SocketStream} for one thread that may block. Each timeout covers a whole call. A method
+ * throws {@link SocketTimeoutException} after its timeout, {@link InterruptedIOException} if the
+ * thread is interrupted, and an {@link IOException} with the stream's failure if the stream ends.
+ */
+public final class BlockingStream implements AutoCloseable {
+  private static final long POLL_INTERVAL_MS = 2;
+
+  private final SocketStream stream;
+  private final Selector selector;
+
+  /** Takes over a stream, and closes it if this constructor fails. */
+  public BlockingStream(final SocketStream stream) throws IOException {
+    this.stream = stream;
+    try {
+      selector = Selector.open();
+    } catch (final IOException e) {
+      stream.close();
+      throw e;
+    }
+  }
+
+  public SocketStream stream() {
+    return stream;
+  }
+
+  /** Waits until the greeting and the handshake are complete. Reads and writes also do that. */
+  public void awaitOpen(final long timeoutMs) throws IOException {
+    final long deadlineNs = deadline(timeoutMs);
+    while (!stream.advance()) {
+      await(0, deadlineNs);
+    }
+  }
+
+  /** Reads at least one byte, and returns the number of bytes. */
+  public int read(final ByteBuffer target, final long timeoutMs) throws IOException {
+    return readUntil(target, deadline(timeoutMs));
+  }
+
+  /** Fills a buffer up to its limit. After a timeout, another call continues. */
+  public void readFully(final ByteBuffer target, final long timeoutMs) throws IOException {
+    final long deadlineNs = deadline(timeoutMs);
+    while (target.hasRemaining()) {
+      readUntil(target, deadlineNs);
+    }
+  }
+
+  /** Passes all remaining bytes of a buffer to the operating system. */
+  public void write(final ByteBuffer source, final long timeoutMs) throws IOException {
+    final long deadlineNs = deadline(timeoutMs);
+    while (source.hasRemaining() || !stream.flush()) {
+      if (stream.write(source) <= 0) {
+        await(SelectionKey.OP_WRITE, deadlineNs);
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    CloseHelper.quietCloseAll(selector, stream);
+  }
+
+  private int readUntil(final ByteBuffer target, final long deadlineNs) throws IOException {
+    while (true) {
+      final int length = stream.read(target);
+      if (length != ByteStream.END && (length > 0 || !target.hasRemaining())) {
+        return length;
+      }
+      stream.flush();
+      if (!stream.hasBufferedInput()) {
+        await(SelectionKey.OP_READ, deadlineNs);
+      }
+    }
+  }
+
+  private void await(final int operations, final long deadlineNs) throws IOException {
+    final long leftMs = TimeUnit.NANOSECONDS.toMillis(deadlineNs - System.nanoTime() + 999_999);
+    if (stream.failure() != null) {
+      throw new IOException(stream.failure());
+    } else if (Thread.currentThread().isInterrupted()) {
+      throw new InterruptedIOException("interrupted");
+    } else if (leftMs <= 0) {
+      throw new SocketTimeoutException("timed out waiting for " + stream.remoteHost());
+    }
+    if (!stream.isOpen() && stream.hasBufferedInput()) {
+      return;
+    }
+    final boolean isWatched = stream.watch(selector, operations, null);
+    selector.select(key -> {}, isWatched ? leftMs : Math.min(leftMs, POLL_INTERVAL_MS));
+  }
+
+  private static long deadline(final long timeoutMs) {
+    return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+  }
+}

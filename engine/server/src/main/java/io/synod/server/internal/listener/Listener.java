@@ -1,0 +1,118 @@
+package io.synod.server.internal.listener;
+
+import io.synod.client.internal.net.SocketStream;
+import io.synod.client.internal.protocol.Endpoint;
+import io.synod.client.internal.protocol.Greeting;
+import io.synod.client.internal.protocol.Service;
+import io.synod.client.internal.tls.TlsContext;
+import io.synod.server.internal.metrics.Metric;
+import io.synod.server.internal.metrics.Metrics;
+import io.synod.server.internal.runtime.ErrorLog;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
+import java.nio.channels.ServerSocketChannel;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.agrona.CloseHelper;
+
+/**
+ * Owns a node's TCP port. One thread accepts connections, greets them, performs the TLS handshake
+ * and hands them to a service. Another thread forwards connections to other members. Any thread may
+ * call the methods of this class.
+ */
+public final class Listener implements AutoCloseable {
+  private static final int BACKLOG = 4096;
+
+  private final Port port;
+  private final ServerSocketChannel server;
+  private Forwarder forwarder;
+  private Acceptor acceptor;
+
+  /**
+   * Binds the port and starts the threads. Until {@link #identify}, the node has no id.
+   *
+   * @param address a numeric address.
+   * @param tls null if the node does not use TLS.
+   * @param adminPort is named to a caller that speaks HTTP, or 0 if there is no admin API.
+   */
+  public Listener(
+      final Endpoint address,
+      final TlsContext tls,
+      final ListenerLimits limits,
+      final int adminPort,
+      final ErrorLog log)
+      throws IOException {
+    port = new Port(tls, limits, adminPort, log);
+    server = ServerSocketChannel.open();
+    try {
+      server.setOption(StandardSocketOptions.SO_REUSEADDR, true);
+      server.bind(new InetSocketAddress(address.host(), address.port()), BACKLOG);
+      server.configureBlocking(false);
+      forwarder = new Forwarder(port);
+      acceptor = new Acceptor(port, server, forwarder);
+      forwarder.start();
+      acceptor.start();
+    } catch (final IOException | RuntimeException e) {
+      close();
+      throw e;
+    }
+  }
+
+  public int localPort() {
+    return server.socket().getLocalPort();
+  }
+
+  /** Sets the ids in the welcome. The cluster id may be {@link Greeting#ANY_CLUSTER}. */
+  public void identify(final int nodeId, final long clusterId) {
+    port.clusterId = clusterId;
+    port.nodeId = nodeId;
+  }
+
+  /** Sets the members to which connections may be forwarded, by id. */
+  public void forwardTo(final Map<Integer, Endpoint> members) {
+    forwarder.members = Map.copyOf(members);
+  }
+
+  /**
+   * Offers a service, or withdraws it if the handler is null. The handler runs on the listener's
+   * thread and must not block. It receives an open stream that may have buffered input, checks the
+   * peer's role and name, and must close the stream in the end.
+   */
+  public void serve(final Service service, final Consumer<SocketStream> handler) {
+    port.handlers.compute(service, (key, old) -> handler);
+  }
+
+  /** Begins to connect to another node, with this node's cluster id, TLS and {@link #isolate}. */
+  public SocketStream connect(final Endpoint node, final Service service) {
+    final Greeting hello = Greeting.hello(service, Greeting.ANY_NODE, port.clusterId);
+    return SocketStream.connect(node, hello, port.tls, port.uncounted);
+  }
+
+  /**
+   * Simulates a partition, or ends it. No connection of this node moves a byte meanwhile, and those
+   * that the node closes stay open until the end.
+   */
+  public void isolate(final boolean isolated) {
+    port.isolate(isolated);
+  }
+
+  /** Returns the number of connections that the services hold. */
+  public int connections() {
+    return port.served.get();
+  }
+
+  public void registerMetrics(final Metrics metrics) {
+    metrics.register(Metric.CONNECTIONS, this::connections);
+    metrics.register(Metric.CONNECTIONS_UNFINISHED, acceptor::unfinished);
+    metrics.register(Metric.CONNECTIONS_FORWARDED, forwarder::count);
+    metrics.register(Metric.CONNECTIONS_REFUSED, port.refused::get);
+  }
+
+  /** Closes the port and all connections that no service holds. */
+  @Override
+  public void close() {
+    CloseHelper.quietCloseAll(acceptor, forwarder, server);
+    port.isolate(false);
+  }
+}

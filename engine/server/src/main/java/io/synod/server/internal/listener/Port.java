@@ -1,0 +1,99 @@
+package io.synod.server.internal.listener;
+
+import io.synod.client.internal.net.SocketStream;
+import io.synod.client.internal.protocol.Greeting;
+import io.synod.client.internal.protocol.Service;
+import io.synod.client.internal.tls.TlsContext;
+import io.synod.server.internal.runtime.ErrorLog;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.agrona.CloseHelper;
+
+/** The state that the threads of a {@link Listener} and its streams share. */
+final class Port {
+  final TlsContext tls;
+  final ListenerLimits limits;
+  final int adminPort;
+  final ErrorLog log;
+  final Map<Service, Consumer<SocketStream>> handlers = new ConcurrentHashMap<>();
+  final AtomicInteger served = new AtomicInteger();
+  final AtomicLong refused = new AtomicLong();
+  final Ticket uncounted = new Ticket();
+
+  volatile int nodeId;
+  volatile long clusterId = Greeting.ANY_CLUSTER;
+  volatile boolean isIsolated;
+
+  private final List<SocketChannel> closedInIsolation = new ArrayList<>();
+
+  /** Ties one stream to the port, which counts it from {@link #count} until it is closed. */
+  final class Ticket implements SocketStream.Owner {
+    private boolean isCounted;
+
+    void count() {
+      isCounted = true;
+      served.incrementAndGet();
+    }
+
+    @Override
+    public boolean isIsolated() {
+      return isIsolated;
+    }
+
+    @Override
+    public void release(final SocketChannel channel) {
+      if (isCounted) {
+        served.decrementAndGet();
+      }
+      close(channel);
+    }
+  }
+
+  Port(final TlsContext tls, final ListenerLimits limits, final int adminPort, final ErrorLog log) {
+    this.tls = tls;
+    this.limits = limits;
+    this.adminPort = adminPort;
+    this.log = log;
+  }
+
+  ByteBuffer welcome(final Greeting.Status status) {
+    return Greeting.welcome(status, nodeId, clusterId).encode();
+  }
+
+  /** Counts a refusal and logs it. The log throttles messages that begin with the same cause. */
+  void onRefused(final String cause, final SocketChannel channel, final String detail) {
+    refused.incrementAndGet();
+    log.onWarning(
+        "refused "
+            + cause
+            + " from "
+            + channel.socket().getInetAddress().getHostAddress()
+            + ": "
+            + detail);
+  }
+
+  synchronized void isolate(final boolean isolated) {
+    isIsolated = isolated;
+    if (!isolated) {
+      CloseHelper.quietCloseAll(closedInIsolation);
+      closedInIsolation.clear();
+    }
+  }
+
+  void close(final SocketChannel channel) {
+    if (!isIsolated || !defer(channel)) {
+      CloseHelper.quietClose(channel);
+    }
+  }
+
+  private synchronized boolean defer(final SocketChannel channel) {
+    return isIsolated && closedInIsolation.add(channel);
+  }
+}
