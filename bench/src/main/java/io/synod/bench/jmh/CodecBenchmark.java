@@ -4,9 +4,6 @@ import io.synod.codec.internal.client.CommandsEncoder;
 import io.synod.codec.internal.frame.ClientFrame;
 import io.synod.codec.internal.frame.DropReason;
 import io.synod.codec.internal.frame.FrameWriter;
-import io.synod.codec.internal.frame.MessageKeys;
-import io.synod.codec.internal.frame.MessageSigner;
-import io.synod.codec.internal.frame.SignatureCheck;
 import io.synod.codec.internal.peer.AcceptDecoder;
 import io.synod.codec.internal.peer.AcceptEncoder;
 import io.synod.codec.internal.peer.Durability;
@@ -19,7 +16,6 @@ import io.synod.server.internal.wire.PeerOutput;
 import io.synod.server.internal.wire.PeerStream;
 import io.synod.server.internal.wire.WireConfig;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -61,19 +57,12 @@ public class CodecBenchmark extends ForkedBenchmark {
   private final UnsafeBuffer claim = new UnsafeBuffer(ByteBuffer.allocateDirect(STRIDE));
   private final PeerEncoder peerEncoder =
       new PeerEncoder(
-          new WireConfig(
-              1, Configuration.servers(1, 2, 3), 1, Durability.REPLICATED, VALUE_LENGTH, null),
+          new WireConfig(1, Configuration.servers(1, 2, 3), 1, Durability.REPLICATED, VALUE_LENGTH),
           1,
-          null,
           new ClaimOutput());
   private final UnsafeBuffer command = new UnsafeBuffer(ByteBuffer.allocateDirect(STRIDE));
   private final FrameWriter frameWriter = new FrameWriter();
   private final ClientFrame frame = new ClientFrame();
-  private final MessageKeys keys = new MessageKeys(List.of("0123456789abcdef".repeat(4)));
-  private final MessageSigner signer = new MessageSigner(keys, 1, 0);
-  private final SignatureCheck signatures = new SignatureCheck(keys, 1);
-  private final UnsafeBuffer signed =
-      new UnsafeBuffer(ByteBuffer.allocateDirect(MessageSigner.LENGTH + STRIDE));
   private long instance;
 
   /** Prepares the messages that the decoding benchmarks read. */
@@ -83,20 +72,6 @@ public class CodecBenchmark extends ForkedBenchmark {
     new CommandsEncoder()
         .wrapAndApplyHeader(command, 0, new io.synod.codec.internal.client.MessageHeaderEncoder());
     checksumCommand();
-    signCommand();
-  }
-
-  /** Signs a client message with one command, as a client does if {@code key.file} is set. */
-  @Benchmark
-  public int signCommand() {
-    signer.sign(1, signed, 0, COMMAND_LENGTH, null, 0, 0);
-    return COMMAND_LENGTH;
-  }
-
-  /** Verifies the signature of that message. */
-  @Benchmark
-  public DropReason checkSignature() {
-    return signatures.check(1, signed, 0, MessageSigner.LENGTH + COMMAND_LENGTH);
   }
 
   /** Writes the cluster id and the checksum into a client message with one command. */

@@ -70,12 +70,12 @@ public class CommitBenchmark extends ForkedBenchmark {
                 JournalSettings.standalone(directory.resolve(Integer.toString(id)), 1, id, true));
       }
       final WireConfig wire =
-          new WireConfig(1, configuration, id, Durability.REPLICATED, VALUE_LENGTH, null);
+          new WireConfig(1, configuration, id, Durability.REPLICATED, VALUE_LENGTH);
       links[id] = new MemoryLink();
       replicas[id] =
           new Replica(
               ReplicaSettings.defaults(id, configuration),
-              new PeerEncoder(wire, 1, null, links[id]),
+              new PeerEncoder(wire, 1, links[id]),
               isOnDisk() ? journals[id] : new RingStore(),
               new NoOpListener(),
               new SplittableRandom(id));

@@ -76,7 +76,6 @@ class FixtureWriterTest {
       cluster.stop(1);
       archive(Fixtures.STOPPED);
     }
-    facts.put("signatures", Samples.signatures());
     facts.put("formatVersion", ClusterTerms.HIGHEST_FORMAT_VERSION);
     write(Fixtures.FACTS, facts);
 

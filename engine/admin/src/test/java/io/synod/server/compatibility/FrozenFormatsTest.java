@@ -91,12 +91,6 @@ class FrozenFormatsTest {
 
   @ParameterizedTest
   @MethodSource(ALL)
-  void shouldComputeTheSameSignatures(final Fixtures fixtures) throws IOException {
-    assertEquals(fixtures.fact("signatures"), Samples.signatures());
-  }
-
-  @ParameterizedTest
-  @MethodSource(ALL)
   void shouldRunOnTheStoppedDirectoryAndServeTheOldClient(final Fixtures fixtures)
       throws IOException {
     try (TestCluster cluster = Fixtures.cluster(directory, 1);

@@ -1,8 +1,5 @@
 package io.synod.server.compatibility;
 
-import io.synod.client.internal.protocol.ClientStreams;
-import io.synod.client.internal.protocol.SecretProof;
-import io.synod.client.internal.protocol.SigningChannel;
 import io.synod.codec.internal.client.ChallengeEncoder;
 import io.synod.codec.internal.client.CommandsEncoder;
 import io.synod.codec.internal.client.ConnectEncoder;
@@ -23,8 +20,6 @@ import io.synod.codec.internal.client.RejectedEncoder;
 import io.synod.codec.internal.client.ReplyKind;
 import io.synod.codec.internal.frame.CommandEntry;
 import io.synod.codec.internal.frame.FrameWriter;
-import io.synod.codec.internal.frame.MessageKeys;
-import io.synod.codec.internal.frame.MessageSigner;
 import io.synod.codec.internal.frame.ReplyBuilder;
 import io.synod.codec.internal.log.EntryKind;
 import io.synod.paxos.internal.ClusterTerms;
@@ -39,14 +34,11 @@ import io.synod.server.internal.rsm.BatchBuilder;
 import io.synod.server.internal.rsm.CommandRun;
 import io.synod.server.internal.wire.MessageKind;
 import io.synod.server.internal.wire.Messages;
-import io.synod.server.internal.wire.PeerStream;
 import java.nio.ByteOrder;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.StringJoiner;
 import java.util.TreeMap;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -91,30 +83,6 @@ final class Samples {
       }
     }
     return all.samples;
-  }
-
-  /** Returns a signature for each kind of stream, and a client's proof of its secret, in hex. */
-  static String signatures() {
-    final StringJoiner all = new StringJoiner(",");
-    final MessageSigner signer =
-        new MessageSigner(new MessageKeys(List.of("0123456789abcdef".repeat(4))), 1, 2);
-    final UnsafeBuffer message = new UnsafeBuffer(new byte[MessageSigner.LENGTH + LENGTH]);
-    for (final long stream :
-        new long[] {
-          PeerStream.BROADCAST.signedName(1, 2),
-          PeerStream.CONTROL.signedName(1, 2),
-          PeerStream.BULK.signedName(1, 2),
-          SigningChannel.stream(ClientStreams.INGRESS, 3),
-          SigningChannel.stream(ClientStreams.EGRESS, 3)
-        }) {
-      signer.sign(stream, message, 0, LENGTH, null, 0, 0);
-      all.add(HexFormat.of().formatHex(message.byteArray(), 0, MessageSigner.LENGTH));
-    }
-    return all.add(
-            HexFormat.of()
-                .formatHex(
-                    SecretProof.compute("a secret of some length", new byte[] {1}, new byte[] {2})))
-        .toString();
   }
 
   private void addPeerMessages() {

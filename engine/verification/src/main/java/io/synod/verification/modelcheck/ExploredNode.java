@@ -194,16 +194,16 @@ final class ExploredNode {
 
   private PeerSender encoder(final Configuration configuration) {
     final WireConfig config =
-        new WireConfig(1, configuration, id, Durability.REPLICATED, Integer.MAX_VALUE, null);
+        new WireConfig(1, configuration, id, Durability.REPLICATED, Integer.MAX_VALUE);
     final MessageOutput output =
-        new MessageOutput(0) {
+        new MessageOutput() {
           @Override
           protected boolean send(
               final int to, final PeerStream stream, final Message message, final byte[] bytes) {
             return onSent(to, message);
           }
         };
-    return new PeerEncoder(config, disk.incarnation(), null, output);
+    return new PeerEncoder(config, disk.incarnation(), output);
   }
 
   private void propose() {

@@ -20,15 +20,6 @@ final class WireMutants {
                   "WireChecksum",
                   "offset + END, length - END);",
                   "offset + END, (length - END) & -8);"),
-          mutant("signature not checked", "an unsigned message is dropped")
-              .edit("SignatureCheck", "return difference == 0;", "return true;"),
-          mutant("replayed message accepted", "a signed message is accepted once")
-              .edit(
-                  "SignatureCheck", "number > newest.get(key()) ? null :", "number != 0 ? null :"),
-          mutant(
-                  "invalid message counted as heard",
-                  "only a valid message advances the replay counter")
-              .edit("PeerDecoder", "if (isValid) {", "if (true) {"),
           mutant("message of another cluster accepted", "a message of another cluster is dropped")
               .edit("PeerDecoder", "sender.clusterId() != clusterId", "false"),
           mutant(

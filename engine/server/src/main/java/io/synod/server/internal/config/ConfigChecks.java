@@ -153,8 +153,7 @@ final class ConfigChecks {
           "reply.buffer.length=%d must hold two replies of max.reply.length=%d",
           config.replyBufferLength(), config.maxReplyLength());
     }
-    final int longest =
-        config.maxValueLength() + MessageKind.MAX_VALUE_HEAD + config.signatureLength();
+    final int longest = config.maxValueLength() + MessageKind.MAX_VALUE_HEAD;
     if (config.termLength() / NodeSettings.MESSAGES_PER_TERM < longest) {
       report(
           "a message with a value takes up to %d bytes and a term must hold %d of them: raise"

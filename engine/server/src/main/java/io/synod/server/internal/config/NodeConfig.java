@@ -9,7 +9,6 @@ import io.synod.client.internal.protocol.Endpoint;
 import io.synod.client.internal.tls.Identity;
 import io.synod.client.internal.tls.TlsContext;
 import io.synod.codec.internal.frame.MessageKeys;
-import io.synod.codec.internal.frame.MessageSigner;
 import io.synod.codec.internal.frame.PrivateFile;
 import io.synod.codec.internal.peer.AcceptEncoder;
 import io.synod.codec.internal.peer.MessageHeaderEncoder;
@@ -623,7 +622,6 @@ public final class NodeConfig {
   public int batchLength() {
     final int headerLength =
         DataHeaderFlyweight.HEADER_LENGTH
-            + signatureLength()
             + MessageHeaderEncoder.ENCODED_LENGTH
             + AcceptEncoder.BLOCK_LENGTH
             + AcceptEncoder.valueHeaderLength();
@@ -633,10 +631,6 @@ public final class NodeConfig {
   /** The length of the longest value in the log. */
   public int maxValueLength() {
     return BatchBuilder.maxLength(batchLength(), maxCommandLength());
-  }
-
-  int signatureLength() {
-    return keys == null ? 0 : MessageSigner.LENGTH;
   }
 
   /** The signing keys, or null if messages are not signed. */

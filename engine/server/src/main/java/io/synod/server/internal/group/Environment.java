@@ -1,6 +1,5 @@
 package io.synod.server.internal.group;
 
-import io.synod.codec.internal.frame.MessageSigner;
 import io.synod.server.internal.frontend.ClientTransport;
 import io.synod.server.internal.journal.LogStore;
 import io.synod.server.internal.latency.CommitTracer;
@@ -20,7 +19,6 @@ import org.agrona.concurrent.NanoClock;
  *
  * @param clock monotonic time.
  * @param random randomises the election timeouts.
- * @param signer signs the messages to peers; null if the cluster has no keys.
  * @param snapshots already searched for its newest intact snapshot.
  * @param workers creates the background workers, which the group closes.
  * @param events receives the events that the state machine publishes.
@@ -30,7 +28,6 @@ public record Environment(
     EpochNanoClock wallClock,
     RandomGenerator random,
     PeerNetwork peers,
-    MessageSigner signer,
     ClientTransport clients,
     LogStore store,
     SnapshotDirectory snapshots,

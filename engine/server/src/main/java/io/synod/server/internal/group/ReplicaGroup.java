@@ -123,7 +123,7 @@ public final class ReplicaGroup implements AutoCloseable {
     final Configuration members = config.replica().configuration();
     final Interceptor interceptor = env.interceptor();
     final Listener listener = new Listener();
-    encoder = new PeerEncoder(config.wire(), store.incarnation(), env.signer(), peers);
+    encoder = new PeerEncoder(config.wire(), store.incarnation(), peers);
     replica =
         new Replica(
             config.replica(), encoder, store, interceptor.replica(listener), env.random(), tracer);

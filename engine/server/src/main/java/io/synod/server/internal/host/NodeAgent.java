@@ -489,7 +489,6 @@ public final class NodeAgent implements Agent {
         config.wallClock(),
         new Random(journal.incarnation() * 31 + config.nodeId()),
         peers,
-        peers.newSigner(journal::isDiskOf),
         clients,
         journal,
         snapshots,

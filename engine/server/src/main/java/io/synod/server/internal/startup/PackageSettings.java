@@ -74,7 +74,6 @@ public final class PackageSettings {
         config.latestConfiguration(),
         config.fingerprint(),
         config.capabilities().durability(),
-        config.keys(),
         bindAddress,
         HostNames.SYSTEM,
         config.driverMode(),

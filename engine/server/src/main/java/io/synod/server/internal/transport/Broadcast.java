@@ -6,7 +6,7 @@ import io.synod.server.internal.wire.PeerOutput;
 import java.util.List;
 
 /**
- * Copies a message, which was encoded and signed once, into a publication for each peer. Aeron's
+ * Copies a message, which was encoded once, into a publication for each peer. Aeron's
  * multi-destination publication is not used because its destinations share one socket and one
  * position: a send error or a full socket buffer for one peer would stop all of them.
  *

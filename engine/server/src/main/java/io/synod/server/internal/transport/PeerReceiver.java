@@ -38,8 +38,7 @@ final class PeerReceiver implements AutoCloseable {
     endpoint = channels.endpointOf(slot).toString();
     final int longest = settings.longestMessageBytes() + MessageKind.MAX_EXTENSION;
     // Control messages are fragmented only on a path with a very small MTU.
-    final int longestControl =
-        MessageKind.MAX_WITHOUT_VALUE + MessageKind.MAX_EXTENSION + settings.signatureLength();
+    final int longestControl = MessageKind.MAX_WITHOUT_VALUE + MessageKind.MAX_EXTENSION;
     final String channel = channels.subscription(slot);
     broadcast = open(runtime, channel, PeerStream.BROADCAST, longest, assembled);
     control = open(runtime, channel, PeerStream.CONTROL, longestControl, assembled);
@@ -142,8 +141,7 @@ final class PeerReceiver implements AutoCloseable {
       final PeerStream stream,
       final int maxLength,
       final UnsafeBuffer assembled) {
-    final Reassembly reassembly =
-        new Reassembly(slot, stream, maxLength, assembled, runtime.guard());
+    final Reassembly reassembly = new Reassembly(slot, maxLength, assembled, runtime.guard());
     return new PeerSubscription(runtime, channel, stream.id(), reassembly);
   }
 }

@@ -2,7 +2,6 @@ package io.synod.server.internal.transport;
 
 import io.aeron.DirectBufferVector;
 import io.aeron.logbuffer.BufferClaim;
-import io.synod.codec.internal.frame.MessageSigner;
 import io.synod.paxos.internal.Member;
 import io.synod.server.internal.runtime.ErrorLog;
 import io.synod.server.internal.wire.DecoderListener;
@@ -15,7 +14,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -35,21 +33,15 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class PeerTransport implements PeerNetwork, AutoCloseable {
   private static final long WATCH_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /** An incarnation may sign 2^44 messages, which lasts for 200 days at a million a second. */
-  private static final int MESSAGE_NUMBER_BITS = 44;
-
   private final TransportCounts counts = new TransportCounts();
   private final Int2ObjectHashMap<PeerLink> linksById = new Int2ObjectHashMap<>();
   private final BufferClaim claim = new BufferClaim();
   private final UnsafeBuffer head =
-      new UnsafeBuffer(
-          BufferUtil.allocateDirectAligned(
-              MessageSigner.LENGTH + MessageKind.MAX_WITHOUT_VALUE, Long.BYTES));
+      new UnsafeBuffer(BufferUtil.allocateDirectAligned(MessageKind.MAX_WITHOUT_VALUE, Long.BYTES));
   private final DirectBufferVector[] vectors = {new DirectBufferVector(), new DirectBufferVector()};
   private final DirectBufferVector[] headOnly = {vectors[0]};
   private final AeronRuntime runtime;
   private final TransportSettings settings;
-  private final int signatureLength;
   private final PeerChannels channels;
   private final ErrorLog listener;
   private final List<PeerLink> retiring = new ArrayList<>();
@@ -80,35 +72,9 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
     this.runtime = runtime;
     this.listener = listener;
     settings = runtime.settings();
-    signatureLength = settings.signatureLength();
     channels = new PeerChannels(settings, runtime.socketBufferBytes());
     arrivals = new ArrivalCounter(settings, counts, listener);
     adapter = new PeerAdapter(runtime, channels, counts, listener);
-  }
-
-  /**
-   * Creates the signer of this incarnation, or returns null if the cluster has no keys. An acceptor
-   * numbers its messages by its incarnation. Any other node may restart with an empty directory and
-   * lose that count, so it uses a random epoch. Receivers track the two kinds of number separately,
-   * so a node may use one kind before a restart and the other after it.
-   *
-   * @param isOwnDisk tells whether a member's disk id names this node's data directory.
-   */
-  public MessageSigner newSigner(final Predicate<Member> isOwnDisk) {
-    if (settings.keys() == null) {
-      return null;
-    }
-    final boolean isAcceptor =
-        settings.configuration().members().stream()
-            .anyMatch(
-                member ->
-                    member.id() == settings.nodeId()
-                        && member.isAcceptor()
-                        && isOwnDisk.test(member));
-    return isAcceptor
-        ? new MessageSigner(
-            settings.keys(), settings.clusterId(), settings.incarnation() << MESSAGE_NUMBER_BITS)
-        : MessageSigner.withRandomEpoch(settings.keys(), settings.clusterId());
   }
 
   @Override
@@ -150,7 +116,7 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
     } else if (!offerGathered(value, offset, length)) {
       return false;
     }
-    counts.onSent(kind, claimedHeadLength - signatureLength + length);
+    counts.onSent(kind, claimedHeadLength + length);
     hasUnflushed = true;
     return true;
   }

@@ -10,7 +10,6 @@ import io.synod.client.internal.driver.DriverGuard;
 import io.synod.client.internal.driver.Frames;
 import io.synod.codec.internal.frame.DropReason;
 import io.synod.server.internal.wire.PeerDecoder;
-import io.synod.server.internal.wire.PeerStream;
 import java.nio.ByteOrder;
 import org.agrona.BitUtil;
 import org.agrona.BufferUtil;
@@ -32,7 +31,6 @@ final class Reassembly implements FragmentHandler {
   private static final int MAX_INCOMPLETE_MESSAGES = 1024;
 
   private final int slot;
-  private final PeerStream stream;
   private final int capacity;
   private final UnsafeBuffer buffer;
 
@@ -50,15 +48,10 @@ final class Reassembly implements FragmentHandler {
    *     memory is allocated on first use.
    */
   Reassembly(
-      final int slot,
-      final PeerStream stream,
-      final int capacity,
-      final UnsafeBuffer buffer,
-      final DriverGuard guard) {
+      final int slot, final int capacity, final UnsafeBuffer buffer, final DriverGuard guard) {
     this.buffer = buffer;
     this.slot = slot;
     this.guard = guard;
-    this.stream = stream;
     this.capacity = capacity;
   }
 
@@ -153,7 +146,7 @@ final class Reassembly implements FragmentHandler {
 
   private void pass(
       final DirectBuffer source, final int offset, final int whole, final Header frame) {
-    if (decoder.receive(slot, stream, source, offset, whole)) {
+    if (decoder.onMessage(slot, source, offset, whole)) {
       guard.trust((Image) frame.context());
     }
   }

@@ -1,8 +1,6 @@
 package io.synod.server.internal.transport;
 
 import io.synod.client.internal.protocol.Endpoint;
-import io.synod.codec.internal.frame.MessageKeys;
-import io.synod.codec.internal.frame.MessageSigner;
 import io.synod.codec.internal.peer.Durability;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
@@ -18,7 +16,6 @@ import java.util.List;
  * The part of a node's validated settings that the transport uses.
  *
  * @param configuration the latest configuration at the start, which gives this node its slot.
- * @param keys the signing keys, or null if messages are not signed.
  * @param bindAddress the numeric local host and the base port.
  * @param aeronDirectory the media driver's directory, or null for a private one in shared memory.
  * @param driverIdle the idle strategy of the media driver's own threads.
@@ -33,7 +30,6 @@ public record TransportSettings(
     Configuration configuration,
     int fingerprint,
     Durability durability,
-    MessageKeys keys,
     Endpoint bindAddress,
     HostNames hostNames,
     DriverMode driverMode,
@@ -86,8 +82,7 @@ public record TransportSettings(
 
   /** The settings of the encoder and the decoder. */
   public WireConfig wireConfig() {
-    return new WireConfig(
-        clusterId, configuration, fingerprint, nodeId, durability, maxValueBytes, keys);
+    return new WireConfig(clusterId, configuration, fingerprint, nodeId, durability, maxValueBytes);
   }
 
   /** Returns this node's slot, which never changes. */
@@ -96,12 +91,8 @@ public record TransportSettings(
     return peers.get(Configuration.indexOf(peers, nodeId)).slot();
   }
 
-  /** The length of the longest message with a value, including its signature. */
+  /** The length of the longest message with a value. */
   int longestMessageBytes() {
-    return maxValueBytes + MessageKind.MAX_VALUE_HEAD + signatureLength();
-  }
-
-  int signatureLength() {
-    return keys == null ? 0 : MessageSigner.LENGTH;
+    return maxValueBytes + MessageKind.MAX_VALUE_HEAD;
   }
 }

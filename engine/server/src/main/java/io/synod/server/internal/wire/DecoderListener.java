@@ -13,7 +13,7 @@ public interface DecoderListener {
   /**
    * Called if a message is dropped.
    *
-   * @param slot the slot of the peer whose endpoint received the message.
+   * @param slot the slot of the peer whose stream carried the message.
    * @param found the value of the offending field, or 0 if no single field is at fault.
    */
   void onDropped(int slot, DropReason reason, long found);

@@ -1,9 +1,6 @@
 package io.synod.server.internal.wire;
 
 import io.synod.codec.internal.frame.DropReason;
-import io.synod.codec.internal.frame.MessageKeys;
-import io.synod.codec.internal.frame.MessageSigner;
-import io.synod.codec.internal.frame.SignatureCheck;
 import io.synod.codec.internal.frame.WireChecksum;
 import io.synod.codec.internal.peer.AcceptDecoder;
 import io.synod.codec.internal.peer.AcceptedDecoder;
@@ -85,14 +82,10 @@ public final class PeerDecoder {
   private final DecoderListener listener;
   private final long clusterId;
   private final int fingerprint;
-  private final int nodeId;
-  private final MessageKeys keys;
 
   /** The id of the peer in each slot, or 0 if the slot is free. */
   private final int[] nodeIds = new int[Configuration.MAX_MEMBERS];
 
-  private final long[] diskIds = new long[Configuration.MAX_MEMBERS];
-  private final SignatureCheck[] signatureChecks = new SignatureCheck[Configuration.MAX_MEMBERS];
   private final int maxValueBytes;
 
   private final WireChecksum checksum = new WireChecksum();
@@ -150,8 +143,6 @@ public final class PeerDecoder {
       final DecoderListener listener) {
     clusterId = config.clusterId();
     fingerprint = config.fingerprint();
-    keys = config.keys();
-    nodeId = config.nodeId();
 
     agreedDurability = config.durability();
     maxValueBytes = config.maxValueBytes();
@@ -165,20 +156,13 @@ public final class PeerDecoder {
 
   /**
    * Accepts messages from the peers of the latest configuration from now on. A handler may call
-   * this. A slot's next owner does not inherit the signature numbers of its previous one. Neither
-   * does a member's next data directory, which counts its incarnations from the start.
+   * this.
    */
   public void reconfigure(final Configuration latest) {
     latestNumber = latest.number();
-    final int[] previous = nodeIds.clone();
     Arrays.fill(nodeIds, 0);
     for (final Member peer : latest.peers()) {
       nodeIds[peer.slot()] = peer.id();
-      if (keys != null
-          && (previous[peer.slot()] != peer.id() || diskIds[peer.slot()] != peer.diskId())) {
-        diskIds[peer.slot()] = peer.diskId();
-        signatureChecks[peer.slot()] = new SignatureCheck(keys, clusterId);
-      }
     }
   }
 
@@ -206,31 +190,9 @@ public final class PeerDecoder {
   }
 
   /**
-   * Decodes a message as it came from the network, and checks its signature if the cluster has
-   * keys.
+   * Decodes a message. An exception from the handler propagates to the caller.
    *
-   * @param slot the slot of the peer whose endpoint received the message.
-   * @return true if the message was valid and was passed to its handler.
-   */
-  public boolean receive(
-      final int slot,
-      final PeerStream stream,
-      final DirectBuffer buffer,
-      final int offset,
-      final int length) {
-    final SignatureCheck signatures = signatureChecks[slot];
-    if (signatures == null) {
-      return onMessage(slot, buffer, offset, length);
-    }
-    final long name = stream.signedName(nodeIds[slot], nodeId);
-    return onSignedMessage(slot, signatures, name, buffer, offset, length);
-  }
-
-  /**
-   * Decodes a message that has no signature. An exception from the handler propagates to the
-   * caller.
-   *
-   * @param slot the slot of the peer whose endpoint received the message.
+   * @param slot the slot of the peer whose stream carried the message.
    * @return true if the message was valid and was passed to its handler.
    */
   public boolean onMessage(
@@ -264,30 +226,6 @@ public final class PeerDecoder {
       drop(slot, DropReason.MALFORMED);
     }
     return false;
-  }
-
-  /**
-   * Verifies and decodes a message that starts with a signature, and returns true if it was valid.
-   * An invalid message does not advance the replay counter, even if its signature is correct.
-   */
-  private boolean onSignedMessage(
-      final int slot,
-      final SignatureCheck signatures,
-      final long stream,
-      final DirectBuffer buffer,
-      final int offset,
-      final int length) {
-    final DropReason reason = signatures.check(stream, buffer, offset, length);
-    if (reason != null) {
-      drop(slot, reason);
-      return false;
-    }
-    final int signature = MessageSigner.LENGTH;
-    final boolean isValid = onMessage(slot, buffer, offset + signature, length - signature);
-    if (isValid) {
-      signatures.onTaken();
-    }
-    return isValid;
   }
 
   /** Reports a message that the caller has dropped without decoding it. */

@@ -3,7 +3,6 @@ package io.synod.server.internal.wire;
 import static io.synod.server.internal.wire.PeerOutput.ALL;
 import static io.synod.server.internal.wire.PeerOutput.FOLLOWERS;
 
-import io.synod.codec.internal.frame.MessageSigner;
 import io.synod.codec.internal.frame.WireChecksum;
 import io.synod.codec.internal.peer.AcceptEncoder;
 import io.synod.codec.internal.peer.AcceptedEncoder;
@@ -49,8 +48,8 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Encodes, checksums and signs a node's messages directly in the space that a {@link PeerOutput}
- * provides. A broadcast is encoded and signed once for all peers.
+ * Encodes and checksums a node's messages directly in the space that a {@link PeerOutput} provides.
+ * A broadcast is encoded once for all peers.
  */
 public final class PeerEncoder
     implements PeerSender, SnapshotSender, StateHashSender, ClockSender, RelaySender {
@@ -86,8 +85,6 @@ public final class PeerEncoder
   private final MemberReportEncoder memberReport = new MemberReportEncoder();
   private final RelayEncoder relay = new RelayEncoder();
   private final PeerOutput output;
-  private final MessageSigner signer;
-  private final int signatureLength;
   private final int nodeId;
   private final int maxValueBytes;
   private boolean isAlone;
@@ -98,21 +95,11 @@ public final class PeerEncoder
   private int offset;
   private int headLength;
   private MessageKind kind;
-  private long signedName;
 
-  /**
-   * Creates the encoder of one incarnation of a node.
-   *
-   * @param signer signs each message; null if the cluster has no keys.
-   */
-  public PeerEncoder(
-      final WireConfig config,
-      final long incarnation,
-      final MessageSigner signer,
-      final PeerOutput output) {
+  /** Creates the encoder of one incarnation of a node. */
+  public PeerEncoder(final WireConfig config, final long incarnation, final PeerOutput output) {
+
     this.output = output;
-    this.signer = signer;
-    signatureLength = config.signatureLength();
     nodeId = config.nodeId();
     maxValueBytes = config.maxValueBytes();
 
@@ -631,15 +618,14 @@ public final class PeerEncoder
   private boolean claim(
       final int to, final MessageKind kind, final int headLength, final int valueLength) {
     final PeerStream stream = streamOf(to, kind);
-    final int claimed = output.tryClaim(to, stream, signatureLength + headLength, valueLength);
+    final int claimed = output.tryClaim(to, stream, headLength, valueLength);
     if (claimed == PeerOutput.REFUSED) {
       return false;
     }
     buffer = output.claimedBuffer();
-    offset = claimed + signatureLength;
+    offset = claimed;
     this.headLength = headLength;
     this.kind = kind;
-    signedName = stream.signedName(nodeId, to);
     buffer.putBytes(
         offset + MessageHeaderEncoder.ENCODED_LENGTH, sender, 0, SenderEncoder.ENCODED_LENGTH);
     return true;
@@ -658,10 +644,6 @@ public final class PeerEncoder
 
   private boolean commit(final DirectBuffer value, final int valueOffset, final int length) {
     checksum.seal(buffer, offset, headLength, value, valueOffset, length);
-    if (signer != null) {
-      signer.sign(
-          signedName, buffer, offset - signatureLength, headLength, value, valueOffset, length);
-    }
     return output.commit(kind, value, valueOffset, length);
   }
 }

@@ -2,7 +2,7 @@ package io.synod.server.internal.wire;
 
 /** The three streams from one node to another. Messages are ordered only within a stream. */
 public enum PeerStream {
-  /** Accepts and heartbeats, which are encoded and signed once for all peers. */
+  /** Accepts and heartbeats, which are encoded once for all peers. */
   BROADCAST(1),
   /** Short messages to one peer. */
   CONTROL(2),
@@ -18,11 +18,5 @@ public enum PeerStream {
   /** The stream id on the wire. */
   public int id() {
     return id;
-  }
-
-  /** The name that a signature covers, so that a message cannot be replayed on another stream. */
-  public long signedName(final int senderId, final int receiverId) {
-    final int addressee = this == BROADCAST ? senderId : receiverId;
-    return (long) id << Integer.SIZE | (long) senderId << Short.SIZE | addressee;
   }
 }

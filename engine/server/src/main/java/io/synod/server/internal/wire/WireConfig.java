@@ -1,7 +1,5 @@
 package io.synod.server.internal.wire;
 
-import io.synod.codec.internal.frame.MessageKeys;
-import io.synod.codec.internal.frame.MessageSigner;
 import io.synod.codec.internal.peer.Durability;
 import io.synod.paxos.internal.Configuration;
 
@@ -12,7 +10,6 @@ import io.synod.paxos.internal.Configuration;
  * @param fingerprint a checksum of the bootstrap settings. Nodes whose checksums differ would count
  *     votes differently, so they drop each other's messages.
  * @param maxValueBytes the longest value that may be sent or received.
- * @param keys the cluster's signing keys, or null if messages are not signed.
  */
 public record WireConfig(
     long clusterId,
@@ -20,21 +17,14 @@ public record WireConfig(
     int fingerprint,
     int nodeId,
     Durability durability,
-    int maxValueBytes,
-    MessageKeys keys) {
+    int maxValueBytes) {
   /** Creates the identity of a node in a cluster that has no bootstrap settings to compare. */
   public WireConfig(
       final long clusterId,
       final Configuration configuration,
       final int nodeId,
       final Durability durability,
-      final int maxValueBytes,
-      final MessageKeys keys) {
-    this(clusterId, configuration, 0, nodeId, durability, maxValueBytes, keys);
-  }
-
-  /** The number of bytes that precede each message. */
-  public int signatureLength() {
-    return keys == null ? 0 : MessageSigner.LENGTH;
+      final int maxValueBytes) {
+    this(clusterId, configuration, 0, nodeId, durability, maxValueBytes);
   }
 }

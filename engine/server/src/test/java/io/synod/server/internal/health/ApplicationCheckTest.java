@@ -29,8 +29,7 @@ class ApplicationCheckTest implements PeerOutput {
           "ledger",
           MEMBERS,
           1,
-          new PeerEncoder(
-              new WireConfig(7, MEMBERS, 1, Durability.REPLICATED, 1024, null), 1, null, this),
+          new PeerEncoder(new WireConfig(7, MEMBERS, 1, Durability.REPLICATED, 1024), 1, this),
           log::add);
 
   @Test

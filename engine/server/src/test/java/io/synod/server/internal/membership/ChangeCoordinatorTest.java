@@ -287,9 +287,8 @@ class ChangeCoordinatorTest {
     Node(final int id) {
       this.id = id;
       final ReplicaSettings settings = ReplicaSettings.defaults(id, ORIGIN);
-      final WireConfig wire =
-          new WireConfig(1, ORIGIN, id, Durability.REPLICATED, MAX_LENGTH, null);
-      encoder = new PeerEncoder(wire, 0, null, this);
+      final WireConfig wire = new WireConfig(1, ORIGIN, id, Durability.REPLICATED, MAX_LENGTH);
+      encoder = new PeerEncoder(wire, 0, this);
       replica = new Replica(settings, encoder, store, this, new Random(id));
       decoder =
           new PeerDecoder(

@@ -5,24 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.codec.internal.frame.DropReason;
-import io.synod.codec.internal.frame.MessageKeys;
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.ClusterTerms;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.PeerSender;
 import io.synod.paxos.internal.Quorums;
-import io.synod.paxos.internal.Role;
 import io.synod.server.internal.host.TestPorts;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The links of real transports follow the configuration. All messages are signed. */
+/** The links of real transports follow the configuration. */
 @Tag("slow")
 class ChangingPeersTest {
-  private static final MessageKeys KEYS = new MessageKeys(List.of("a".repeat(64)));
   private static final int PORTS = 6;
 
   private final int basePort = TestPorts.reserve(4 * PORTS);
@@ -32,7 +28,7 @@ class ChangingPeersTest {
 
   @Test
   void shouldFollowAddedMovedAndReplacedPeersAndLeaveTheOthersAlone() {
-    try (TestCluster cluster = new TestCluster(1, s -> s.keys(KEYS).termBytes(8 << 20))) {
+    try (TestCluster cluster = new TestCluster(1, s -> s.termBytes(8 << 20))) {
       final TestCluster.Node first = cluster.join(1, 1, latest);
       first.reconfigure(next(server(1, 0, 0), server(2, 1, 1)));
       final TestCluster.Node second = cluster.join(2, 1, latest);
@@ -69,36 +65,13 @@ class ChangingPeersTest {
           "the previous owner is dropped",
           () -> {
             cluster.node(4).peers().reject(1, TestCluster.BALLOT, TestCluster.BALLOT);
-            return first.counts().dropped(DropReason.FORGED) > 0;
+            return first.counts().dropped(DropReason.UNKNOWN_SENDER) > 0;
           });
       assertTrue(first.events().stream().noneMatch(event -> event.startsWith("reject")));
 
       exchange(cluster, 1, 2);
-      assertEquals(0, first.counts().dropped(DropReason.REPLAYED));
       assertEquals(0, first.counts().reopened());
       assertEquals(2, first.transport().peerCount());
-    }
-  }
-
-  @Test
-  void shouldAcceptAMemberThatIsDemotedWipedPromotedAndRestarted() {
-    final Member voter = server(2, 1, 1);
-    final Member observer = voter.withRoles(Set.of(Role.LEARNER));
-    try (TestCluster cluster = new TestCluster(1, s -> s.keys(KEYS))) {
-      final TestCluster.Node first = cluster.join(1, 1, next(server(1, 0, 0), voter.withDiskId(7)));
-      cluster.join(2, 9, latest);
-      exchange(cluster, 1, 2);
-
-      first.reconfigure(next(server(1, 0, 0), observer.withDiskId(7)));
-      cluster.stop(2);
-      cluster.join(2, 1, latest);
-      exchange(cluster, 1, 2);
-
-      first.reconfigure(next(server(1, 0, 0), voter.withDiskId(8)));
-      cluster.stop(2);
-      cluster.join(2, 2, latest);
-      exchange(cluster, 1, 2);
-      assertEquals(0, first.counts().dropped(DropReason.REPLAYED));
     }
   }
 

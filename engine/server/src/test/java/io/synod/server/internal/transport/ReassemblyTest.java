@@ -14,7 +14,6 @@ import io.synod.server.internal.wire.CheckingHandler;
 import io.synod.server.internal.wire.CountingListener;
 import io.synod.server.internal.wire.Messages;
 import io.synod.server.internal.wire.PeerDecoder;
-import io.synod.server.internal.wire.PeerStream;
 import io.synod.server.internal.wire.WireConfig;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -42,20 +41,13 @@ class ReassemblyTest {
     final PeerDecoder decoder =
         new PeerDecoder(
             new WireConfig(
-                Messages.CLUSTER_ID,
-                Configuration.servers(1, 2),
-                2,
-                Durability.REPLICATED,
-                1_000,
-                null),
+                Messages.CLUSTER_ID, Configuration.servers(1, 2), 2, Durability.REPLICATED, 1_000),
             handler,
             handler,
             handler,
             handler,
             counts);
-    reassembly =
-        new Reassembly(
-            0, PeerStream.BULK, message.length, new UnsafeBuffer(0, 0), DriverGuard.external());
+    reassembly = new Reassembly(0, message.length, new UnsafeBuffer(0, 0), DriverGuard.external());
     reassembly.deliverTo(decoder);
   }
 
@@ -125,9 +117,7 @@ class ReassemblyTest {
 
   @Test
   void shouldKeepTheFailureWhenTheDecoderFails() {
-    reassembly =
-        new Reassembly(
-            0, PeerStream.BULK, message.length, new UnsafeBuffer(0, 0), DriverGuard.external());
+    reassembly = new Reassembly(0, message.length, new UnsafeBuffer(0, 0), DriverGuard.external());
     reassembly.deliverTo(null);
     fragment(1, (byte) (BEGIN | END), 0, message.length);
     assertThrows(NullPointerException.class, reassembly::throwFailure);

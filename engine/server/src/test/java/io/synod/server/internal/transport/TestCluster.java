@@ -180,12 +180,7 @@ final class TestCluster implements AutoCloseable {
       this.handler = handler;
       runtime = AeronRuntime.launch(settings, listener);
       transport = new PeerTransport(runtime, listener);
-      encoder =
-          new PeerEncoder(
-              settings.wireConfig(),
-              settings.incarnation(),
-              transport.newSigner(member -> true),
-              transport);
+      encoder = new PeerEncoder(settings.wireConfig(), settings.incarnation(), transport);
       decoder =
           new PeerDecoder(
               settings.wireConfig(),

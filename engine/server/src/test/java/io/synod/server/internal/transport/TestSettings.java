@@ -1,7 +1,6 @@
 package io.synod.server.internal.transport;
 
 import io.synod.client.internal.protocol.Endpoint;
-import io.synod.codec.internal.frame.MessageKeys;
 import io.synod.codec.internal.peer.Durability;
 import io.synod.paxos.internal.Configuration;
 import io.synod.server.common.DriverMode;
@@ -21,7 +20,6 @@ final class TestSettings {
   private final int nodeId;
   private final Configuration configuration;
   private final Map<Integer, Endpoint> addresses = new HashMap<>();
-  private MessageKeys keys;
   private Endpoint bindAddress;
   private HostNames hostNames = HostNames.SYSTEM;
   private DriverMode driverMode = DriverMode.INVOKER;
@@ -50,11 +48,6 @@ final class TestSettings {
 
   TestSettings address(final int id, final Endpoint value) {
     addresses.put(id, value);
-    return this;
-  }
-
-  TestSettings keys(final MessageKeys value) {
-    keys = value;
     return this;
   }
 
@@ -126,7 +119,6 @@ final class TestSettings {
         withAddresses(),
         0,
         Durability.REPLICATED,
-        keys,
         bindAddress == null ? address(nodeId) : bindAddress,
         hostNames,
         driverMode,

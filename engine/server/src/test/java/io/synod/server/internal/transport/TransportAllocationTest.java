@@ -3,16 +3,13 @@ package io.synod.server.internal.transport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.sun.management.ThreadMXBean;
-import io.synod.codec.internal.frame.MessageKeys;
 import io.synod.paxos.internal.PeerSender;
 import io.synod.paxos.internal.VoteRanges;
 import io.synod.server.internal.wire.CheckingHandler;
 import java.lang.management.ManagementFactory;
-import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks that sending and receiving short and long messages does not allocate. CommitAllocationTest
@@ -27,16 +24,13 @@ class TransportAllocationTest {
   private final UnsafeBuffer value = new UnsafeBuffer(PeerTransportTest.random(5_000));
   private final VoteRanges ranges = new VoteRanges();
 
-  @ParameterizedTest
+  @Test
   @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-  @ValueSource(booleans = {false, true})
-  void shouldAllocateNothingWhenMessagesOfEveryKindGoBackAndForth(final boolean isSigned) {
-    final MessageKeys keys =
-        isSigned ? new MessageKeys(List.of("0123456789abcdef".repeat(4))) : null;
+  void shouldAllocateNothingWhenMessagesOfEveryKindGoBackAndForth() {
     ranges.record(1, 5, BALLOT, VoteRanges.VOTE);
     ranges.record(7, 9, BALLOT, VoteRanges.FAULTY);
     final CheckingHandler heard = new CheckingHandler();
-    try (TestCluster cluster = new TestCluster(2, settings -> settings.keys(keys))) {
+    try (TestCluster cluster = new TestCluster(2, settings -> {})) {
       final TestCluster.Node one = cluster.start(1, 1, new RecordingHandler());
       final TestCluster.Node two = cluster.start(2, 1, heard);
       cluster.await("both are connected", () -> one.isConnected() && two.isConnected());

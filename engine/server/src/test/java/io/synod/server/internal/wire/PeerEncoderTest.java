@@ -28,15 +28,10 @@ class PeerEncoderTest {
 
   private static final WireConfig CONFIG =
       new WireConfig(
-          Messages.CLUSTER_ID,
-          Configuration.servers(1, 2, 3),
-          1,
-          Durability.REPLICATED,
-          CAPACITY,
-          null);
+          Messages.CLUSTER_ID, Configuration.servers(1, 2, 3), 1, Durability.REPLICATED, CAPACITY);
 
   private final Output output = new Output();
-  private final PeerEncoder encoder = new PeerEncoder(CONFIG, Messages.INCARNATION, null, output);
+  private final PeerEncoder encoder = new PeerEncoder(CONFIG, Messages.INCARNATION, output);
   private final Messages messages = new Messages();
   private final VoteRanges ranges = new VoteRanges();
 
@@ -110,8 +105,7 @@ class PeerEncoderTest {
                 Configuration.servers(1, 2, 3),
                 2,
                 Durability.REPLICATED,
-                CAPACITY,
-                null),
+                CAPACITY),
             handler,
             handler,
             handler,

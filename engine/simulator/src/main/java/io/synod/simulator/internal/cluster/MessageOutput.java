@@ -46,19 +46,14 @@ import org.agrona.concurrent.UnsafeBuffer;
 public abstract class MessageOutput implements PeerOutput {
   private final MessageHeaderDecoder header = new MessageHeaderDecoder();
   private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
-  private final int offset;
   private int to;
   private PeerStream stream;
-
-  protected MessageOutput(final int signatureLength) {
-    offset = signatureLength;
-  }
 
   /**
    * Sends a message.
    *
    * @param to the receiver's node id, or {@link #ALL}.
-   * @param bytes the signature and the encoded message.
+   * @param bytes the encoded message.
    * @return false if the message is refused.
    */
   protected abstract boolean send(int to, PeerStream stream, Message message, byte[] bytes);
@@ -93,49 +88,49 @@ public abstract class MessageOutput implements PeerOutput {
       case PROMISE -> parsePromise();
       case HEARTBEAT -> parseHeartbeat();
       case PRE_VOTE -> {
-        final var m = new PreVoteDecoder().wrapAndApplyHeader(buffer, offset, header);
+        final var m = new PreVoteDecoder().wrapAndApplyHeader(buffer, 0, header);
         yield new Message.PreVote(m.ballot(), m.appliedThrough());
       }
       case PRE_VOTE_REPLY -> {
-        final var m = new PreVoteReplyDecoder().wrapAndApplyHeader(buffer, offset, header);
+        final var m = new PreVoteReplyDecoder().wrapAndApplyHeader(buffer, 0, header);
         yield new Message.PreVoteReply(m.ballot(), m.granted() == Flag.YES);
       }
       case PREPARE -> {
-        final var m = new PrepareDecoder().wrapAndApplyHeader(buffer, offset, header);
+        final var m = new PrepareDecoder().wrapAndApplyHeader(buffer, 0, header);
         yield new Message.Prepare(m.ballot(), m.fromInstance(), m.attempt());
       }
       case REJECT -> {
-        final var m = new RejectDecoder().wrapAndApplyHeader(buffer, offset, header);
+        final var m = new RejectDecoder().wrapAndApplyHeader(buffer, 0, header);
         yield new Message.Reject(m.ballot(), m.promised());
       }
       case ACCEPT -> {
-        final var m = new AcceptDecoder().wrapAndApplyHeader(buffer, offset, header);
+        final var m = new AcceptDecoder().wrapAndApplyHeader(buffer, 0, header);
         yield new Message.Accept(
             m.ballot(), m.baseInstance(), m.instance(), m.chosenThrough(), value);
       }
       case ACCEPTED -> {
-        final var m = new AcceptedDecoder().wrapAndApplyHeader(buffer, offset, header);
+        final var m = new AcceptedDecoder().wrapAndApplyHeader(buffer, 0, header);
         yield new Message.Accepted(
             m.ballot(), m.acceptedThrough(), m.appliedThrough(), m.sequence());
       }
       case RESEND -> {
-        final var m = new ResendDecoder().wrapAndApplyHeader(buffer, offset, header);
+        final var m = new ResendDecoder().wrapAndApplyHeader(buffer, 0, header);
         yield new Message.Resend(m.ballot(), m.first(), m.last());
       }
       case FETCH_CHOSEN -> {
-        final var m = new FetchChosenDecoder().wrapAndApplyHeader(buffer, offset, header);
+        final var m = new FetchChosenDecoder().wrapAndApplyHeader(buffer, 0, header);
         yield new Message.FetchChosen(m.first(), m.last());
       }
       case LEARN -> {
-        final var m = new LearnDecoder().wrapAndApplyHeader(buffer, offset, header);
+        final var m = new LearnDecoder().wrapAndApplyHeader(buffer, 0, header);
         yield new Message.Learn(m.instance(), m.ballot(), value);
       }
       case FETCH_VOTES -> {
-        final var m = new FetchVotesDecoder().wrapAndApplyHeader(buffer, offset, header);
+        final var m = new FetchVotesDecoder().wrapAndApplyHeader(buffer, 0, header);
         yield new Message.FetchVotes(m.ballot(), m.first(), m.last());
       }
       case VOTED_VALUE -> {
-        final var m = new VotedValueDecoder().wrapAndApplyHeader(buffer, offset, header);
+        final var m = new VotedValueDecoder().wrapAndApplyHeader(buffer, 0, header);
         yield new Message.VotedValue(m.ballot(), m.instance(), m.voted(), value);
       }
       default -> parseOther(kind, value);
@@ -145,51 +140,51 @@ public abstract class MessageOutput implements PeerOutput {
   private Message parseOther(final MessageKind kind, final byte[] value) {
     return switch (kind) {
       case RESIGN -> {
-        final var m = new ResignDecoder().wrapAndApplyHeader(buffer, offset, header);
+        final var m = new ResignDecoder().wrapAndApplyHeader(buffer, 0, header);
         yield new Message.Resign(m.ballot(), m.baseInstance(), m.chosenThrough(), m.successor());
       }
       case READ_INDEX_REQUEST -> {
-        final var m = new ReadIndexRequestDecoder().wrapAndApplyHeader(buffer, offset, header);
+        final var m = new ReadIndexRequestDecoder().wrapAndApplyHeader(buffer, 0, header);
         yield new Message.ReadIndexRequest(m.request());
       }
       case READ_INDEX -> {
-        final var m = new ReadIndexDecoder().wrapAndApplyHeader(buffer, offset, header);
+        final var m = new ReadIndexDecoder().wrapAndApplyHeader(buffer, 0, header);
         yield new Message.ReadIndex(m.incarnation(), m.request(), m.index());
       }
       case RETAIN_LOG ->
           new Message.RetainLog(
-              new RetainLogDecoder().wrapAndApplyHeader(buffer, offset, header).after());
+              new RetainLogDecoder().wrapAndApplyHeader(buffer, 0, header).after());
       case FETCH_SNAPSHOT -> {
-        final var m = new FetchSnapshotDecoder().wrapAndApplyHeader(buffer, offset, header);
+        final var m = new FetchSnapshotDecoder().wrapAndApplyHeader(buffer, 0, header);
         yield new Message.FetchSnapshot(m.instance(), m.position());
       }
       case SNAPSHOT_CHUNK -> {
-        final var m = new SnapshotChunkDecoder().wrapAndApplyHeader(buffer, offset, header);
+        final var m = new SnapshotChunkDecoder().wrapAndApplyHeader(buffer, 0, header);
         yield new Message.SnapshotChunk(m.instance(), m.position(), m.total(), value);
       }
       case MEMBER_PROBE ->
           new Message.MemberProbe(
-              new MemberProbeDecoder().wrapAndApplyHeader(buffer, offset, header).nonce());
+              new MemberProbeDecoder().wrapAndApplyHeader(buffer, 0, header).nonce());
       case MEMBER_REPORT -> {
-        final var m = new MemberReportDecoder().wrapAndApplyHeader(buffer, offset, header);
+        final var m = new MemberReportDecoder().wrapAndApplyHeader(buffer, 0, header);
         yield new Message.MemberReport(m.nonce(), m.configuration(), m.storedThrough());
       }
       case RELAY -> {
-        final var m = new RelayDecoder().wrapAndApplyHeader(buffer, offset, header);
+        final var m = new RelayDecoder().wrapAndApplyHeader(buffer, 0, header);
         yield new Message.Relay(m.position(), value.length, m.received(), m.window());
       }
       case HELLO -> new Message.Hello();
       case LATEST_CONFIGURATION ->
           new Message.LatestConfiguration(ConfigurationCodec.decode(value));
       case CLOCK_PROBE -> {
-        final var m = new ClockProbeDecoder().wrapAndApplyHeader(buffer, offset, header);
+        final var m = new ClockProbeDecoder().wrapAndApplyHeader(buffer, 0, header);
         yield new Message.ClockProbe(m.reply() == Flag.YES, m.originNs(), m.wallNs());
       }
       case STATE_HASH_REQUEST ->
           new Message.StateHashRequest(
-              new StateHashRequestDecoder().wrapAndApplyHeader(buffer, offset, header).instance());
+              new StateHashRequestDecoder().wrapAndApplyHeader(buffer, 0, header).instance());
       case STATE_HASH -> {
-        final var m = new StateHashDecoder().wrapAndApplyHeader(buffer, offset, header);
+        final var m = new StateHashDecoder().wrapAndApplyHeader(buffer, 0, header);
         yield new Message.StateHash(m.instance(), m.hash());
       }
       default -> throw new IllegalArgumentException("no parser for " + kind);
@@ -197,7 +192,7 @@ public abstract class MessageOutput implements PeerOutput {
   }
 
   private Message parsePromise() {
-    final var m = new PromiseDecoder().wrapAndApplyHeader(buffer, offset, header);
+    final var m = new PromiseDecoder().wrapAndApplyHeader(buffer, 0, header);
     final VoteRanges ranges = new VoteRanges();
     for (final PromiseDecoder.RangesDecoder range : m.ranges()) {
       final byte state = range.state() == RangeState.VOTE ? VoteRanges.VOTE : VoteRanges.FAULTY;
@@ -208,7 +203,7 @@ public abstract class MessageOutput implements PeerOutput {
   }
 
   private Message parseHeartbeat() {
-    final var m = new HeartbeatDecoder().wrapAndApplyHeader(buffer, offset, header);
+    final var m = new HeartbeatDecoder().wrapAndApplyHeader(buffer, 0, header);
     final List<Long> incarnations = new ArrayList<>();
     m.incarnations().forEach(entry -> incarnations.add(entry.incarnation()));
     return new Message.Heartbeat(

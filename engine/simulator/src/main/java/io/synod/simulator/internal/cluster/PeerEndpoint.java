@@ -1,8 +1,6 @@
 package io.synod.simulator.internal.cluster;
 
 import io.synod.codec.internal.frame.DropReason;
-import io.synod.codec.internal.frame.MessageKeys;
-import io.synod.codec.internal.frame.MessageSigner;
 import io.synod.codec.internal.frame.WireChecksum;
 import io.synod.codec.internal.peer.Durability;
 import io.synod.codec.internal.peer.MessageHeaderDecoder;
@@ -21,7 +19,6 @@ import io.synod.server.internal.wire.WireConfig;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.plan.Addresses;
 import io.synod.simulator.internal.plan.SeededRandom;
-import java.nio.ByteOrder;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
@@ -53,9 +50,6 @@ public final class PeerEndpoint extends MessageOutput
     void afterReceive(int from, Message message);
   }
 
-  /** The numbers of a sender start again if a change gives it another disk id. */
-  private record Source(int node, long diskId, PeerStream stream) {}
-
   /** Aeron's default time without a status message after which a publication is disconnected. */
   public static final long CONNECTION_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
 
@@ -63,19 +57,14 @@ public final class PeerEndpoint extends MessageOutput
   private static final long STATUS_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private static final int MAX_VALUE_BYTES = 1 << 20;
-  private static final int SIGNATURE_NUMBER_OFFSET = 16;
   private static final int MAX_STRAY_DISTANCE = 100;
 
   private final SimulatedNetwork network;
   private final SimulatedNode node;
   private final WireConfig config;
   private final long incarnation;
-  private final MessageSigner signer;
   private final Queue<SimulatedNetwork.Envelope> inbox = new ArrayDeque<>();
   private final UnsafeBuffer arrived = new UnsafeBuffer(0, 0);
-
-  /** The highest signature number that has arrived from each source. */
-  private final Map<Source, Long> newestNumbers = new HashMap<>();
 
   /** The time of the last status message from each peer's address. */
   private final Map<String, Long> lastStatusNs = new HashMap<>();
@@ -89,18 +78,7 @@ public final class PeerEndpoint extends MessageOutput
   private long statusRoundNs;
   private int crashHint = NO_HINT;
 
-  /**
-   * Creates an endpoint.
-   *
-   * @param epoch the first part of the signature numbers, which must exceed that of earlier starts.
-   * @param keys null if messages are not signed.
-   */
-  PeerEndpoint(
-      final SimulatedNetwork network,
-      final SimulatedNode node,
-      final long epoch,
-      final MessageKeys keys) {
-    super(keys == null ? 0 : MessageSigner.LENGTH);
+  PeerEndpoint(final SimulatedNetwork network, final SimulatedNode node) {
     this.network = network;
     this.node = node;
     incarnation = node.incarnation();
@@ -108,27 +86,16 @@ public final class PeerEndpoint extends MessageOutput
     statusRoundNs = node.monotonicNs();
     config =
         new WireConfig(
-            Addresses.CLUSTER_ID,
-            node.origin(),
-            node.id(),
-            Durability.REPLICATED,
-            MAX_VALUE_BYTES,
-            keys);
-    signer =
-        keys == null ? null : new MessageSigner(keys, Addresses.CLUSTER_ID, epoch << Integer.SIZE);
+            Addresses.CLUSTER_ID, node.origin(), node.id(), Durability.REPLICATED, MAX_VALUE_BYTES);
   }
 
   public WireConfig config() {
     return config;
   }
 
-  public MessageSigner signer() {
-    return signer;
-  }
-
   /** Creates an encoder that sends as this node. */
   public PeerEncoder newEncoder() {
-    return new PeerEncoder(config, incarnation, signer, this);
+    return new PeerEncoder(config, incarnation, this);
   }
 
   public void registerMetrics(final Metrics metrics) {
@@ -157,12 +124,10 @@ public final class PeerEndpoint extends MessageOutput
   }
 
   @Override
-  public MessageCorruptor.Flawed stray(
-      final int to, final PeerStream stream, final byte[] original, final SeededRandom random) {
+  public MessageCorruptor.Flawed stray(final byte[] original, final SeededRandom random) {
     final UnsafeBuffer copy = new UnsafeBuffer(original.clone());
-    final int offset = config.signatureLength();
     final SenderEncoder sender =
-        new SenderEncoder().wrap(copy, offset + MessageHeaderDecoder.ENCODED_LENGTH);
+        new SenderEncoder().wrap(copy, MessageHeaderDecoder.ENCODED_LENGTH);
     final int distance = 1 + random.nextInt(MAX_STRAY_DISTANCE);
     final String flaw;
     switch (random.nextInt(3)) {
@@ -179,11 +144,7 @@ public final class PeerEndpoint extends MessageOutput
         flaw = "from a node that does not own the stream";
       }
     }
-    final int length = original.length - offset;
-    new WireChecksum().seal(copy, offset, length, null, 0, 0);
-    if (signer != null) {
-      signer.sign(stream.signedName(nodeId(), to), copy, 0, length, null, 0, 0);
-    }
+    new WireChecksum().seal(copy, 0, original.length, null, 0, 0);
     return new MessageCorruptor.Flawed(copy.byteArray(), flaw);
   }
 
@@ -298,10 +259,7 @@ public final class PeerEndpoint extends MessageOutput
   private void receive(
       final SimulatedNetwork.Envelope envelope, final int slot, final PeerDecoder decoder) {
     arrived.wrap(envelope.bytes());
-    final String flaw =
-        !isPeer(envelope.from())
-            ? "from a former peer"
-            : isReplay(envelope) ? "a replay" : envelope.flaw();
+    final String flaw = !isPeer(envelope.from()) ? "from a former peer" : envelope.flaw();
     if (flaw == null) {
       network.onArrived(envelope);
       for (final Observer observer : observers) {
@@ -309,7 +267,7 @@ public final class PeerEndpoint extends MessageOutput
       }
     }
     dropReason = null;
-    decoder.receive(slot, envelope.stream(), arrived, 0, envelope.bytes().length);
+    decoder.onMessage(slot, arrived, 0, envelope.bytes().length);
     if ((dropReason == null) == (flaw != null)) {
       throw new SimulationFailure(
           (dropReason == null
@@ -333,24 +291,5 @@ public final class PeerEndpoint extends MessageOutput
   private boolean isPeer(final int id) {
     final Configuration latest = node.replica().latestConfiguration();
     return latest.indexOf(id) >= 0 || Configuration.indexOf(latest.removed(), id) >= 0;
-  }
-
-  /** Whether a signed message is not newer than every earlier valid message of its stream. */
-  private boolean isReplay(final SimulatedNetwork.Envelope envelope) {
-    if (signer == null || envelope.flaw() != null) {
-      return false;
-    }
-    final long number = arrived.getLong(SIGNATURE_NUMBER_OFFSET, ByteOrder.LITTLE_ENDIAN);
-    final List<Member> peers = node.replica().latestConfiguration().peers();
-    final Source key =
-        new Source(
-            envelope.from(),
-            peers.get(Configuration.indexOf(peers, envelope.from())).diskId(),
-            envelope.stream());
-    if (number <= newestNumbers.getOrDefault(key, Long.MIN_VALUE)) {
-      return true;
-    }
-    newestNumbers.put(key, number);
-    return false;
   }
 }

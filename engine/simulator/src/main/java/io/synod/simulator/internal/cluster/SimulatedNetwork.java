@@ -70,7 +70,7 @@ public final class SimulatedNetwork {
      * Returns a correctly signed copy of a message that names another cluster, configuration or
      * node.
      */
-    MessageCorruptor.Flawed stray(int to, PeerStream stream, byte[] bytes, SeededRandom random);
+    MessageCorruptor.Flawed stray(byte[] bytes, SeededRandom random);
   }
 
   /** Decides whether a message gets through. */
@@ -364,7 +364,7 @@ public final class SimulatedNetwork {
     }
     if (random.chance(strays) && isListening(peer)) {
       observer.onSent(from, to, message, Fate.STRAY);
-      post(from, to, stream, sender.stray(to, stream, bytes, random));
+      post(from, to, stream, sender.stray(bytes, random));
     }
     if (replay > 0) {
       redeliver();

@@ -1,6 +1,5 @@
 package io.synod.simulator.internal.cluster;
 
-import io.synod.codec.internal.frame.MessageKeys;
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
@@ -46,7 +45,6 @@ public final class SimulatedNode {
   private final SimulatedClock clock = new SimulatedClock();
   private final List<byte[]> applied = new ArrayList<>();
   private Replica replica;
-  private MessageKeys keys;
   private PeerEndpoint peers;
   private NodeProcess process;
   private long appliedThrough;
@@ -55,7 +53,6 @@ public final class SimulatedNode {
   private boolean isInService = true;
   private String address;
   private long diskId;
-  private long starts;
   private int sealedNumber = 1;
   private int release = 1;
   private int newestRelease = 1;
@@ -174,7 +171,6 @@ public final class SimulatedNode {
 
   /** Continues the numbers of another node's signatures, as the wall clock does in production. */
   void succeed(final SimulatedNode wiped) {
-    starts = wiped.starts + wiped.incarnation();
     address = wiped.address;
     release = wiped.release;
     newestRelease = wiped.newestRelease;
@@ -248,14 +244,6 @@ public final class SimulatedNode {
     return appliedThrough;
   }
 
-  /**
-   * Sets the keys with which the node signs messages from its next start, or null for no
-   * signatures.
-   */
-  public void keys(final MessageKeys ofCluster) {
-    keys = ofCluster;
-  }
-
   /** The running process; null while the node is down. */
   public NodeProcess process() {
     return process;
@@ -305,7 +293,7 @@ public final class SimulatedNode {
     applied.clear();
     appliedThrough = 0;
     diskId = disk.diskId();
-    peers = new PeerEndpoint(network, this, starts + incarnation(), keys);
+    peers = new PeerEndpoint(network, this);
     process = processes.create(this, random.split());
     replica = process.replica();
     up = true;

@@ -458,7 +458,6 @@ final class ChangeNemesis {
       if (plan.has(Fault.WIPED_DISK)) {
         operator.wipe(promoted.id());
       } else {
-        cluster.history().note(ChangeFeature.SIGNED_PROMOTED_NODE_RESTARTED, plan.keys() != null);
         restart(promoted);
       }
     }

@@ -82,7 +82,6 @@ public final class GroupProcess implements NodeProcess, ErrorLog, CommitTracer {
                 node::wallNs,
                 random.split(),
                 node.peers(),
-                node.peers().signer(),
                 transport,
                 disk,
                 snapshots,

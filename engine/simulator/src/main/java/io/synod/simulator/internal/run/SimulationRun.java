@@ -169,7 +169,6 @@ public final class SimulationRun {
     if (plan.gathersArrivals()) {
       cluster.gatherArrivals();
     }
-    cluster.forEachNode(node -> node.keys(plan.keys()));
     final int release = machines.get().maxVersion();
     cluster.forEachNode(node -> node.release(release));
     checker = new SafetyChecker(plan, cluster);

@@ -428,11 +428,9 @@ class SnapshotManagerTest {
     return new Replica(
         ReplicaSettings.defaults(1, configuration),
         new PeerEncoder(
-            new WireConfig(
-                CLUSTER, configuration, 1, Durability.REPLICATED, Integer.MAX_VALUE, null),
+            new WireConfig(CLUSTER, configuration, 1, Durability.REPLICATED, Integer.MAX_VALUE),
             1,
-            null,
-            new MessageOutput(0) {
+            new MessageOutput() {
               @Override
               protected boolean send(
                   final int to,

@@ -1,6 +1,5 @@
 package io.synod.simulator.internal.run;
 
-import io.synod.codec.internal.frame.DropReason;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.simulator.internal.plan.ChangeFeature;
 import io.synod.simulator.internal.plan.ClientFeature;
@@ -23,8 +22,6 @@ public final class CountedRuns implements LongConsumer {
           Metric.PEER_DIVERGED_INSTANCE.key(),
           Metric.SNAPSHOTS_TAKEN.key(),
           Metric.SNAPSHOTS_INSTALLED.key(),
-          Metric.PEER_MESSAGES_DROPPED.key(DropReason.FORGED),
-          Metric.PEER_MESSAGES_DROPPED.key(DropReason.REPLAYED),
           Metric.EVENTS_PUBLISHED.key(),
           Metric.SLOW_CLIENTS_EVICTED.key(),
           Metric.SESSIONS_EXPIRED.key());
