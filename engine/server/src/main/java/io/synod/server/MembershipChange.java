@@ -128,6 +128,15 @@ public final class MembershipChange {
   }
 
   /**
+   * Makes every node refuse a certificate and end its connections. The party may get a new one.
+   *
+   * @param certificate the certificate's id, as {@code synod cert list} prints it.
+   */
+  public MembershipChange revoke(final String certificate) {
+    return with(new Edit.Revoke(Objects.requireNonNull(certificate, "certificate"), false));
+  }
+
+  /**
    * Activates a version of the state machine. Every member must be running and support it. An
    * activation cannot be undone.
    */

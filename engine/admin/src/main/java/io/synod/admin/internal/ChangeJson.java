@@ -45,6 +45,12 @@ public final class ChangeJson {
               Edit.Setting.class,
               json -> new Edit.Setting(json.string("name"), json.string("value"))),
           new Operation(
+              "revoke",
+              Edit.Revoke.class,
+              json ->
+                  new Edit.Revoke(
+                      json.string("certificate"), json.has("undo") && json.flag("undo"))),
+          new Operation(
               "application-version",
               Edit.ApplicationVersion.class,
               json -> new Edit.ApplicationVersion(json.count("version"))),

@@ -47,6 +47,11 @@ final class MembersJson {
     json.name("applicationVersion").value(membership.applicationVersion());
     json.name("formatVersion").value(membership.formatVersion());
     StatusJson.strings(json.name("settings"), membership.settings());
+    json.name("revoked").beginArray();
+    for (final String certificate : membership.revoked()) {
+      json.value(certificate);
+    }
+    json.endArray();
     json.name("statuses").beginObject();
     for (final Map.Entry<Integer, Membership.Status> status : membership.statuses().entrySet()) {
       status(json.name(status.getKey().toString()), status.getValue());

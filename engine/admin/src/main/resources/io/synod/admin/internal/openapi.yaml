@@ -494,7 +494,7 @@ components:
     Membership:
       type: object
       required: [clusterId, nodeId, number, leaderId, members, phase1Quorum, phase2Quorum,
-        applicationVersion, formatVersion, settings, statuses, adminApis]
+        applicationVersion, formatVersion, settings, revoked, statuses, adminApis]
       properties:
         clusterId: {type: integer, format: int64}
         nodeId: {type: integer, description: The node that answers.}
@@ -522,6 +522,7 @@ components:
         applicationVersion: {type: integer}
         formatVersion: {type: integer}
         settings: {$ref: "#/components/schemas/Settings"}
+        revoked: {type: array, items: {type: string}, description: The ids of the revoked certificates.}
         statuses:
           type: object
           description: The status of each member that has answered, by id.
@@ -632,6 +633,14 @@ components:
             op: {type: string, enum: [set]}
             name: {type: string}
             value: {type: string}
+        - description: Revokes a certificate, or undoes its revocation.
+          type: object
+          required: [op, certificate]
+          additionalProperties: false
+          properties:
+            op: {type: string, enum: [revoke]}
+            certificate: {type: string, description: The id that `synod cert list` prints.}
+            undo: {type: boolean}
         - description: Activates a version of the state machine or of the engine's formats.
           type: object
           required: [op, version]

@@ -24,6 +24,7 @@ class ChangeJsonTest {
           new Edit.QuorumSizes(3, 2),
           new Edit.Setting("lease.ms", "1,5"),
           new Edit.ApplicationVersion(8),
+          new Edit.Revoke("00000000000000ff", true),
           new Edit.FormatVersion(9));
 
   @Test

@@ -75,6 +75,8 @@ public final class ConfigurationCodec {
           .pendingRoles(bits(member.predecessor().pendingRoles()))
           .address(member.address());
     }
+    final ChangeEncoder.RevokedEncoder revoked = change.revokedCount(terms.revoked().size());
+    terms.revoked().forEach(certificate -> revoked.next().certificate(certificate));
     return Arrays.copyOf(buffer.byteArray(), change.limit());
   }
 
@@ -134,9 +136,21 @@ public final class ConfigurationCodec {
             change.maxCommandLength(),
             change.maxValueLength(),
             change.applicationVersion(),
-            change.formatVersion()),
+            change.formatVersion(),
+            readRevoked(change)),
         change.highestId(),
         change.requestId());
+  }
+
+  private static List<Long> readRevoked(final ChangeDecoder change) {
+    final int length = change.buffer().capacity();
+    require(change.limit() + ChangeDecoder.RevokedDecoder.sbeHeaderSize() <= length);
+    final ChangeDecoder.RevokedDecoder entries = change.revoked();
+    require(entries.actingBlockLength() >= ChangeDecoder.RevokedDecoder.sbeBlockLength());
+    require(change.limit() + (long) entries.count() * entries.actingBlockLength() <= length);
+    final List<Long> revoked = new ArrayList<>();
+    entries.forEach(entry -> revoked.add(entry.certificate()));
+    return revoked;
   }
 
   /** Checks a length explicitly, because Agrona's bounds checks can be disabled. */

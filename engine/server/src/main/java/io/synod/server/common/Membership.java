@@ -21,6 +21,7 @@ import java.util.TreeSet;
  * @param applicationVersion the active version of the state machine.
  * @param formatVersion the active version of the engine's formats.
  * @param settings the settings on which all members agree, by name.
+ * @param revoked the ids of the revoked certificates, as {@code synod cert list} prints them.
  * @param statuses by node id, the status of each member that answered a probe within an election
  *     timeout. It is empty in the result of a change, which does not wait for probes.
  */
@@ -33,6 +34,7 @@ public record Membership(
     int applicationVersion,
     int formatVersion,
     Map<String, String> settings,
+    List<String> revoked,
     Map<Integer, Status> statuses) {
 
   /** What a member does. Whether it has a state machine never changes. */
@@ -99,6 +101,7 @@ public record Membership(
   /** Copies the collections, and sorts the maps by key. */
   public Membership {
     members = List.copyOf(members);
+    revoked = List.copyOf(revoked);
     settings = Collections.unmodifiableMap(new TreeMap<>(settings));
     statuses = Collections.unmodifiableMap(new TreeMap<>(statuses));
   }

@@ -1,6 +1,10 @@
 package io.synod.client.internal.tls;
 
 import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
@@ -19,6 +23,9 @@ import java.util.regex.Pattern;
 public record Identity(long clusterId, Role role, String name, BigInteger serial) {
   /** The names that a client or an operator may have, as a regular expression. */
   public static final String NAME = "[A-Za-z0-9][A-Za-z0-9._@-]{0,63}";
+
+  /** The text of a {@link #certificateId}, as a regular expression. */
+  public static final String CERTIFICATE_ID = "[0-9a-f]{16}";
 
   private static final int URI_NAME = 6;
   private static final Pattern URI =
@@ -78,6 +85,19 @@ public record Identity(long clusterId, Role role, String name, BigInteger serial
   public String uri() {
     final String path = name.replace("[", "%5B").replace("]", "%5D");
     return "synod://cluster-" + clusterId + "/" + role + "/" + path;
+  }
+
+  /**
+   * Returns the number by which the certificate is revoked. It also depends on the party, because
+   * two authorities may use the same serial number.
+   */
+  public long certificateId() {
+    final byte[] text = (uri() + " " + serial.toString(16)).getBytes(StandardCharsets.US_ASCII);
+    try {
+      return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(text)).getLong();
+    } catch (final NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JVM has SHA-256", e);
+    }
   }
 
   /** Returns the role and the name, such as "client app". */

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertPathValidatorException.BasicReason;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -20,11 +22,14 @@ import javax.net.ssl.X509TrustManager;
  */
 final class PeerVerifier extends X509ExtendedTrustManager {
   private final long clusterId;
+  private final Revocations revocations;
   private final X509TrustManager pkix;
 
-  PeerVerifier(final long clusterId, final List<X509Certificate> authorities)
+  PeerVerifier(
+      final long clusterId, final List<X509Certificate> authorities, final Revocations revocations)
       throws GeneralSecurityException, IOException {
     this.clusterId = clusterId;
+    this.revocations = revocations;
     final KeyStore store = KeyStore.getInstance("JKS");
     store.load(null, null);
     for (final X509Certificate authority : authorities) {
@@ -50,6 +55,12 @@ final class PeerVerifier extends X509ExtendedTrustManager {
     }
     if (isServer && peer.role() != Identity.Role.MEMBER) {
       throw new CertificateException(subject + " is not that of a member");
+    }
+    if (revocations.isRevoked(peer)) {
+      // The JDK derives the alert certificate_revoked from this cause.
+      throw new CertificateException(
+          subject + " is revoked",
+          new CertPathValidatorException("revoked", null, null, -1, BasicReason.REVOKED));
     }
     checkValidity(subject, chain[0]);
     try {

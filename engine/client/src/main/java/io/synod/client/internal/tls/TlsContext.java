@@ -44,6 +44,7 @@ public final class TlsContext {
   private final Path certificateFile;
   private final Path keyFile;
   private final Path authoritiesFile;
+  private final Revocations revocations = new Revocations();
   private volatile Loaded loaded;
   private volatile long loadedAtNs = System.nanoTime();
   private volatile String reloadProblem = "";
@@ -52,6 +53,8 @@ public final class TlsContext {
       Identity own,
       List<X509Certificate> chain,
       List<X509Certificate> authorities,
+      Instant expiry,
+      Instant authorityExpiry,
       PeerVerifier verifier,
       SSLContext context) {}
 
@@ -102,6 +105,10 @@ public final class TlsContext {
   /** Returns this party. A reload changes only the serial number. */
   public Identity own() {
     return loaded.own;
+  }
+
+  public Revocations revocations() {
+    return revocations;
   }
 
   /** Returns an engine that connects to a member of this cluster. */
@@ -167,12 +174,12 @@ public final class TlsContext {
 
   /** Returns when this party's certificate, or one of its intermediate authorities, expires. */
   public Instant expiry() {
-    return firstToExpire(loaded.chain).getNotAfter().toInstant();
+    return loaded.expiry;
   }
 
   /** Returns when the first of the trusted authorities expires. */
   public Instant authorityExpiry() {
-    return firstToExpire(loaded.authorities).getNotAfter().toInstant();
+    return loaded.authorityExpiry;
   }
 
   /** Returns why peers that trust the same authorities refuse this party, or an empty string. */
@@ -238,11 +245,18 @@ public final class TlsContext {
           chain.toArray(X509Certificate[]::new));
       final KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
       keys.init(store, NO_PASSWORD);
-      final PeerVerifier verifier = new PeerVerifier(own.clusterId(), authorities);
+      final PeerVerifier verifier = new PeerVerifier(own.clusterId(), authorities, revocations);
       final SSLContext context = SSLContext.getInstance("TLSv1.3");
       context.init(keys.getKeyManagers(), new TrustManager[] {verifier}, null);
       context.getServerSessionContext().setSessionTimeout(NO_RESUMPTION_SECONDS);
-      return new Loaded(own, chain, authorities, verifier, context);
+      return new Loaded(
+          own,
+          chain,
+          authorities,
+          firstToExpire(chain).getNotAfter().toInstant(),
+          firstToExpire(authorities).getNotAfter().toInstant(),
+          verifier,
+          context);
     } catch (final GeneralSecurityException | IOException e) {
       throw new IllegalArgumentException(certificateFile + " cannot be used for TLS: " + e, e);
     }

@@ -581,7 +581,8 @@ public final class NodeConfig {
         maxCommandLength(),
         maxValueLength(),
         statedVersion == 0 ? defaultVersion : statedVersion,
-        bootstrapFormatVersion());
+        bootstrapFormatVersion(),
+        List.of());
   }
 
   List<Member> protocolMembers() {

@@ -1,16 +1,19 @@
 package io.synod.server.internal.host;
 
 import io.synod.client.internal.protocol.Endpoint;
+import io.synod.client.internal.tls.Identity;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
+import io.synod.server.internal.datadir.StoredMembership;
 import io.synod.server.internal.listener.Listener;
 import io.synod.server.internal.listener.ListenerLimits;
 import io.synod.server.internal.runtime.ErrorLog;
 import io.synod.server.internal.startup.EndpointCheck;
 import java.io.IOException;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Sets up a node's {@link Listener} from its settings and its configuration. */
@@ -23,6 +26,7 @@ final class NodeListener {
    * @throws IllegalStateException if the port is not available.
    */
   static Listener open(final NodeConfig config, final ErrorLog log) {
+    checkCertificate(config);
     // As many read-only clients as sessions, and as many again that replace a broken connection.
     final int wanted = 3 * config.sessionLimit() + 256;
     final ListenerLimits limits =
@@ -41,6 +45,45 @@ final class NodeListener {
       return new Listener(config.bindAddress(), config.tls(), limits, adminPort, log);
     } catch (final IOException e) {
       throw EndpointCheck.cannotListen(config, "TCP", config.bindAddress(), e);
+    }
+  }
+
+  /**
+   * Refuses the first start of a node that its peers would refuse. A node that has data starts with
+   * a warning instead, as it would keep running, and takes part as soon as its files are renewed.
+   */
+  static void checkCertificate(final NodeConfig config) {
+    if (config.tls() == null || StoredMembership.exists(config.dataDirectory())) {
+      return;
+    }
+    final Identity own = config.tls().own();
+    final Long clusterId = config.get(NodeSettings.CLUSTER_ID);
+    final String address = config.ownEndpoint().toString();
+    if (clusterId != null && clusterId != own.clusterId()) {
+      throw new IllegalArgumentException(
+          "tls.certificate.file is for cluster "
+              + own.clusterId()
+              + ", but cluster.id="
+              + clusterId);
+    }
+    if (!own.name().equalsIgnoreCase(address)) {
+      throw new IllegalArgumentException(
+          "tls.certificate.file is the certificate of "
+              + own
+              + ", but this node's address is "
+              + address
+              + ": run synod cert issue member "
+              + address);
+    }
+    if (!config.tls().refusal().isEmpty()) {
+      throw new IllegalArgumentException(config.tls().refusal());
+    }
+  }
+
+  /** Makes the node refuse the certificates that its latest configuration revokes. */
+  static void followRevocations(final NodeConfig config, final Supplier<Configuration> latest) {
+    if (config.tls() != null) {
+      config.tls().revocations().follow(() -> latest.get().terms().revoked());
     }
   }
 

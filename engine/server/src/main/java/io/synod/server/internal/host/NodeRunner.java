@@ -113,6 +113,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       settings = config.asText();
       // The ports are checked before anything is written, so a failed start can be repeated.
       EndpointCheck.check(config, log);
+      NodeListener.followRevocations(config, config::latestConfiguration);
       openPort(config).identify(config.nodeId(), config.clusterId());
       agent =
           new NodeAgent(
@@ -145,6 +146,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       final NodeConfig validated, final StateMachine stateMachine, final NodeLogger log) {
     final NodeConfig config = withDefaultsOf(stateMachine, validated);
     new MemoryBudget(config, stateMachine).check();
+    NodeListener.checkCertificate(config);
     EndpointCheck.check(config, log);
     if (config.cpu() >= 0) {
       final BitSet allowedCores = Affinity.getAffinity();
@@ -653,6 +655,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   }
 
   private void startServices() {
+    NodeListener.followRevocations(config, () -> watch().view().latest());
     warnings =
         new NodeWarnings(
             PackageSettings.health(config),
@@ -661,6 +664,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
             metric -> metric(metric.key(), 0),
             List.of(
                 () -> List.of(adminServer == null ? "" : adminServer.warning()),
+                () -> List.of(listener.certificateWarning()),
                 () -> List.of(background == null ? "" : background.problem()),
                 () -> List.of(agent.feed().problem()),
                 agent.group()::clockWarnings,

@@ -102,6 +102,9 @@ final class Acceptor extends SelectorLoop {
   @Override
   void onTick(final long nowNs) {
     serverKey.interestOps(SelectionKey.OP_ACCEPT);
+    if (port.certificates != null) {
+      port.certificates.onTick(nowNs);
+    }
     for (final Caller caller : callers.items()) {
       if (caller.ageMs() >= port.limits.handshakeTimeoutMs()) {
         evict(caller, "it took more than " + port.limits.handshakeTimeoutMs() + " ms");
@@ -281,7 +284,9 @@ final class Acceptor extends SelectorLoop {
 
   private void handOver(final Caller caller) {
     final Consumer<SocketStream> handler = port.handlers.get(caller.party.service());
-    if (handler == null || isFull(caller.party.service())) {
+    if (handler == null
+        || isFull(caller.party.service())
+        || (port.certificates != null && !port.certificates.admit(caller.stream))) {
       drop(caller);
       return;
     }

@@ -102,11 +102,23 @@ public final class Listener implements AutoCloseable {
     return port.served.get();
   }
 
+  /** Returns what an operator should know about the TLS files, or an empty string. */
+  public String certificateWarning() {
+    return port.certificates == null ? "" : port.certificates.warning();
+  }
+
   public void registerMetrics(final Metrics metrics) {
     metrics.register(Metric.CONNECTIONS, this::connections);
     metrics.register(Metric.CONNECTIONS_UNFINISHED, acceptor::unfinished);
     metrics.register(Metric.CONNECTIONS_FORWARDED, forwarder::count);
     metrics.register(Metric.CONNECTIONS_REFUSED, port.refused::get);
+    if (port.tls != null) {
+      metrics.register(
+          Metric.CERTIFICATE_EXPIRY_TIMESTAMP_SECONDS, () -> port.tls.expiry().getEpochSecond());
+      metrics.register(
+          Metric.AUTHORITY_EXPIRY_TIMESTAMP_SECONDS,
+          () -> port.tls.authorityExpiry().getEpochSecond());
+    }
   }
 
   /** Closes the port and all connections that no service holds. */

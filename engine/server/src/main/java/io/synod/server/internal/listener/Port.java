@@ -19,6 +19,10 @@ import org.agrona.CloseHelper;
 /** The state that the threads of a {@link Listener} and its streams share. */
 final class Port {
   final TlsContext tls;
+
+  /** Null without TLS. */
+  final CertificateWatch certificates;
+
   final ListenerLimits limits;
   final int adminPort;
   final ErrorLog log;
@@ -52,12 +56,16 @@ final class Port {
       if (isCounted) {
         served.decrementAndGet();
       }
+      if (certificates != null) {
+        certificates.onClosed(channel);
+      }
       close(channel);
     }
   }
 
   Port(final TlsContext tls, final ListenerLimits limits, final int adminPort, final ErrorLog log) {
     this.tls = tls;
+    certificates = tls == null ? null : new CertificateWatch(tls, log);
     this.limits = limits;
     this.adminPort = adminPort;
     this.log = log;

@@ -47,8 +47,11 @@ record ChangeCheck(
     for (final int id : plan.mustCatchUp()) {
       requireCaughtUp(next.member(id));
     }
+    // A revocation needs no support, and must not wait for a member that is down or stolen.
+    final boolean needsSupport =
+        !next.terms().withRevoked(current.terms().revoked()).equals(current.terms());
     for (final Member member : next.members()) {
-      if (!next.terms().equals(current.terms()) || plan.mustCatchUp().contains(member.id())) {
+      if (needsSupport || plan.mustCatchUp().contains(member.id())) {
         requireSupport(member, next.terms());
       }
     }

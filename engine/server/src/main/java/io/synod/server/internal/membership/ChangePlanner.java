@@ -4,6 +4,7 @@ import static io.synod.server.internal.membership.Rejections.invalid;
 import static io.synod.server.internal.membership.Rejections.notReady;
 
 import io.synod.client.internal.protocol.Endpoint;
+import io.synod.client.internal.tls.Identity;
 import io.synod.paxos.internal.ClusterTerms;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.ConfigurationCodec;
@@ -14,6 +15,7 @@ import io.synod.paxos.internal.Role;
 import io.synod.server.common.MembershipChangeException;
 import io.synod.server.internal.wire.MemberReport;
 import java.util.EnumSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -107,6 +109,8 @@ final class ChangePlanner {
       quorumSizes = sizes;
     } else if (edit instanceof Edit.Setting setting) {
       terms = AgreedSettings.with(terms, setting.name(), setting.value());
+    } else if (edit instanceof Edit.Revoke revoke) {
+      revoke(revoke.certificate(), revoke.undo());
     } else if (edit instanceof Edit.ApplicationVersion next) {
       checkNotLower("application", terms.applicationVersion(), next.version());
       terms = terms.withApplicationVersion(next.version());
@@ -137,6 +141,16 @@ final class ChangePlanner {
     } else if (upstream != Member.NO_UPSTREAM) {
       put(existing.withUpstream(upstream));
     }
+  }
+
+  private void revoke(final String id, final boolean undo) {
+    if (!id.matches(Identity.CERTIFICATE_ID)) {
+      throw invalid("a certificate's id has 16 hexadecimal digits: see synod cert list");
+    }
+    final long certificate = HexFormat.fromHexDigitsToLong(id);
+    final Stream<Long> others = terms.revoked().stream().filter(each -> each != certificate);
+    terms =
+        terms.withRevoked((undo ? others : Stream.concat(others, Stream.of(certificate))).toList());
   }
 
   private void promote(final Member member) {

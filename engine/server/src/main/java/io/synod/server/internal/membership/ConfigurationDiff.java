@@ -39,6 +39,7 @@ public record ConfigurationDiff(Configuration before, Configuration after) {
     compare(parts, "the quorums", quorums(last), quorums(next));
     compare(parts, "the application version", last.applicationVersion(), next.applicationVersion());
     compare(parts, "the format version", last.formatVersion(), next.formatVersion());
+    compare(parts, "the revoked certificates", last.revoked(), next.revoked());
     next.settings()
         .forEach((name, value) -> compare(parts, name, last.settings().get(name), value));
     return parts.isEmpty() ? "the members and settings are the same" : String.join("; ", parts);

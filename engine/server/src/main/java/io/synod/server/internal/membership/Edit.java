@@ -32,6 +32,9 @@ public sealed interface Edit {
   /** Changes an agreed setting, whose name and value are those of a settings file. */
   record Setting(String name, String value) implements Edit {}
 
+  /** Revokes the certificate with an id of 16 hexadecimal digits, or undoes its revocation. */
+  record Revoke(String certificate, boolean undo) implements Edit {}
+
   /** Activates a version of the state machine. */
   record ApplicationVersion(int version) implements Edit {}
 

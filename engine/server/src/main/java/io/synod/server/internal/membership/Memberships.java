@@ -7,6 +7,7 @@ import io.synod.paxos.internal.Member;
 import io.synod.server.common.Membership;
 import io.synod.server.internal.wire.MemberReport;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Objects;
 
@@ -40,6 +41,7 @@ public final class Memberships {
         configuration.terms().applicationVersion(),
         configuration.terms().formatVersion(),
         AgreedSettings.of(configuration.terms()),
+        configuration.terms().revoked().stream().map(HexFormat.of()::toHexDigits).toList(),
         statuses);
   }
 

@@ -267,6 +267,12 @@ public enum Metric {
       INSTANCE,
       "Last instance at which another node's state differed from the majority's, or 0."),
 
+  // Certificates
+  CERTIFICATE_EXPIRY_TIMESTAMP_SECONDS(
+      GAUGE, Unit.TIMESTAMP, "Time at which this node's certificate expires. Only with TLS."),
+  AUTHORITY_EXPIRY_TIMESTAMP_SECONDS(
+      GAUGE, Unit.TIMESTAMP, "Time at which the first trusted authority expires. Only with TLS."),
+
   // Journal
   JOURNAL_HAS_CAPACITY(
       GAUGE, BOOLEAN, "1 if the journal has room for more votes. If 0, the log gives the cause."),
@@ -321,6 +327,8 @@ public enum Metric {
     NONE,
     BYTES,
     NANOSECONDS,
+    /** Seconds since the Unix epoch. */
+    TIMESTAMP,
     /** A position in the replicated log. */
     INSTANCE,
     /** An identifier or sequence number. */

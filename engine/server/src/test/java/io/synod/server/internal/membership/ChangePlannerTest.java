@@ -21,6 +21,7 @@ import io.synod.server.common.MembershipChangeException;
 import io.synod.server.common.MembershipChangeException.Reason;
 import io.synod.server.internal.wire.MemberReport;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -311,6 +312,24 @@ class ChangePlannerTest {
     change(new Edit.Setting("max.command.length", "8"));
     assertEquals(8, current.terms().maxCommandLength());
     assertTrue(current.terms().maxValueLength() > 100_000);
+  }
+
+  @Test
+  void shouldRevokeABoundedNumberOfCertificatesWhileAMemberIsDown() {
+    node(3).isDown = true;
+    final Edit revoke = new Edit.Revoke("ffffffffffffffff", false);
+    change(revoke);
+    assertEquals(List.of(-1L), current.terms().revoked());
+    assertNull(check(revoke).next());
+    rejected(INVALID, "16 hexadecimal digits", new Edit.Revoke("ff", false));
+
+    final Edit[] many =
+        IntStream.range(0, ClusterTerms.MAX_REVOKED)
+            .mapToObj(i -> new Edit.Revoke(HexFormat.of().toHexDigits((long) i), false))
+            .toArray(Edit[]::new);
+    rejected(INVALID, "at most 1024", many);
+    change(new Edit.Revoke("ffffffffffffffff", true));
+    change(many);
   }
 
   @Test

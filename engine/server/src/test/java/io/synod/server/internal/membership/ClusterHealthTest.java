@@ -58,6 +58,7 @@ class ClusterHealthTest {
       conditions.put(id, new Condition("", Set.of()));
     }
     return new ClusterHealth(
-        new Membership(1, 1, members, phase1, phase2, 1, 1, Map.of(), Map.of()), conditions);
+        new Membership(1, 1, members, phase1, phase2, 1, 1, Map.of(), List.of(), Map.of()),
+        conditions);
   }
 }

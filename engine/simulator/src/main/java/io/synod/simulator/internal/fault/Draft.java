@@ -15,6 +15,7 @@ import io.synod.simulator.internal.plan.SimulationPlan;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -159,6 +160,18 @@ final class Draft {
         terms.withLease(
             new LeaseTerms(durationMs * SimulationPlan.MILLISECOND, terms.lease().driftPercent()));
     edits.add(new Edit.Setting(NodeSettings.LEASE_MS.name(), Long.toString(durationMs)));
+    return this;
+  }
+
+  /** Revokes a certificate, or undoes its revocation if it is revoked. */
+  Draft toggleRevocation(final long certificate) {
+    final List<Long> revoked = new ArrayList<>(terms.revoked());
+    final boolean undo = revoked.remove(Long.valueOf(certificate));
+    if (!undo) {
+      revoked.add(certificate);
+    }
+    terms = terms.withRevoked(revoked);
+    edits.add(new Edit.Revoke(HexFormat.of().toHexDigits(certificate), undo));
     return this;
   }
 

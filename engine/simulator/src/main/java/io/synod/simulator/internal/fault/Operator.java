@@ -308,7 +308,7 @@ public final class Operator {
     final int any = drawMember(base, member -> true);
     final int nonVoter = drawMember(base, member -> !member.isAcceptor());
     final int voter = random.nextBoolean() ? leader.id() : drawMember(base, Member::isAcceptor);
-    switch (random.nextInt(13)) {
+    switch (random.nextInt(14)) {
       case 0, 1, 2 -> draft.add(random.nextInt(4) > 0);
       case 3, 4 -> draft.promote(nonVoter);
       case 5 -> draft.promote(nonVoter).remove(voter);
@@ -318,6 +318,7 @@ public final class Operator {
       case 9 -> draft.upstream(nonVoter, any);
       case 10 -> draft.phase2(random.nextInt(base.quorums().acceptors() + 1));
       case 11 -> draft.lease(drawLeaseMs(base));
+      case 12 -> draft.toggleRevocation(random.nextInt(3) - 1);
       default ->
           draft.version(
               plan.has(Fault.UPGRADE)

@@ -30,6 +30,12 @@ final class Differences {
     after.settings().entrySet().stream()
         .filter(setting -> !setting.getValue().equals(before.settings().get(setting.getKey())))
         .forEach(setting -> lines.add(setting.getKey() + "=" + setting.getValue()));
+    after.revoked().stream()
+        .filter(id -> !before.revoked().contains(id))
+        .forEach(id -> lines.add("revoked certificate " + id));
+    before.revoked().stream()
+        .filter(id -> !after.revoked().contains(id))
+        .forEach(id -> lines.add("no longer lists certificate " + id + " as revoked"));
     return lines;
   }
 

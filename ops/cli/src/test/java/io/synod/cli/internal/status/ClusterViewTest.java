@@ -22,7 +22,7 @@ class ClusterViewTest {
       {NEW"clusterId":3,"nodeId":1,"number":4,"leaderId":1,
        "members":[{NEW"id":1,"role":"server","address":"a:9000","upstream":0}],
        "phase1Quorum":1,"phase2Quorum":1,"applicationVersion":2,"formatVersion":1,
-       "settings":{"lease.ms":"0"},
+       "revoked": ["00000000000000ff"], "settings":{"lease.ms":"0"},
        "statuses":{"1":{NEW"storedThrough":9,"appliedThrough":8,"lag":0,"isCaughtUp":true,
          "problem":"","isReady":true,"unreachable":[2],
          "minApplicationVersion":1,"maxApplicationVersion":2,"maxFormatVersion":1,
@@ -48,6 +48,7 @@ class ClusterViewTest {
             2,
             1,
             Map.of("lease.ms", "0"),
+            List.of("00000000000000ff"),
             Map.of(
                 1,
                 new Membership.Status(

@@ -101,7 +101,7 @@ class VerdictTest {
     final List<NodeStatus> nodes = List.of(node(1, 1, ""), node(2, 1, ""), node(3, 1, ""));
     final ClusterHealth health =
         new ClusterHealth(
-                new Membership(1, 1, members, 2, 2, 1, 1, Map.of(), Map.of()),
+                new Membership(1, 1, members, 2, 2, 1, 1, Map.of(), List.of(), Map.of()),
                 NodeStatus.conditions(nodes))
             .with(Map.of(3, new ClusterHealth.Condition("", Set.of(2))));
 

@@ -1,0 +1,28 @@
+package io.synod.client.internal.tls;
+
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * The certificates that a node's cluster has revoked through its log. A handshake with one of them
+ * fails. A client's list is always empty. This class is thread-safe.
+ */
+public final class Revocations {
+  private volatile Supplier<List<Long>> source = List::of;
+
+  /** Sets where the ids of the revoked certificates come from. Any thread may call the source. */
+  public void follow(final Supplier<List<Long>> ids) {
+    source = ids;
+  }
+
+  /** Returns the current ids, by which the owner of open connections notices a change. */
+  public List<Long> ids() {
+    return source.get();
+  }
+
+  /** Returns true if a party's certificate is revoked. This allocates unless none is. */
+  public boolean isRevoked(final Identity party) {
+    final List<Long> ids = ids();
+    return !ids.isEmpty() && ids.contains(party.certificateId());
+  }
+}
