@@ -148,7 +148,7 @@ public final class NodeContext {
    * Sets {@code join}, which makes this node join a running cluster. It then needs an {@link
    * #address}, but no cluster id, node id or members. The same settings work for every restart.
    *
-   * @param seeds the admin APIs of some members, such as {@code a:9000,b:9000}.
+   * @param seeds the addresses of some members, such as {@code a:9000,b:9000}.
    */
   public NodeContext join(final String seeds) {
     return with(NodeSettings.JOIN, seeds);

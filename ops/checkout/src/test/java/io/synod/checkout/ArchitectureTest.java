@@ -67,13 +67,13 @@ class ArchitectureTest {
           "host",
           "startup",
           "feed admin ingress transport",
-          "listener",
+          "listener control",
           "group",
           "health",
           "membership frontend snapshot journal",
           "datadir",
           "config",
-          "rsm wire metrics latency runtime");
+          "cipher rsm wire metrics latency runtime");
 
   private static final JavaClasses CLASSES = MainCode.CLASSES;
 

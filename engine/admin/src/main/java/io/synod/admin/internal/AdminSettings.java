@@ -36,7 +36,8 @@ record AdminSettings(
   static AdminSettings of(final NodeConfig config) {
     final InetAddress nodeAddress = resolve("bind.address", config.bindAddress().host());
     final InetAddress adminAddress = adminAddress(config);
-    final List<Endpoint> known = new ArrayList<>(config.seeds());
+    final List<Endpoint> known = new ArrayList<>();
+    config.seeds().forEach(seed -> known.add(MembersJson.adminApi(config.httpPort(), seed)));
     known.add(MembersJson.adminApi(config.httpPort(), config.ownEndpoint()));
     config
         .listedMembers()

@@ -9,7 +9,6 @@ import static org.eclipse.jetty.http.HttpStatus.SERVICE_UNAVAILABLE_503;
 
 import io.synod.server.internal.admin.AdminResponse;
 import io.synod.server.internal.admin.AdminSource;
-import io.synod.server.internal.startup.ConfigurationPage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -79,10 +78,6 @@ final class Dispatcher extends Handler.Abstract {
     final AdminExchange exchange = new AdminExchange(request, response, done, budget, node, route);
     CrossSitePolicy.protect(response.getHeaders());
     try {
-      if (ConfigurationPage.namesCaller(path, request.getHttpURI().getQuery())
-          && !request.getHeaders().contains(ConfigurationPage.NODE_HEADER)) {
-        throw new BadRequestException("only a node may name a caller: send only the nonce");
-      }
       final CrossSitePolicy.Origin origin = access.share(request, node, response.getHeaders());
       final AdminResponse answer =
           route == null

@@ -2,7 +2,6 @@ package io.synod.admin.internal;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -174,16 +173,6 @@ class AdminServerTest implements AdminSource {
     assertEquals(isShared, response.contains(allowed));
     assertTrue(response.startsWith("HTTP/1.1 200") && response.contains("X-Frame-Options: DENY"));
     assertEquals(0, operations.get());
-  }
-
-  /** Otherwise any web site could make a node without keys contact an address of its choice. */
-  @Test
-  void shouldNotLetABrowserNameACaller() throws IOException {
-    start(TOKEN);
-    final String request = "GET /configuration?nonce=1&id=9&address=host%3A1&number=9";
-
-    assertEquals(400, status(request));
-    assertNotEquals(400, status(request, "Synod-Node: true"));
   }
 
   @ParameterizedTest

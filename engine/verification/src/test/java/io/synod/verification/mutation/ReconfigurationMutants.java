@@ -150,6 +150,14 @@ final class ReconfigurationMutants {
                   "a removed node serves the log until then")
               .edit("MembershipWatch", "(isSettled || Configuration", "(true || Configuration")
               .caughtBy("still needs it"),
+          mutant(
+                  "node is told of a removal that is not settled",
+                  "a removed node serves the log until then")
+              .edit(
+                  "MembershipWatch",
+                  "(isConfirmedSettled() || Configuration",
+                  "(true || Configuration")
+              .caughtBy("still needs it"),
           mutant("caller is not asked in turn", "members find a node that has missed a change")
               .edit("MembershipWatch", "caller.set(from);", "")
               .needs(Fault.ABSENT_MEMBER)

@@ -49,6 +49,26 @@ public final class BlockingStream implements AutoCloseable {
     return readUntil(target, deadline(timeoutMs));
   }
 
+  /**
+   * Waits for bytes like {@link #read}, but neither throws nor allocates.
+   *
+   * @return the number of bytes, which is 0 after the timeout or an interrupt, or {@link
+   *     ByteStream#END}.
+   */
+  public int poll(final ByteBuffer target, final long timeoutMs) {
+    try {
+      if (!stream.hasBufferedInput() && stream.failure() == null) {
+        stream.watch(selector, SelectionKey.OP_READ, null);
+        if (selector.select(key -> {}, timeoutMs) == 0) {
+          return 0;
+        }
+      }
+      return stream.read(target);
+    } catch (final IOException e) {
+      return ByteStream.END;
+    }
+  }
+
   /** Fills a buffer up to its limit. After a timeout, another call continues. */
   public void readFully(final ByteBuffer target, final long timeoutMs) throws IOException {
     final long deadlineNs = deadline(timeoutMs);

@@ -463,7 +463,7 @@ public final class NodeConfig {
     return !get(NodeSettings.JOIN).isEmpty();
   }
 
-  /** The admin APIs that {@code join} names. */
+  /** The members that {@code join} names. */
   public List<Endpoint> seeds() {
     return ClusterMember.parseEndpoints(get(NodeSettings.JOIN));
   }

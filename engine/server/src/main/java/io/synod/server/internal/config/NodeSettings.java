@@ -117,7 +117,7 @@ public final class NodeSettings {
               "comma-separated list of host:port",
               "",
               value -> checkList(value, ClusterMember::parseEndpoints)),
-          "The admin APIs of nodes in the cluster that this node joins. The node waits until"
+          "The addresses of members of the cluster that this node joins. The node waits until"
               + " synod members add or replace has listed its address. It then needs none of"
               + " cluster.id, node.id and members, and it restarts even if these nodes are gone.");
 

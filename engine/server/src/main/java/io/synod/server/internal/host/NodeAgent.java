@@ -4,8 +4,13 @@ import com.sun.management.ThreadMXBean;
 import io.aeron.exceptions.AeronException;
 import io.synod.api.Durability;
 import io.synod.api.StateMachine;
+import io.synod.client.internal.net.SocketStream;
+import io.synod.client.internal.protocol.Endpoint;
+import io.synod.client.internal.protocol.Service;
+import io.synod.client.internal.tls.Identity;
 import io.synod.client.internal.tuning.AutoIdleStrategy;
 import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.Member;
 import io.synod.server.common.IdleStrategyType;
 import io.synod.server.common.StateDivergedException;
 import io.synod.server.internal.config.NodeConfig;
@@ -23,6 +28,7 @@ import io.synod.server.internal.journal.JournalSettings;
 import io.synod.server.internal.journal.RecoveryProgress;
 import io.synod.server.internal.listener.Listener;
 import io.synod.server.internal.membership.ConfigurationDiff;
+import io.synod.server.internal.membership.MembershipWatch;
 import io.synod.server.internal.metrics.ApplicationMetrics;
 import io.synod.server.internal.metrics.CountersFile;
 import io.synod.server.internal.metrics.Metric;
@@ -32,8 +38,10 @@ import io.synod.server.internal.runtime.NodeLogger;
 import io.synod.server.internal.runtime.ThreadWorker;
 import io.synod.server.internal.snapshot.SnapshotDirectory;
 import io.synod.server.internal.snapshot.SnapshotManager;
+import io.synod.server.internal.startup.MemberService;
 import io.synod.server.internal.startup.PackageSettings;
 import io.synod.server.internal.transport.AeronRuntime;
+import io.synod.server.internal.transport.MemberAccess;
 import io.synod.server.internal.transport.PeerTransport;
 import io.synod.server.internal.transport.TransportSettings;
 import java.io.IOException;
@@ -153,7 +161,7 @@ public final class NodeAgent implements Agent {
       final SnapshotDirectory snapshots = openSnapshots();
       final TransportSettings transport = PackageSettings.transport(config, journal.incarnation());
       runtime = AeronRuntime.launch(transport, log);
-      peers = new PeerTransport(runtime, log);
+      peers = new PeerTransport(runtime, new NodeAccess(), log);
       clients = new AeronClientTransport(PackageSettings.frontend(config), runtime);
       group =
           new ReplicaGroup(
@@ -292,6 +300,11 @@ public final class NodeAgent implements Agent {
   /** The current faults of the links to other nodes. Any thread may call this. */
   public List<String> transportWarnings() {
     return peers.warnings();
+  }
+
+  /** The transport, for the methods that any thread may call. */
+  PeerTransport peers() {
+    return peers;
   }
 
   /** See {@link NodeRunner#isolate}. Any thread may call this. */
@@ -540,6 +553,23 @@ public final class NodeAgent implements Agent {
     metrics.register(Metric.DISK_FREE_BYTES, journal::freeBytes);
     if (config.self().member().isLearner()) {
       applicationMetrics.registerWith(metrics);
+    }
+  }
+
+  private final class NodeAccess implements MemberAccess {
+    @Override
+    public SocketStream connect(final Endpoint address) {
+      return listener.connect(address, Service.MEMBER);
+    }
+
+    /** The peer carries the address that the settings impose, which hides the recorded one. */
+    @Override
+    public boolean isCertificateOf(final Member peer, final Identity identity) {
+      final MembershipWatch.View view = group == null ? null : group.membership().view();
+      final List<Member> recorded =
+          (view == null ? config.latestConfiguration() : view.latest()).peers();
+      final int index = Configuration.indexOf(recorded, peer.id());
+      return MemberService.names(identity, index < 0 ? peer : recorded.get(index), config);
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.synod.server.internal.host;
 
 import io.synod.api.StateMachine;
+import io.synod.client.internal.protocol.Service;
 import io.synod.server.common.BackgroundAgent;
 import io.synod.server.common.DriverMode;
 import io.synod.server.common.Membership;
@@ -14,6 +15,7 @@ import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.config.OverruledSettings;
 import io.synod.server.internal.config.WarmUpMode;
+import io.synod.server.internal.control.ControlServer;
 import io.synod.server.internal.datadir.StoredMembership;
 import io.synod.server.internal.health.HostState;
 import io.synod.server.internal.health.Liveness;
@@ -37,9 +39,9 @@ import io.synod.server.internal.runtime.NodeLogger;
 import io.synod.server.internal.runtime.ThreadWorker;
 import io.synod.server.internal.snapshot.SnapshotDirectory;
 import io.synod.server.internal.snapshot.SnapshotManager;
-import io.synod.server.internal.startup.ConfigurationPage;
 import io.synod.server.internal.startup.ConfigurationSearch;
 import io.synod.server.internal.startup.EndpointCheck;
+import io.synod.server.internal.startup.MemberService;
 import io.synod.server.internal.startup.MemoryBudget;
 import io.synod.server.internal.startup.NodeEntry;
 import io.synod.server.internal.startup.PackageSettings;
@@ -92,6 +94,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   private NodeWarnings warnings;
   private Promotion promotion;
   private ConfigurationSearch search;
+  private ControlServer control;
   private volatile boolean hasLeft;
   private volatile boolean isPromoted;
   private volatile BackgroundRunner background;
@@ -225,10 +228,6 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   /** Checks the admin settings, or turns HTTP off if the module that serves it is missing. */
   private NodeConfig withAvailableHttp(final NodeConfig config) {
     final AdminProvider provider = AdminProvider.find().orElse(null);
-    if (provider == null && config.isJoining()) {
-      throw new IllegalArgumentException(
-          "join needs HTTP, to ask the seeds: add the dependency io.synod:synod-admin");
-    }
     if (config.httpPort().equals(NodeSettings.OFF)) {
       return config;
     }
@@ -246,7 +245,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     }
     log.onWarning(
         "synod-admin is not on the class path, so this node runs as with http.port=off: it has no"
-            + " admin API or metrics, and no node can join through it; add the dependency"
+            + " admin API or metrics; add the dependency"
             + " io.synod:synod-admin, or set http.port=off");
     return config.withoutHttp();
   }
@@ -531,7 +530,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   @Override
   public void close() {
     try (log) {
-      CloseHelper.closeAll(search, background, adminServer);
+      CloseHelper.closeAll(control, search, background, adminServer);
       final boolean wasRunning = isRunning;
       isRunning = false;
       if (thread != null) {
@@ -669,6 +668,10 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
                 () -> List.of(agent.feed().problem()),
                 agent.group()::clockWarnings,
                 agent.group()::applicationWarnings));
+    control =
+        new ControlServer(
+            new MemberService(config, watch(), agent.peers(), () -> notReadyReason().isEmpty()));
+    listener.serve(Service.MEMBER, control::accept);
     startAdminServer();
     search = new ConfigurationSearch(config, agent.group(), ended::isDone, log);
   }
@@ -678,12 +681,6 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       promotion = new Promotion(config, () -> watch().view().latest(), this::onPromoted);
       final Map<String, Function<String, AdminResponse>> pages = new HashMap<>();
       agent.feed().addTo(pages);
-      pages.put(
-          ConfigurationPage.PATH,
-          query -> {
-            ConfigurationPage.readCaller(query, config.keys(), watch()::onAsked);
-            return ConfigurationPage.of(config, watch()).answer(query, config.keys());
-          });
 
       adminServer.serve(this, pages);
     }

@@ -1,19 +1,21 @@
 package io.synod.server.internal.host;
 
 import io.synod.api.StateMachine;
+import io.synod.client.internal.protocol.Service;
 import io.synod.server.internal.admin.AdminProvider;
 import io.synod.server.internal.admin.AdminService;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
+import io.synod.server.internal.control.ControlServer;
 import io.synod.server.internal.datadir.JournalException;
 import io.synod.server.internal.datadir.StoredMembership;
+import io.synod.server.internal.listener.Listener;
 import io.synod.server.internal.runtime.NodeEvent;
 import io.synod.server.internal.runtime.NodeLogger;
-import io.synod.server.internal.startup.BootstrapPage;
 import io.synod.server.internal.startup.ClusterBootstrap;
 import io.synod.server.internal.startup.Discovery;
 import io.synod.server.internal.startup.NodeEntry;
-import java.util.Map;
+import io.synod.server.internal.startup.WaitingMember;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -56,29 +58,38 @@ public final class Standby {
       throws InterruptedException {
     // The other members rely on a ticket: this node has no votes, and will be able to start.
     StoredMembership.requireEmpty(bootstrapConfig.dataDirectory(), bootstrapConfig.nodeId());
-    AdminProvider.find().orElseThrow().check(bootstrapConfig);
-    final BootstrapPage page = new BootstrapPage(bootstrapConfig);
+    final boolean hasHttp = !config.httpPort().equals(NodeSettings.OFF);
+    if (hasHttp) {
+      AdminProvider.find().orElseThrow().check(bootstrapConfig);
+    }
+    final WaitingMember member = new WaitingMember(bootstrapConfig);
     final Discovery discovery = new Discovery(config);
     long remindedNs = System.nanoTime() - REMINDER_INTERVAL_NS;
     try (NodeLogger log = new NodeLogger();
-        AdminService http = AdminProvider.find().orElseThrow().start(config, log)) {
-      http.notReady(WAITING);
+        ControlServer control = new ControlServer(member);
+        Listener listener = NodeListener.open(bootstrapConfig, log);
+        AdminService http =
+            hasHttp ? AdminProvider.find().orElseThrow().start(config, log) : null) {
+      if (hasHttp) {
+        http.notReady(WAITING);
+      }
       // A node that joins a running cluster does not use the bootstrap settings.
       if (!ClusterBootstrap.running(config, discovery).isEmpty()) {
         return false;
       }
       NodeRunner.checkStart(bootstrapConfig, stateMachines.get(), log);
-      http.serve(null, Map.of(BootstrapPage.PATH, page::answer));
+      listener.identify(0, config.clusterId());
+      listener.serve(Service.MEMBER, control::accept);
       do {
         // The other members of a new cluster may start before this one has received its order.
-        if (!ClusterBootstrap.running(config, discovery).isEmpty() && !page.isOrderExpected()) {
+        if (!ClusterBootstrap.running(config, discovery).isEmpty() && !member.isOrderExpected()) {
           return false;
         }
         if (System.nanoTime() - remindedNs >= REMINDER_INTERVAL_NS) {
           remindedNs = System.nanoTime();
           log.onInfo(NodeEvent.Kind.START, "the node at {} {}", config.address(), WAITING);
         }
-      } while (!page.awaitOrder(POLL_INTERVAL_MS));
+      } while (!member.awaitOrder(POLL_INTERVAL_MS));
       return true;
     }
   }

@@ -3,14 +3,13 @@ package io.synod.server.internal.host;
 import io.synod.api.WarmUpWorkload;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.paxos.internal.Member;
+import io.synod.server.internal.config.ClusterMember;
 import io.synod.server.internal.config.NodeConfig;
-import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.config.WarmUpMode;
 import io.synod.server.internal.runtime.NodeEvent.Kind;
 import io.synod.server.internal.runtime.NodeLogger;
 import io.synod.server.internal.runtime.ThreadWorker;
 import io.synod.server.internal.startup.Discovery;
-import io.synod.server.internal.startup.EndpointCheck;
 import java.io.IOException;
 import java.lang.management.CompilationMXBean;
 import java.lang.management.ManagementFactory;
@@ -158,23 +157,22 @@ public final class WarmUp {
   /**
    * Returns true if the cluster may be waiting for this node. A node is ready only if it knows a
    * leader, so one ready voter proves that the others have a quorum. A new cluster has no clients
-   * yet, and without HTTP there is no way to tell.
+   * yet.
    */
   private boolean isNeeded() {
     final Member self = config.self().member();
     if (config.warmUp() == WarmUpMode.ALWAYS
         || config.bootstrap()
-        || config.httpPort().equals(NodeSettings.OFF)
         || !(self.isAcceptor() || self.isProposer())) {
       return false;
     }
     final List<Endpoint> voters =
         config.clusterMembers().stream()
             .filter(each -> each.member().id() != self.id() && each.member().isAcceptor())
-            .map(each -> new Endpoint(each.endpoint().host(), EndpointCheck.httpPort(config, each)))
+            .map(ClusterMember::endpoint)
             .toList();
     try {
-      return !Discovery.isAnyReady(voters, QUORUM_TIMEOUT_MS);
+      return !new Discovery(config).isAnyReady(voters, QUORUM_TIMEOUT_MS);
     } catch (final InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;

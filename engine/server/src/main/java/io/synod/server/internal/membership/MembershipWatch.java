@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.agrona.collections.IntHashSet;
 
@@ -56,6 +57,19 @@ public final class MembershipWatch {
     public boolean isConfirmedSettled() {
       return isSettled && confirmed.equals(latest);
     }
+
+    /** Returns true if the cluster has certainly removed a node and no longer needs it. */
+    public boolean hasReleased(final int id) {
+      return id != NO_PEER
+          && confirmed.hasRemoved(id)
+          && (isConfirmedSettled() || Configuration.indexOf(confirmed.removed(), id) < 0);
+    }
+
+    /** Returns true if a member matches, or a removed node that the cluster may still need. */
+    public boolean lists(final Predicate<Member> matcher) {
+      return latest.peers().stream()
+          .anyMatch(peer -> !hasReleased(peer.id()) && matcher.test(peer));
+    }
   }
 
   private record Discovered(Configuration configuration, boolean isSettled) {}
@@ -74,6 +88,7 @@ public final class MembershipWatch {
   private volatile List<Integer> heard = List.of();
   private volatile View view;
   private volatile boolean isLost;
+  private volatile boolean isToldReleased;
   private int intervals;
   private int settledNumber;
   private long neededNs;
@@ -115,6 +130,14 @@ public final class MembershipWatch {
     discovered.accumulateAndGet(
         new Discovered(configuration, isSettled),
         (old, found) -> old != null && NEWEST_LAST.compare(old, found) > 0 ? old : found);
+  }
+
+  /**
+   * Notes that a member has answered only that {@link View#hasReleased} is true of this node. Any
+   * thread may call this.
+   */
+  public void onReleased() {
+    isToldReleased = true;
   }
 
   /**
@@ -245,8 +268,9 @@ public final class MembershipWatch {
     }
     // If an earlier change removed this node, that change was settled before the next was made.
     isReleased =
-        latest.hasRemoved(nodeId)
-            && (effective.hasRemoved(nodeId) || replica.isLatestCredible())
-            && (isSettled || Configuration.indexOf(latest.removed(), nodeId) < 0);
+        isToldReleased
+            || (latest.hasRemoved(nodeId)
+                && (effective.hasRemoved(nodeId) || replica.isLatestCredible())
+                && (isSettled || Configuration.indexOf(latest.removed(), nodeId) < 0));
   }
 }

@@ -1,13 +1,11 @@
 package io.synod.server.internal.startup;
 
 import io.synod.client.internal.protocol.Endpoint;
+import io.synod.server.internal.config.ClusterMember;
 import io.synod.server.internal.config.NodeConfig;
-import io.synod.server.internal.startup.BootstrapPage.Ticket;
-import java.io.IOException;
-import java.net.ConnectException;
-import java.net.SocketException;
-import java.net.SocketTimeoutException;
-import java.net.UnknownHostException;
+import io.synod.server.internal.control.ControlMessage.Bootstrap;
+import io.synod.server.internal.control.ControlMessage.Describe;
+import io.synod.server.internal.control.ControlMessage.Ticket;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -30,7 +28,7 @@ public final class ClusterBootstrap {
 
   private static final long TIMEOUT_MS = 1_000;
 
-  /** A starting member closes its HTTP port briefly. If it stays closed, the process has ended. */
+  /** A starting member closes its port briefly. If it stays closed, the process has ended. */
   private static final long MAX_CLOSED_NS = TimeUnit.SECONDS.toNanos(15);
 
   private final NodeConfig config;
@@ -51,13 +49,11 @@ public final class ClusterBootstrap {
     this.config = config;
     this.maxClosedNs = maxClosedNs;
     discovery = new Discovery(config);
-    members = httpEndpoints(config);
+    members = endpoints(config);
   }
 
-  private static List<Endpoint> httpEndpoints(final NodeConfig config) {
-    return config.listedMembers().stream()
-        .map(each -> new Endpoint(each.endpoint().host(), EndpointCheck.httpPort(config, each)))
-        .toList();
+  private static List<Endpoint> endpoints(final NodeConfig config) {
+    return config.listedMembers().stream().map(ClusterMember::endpoint).toList();
   }
 
   /** Returns true if this object has ordered a bootstrap, and false if it has changed nothing. */
@@ -65,7 +61,7 @@ public final class ClusterBootstrap {
     return !orderedTickets.isEmpty();
   }
 
-  /** Returns the HTTP addresses of the members that did not run as nodes during the last step. */
+  /** Returns the addresses of the members that did not run as nodes during the last step. */
   public List<Endpoint> absentMembers() {
     return members.stream().filter(member -> !running.contains(member)).toList();
   }
@@ -87,17 +83,18 @@ public final class ClusterBootstrap {
     for (int i = 0; i < members.size(); i++) {
       final Endpoint member = members.get(i);
       final Long sinceNs = closedSinceNs.remove(member);
-      try {
-        if (!running.contains(member)) {
-          tickets.put(member, fetchTicket(member, config.listedMembers().get(i).member().id()));
-        }
-      } catch (final SocketException | SocketTimeoutException | UnknownHostException e) {
-        if (hasOrdered() && e instanceof ConnectException) {
-          onClosed(member, sinceNs == null ? System.nanoTime() : sinceNs);
-        }
-        obstacles.add(member + ": it does not answer: " + Discovery.describe(e));
-      } catch (final IOException | IllegalArgumentException e) {
-        obstacles.add(member + ": " + (hasOrdered() ? "it is starting" : Discovery.describe(e)));
+      if (running.contains(member)) {
+        continue;
+      }
+      final Discovery.Answer answer = discovery.call(member, new Bootstrap(""));
+      final String problem = problemOf(answer, config.listedMembers().get(i).member().id());
+      if (problem.isEmpty()) {
+        tickets.put(member, (Ticket) answer.message());
+      } else {
+        obstacles.add(member + ": " + problem);
+      }
+      if (hasOrdered() && problem.contains("Connection refused")) {
+        onClosed(member, sinceNs == null ? System.nanoTime() : sinceNs);
       }
     }
     if (tickets.values().stream().map(Ticket::terms).distinct().count() > 1) {
@@ -128,28 +125,33 @@ public final class ClusterBootstrap {
   /** Returns the members that run as nodes of the cluster. */
   public static Set<Endpoint> running(final NodeConfig config, final Discovery discovery)
       throws InterruptedException {
-    return discovery.ask(Set.copyOf(httpEndpoints(config)), TIMEOUT_MS).stream()
-        .filter(answer -> answer.page() != null && answer.page().clusterId() == config.clusterId())
+    return discovery.ask(Set.copyOf(endpoints(config)), Describe.ANONYMOUS, TIMEOUT_MS).stream()
+        .filter(Discovery.Answer::isRunning)
         .map(Discovery.Answer::node)
         .collect(Collectors.toSet());
   }
 
-  private Ticket fetchTicket(final Endpoint member, final int nodeId) throws IOException {
-    final String query = "nonce=" + BootstrapPage.randomHex();
-    return Discovery.get(
-        member,
-        BootstrapPage.PATH + "?" + query,
-        (body, signature) -> BootstrapPage.ticketOf(query, body, signature, config, nodeId));
+  /** Returns an empty string if an answer is the ticket of the member that was asked. */
+  private String problemOf(final Discovery.Answer answer, final int nodeId) {
+    if (!(answer.message() instanceof Ticket ticket)) {
+      return answer.message() == null ? answer.problem() : "its answer is not a ticket";
+    }
+    if (!ticket.members().equals(WaitingMember.membersOf(config))) {
+      return "it has other members";
+    }
+    return ticket.nodeId() == nodeId
+        ? ""
+        : "node "
+            + ticket.nodeId()
+            + " has answered instead of node "
+            + nodeId
+            + ", so check node.id, address and DNS";
   }
 
   private void order(final Endpoint member, final Ticket ticket, final boolean hasClusterStarted) {
     if (ticket.equals(orderedTickets.get(member))) {
-      final String query = BootstrapPage.orderFor(ticket.id(), config.keys());
-      try {
-        Discovery.get(member, BootstrapPage.PATH + "?" + query, (body, signature) -> body);
-      } catch (final IOException ignored) {
-        // The next step repeats the order if the member is still waiting.
-      }
+      // If the order is lost, the next step repeats it.
+      discovery.call(member, new Bootstrap(ticket.id()));
     } else if (hasClusterStarted) {
       throw new IllegalStateException(
           "the cluster was created, but the member at "

@@ -3,6 +3,9 @@ package io.synod.server.internal.startup;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.paxos.internal.Member;
 import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.control.ControlMessage.Describe;
+import io.synod.server.internal.control.ControlMessage.Description;
+import io.synod.server.internal.control.ControlMessage.Unlisted;
 import io.synod.server.internal.group.ReplicaGroup;
 import io.synod.server.internal.membership.MembershipWatch;
 import io.synod.server.internal.runtime.NodeLogger;
@@ -14,8 +17,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * Asks other nodes for the membership over HTTP, as {@link MembershipWatch#nextToAsk} directs. A
- * node without a leader also asks the seeds in its settings.
+ * Asks other nodes for the membership, as {@link MembershipWatch#nextToAsk} directs. A node without
+ * a leader also asks the seeds in its settings.
  */
 public final class ConfigurationSearch implements AutoCloseable {
   private static final long TIMEOUT_MS = 1_000;
@@ -71,17 +74,27 @@ public final class ConfigurationSearch implements AutoCloseable {
   private void search(final Discovery discovery, final List<Member> members)
       throws InterruptedException {
     final MembershipWatch membership = group.membership();
-    final Set<Endpoint> nodes = discovery.adminApis(members);
+    final Set<Endpoint> nodes = discovery.addresses(members);
     if (membership.isLost()) {
       nodes.addAll(discovery.nodes(null));
     }
-    final String caller = ConfigurationPage.caller(config, membership.view().confirmed().number());
-    for (final Discovery.Answer answer : discovery.ask(nodes, caller, TIMEOUT_MS)) {
-      final ConfigurationPage page = answer.page();
-      if (page != null && page.isOfCluster(config)) {
+    final Describe request =
+        new Describe(
+            config.nodeId(),
+            config.ownEndpoint().toString(),
+            membership.view().confirmed().number());
+    for (final Discovery.Answer answer : discovery.ask(nodes, request, TIMEOUT_MS)) {
+      final Description found = answer.description();
+      if (found != null && Discovery.isOfCluster(found, config)) {
         strangers.remove(answer.node());
-        membership.onDiscovered(page.latest(), page.isSettled());
-      } else if (page != null && strangers.add(answer.node())) {
+        membership.onDiscovered(found.latest(), found.isSettled());
+      } else if (answer.message() instanceof Unlisted unlisted
+          && unlisted.fingerprint() == config.fingerprint()) {
+        if (unlisted.isRemoved()) {
+          membership.onReleased();
+        }
+      } else if ((answer.isRunning() || answer.isOfOtherCluster(config))
+          && strangers.add(answer.node())) {
         log.onWarning(
             "ignores the node at "
                 + answer.node()

@@ -1,24 +1,25 @@
 package io.synod.server.internal.startup;
 
+import io.synod.client.internal.net.BlockingStream;
+import io.synod.client.internal.net.SocketStream;
 import io.synod.client.internal.protocol.Endpoint;
+import io.synod.client.internal.protocol.Greeting;
+import io.synod.client.internal.protocol.Service;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
-import io.synod.server.internal.config.ClusterMember;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
+import io.synod.server.internal.control.ControlClient;
+import io.synod.server.internal.control.ControlMessage;
+import io.synod.server.internal.control.ControlMessage.Describe;
+import io.synod.server.internal.control.ControlMessage.Description;
+import io.synod.server.internal.control.ControlMessage.Unlisted;
 import io.synod.server.internal.runtime.ThreadWorker;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
-import java.net.URI;
-import java.net.UnknownHostException;
-import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
+import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,25 +32,38 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
- * Fetches the {@link ConfigurationPage} of other nodes. Each request has a daemon thread of its
- * own, because neither a name lookup nor a socket read can be interrupted, and one dead host must
- * not delay the others. The caller can be interrupted. One thread at a time may use this class.
+ * Asks other nodes about their cluster. Each request has a daemon thread of its own, so that one
+ * dead host does not delay the others. The caller can be interrupted. One thread at a time may use
+ * this class.
  */
 public final class Discovery {
-  private static final String THREAD_NAME = "synod-discovery-request";
-  private static final int MAX_PAGE_LENGTH = 64 * 1024;
-  private static final int NONCE_LENGTH = 16;
-  private static final int SOCKET_TIMEOUT_MS = 2_000;
+  private static final String SILENT = "it does not answer";
 
-  /** A node's page, or else why there is none. */
-  record Answer(Endpoint node, ConfigurationPage page, String problem) {}
+  /**
+   * The outcome of a request.
+   *
+   * @param welcome null if the node has not greeted.
+   * @param message null if there is a problem.
+   */
+  record Answer(Endpoint node, Greeting welcome, ControlMessage message, String problem) {
+    /** Returns null unless the node has described its cluster. */
+    Description description() {
+      return message instanceof Description description ? description : null;
+    }
+
+    boolean isOfOtherCluster(final NodeConfig config) {
+      return welcome != null && welcome.isOfOtherCluster(clusterIdOf(config));
+    }
+
+    boolean isRunning() {
+      return message instanceof Description || message instanceof Unlisted;
+    }
+  }
 
   private final NodeConfig config;
-  private final SecureRandom random = new SecureRandom();
 
   /** Requests that have outlasted a call are awaited again, so their threads cannot pile up. */
   private final Map<Endpoint, CompletableFuture<Answer>> pending = new HashMap<>();
@@ -59,156 +73,119 @@ public final class Discovery {
   }
 
   /**
-   * Returns the admin APIs of {@code join}, of {@code members} and of a configuration. Members are
-   * assumed to have the same {@code http.port} as this node.
+   * Returns the other nodes in {@code join}, in {@code members} and in a configuration.
    *
    * @param known a configuration whose nodes are asked too, or null.
    */
   Set<Endpoint> nodes(final Configuration known) {
     final Set<Endpoint> nodes = new LinkedHashSet<>(config.seeds());
-    nodes.addAll(adminApisOf(config.listedMembers()));
-    nodes.addAll(adminApis(known == null ? List.of() : known.peers()));
+    config.listedMembers().forEach(member -> nodes.add(member.endpoint()));
+    nodes.addAll(addresses(known == null ? List.of() : known.peers()));
+    nodes.remove(config.ownEndpoint());
     return nodes;
   }
 
-  /** Returns the admin APIs of members other than this node. */
-  Set<Endpoint> adminApis(final List<Member> members) {
+  /** Returns the addresses of members other than this node. */
+  Set<Endpoint> addresses(final List<Member> members) {
     final Set<Endpoint> nodes = new LinkedHashSet<>();
     for (final Member member : members) {
       try {
-        nodes.addAll(adminApisOf(List.of(new ClusterMember(member, config.endpointOf(member)))));
+        nodes.add(config.endpointOf(member));
       } catch (final IllegalArgumentException ignored) {
         // A peer has claimed an invalid address, which the transport reports.
       }
     }
-    return nodes;
-  }
-
-  private Set<Endpoint> adminApisOf(final List<ClusterMember> members) {
-    final Set<Endpoint> nodes = new LinkedHashSet<>();
-    final Endpoint self = config.ownEndpoint();
-    for (final ClusterMember member : members) {
-      if (!config.httpPort().equals(NodeSettings.OFF) && !member.endpoint().equals(self)) {
-        nodes.add(new Endpoint(member.endpoint().host(), EndpointCheck.httpPort(config, member)));
-      }
-    }
+    nodes.remove(config.ownEndpoint());
     return nodes;
   }
 
   /** Asks nodes in parallel, and returns one answer for each after at most the timeout. */
-  List<Answer> ask(final Set<Endpoint> nodes, final long timeoutMs) throws InterruptedException {
-    return ask(nodes, "", timeoutMs);
-  }
-
-  /** Asks like {@link #ask(Set, long)}, with the parameters of {@link ConfigurationPage#caller}. */
-  List<Answer> ask(final Set<Endpoint> nodes, final String caller, final long timeoutMs)
+  List<Answer> ask(final Set<Endpoint> nodes, final ControlMessage request, final long timeoutMs)
       throws InterruptedException {
     final long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
     pending.entrySet().removeIf(each -> each.getValue().isDone() && !nodes.contains(each.getKey()));
-    nodes.forEach(node -> pending.computeIfAbsent(node, each -> start(each, caller)));
+    nodes.forEach(node -> pending.computeIfAbsent(node, each -> start(each, request)));
     final List<Answer> answers = new ArrayList<>();
     for (final Endpoint node : nodes) {
       try {
         answers.add(pending.get(node).get(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS));
         pending.remove(node);
       } catch (final TimeoutException | ExecutionException e) {
-        answers.add(new Answer(node, null, "it does not answer"));
+        answers.add(new Answer(node, null, null, SILENT));
       }
     }
     return answers;
   }
 
   /** Asks nodes in parallel, and returns true as soon as one reports that it is ready. */
-  public static boolean isAnyReady(final List<Endpoint> nodes, final long timeoutMs)
+  public boolean isAnyReady(final List<Endpoint> nodes, final long timeoutMs)
       throws InterruptedException {
     final long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
-    final BlockingQueue<Boolean> answers = new LinkedBlockingQueue<>();
-    nodes.forEach(node -> new ThreadWorker(THREAD_NAME).start(() -> answers.add(isReady(node))));
+    final BlockingQueue<Answer> answers = new LinkedBlockingQueue<>();
+    for (final Endpoint node : nodes) {
+      final var unused = start(node, Describe.ANONYMOUS).thenAccept(answers::add);
+    }
     for (int i = 0; i < nodes.size(); i++) {
-      if (Boolean.TRUE.equals(answers.poll(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS))) {
+      final Answer answer = answers.poll(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
+      if (answer != null && answer.description() != null && answer.description().isReady()) {
         return true;
       }
     }
     return false;
   }
 
-  private static boolean isReady(final Endpoint node) {
-    try {
-      return get(node, "/ready", (body, signature) -> true);
-    } catch (final IOException | IllegalArgumentException e) {
-      return false;
+  /** Returns the description with the highest configuration number, preferably a settled one. */
+  static Optional<Description> newest(final Stream<Description> descriptions) {
+    return descriptions.max(
+        Comparator.comparingInt((Description each) -> each.latest().number())
+            .thenComparing(Description::isSettled));
+  }
+
+  static Stream<Description> descriptions(final List<Answer> answers) {
+    return answers.stream().map(Answer::description).filter(Objects::nonNull);
+  }
+
+  static int fingerprint(final Description description) {
+    return NodeConfig.fingerprint(description.origin(), description.application());
+  }
+
+  static boolean isOfCluster(final Description description, final NodeConfig config) {
+    return description.clusterId() == config.clusterId()
+        && fingerprint(description) == config.fingerprint();
+  }
+
+  /** Asks one node on the caller's thread. */
+  Answer call(final Endpoint node, final ControlMessage request) {
+    final SocketStream stream =
+        SocketStream.connect(
+            node, Service.MEMBER, Greeting.ANY_NODE, clusterIdOf(config), config.tls());
+    try (BlockingStream blocking = new BlockingStream(stream)) {
+      final ControlMessage message = ControlClient.exchange(blocking, request);
+      final String problem =
+          message instanceof Unlisted
+              ? "its cluster lists no member "
+                  + config.tls().own().name()
+                  + ", which this node's certificate names: run synod members add, or synod members"
+                  + " replace ID if this node takes the place of another"
+              : "";
+      return new Answer(node, stream.welcome(), message, problem);
+    } catch (final SocketTimeoutException e) {
+      return new Answer(node, stream.welcome(), null, SILENT);
+    } catch (final IOException e) {
+      final String prefix = stream.welcome() == null && !stream.isRefused() ? SILENT + ": " : "";
+      return new Answer(node, stream.welcome(), null, prefix + e.getMessage());
     }
   }
 
-  /** Returns the page with the highest configuration number, preferably a settled one. */
-  static Optional<ConfigurationPage> newest(final Stream<ConfigurationPage> pages) {
-    return pages.max(
-        Comparator.comparingInt((ConfigurationPage page) -> page.latest().number())
-            .thenComparing(ConfigurationPage::isSettled));
-  }
-
-  static Stream<ConfigurationPage> pages(final List<Answer> answers) {
-    return answers.stream().map(Answer::page).filter(Objects::nonNull);
-  }
-
-  private CompletableFuture<Answer> start(final Endpoint node, final String caller) {
-    final byte[] nonce = new byte[NONCE_LENGTH];
-    random.nextBytes(nonce);
+  private CompletableFuture<Answer> start(final Endpoint node, final ControlMessage request) {
     return CompletableFuture.supplyAsync(
-        () -> fetch(node, "nonce=" + HexFormat.of().formatHex(nonce) + caller),
-        task -> new ThreadWorker(THREAD_NAME).start(task));
+        () -> call(node, request), task -> new ThreadWorker("synod-discovery-request").start(task));
   }
 
-  private Answer fetch(final Endpoint node, final String query) {
-    try {
-      return get(
-          node,
-          ConfigurationPage.PATH + "?" + query,
-          (json, signature) ->
-              new Answer(node, ConfigurationPage.parse(query, json, signature, config.keys()), ""));
-    } catch (final IOException | RuntimeException e) {
-      return new Answer(node, null, describe(e));
-    }
-  }
-
-  /**
-   * Fetches a page on the caller's thread.
-   *
-   * @param parser receives the body, and the signature or null.
-   */
-  static <T> T get(
-      final Endpoint node, final String target, final BiFunction<String, String, T> parser)
-      throws IOException {
-    final HttpURLConnection connection =
-        (HttpURLConnection)
-            URI.create("http://" + node + target).toURL().openConnection(Proxy.NO_PROXY);
-    try {
-      connection.setConnectTimeout(SOCKET_TIMEOUT_MS);
-      connection.setReadTimeout(SOCKET_TIMEOUT_MS);
-      connection.setInstanceFollowRedirects(false);
-      connection.setRequestProperty("Connection", "close");
-      connection.setRequestProperty(ConfigurationPage.NODE_HEADER, "true");
-      if (connection.getResponseCode() == HttpURLConnection.HTTP_UNAVAILABLE) {
-        throw new IOException("it is starting");
-      }
-      if (connection.getResponseCode() != HttpURLConnection.HTTP_OK) {
-        throw new IOException(
-            "it answers with HTTP " + connection.getResponseCode() + ", so it is not an admin API");
-      }
-      try (InputStream body = connection.getInputStream()) {
-        return parser.apply(
-            new String(body.readNBytes(MAX_PAGE_LENGTH), StandardCharsets.UTF_8),
-            connection.getHeaderField(ConfigurationPage.SIGNATURE_HEADER));
-      }
-    } finally {
-      connection.disconnect();
-    }
-  }
-
-  /** Says why a node has given no valid answer. */
-  static String describe(final Exception problem) {
-    return problem instanceof UnknownHostException
-        ? "its name does not resolve"
-        : Objects.requireNonNullElse(problem.getMessage(), problem.toString());
+  /** A joining node may know its cluster only from its certificate, or not at all. */
+  private static long clusterIdOf(final NodeConfig config) {
+    return Objects.requireNonNullElse(
+        config.get(NodeSettings.CLUSTER_ID),
+        config.tls() == null ? Greeting.ANY_CLUSTER : config.tls().own().clusterId());
   }
 }

@@ -8,6 +8,9 @@ import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeIdentity;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.config.Remedies;
+import io.synod.server.internal.control.ControlMessage.Describe;
+import io.synod.server.internal.control.ControlMessage.Description;
+import io.synod.server.internal.control.ControlMessage.Unlisted;
 import io.synod.server.internal.datadir.DataDirectory;
 import io.synod.server.internal.datadir.SafetyStop;
 import io.synod.server.internal.datadir.StoredMembership;
@@ -121,10 +124,15 @@ public final class NodeEntry {
       return;
     }
     final Discovery discovery = new Discovery(config);
+    final Describe request = new Describe(self.id(), "", 0);
     for (final Discovery.Answer answer :
-        discovery.ask(discovery.nodes(null), BOOTSTRAP_TIMEOUT_MS)) {
-      final ConfigurationPage page = answer.page();
-      if (page != null && page.clusterId() == config.clusterId() && hasRun(page, self.id())) {
+        discovery.ask(discovery.nodes(null), request, BOOTSTRAP_TIMEOUT_MS)) {
+      final Description description = answer.description();
+      if (answer.message() instanceof Unlisted unlisted && !unlisted.isRemoved()) {
+        throw new IllegalStateException(
+            "bootstrap=true, but the node at " + answer.node() + " runs, and " + answer.problem());
+      }
+      if (description == null ? answer.isRunning() : hasRun(description, self.id())) {
         throw new IllegalStateException(
             "bootstrap=true, but the node at "
                 + answer.node()
@@ -133,7 +141,7 @@ public final class NodeEntry {
                 + " has already run with node "
                 + self.id()
                 + ". A node that lost its disk must not vote again under the same id: "
-                + (page.latest().hasRemoved(self.id())
+                + (description == null || description.latest().hasRemoved(self.id())
                     ? "run synod members add, and start the new node with synod node --join"
                     : Remedies.replace(self.id()))
                 + ". For a new cluster, use another cluster.id");
@@ -149,65 +157,71 @@ public final class NodeEntry {
    * configuration.
    */
   private NodeConfig rejoin() throws InterruptedException {
-    final ConfigurationPage page =
+    final Description description =
         Discovery.newest(
-                awaitPages().stream()
+                awaitDescriptions().stream()
                     .filter(each -> each.clusterId() == config.clusterId())
                     .filter(each -> each.application().equals(config.applicationName())))
             .orElse(null);
-    if (page == null || page.isOfCluster(config) || page.latest().indexOf(config.nodeId()) < 0) {
+    if (description == null
+        || Discovery.isOfCluster(description, config)
+        || description.latest().indexOf(config.nodeId()) < 0) {
       return config;
     }
-    final Member self = page.latest().member(config.nodeId());
+    final Member self = description.latest().member(config.nodeId());
     return self.isLearner() == config.self().member().isLearner()
-        ? enrol(config, page, self)
+        ? enrol(config, description, self)
         : config;
   }
 
   /** An identity that is guessed from the settings would be stored for good, so the node waits. */
-  private List<ConfigurationPage> awaitPages() throws InterruptedException {
+  private List<Description> awaitDescriptions() throws InterruptedException {
     final Discovery discovery = new Discovery(config);
     final Set<Endpoint> nodes = discovery.nodes(null);
     while (true) {
-      final List<ConfigurationPage> pages =
-          Discovery.pages(discovery.ask(nodes, JOIN_TIMEOUT_MS)).toList();
-      if (!pages.isEmpty() || nodes.isEmpty()) {
-        return pages;
+      final List<Description> descriptions =
+          Discovery.descriptions(discovery.ask(nodes, Describe.ANONYMOUS, JOIN_TIMEOUT_MS))
+              .toList();
+      if (!descriptions.isEmpty() || nodes.isEmpty()) {
+        return descriptions;
       }
       report(
-          "has no data and waits for the admin API of another node in members: start one, or"
+          "has no data and waits for another node in members: start one, or"
               + " start this node with synod node --join, or with bootstrap=true in a new cluster");
       Thread.sleep(JOIN_INTERVAL_MS);
     }
   }
 
   private static NodeConfig enrol(
-      final NodeConfig config, final ConfigurationPage page, final Member self) {
+      final NodeConfig config, final Description description, final Member self) {
     return config
-        .withIdentity(new NodeIdentity(page.clusterId(), self, page.origin(), page.latest()))
-        .supporting(page.latest());
+        .withIdentity(
+            new NodeIdentity(
+                description.clusterId(), self, description.origin(), description.latest()))
+        .supporting(description.latest());
   }
 
   private static boolean takesPart(final Member member) {
     return member.isAcceptor() || member.isProposer();
   }
 
-  /** Returns true if a page shows that a node with this id has taken part in the cluster. */
-  static boolean hasRun(final ConfigurationPage page, final int id) {
-    final Configuration latest = page.latest();
-    return page.heard().contains(id)
+  /** Returns true if a description shows that a node with this id has taken part in the cluster. */
+  static boolean hasRun(final Description description, final int id) {
+    final Configuration latest = description.latest();
+    return description.heard().contains(id)
         || (latest.number() > 1 && latest.hasRemoved(id))
         || (latest.indexOf(id) >= 0 && latest.member(id).diskId() != Member.BOOTSTRAP_DISK);
   }
 
   private NodeConfig join() throws InterruptedException {
     final Discovery discovery = new Discovery(config);
-    ConfigurationPage newest = null;
+    Description newest = null;
     while (true) {
       // A seed may be out of date, so the members that it names are asked before it is believed.
       final Set<Endpoint> nodes = discovery.nodes(newest == null ? null : newest.latest());
-      final List<Discovery.Answer> answers = discovery.ask(nodes, JOIN_TIMEOUT_MS);
-      final ConfigurationPage found = newest(answers, newest);
+      final List<Discovery.Answer> answers =
+          discovery.ask(nodes, Describe.ANONYMOUS, JOIN_TIMEOUT_MS);
+      final Description found = newest(answers, newest);
       if (found == null) {
         report(
             "waits for a seed: "
@@ -227,53 +241,56 @@ public final class NodeEntry {
     }
   }
 
-  /** Returns the newest page of the seeds' cluster, or null if none of its nodes has answered. */
-  private ConfigurationPage newest(
-      final List<Discovery.Answer> answers, final ConfigurationPage earlier) {
-    ConfigurationPage first = earlier;
+  /**
+   * Returns the newest description of the seeds' cluster, or null if none of its nodes has
+   * answered.
+   */
+  private Description newest(final List<Discovery.Answer> answers, final Description earlier) {
+    Description first = earlier;
     for (final Discovery.Answer answer : answers) {
-      if (answer.page() != null && config.seeds().contains(answer.node())) {
-        first = first == null ? answer.page() : first;
+      if (answer.isOfOtherCluster(config) && config.seeds().contains(answer.node())) {
+        throw new IllegalArgumentException(
+            "the seed "
+                + answer.node()
+                + " belongs to cluster "
+                + answer.welcome().clusterId()
+                + ", but cluster.id or this node's certificate names another: correct that, or join");
+      }
+      if (answer.description() != null && config.seeds().contains(answer.node())) {
+        first = first == null ? answer.description() : first;
         checkSeed(answer, first);
       }
     }
-    final ConfigurationPage cluster = first;
+    final Description cluster = first;
     return cluster == null
         ? null
-        : Discovery.newest(Discovery.pages(answers).filter(page -> isSameCluster(page, cluster)))
+        : Discovery.newest(
+                Discovery.descriptions(answers)
+                    .filter(description -> isSameCluster(description, cluster)))
             .orElse(null);
   }
 
-  private void checkSeed(final Discovery.Answer seed, final ConfigurationPage first) {
-    final ConfigurationPage page = seed.page();
-    final Long clusterId = config.get(NodeSettings.CLUSTER_ID);
+  private void checkSeed(final Discovery.Answer seed, final Description first) {
+    final Description description = seed.description();
     final String prefix = "the seed " + seed.node();
-    if (clusterId != null && clusterId != page.clusterId()) {
-      throw new IllegalArgumentException(
-          prefix
-              + " belongs to cluster "
-              + page.clusterId()
-              + ", but cluster.id="
-              + clusterId
-              + ": correct join or cluster.id");
-    }
-    if (!page.application().equals(config.applicationName())) {
+    if (!description.application().equals(config.applicationName())) {
       throw new IllegalArgumentException(
           prefix
               + " runs application "
-              + page.application()
+              + description.application()
               + ", but this node runs "
               + config.applicationName()
               + ": run the same application with the same application.name");
     }
-    if (!isSameCluster(page, first)) {
+    if (!isSameCluster(description, first)) {
       throw new IllegalArgumentException(
           prefix + " belongs to another cluster than an earlier seed: correct join");
     }
   }
 
-  private static boolean isSameCluster(final ConfigurationPage one, final ConfigurationPage other) {
-    return one.clusterId() == other.clusterId() && one.fingerprint() == other.fingerprint();
+  private static boolean isSameCluster(final Description one, final Description other) {
+    return one.clusterId() == other.clusterId()
+        && Discovery.fingerprint(one) == Discovery.fingerprint(other);
   }
 
   /** Returns the member whose id this node may take, or else reports why it waits. */

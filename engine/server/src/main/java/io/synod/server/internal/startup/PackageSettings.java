@@ -85,6 +85,7 @@ public final class PackageSettings {
         config.maxValueLength(),
         maxSenders,
         config.get(NodeSettings.CRASH_HINTS),
+        config.tls() != null,
         config.profile() == Profile.SMALL
             ? TransportSettings.Limits.SMALL
             : TransportSettings.Limits.DEFAULT);

@@ -21,6 +21,8 @@ import io.synod.client.internal.driver.StockDutyCycle;
 import io.synod.client.internal.tuning.DriverTuning;
 import io.synod.server.common.DriverMode;
 import io.synod.server.common.IdleStrategyType;
+import io.synod.server.internal.cipher.AesGcm;
+import io.synod.server.internal.cipher.KeyRing;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.metrics.Metrics;
 import io.synod.server.internal.runtime.ErrorLog;
@@ -59,6 +61,7 @@ public final class AeronRuntime implements AutoCloseable {
   private final ClientErrors errors;
   private final ResponseHandshake responses;
   private final LogBufferWorker worker;
+  private final KeyRing keys;
 
   private AeronRuntime(
       final TransportSettings settings,
@@ -78,6 +81,7 @@ public final class AeronRuntime implements AutoCloseable {
     this.aeron = aeron;
     this.errors = errors;
     this.responses = responses;
+    keys = settings.isSealed() ? new KeyRing(AesGcm.chooseProvider(text -> {})) : null;
     worker = new LogBufferWorker(guard, "synod-buffers-" + settings.nodeId());
     final AgentInvoker conductor = aeron.conductorAgentInvoker();
     dutyCycle =
@@ -261,6 +265,11 @@ public final class AeronRuntime implements AutoCloseable {
       pings.put("opens the media driver's streams", idle.cycles()::get);
     }
     return pings;
+  }
+
+  /** Returns the keys of the datagrams, or null without TLS. */
+  KeyRing keys() {
+    return keys;
   }
 
   LogBufferWorker worker() {

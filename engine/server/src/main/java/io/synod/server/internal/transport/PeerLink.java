@@ -30,6 +30,7 @@ final class PeerLink implements AutoCloseable {
   private final PeerPublication[] publications;
   private final Activity activity = new Activity();
   private final PeerMonitor monitor;
+  private final ControlConnection connection;
 
   private Route route;
   private long naks;
@@ -48,6 +49,7 @@ final class PeerLink implements AutoCloseable {
       final PeerChannels channels,
       final Member peer,
       final int peerCount,
+      final MemberAccess access,
       final TransportCounts counts,
       final ErrorLog listener) {
     this.channels = channels;
@@ -60,9 +62,11 @@ final class PeerLink implements AutoCloseable {
     control = new PeerPublication(runtime, PeerStream.CONTROL.id(), retryNs, counts, listener);
     bulk = new PeerPublication(runtime, PeerStream.BULK.id(), retryNs, counts, listener);
     publications = new PeerPublication[] {broadcast, control, bulk};
-    monitor = new PeerMonitor(settings, channels, peer, activity, listener);
+    connection = new ControlConnection(settings, peer, access, runtime.keys(), activity);
+    monitor = new PeerMonitor(settings, channels, peer, activity, connection, listener);
     // A thread that the node's thread started would inherit its CPU affinity.
     runtime.worker().execute(monitor::start);
+    runtime.worker().execute(connection::start);
   }
 
   /** Whether this link leads to a member at its current address. */
@@ -90,14 +94,8 @@ final class PeerLink implements AutoCloseable {
     return broadcast.isConnected() && control.isConnected() && bulk.isConnected();
   }
 
-  /** Whether the death of the peer's process would raise a hint. */
-  boolean hasCrashHintConnection() {
-    return false;
-  }
-
-  /** Returns true once after the peer's process seems to have died. */
-  boolean takeCrashHint() {
-    return false;
+  ControlConnection connection() {
+    return connection;
   }
 
   /** Whether Accepts and heartbeats would reach the peer now, as far as this node can tell. */
@@ -151,13 +149,18 @@ final class PeerLink implements AutoCloseable {
     }
   }
 
+  /** Stops the threads and withdraws the keys. {@link #retire} closes the streams. */
+  void disconnect() {
+    monitor.close();
+    connection.close();
+  }
+
   /**
    * Takes the next step to close the link of a running node, without blocking.
    *
    * @return true once the driver holds nothing more for this link.
    */
   boolean retire(final long nowNs) {
-    monitor.close();
     boolean isDone = true;
     for (final PeerPublication publication : publications) {
       publication.revoke();
@@ -169,7 +172,7 @@ final class PeerLink implements AutoCloseable {
 
   @Override
   public void close() {
-    CloseHelper.quietCloseAll(monitor, broadcast, control, bulk);
+    CloseHelper.quietCloseAll(monitor, connection, broadcast, control, bulk);
   }
 
   private void watchBroadcast(final long nowNs) {

@@ -41,6 +41,8 @@ final class PeerMonitor implements AutoCloseable {
   private final TransportSettings settings;
   private final ErrorLog listener;
   private final Activity activity;
+  private final ControlConnection connection;
+  private final int basePort;
   private final int peerId;
   private final Endpoint target;
   private final String listenEndpoint;
@@ -79,10 +81,13 @@ final class PeerMonitor implements AutoCloseable {
       final PeerChannels channels,
       final Member peer,
       final Activity activity,
+      final ControlConnection connection,
       final ErrorLog listener) {
     this.settings = settings;
     peerId = peer.id();
     this.activity = activity;
+    this.connection = connection;
+    basePort = Endpoint.parse(peer.address()).port();
     this.listener = listener;
     target = channels.endpointAt(peer);
     listenEndpoint = channels.endpointOf(peer.slot()).toString();
@@ -97,12 +102,6 @@ final class PeerMonitor implements AutoCloseable {
   /** The last known route, or null if there has been none. A new object means a change. */
   Route route() {
     return route;
-  }
-
-  /** The peer's last known address, or null if there has been none. */
-  InetAddress address() {
-    final Route known = route;
-    return known == null ? null : known.remote().getAddress();
   }
 
   /** The current fault with its remedy, or an empty string. */
@@ -167,6 +166,11 @@ final class PeerMonitor implements AutoCloseable {
               peerId,
               describeTarget()),
           GRACE_INTERVALS);
+    } else if (!connection.failure().isEmpty()
+        && (connection.lacksKey() || (connection.isRefused() && !activity.isSending))) {
+      onFault(
+          downPrefix(peerId) + " accept a control connection" + describeControlFailure(),
+          GRACE_INTERVALS);
     } else if (!fault.isEmpty()) {
       onFault(fault, GRACE_INTERVALS);
     } else if (activity.isSending && !activity.isReceiving) {
@@ -178,6 +182,13 @@ final class PeerMonitor implements AutoCloseable {
                   + " address, bind.address, port mappings and firewalls",
               peerId,
               listenEndpoint),
+          GRACE_INTERVALS);
+    } else if (settings.isSealed() && !connection.failure().isEmpty()) {
+      onFault(
+          "keeps its present keys for node "
+              + peerId
+              + ", because it cannot open a control connection"
+              + describeControlFailure(),
           GRACE_INTERVALS);
     } else if (activity.isSending || hasAnswered) {
       isFaulty = false;
@@ -255,6 +266,7 @@ final class PeerMonitor implements AutoCloseable {
     final Route next = new Route(remote, local, mtu, pathMtu != PathProbe.TOO_SHORT);
     if (!next.equals(route)) {
       route = next;
+      connection.moveTo(new InetSocketAddress(remote.getAddress(), basePort));
     }
   }
 
@@ -289,6 +301,10 @@ final class PeerMonitor implements AutoCloseable {
             "Datagrams to that node are now limited to %d bytes; repair the network",
             pathMtu)
         + (pathMtu < NodeSettings.MIN_MTU ? "" : ", or set mtu=" + pathMtu);
+  }
+
+  private String describeControlFailure() {
+    return " at TCP " + describeTarget() + ": " + connection.failure();
   }
 
   private String describeSendError(final IOException error) {

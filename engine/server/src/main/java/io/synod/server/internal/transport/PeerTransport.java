@@ -2,7 +2,12 @@ package io.synod.server.internal.transport;
 
 import io.aeron.DirectBufferVector;
 import io.aeron.logbuffer.BufferClaim;
+import io.synod.client.internal.net.SocketStream;
+import io.synod.client.internal.tls.Identity;
 import io.synod.paxos.internal.Member;
+import io.synod.server.internal.control.ControlMessage;
+import io.synod.server.internal.control.ControlMessage.Link;
+import io.synod.server.internal.control.ControlMessage.Refusal;
 import io.synod.server.internal.runtime.ErrorLog;
 import io.synod.server.internal.wire.DecoderListener;
 import io.synod.server.internal.wire.MessageKind;
@@ -25,7 +30,8 @@ import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Connects a node to its peers with Aeron. Only the node's thread may use it.
+ * Connects a node to its peers with Aeron. Only the node's thread may use it, unless a method says
+ * otherwise.
  *
  * <p>A message to one peer is encoded directly in Aeron's term buffer. A broadcast, or a message
  * that is longer than a datagram, is gathered from its head and its value instead.
@@ -41,12 +47,16 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
   private final DirectBufferVector[] vectors = {new DirectBufferVector(), new DirectBufferVector()};
   private final DirectBufferVector[] headOnly = {vectors[0]};
   private final AeronRuntime runtime;
+  private final MemberAccess access;
   private final TransportSettings settings;
   private final PeerChannels channels;
   private final ErrorLog listener;
   private final List<PeerLink> retiring = new ArrayList<>();
   private final PeerAdapter adapter;
   private final ArrivalCounter arrivals;
+
+  /** A copy of the links for other threads. */
+  private volatile List<PeerLink> sharedLinks = List.of();
 
   private PeerLink[] links = {};
   private Broadcast broadcast = new Broadcast(List.of(), new PeerPublication[0], counts);
@@ -68,7 +78,9 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
    *
    * @param runtime stays open when the transport closes.
    */
-  public PeerTransport(final AeronRuntime runtime, final ErrorLog listener) {
+  public PeerTransport(
+      final AeronRuntime runtime, final MemberAccess access, final ErrorLog listener) {
+    this.access = access;
     this.runtime = runtime;
     this.listener = listener;
     settings = runtime.settings();
@@ -150,6 +162,7 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
     for (final PeerLink link : links) {
       if (usable.stream().noneMatch(link::leadsTo)) {
         linksById.remove(link.peerId());
+        link.disconnect();
         retiring.add(link);
       }
     }
@@ -163,6 +176,7 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
     arrivals.connect(usable);
 
     final PeerLink[] linked = links;
+    sharedLinks = List.of(linked);
     final List<PeerReceiver> receivers =
         IntStream.range(0, links.length).mapToObj(adapter::receiver).toList();
     problems =
@@ -172,6 +186,28 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
                     Arrays.stream(linked).flatMap(PeerLink::problems),
                     receivers.stream().flatMap(PeerReceiver::problems))
                 .flatMap(stream -> stream);
+  }
+
+  /**
+   * Answers a peer that opens a control connection. Any thread may call this.
+   *
+   * @param caller null without TLS.
+   */
+  public ControlMessage answer(final Link request, final Identity caller) {
+    final ControlConnection connection = connectionWith(request.from());
+    return connection == null
+        ? new Refusal("node " + settings.nodeId() + " knows no member " + request.from())
+        : connection.answer(request, caller);
+  }
+
+  /** Takes over a connection after its answer has been sent. Any thread may call this. */
+  public void keep(final int peerId, final SocketStream stream) {
+    final ControlConnection connection = connectionWith(peerId);
+    if (connection == null) {
+      stream.close();
+    } else {
+      connection.keep(stream);
+    }
   }
 
   /** Returns the number of peers to which this node has links. */
@@ -218,7 +254,7 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
       int connections = 0;
       for (int i = 0; i < links.length; i++) {
         links[i].watch(nowNs, adapter.receiver(i).isConnected());
-        connections += links[i].hasCrashHintConnection() ? 1 : 0;
+        connections += links[i].connection().isConnected() ? 1 : 0;
       }
       counts.crashHintConnections(connections);
     }
@@ -248,7 +284,7 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
   @Override
   public int takeCrashHint() {
     for (final PeerLink link : links) {
-      if (link.takeCrashHint()) {
+      if (link.connection().takeHint()) {
         return link.peerId();
       }
     }
@@ -303,12 +339,21 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
 
   private PeerLink link(final Member peer, final int peerCount) {
     if (!linksById.containsKey(peer.id())) {
-      linksById.put(peer.id(), new PeerLink(runtime, channels, peer, peerCount, counts, listener));
+      linksById.put(
+          peer.id(), new PeerLink(runtime, channels, peer, peerCount, access, counts, listener));
     }
     return linksById.get(peer.id());
   }
 
   private void retire(final long nowNs) {
     retiring.removeIf(link -> link.retire(nowNs));
+  }
+
+  private ControlConnection connectionWith(final int peerId) {
+    return sharedLinks.stream()
+        .filter(link -> link.peerId() == peerId)
+        .map(PeerLink::connection)
+        .findAny()
+        .orElse(null);
   }
 }

@@ -22,6 +22,7 @@ import java.util.List;
  * @param termBytes the term length of the streams that carry values.
  * @param maxSenders the maximum number of senders on one stream, authenticated or not.
  * @param crashHints whether the loss of a connection to a peer counts as a sign of its crash.
+ * @param isSealed whether the node uses TLS, and therefore seals its datagrams.
  */
 public record TransportSettings(
     long clusterId,
@@ -41,6 +42,7 @@ public record TransportSettings(
     int maxValueBytes,
     int maxSenders,
     boolean crashHints,
+    boolean isSealed,
     Limits limits) {
 
   /**
@@ -59,6 +61,8 @@ public record TransportSettings(
    * @param maxCountersBytes limits the buffer of the driver's counters. Their labels take four
    *     times as much.
    * @param otherBytes the space that the driver's own files and the streams of clients need.
+   * @param keyDatagrams the number of datagrams after which a key is replaced.
+   * @param keyMs the time after which a key is replaced.
    */
   public record Limits(
       int controlTermBytes,
@@ -69,15 +73,43 @@ public record TransportSettings(
       long reopenMs,
       long rejoinMs,
       int maxCountersBytes,
-      long otherBytes) {
+      long otherBytes,
+      long keyDatagrams,
+      long keyMs) {
+    /** With the default MTU, this is just below the 2^34.5 blocks that TLS 1.3 allows one key. */
+    private static final long KEY_DATAGRAMS = 1L << 27;
+
+    private static final long KEY_MS = 3_600_000;
+
     /** Leaves space for about 64 clients with default settings. */
     public static final Limits DEFAULT =
         new Limits(
-            1 << 20, 2 << 20, 2 << 20, 2_000, 60_000, 1_000, 3_000, Integer.MAX_VALUE, 320L << 20);
+            1 << 20,
+            2 << 20,
+            2 << 20,
+            2_000,
+            60_000,
+            1_000,
+            3_000,
+            Integer.MAX_VALUE,
+            320L << 20,
+            KEY_DATAGRAMS,
+            KEY_MS);
 
     /** Leaves space for about three clients, and has Aeron's minimum of 8,192 counters. */
     public static final Limits SMALL =
-        new Limits(256 << 10, 2 << 20, 2 << 20, 2_000, 60_000, 1_000, 3_000, 1 << 20, 24L << 20);
+        new Limits(
+            256 << 10,
+            2 << 20,
+            2 << 20,
+            2_000,
+            60_000,
+            1_000,
+            3_000,
+            1 << 20,
+            24L << 20,
+            KEY_DATAGRAMS,
+            KEY_MS);
   }
 
   /** The settings of the encoder and the decoder. */

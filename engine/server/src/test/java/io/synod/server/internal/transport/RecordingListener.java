@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Records warnings and errors. */
-final class RecordingListener implements ErrorLog {
+public final class RecordingListener implements ErrorLog {
   private final List<String> warnings = new CopyOnWriteArrayList<>();
   private final List<String> errors = new CopyOnWriteArrayList<>();
 

@@ -1,6 +1,9 @@
 package io.synod.server.internal.transport;
 
+import io.synod.client.internal.net.SocketStream;
 import io.synod.client.internal.protocol.Endpoint;
+import io.synod.client.internal.protocol.Service;
+import io.synod.client.internal.tls.Identity;
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.ClockHandler;
 import io.synod.paxos.internal.Configuration;
@@ -9,14 +12,21 @@ import io.synod.paxos.internal.PeerHandler;
 import io.synod.paxos.internal.PeerSender;
 import io.synod.paxos.internal.SnapshotHandler;
 import io.synod.paxos.internal.StateHashHandler;
+import io.synod.server.internal.control.ControlMessage;
+import io.synod.server.internal.control.ControlServer;
+import io.synod.server.internal.control.TestService;
 import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.wire.PeerDecoder;
 import io.synod.server.internal.wire.PeerEncoder;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntUnaryOperator;
 import org.agrona.CloseHelper;
 
 /**
@@ -53,13 +63,17 @@ final class TestCluster implements AutoCloseable {
 
   /** Returns settings with small buffers. A test that needs long values overrides them. */
   TransportSettings settings(final int id, final long incarnation) {
+    return tuned(id).build(incarnation);
+  }
+
+  private TestSettings tuned(final int id) {
     final TestSettings settings = new TestSettings(id, configuration);
     for (final Member member : configuration.members()) {
       final int port = basePort + (member.id() - 1) * (configuration.members().size() + 2);
       settings.address(member.id(), new Endpoint("127.0.0.1", port));
     }
     tuning.accept(settings);
-    return settings.build(incarnation);
+    return settings;
   }
 
   TestCluster startAll() {
@@ -98,7 +112,7 @@ final class TestCluster implements AutoCloseable {
   }
 
   Node start(final int id, final long incarnation, final PeerHandler handler) {
-    final Node node = new Node(settings(id, incarnation), handler);
+    final Node node = new Node(tuned(id), incarnation, handler);
     nodes.set(id - 1, node);
     return node;
   }
@@ -113,7 +127,7 @@ final class TestCluster implements AutoCloseable {
     while (nodes.size() < id) {
       nodes.add(null);
     }
-    nodes.set(id - 1, new Node(settings.build(incarnation), new RecordingHandler()));
+    nodes.set(id - 1, new Node(settings, incarnation, new RecordingHandler()));
     return node(id);
   }
 
@@ -164,7 +178,14 @@ final class TestCluster implements AutoCloseable {
   }
 
   /** One node's transport and the messages that it has received. */
-  static final class Node implements AutoCloseable {
+  static final class Node implements AutoCloseable, MemberAccess, ControlServer.Handler {
+    /** The serial numbers that this node refuses. */
+    final Set<BigInteger> revoked = ConcurrentHashMap.newKeySet();
+
+    /** Maps the TCP ports that this node calls, as a NAT or a firewall does. */
+    volatile IntUnaryOperator tcpRoute = port -> port;
+
+    private final TestService service;
     private final RecordingListener listener = new RecordingListener();
     private final TransportSettings settings;
     private final PeerHandler handler;
@@ -175,11 +196,12 @@ final class TestCluster implements AutoCloseable {
     private boolean isPaused;
     private boolean isDeaf;
 
-    Node(final TransportSettings settings, final PeerHandler handler) {
-      this.settings = settings;
+    Node(final TestSettings tuned, final long incarnation, final PeerHandler handler) {
+      settings = tuned.build(incarnation);
       this.handler = handler;
       runtime = AeronRuntime.launch(settings, listener);
-      transport = new PeerTransport(runtime, listener);
+      transport = new PeerTransport(runtime, this, listener);
+      service = new TestService(settings.bindAddress(), CLUSTER_ID, tuned.tls(), this);
       encoder = new PeerEncoder(settings.wireConfig(), settings.incarnation(), transport);
       decoder =
           new PeerDecoder(
@@ -190,6 +212,31 @@ final class TestCluster implements AutoCloseable {
               ClockHandler.NONE,
               transport.decoderListener());
       reconfigure(settings.configuration());
+    }
+
+    @Override
+    public SocketStream connect(final Endpoint address) {
+      return service
+          .listener()
+          .connect(
+              new Endpoint(address.host(), tcpRoute.applyAsInt(address.port())), Service.MEMBER);
+    }
+
+    @Override
+    public boolean isCertificateOf(final Member peer, final Identity identity) {
+      return identity.role() == Identity.Role.MEMBER
+          && identity.name().equals(peer.address())
+          && !revoked.contains(identity.serial());
+    }
+
+    @Override
+    public ControlMessage answer(final ControlMessage request, final Identity caller) {
+      return transport.answer((ControlMessage.Link) request, caller);
+    }
+
+    @Override
+    public void keep(final int peerId, final SocketStream stream) {
+      transport.keep(peerId, stream);
     }
 
     /** Follows a configuration, as a node's group does. */
@@ -265,6 +312,7 @@ final class TestCluster implements AutoCloseable {
 
     @Override
     public void close() {
+      service.close();
       transport.close();
       runtime.close();
     }

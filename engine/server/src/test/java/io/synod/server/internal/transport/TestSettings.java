@@ -1,6 +1,7 @@
 package io.synod.server.internal.transport;
 
 import io.synod.client.internal.protocol.Endpoint;
+import io.synod.client.internal.tls.TlsContext;
 import io.synod.codec.internal.peer.Durability;
 import io.synod.paxos.internal.Configuration;
 import io.synod.server.common.DriverMode;
@@ -20,6 +21,9 @@ final class TestSettings {
   private final int nodeId;
   private final Configuration configuration;
   private final Map<Integer, Endpoint> addresses = new HashMap<>();
+  private TlsContext tls;
+  private long keyDatagrams = Limits.DEFAULT.keyDatagrams();
+  private long keyMs = Limits.DEFAULT.keyMs();
   private Endpoint bindAddress;
   private HostNames hostNames = HostNames.SYSTEM;
   private DriverMode driverMode = DriverMode.INVOKER;
@@ -48,6 +52,21 @@ final class TestSettings {
 
   TestSettings address(final int id, final Endpoint value) {
     addresses.put(id, value);
+    return this;
+  }
+
+  TlsContext tls() {
+    return tls;
+  }
+
+  TestSettings tls(final TlsContext value) {
+    tls = value;
+    return this;
+  }
+
+  TestSettings keyLimits(final long datagrams, final long ms) {
+    keyDatagrams = datagrams;
+    keyMs = ms;
     return this;
   }
 
@@ -130,6 +149,7 @@ final class TestSettings {
         maxValueBytes,
         MAX_SENDERS,
         true,
+        tls != null,
         new Limits(
             CONTROL_TERM_BYTES,
             socketBufferBytes,
@@ -139,7 +159,9 @@ final class TestSettings {
             reopenMs,
             rejoinMs,
             Limits.DEFAULT.maxCountersBytes(),
-            Limits.DEFAULT.otherBytes()));
+            Limits.DEFAULT.otherBytes(),
+            keyDatagrams,
+            keyMs));
   }
 
   private Configuration withAddresses() {

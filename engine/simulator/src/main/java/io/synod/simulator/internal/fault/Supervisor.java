@@ -211,7 +211,11 @@ public final class Supervisor {
     final Configuration known = watchOf(node).view().latest();
     final MembershipWatch.View answer = asked.view();
     asked.onAsked(listed(node), watchOf(node).view().confirmed().number());
-    watchOf(node).onDiscovered(answer.confirmed(), answer.isConfirmedSettled());
+    if (!plan.membersUseTls() || answer.lists(member -> member.id() == node.id())) {
+      watchOf(node).onDiscovered(answer.confirmed(), answer.isConfirmedSettled());
+    } else if (answer.hasReleased(node.id())) {
+      watchOf(node).onReleased();
+    }
     cluster
         .history()
         .note(

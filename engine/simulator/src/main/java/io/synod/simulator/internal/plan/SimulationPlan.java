@@ -489,6 +489,11 @@ public record SimulationPlan(
     return oneIn(4, "signatures") ? new MessageKeys(List.of("0123456789abcdef".repeat(4))) : null;
   }
 
+  /** In every second run, members tell a caller that they do not list only about its removal. */
+  public boolean membersUseTls() {
+    return oneIn(2, "tls between members");
+  }
+
   /** In one run of 16, the network does not report losses between clients and nodes. */
   public boolean hasSilentClientLosses() {
     return oneIn(16, "silent losses");

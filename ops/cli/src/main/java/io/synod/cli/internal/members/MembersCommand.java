@@ -120,7 +120,11 @@ public final class MembersCommand {
                         "start node %d with: synod node --join %s --address %s --data-dir DIR,"
                             + " plus your application and settings%n",
                         member.id(),
-                        result.endpoint(),
+                        result.membership().members().stream()
+                            .filter(seed -> seed.id() == result.nodeId())
+                            .map(Membership.Member::address)
+                            .findAny()
+                            .orElse("HOST:PORT"),
                         address));
       }
     }

@@ -62,7 +62,7 @@ public class NodeCommand implements Callable<Integer> {
       names = "--join",
       paramLabel = "SEED[,SEED]",
       description =
-          "Joins the cluster of these admin APIs (HOST:PORT), after synod members add or replace"
+          "Joins the cluster of these members (HOST:PORT), after synod members add or replace"
               + " has listed --address.")
   private String seeds;
 

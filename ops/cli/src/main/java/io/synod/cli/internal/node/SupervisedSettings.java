@@ -4,7 +4,6 @@ import static io.synod.server.internal.config.NodeSettings.ADDRESS;
 import static io.synod.server.internal.config.NodeSettings.BOOTSTRAP;
 import static io.synod.server.internal.config.NodeSettings.CLUSTER_ID;
 import static io.synod.server.internal.config.NodeSettings.DATA_DIR;
-import static io.synod.server.internal.config.NodeSettings.HTTP_PORT;
 import static io.synod.server.internal.config.NodeSettings.JOIN;
 import static io.synod.server.internal.config.NodeSettings.MEMBERS;
 import static io.synod.server.internal.config.NodeSettings.NODE_ID;
@@ -13,7 +12,6 @@ import io.synod.api.Application;
 import io.synod.cli.internal.UserException;
 import io.synod.server.internal.config.ClusterMember;
 import io.synod.server.internal.config.NodeConfig;
-import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.datadir.JournalException;
 import io.synod.server.internal.datadir.StoredMembership;
 import io.synod.server.internal.host.Standby;
@@ -64,7 +62,6 @@ final class SupervisedSettings {
               + " file of any member, such as node-1/node.properties or /etc/synod/node.properties");
     }
     try {
-      requireHttp(builder);
       return founding(builder.unset(ADDRESS), builder.parseMembers().get(0));
     } catch (final IllegalArgumentException e) {
       throw new UserException(e.getMessage(), e);
@@ -104,16 +101,13 @@ final class SupervisedSettings {
   }
 
   private ClusterMember turnIntoJoiningNode() {
-    requireHttp(builder);
     builder.parse(CLUSTER_ID);
     final List<ClusterMember> members = builder.parseMembers();
-    final String port = builder.parse(HTTP_PORT);
     builder.set(
         JOIN,
         members.stream()
             .map(ClusterMember::endpoint)
-            .map(each -> port.equals(NodeSettings.AUTO) ? "" + each : each.host() + ":" + port)
-            .distinct()
+            .map(Object::toString)
             .collect(Collectors.joining(",")));
     final Path data = Path.of(builder.parse(DATA_DIR));
     if (StoredMembership.exists(data)) {
@@ -149,12 +143,5 @@ final class SupervisedSettings {
 
   private static NodeConfig founding(final NodeConfig.Builder builder, final ClusterMember member) {
     return builder.unset(JOIN).set(NODE_ID, member.member().id()).set(BOOTSTRAP, true).build();
-  }
-
-  private static void requireHttp(final NodeConfig.Builder builder) {
-    if (builder.parse(HTTP_PORT).equals(NodeSettings.OFF)) {
-      throw new UserException(
-          "supervised nodes find each other over HTTP: set http.port to auto or a port");
-    }
   }
 }

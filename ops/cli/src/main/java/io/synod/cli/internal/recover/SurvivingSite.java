@@ -1,18 +1,20 @@
 package io.synod.cli.internal.recover;
 
 import com.google.gson.Gson;
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
 import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.TaskProgress;
 import io.synod.cli.internal.UserException;
+import io.synod.cli.internal.status.ClusterView;
 import io.synod.cli.internal.status.NodeStatus;
+import io.synod.client.internal.net.BlockingStream;
+import io.synod.client.internal.net.SocketStream;
 import io.synod.client.internal.protocol.Endpoint;
-import io.synod.paxos.internal.Configuration;
-import io.synod.paxos.internal.ConfigurationCodec;
-import io.synod.paxos.internal.Member;
+import io.synod.client.internal.protocol.Greeting;
+import io.synod.client.internal.protocol.Service;
+import io.synod.server.common.Membership;
 import io.synod.server.internal.config.NodeSettings;
+import io.synod.server.internal.control.ControlClient;
 import io.synod.server.internal.metrics.Metric;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -24,7 +26,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -63,7 +64,7 @@ final class SurvivingSite {
   /** The nodes that have yet to be promoted, in ascending order of id. */
   private List<NodeStatus> observers = new ArrayList<>();
 
-  private Configuration latest;
+  private Membership latest;
 
   /** The node that has taken the snapshot, or null if an earlier run has asked for it. */
   private NodeStatus source;
@@ -116,7 +117,7 @@ final class SurvivingSite {
       }
       Thread.sleep(POLL_INTERVAL_MS);
     }
-    for (final Member member : latest.members()) {
+    for (final Membership.Member member : latest.members()) {
       if (observers.stream().noneMatch(node -> id(node) == member.id())) {
         checkIsDown(member);
       }
@@ -161,7 +162,7 @@ final class SurvivingSite {
     }
     final String members =
         observers.stream()
-            .map(node -> id(node) + "=" + latest.member(id(node)).address())
+            .map(node -> id(node) + "=" + memberOf(node).address())
             .collect(Collectors.joining(","));
     final long former = clusterId(source);
     return new Decision(
@@ -231,13 +232,12 @@ final class SurvivingSite {
         throw new UserException(
             node.endpoint() + " and " + observers.get(0).endpoint() + " are in different clusters");
       }
-      final String encoded = page(node, "/configuration").get("latest").getAsString();
-      final Configuration known = ConfigurationCodec.decode(Base64.getDecoder().decode(encoded));
+      final Membership known = membership(node);
       latest = latest == null || known.number() > latest.number() ? known : latest;
     }
     for (final NodeStatus node : observers) {
-      final Member member = latest.indexOf(id(node)) < 0 ? null : latest.member(id(node));
-      if (member == null || !member.isLearner() || member.isAcceptor() || member.isProposer()) {
+      final Membership.Member member = memberOf(node);
+      if (member == null || member.role() != Membership.Role.OBSERVER) {
         throw new UserException(
             "node " + id(node) + " at " + node.endpoint() + " is not an observer: do not list it");
       }
@@ -256,27 +256,32 @@ final class SurvivingSite {
     }
   }
 
-  private void checkIsDown(final Member member) throws InterruptedException {
-    final NodeStatus observer = observers.get(0);
+  /** A node greets anybody with its ids, even if it withholds its status. */
+  private void checkIsDown(final Membership.Member member) {
     final Endpoint address = Endpoint.parse(member.address());
-    final String port = observer.settings().get(NodeSettings.HTTP_PORT.name());
-    final Endpoint api =
-        port.equals(NodeSettings.AUTO)
-            ? address
-            : new Endpoint(address.host(), Integer.parseInt(port));
-    final NodeStatus node = NodeStatus.of(client, api);
-    if (node.settings().isEmpty()
-        ? servesCluster(api, clusterId(observer))
-        : node.isUp() && clusterId(node) == clusterId(observer) && id(node) == member.id()) {
+    final SocketStream stream =
+        SocketStream.connect(
+            address, Service.MEMBER, Greeting.ANY_NODE, Greeting.ANY_CLUSTER, null);
+    try (BlockingStream blocking = new BlockingStream(stream)) {
+      blocking.awaitOpen(ControlClient.TIMEOUT_MS);
+    } catch (final IOException ignored) {
+      // A node that refuses the connection has still greeted.
+    }
+    final Greeting welcome = stream.welcome();
+    if (welcome != null
+        && welcome.clusterId() == clusterId(observers.get(0))
+        && welcome.nodeId() == member.id()) {
       throw new UserException(
           "the cluster may be alive, because node "
               + member.id()
               + " at "
-              + node.endpoint()
-              + " is running and has applied instance "
-              + node.metric(Metric.APPLIED_INSTANCE)
-              + ": stop that node, or add it to --nodes if it is an observer");
+              + address
+              + " is running: stop that node, or add it to --nodes if it is an observer");
     }
+  }
+
+  private Membership.Member memberOf(final NodeStatus node) {
+    return latest.members().stream().filter(each -> each.id() == id(node)).findAny().orElse(null);
   }
 
   private NodeStatus holderOf(final Decision decision, final List<NodeStatus> nodes) {
@@ -307,17 +312,11 @@ final class SurvivingSite {
     return statuses;
   }
 
-  /**
-   * Finds a running node that withholds its status because of its tokens, TLS or {@code
-   * admin.bind.address}. It must not be taken for dead, and it shows its configuration to anybody.
-   */
-  private static boolean servesCluster(final Endpoint node, final long clusterId)
-      throws InterruptedException {
+  private Membership membership(final NodeStatus node) throws InterruptedException {
     try {
-      final JsonElement id = AdminClient.PLAIN.get(node, "/configuration").get("clusterId");
-      return new JsonPrimitive(clusterId).equals(id);
+      return ClusterView.probe(client, node.endpoint()).membership();
     } catch (final IOException e) {
-      return false;
+      throw failure(node, "did not answer", e);
     }
   }
 

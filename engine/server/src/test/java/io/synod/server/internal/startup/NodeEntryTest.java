@@ -8,25 +8,22 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.sun.net.httpserver.HttpServer;
-import io.synod.codec.internal.frame.MessageKeys;
+import io.synod.client.internal.protocol.Endpoint;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.Quorums;
 import io.synod.paxos.internal.Role;
-import io.synod.server.internal.admin.AdminResponse;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.OverruledSettings;
+import io.synod.server.internal.control.ControlMessage.Description;
+import io.synod.server.internal.control.TestService;
 import io.synod.server.internal.journal.Journal;
 import io.synod.server.internal.snapshot.SnapshotDirectory;
 import io.synod.server.internal.snapshot.SnapshotMetadata;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -34,32 +31,27 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.ObjIntConsumer;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How a starting node finds its identity. The seed is an admin server without a node. */
+/** How a starting node finds its identity. The seed is a TCP port without a node. */
 class NodeEntryTest {
-  private static final MessageKeys KEYS = new MessageKeys(List.of("ab".repeat(32)));
   private static final String ADDRESS = "127.0.0.1:25500";
 
   @TempDir private Path directory;
 
   private final BlockingQueue<String> log = new LinkedBlockingQueue<>();
-  private volatile ConfigurationPage page;
+  private volatile Description page;
 
   @Test
   void shouldSayWhatItWaitsForAndTakeOnlyTheIdOfANonVotingMember() throws Exception {
     final Configuration origin = bootstrap().set("lease.ms", "50").build().configuration();
     publish(origin, origin, List.of());
-    try (Seed seed = new Seed(KEYS)) {
+    try (TestService seed = seed()) {
       final NodeConfig.Builder joiner =
           common().set("join", "127.0.0.1:" + seed.port()).set("address", ADDRESS);
-      assertWaitsUntilInterrupted(joiner.build(), "set key.file");
-      assertWaitsUntilInterrupted(joiner.keys(KEYS).build(), "run synod members add " + ADDRESS);
+      assertWaitsUntilInterrupted(joiner.build(), "run synod members add " + ADDRESS);
 
       final Member added = new Member(3, Set.of(Role.LEARNER), 2, ADDRESS, 0, 0);
       publish(origin, with(origin, added.withRoles(Set.of(Role.values()))), List.of());
@@ -70,7 +62,7 @@ class NodeEntryTest {
       assertEquals(
           List.of(7L, 3, origin),
           List.of(joined.clusterId(), joined.nodeId(), joined.configuration()));
-      assertEquals(page.fingerprint(), joined.fingerprint());
+      assertEquals(Discovery.fingerprint(page), joined.fingerprint());
       assertTrue(joined.replicaSettings().applies());
       assertThrows(
           IllegalArgumentException.class,
@@ -80,7 +72,7 @@ class NodeEntryTest {
 
   @Test
   void shouldBootstrapLateButNotTwice() throws IOException {
-    try (Seed peer = new Seed(null)) {
+    try (TestService peer = seed()) {
       final NodeConfig config =
           bootstrap().set("members", "1=localhost:25500,2=127.0.0.1:" + peer.port()).build();
       publish(config.configuration(), config.configuration(), List.of(3));
@@ -99,7 +91,7 @@ class NodeEntryTest {
 
   @Test
   void shouldRestartAWipedObserverWhoseSettingsHaveChangedSinceTheBootstrap() throws IOException {
-    try (Seed peer = new Seed(null)) {
+    try (TestService peer = seed()) {
       final NodeConfig.Builder observer =
           bootstrap()
               .set("bootstrap", "false")
@@ -112,7 +104,7 @@ class NodeEntryTest {
 
       final NodeConfig upgraded = observer.build().withDefaultApplicationVersion(2);
       final NodeConfig restarted = NodeEntry.resolve(upgraded, log::add);
-      assertEquals(page.fingerprint(), restarted.fingerprint());
+      assertEquals(Discovery.fingerprint(page), restarted.fingerprint());
       assertFalse(PackageSettings.journal(restarted).enrollment().isBootstrapped());
 
       final NodeConfig foreign = observer.set("application.name", "other").build();
@@ -125,12 +117,12 @@ class NodeEntryTest {
     final NodeConfig.Builder observer = bootstrap().set("bootstrap", "false");
     final String members = "1=localhost:25500/observer,2=127.0.0.1:";
     assertWaitsUntilInterrupted(
-        observer.set("members", members + 25_520).build(), "waits for the admin API");
-    try (Seed peer = new Seed(null)) {
+        observer.set("members", members + 25_520).build(), "waits for another node");
+    try (TestService peer = seed()) {
       final NodeConfig config = observer.set("members", members + peer.port()).build();
       final Configuration origin = config.configuration().restoredFrom(99);
       publish(origin, origin, List.of());
-      assertEquals(page.fingerprint(), NodeEntry.resolve(config, log::add).fingerprint());
+      assertEquals(Discovery.fingerprint(page), NodeEntry.resolve(config, log::add).fingerprint());
     }
   }
 
@@ -166,7 +158,7 @@ class NodeEntryTest {
 
     final Member added = new Member(3, Set.of(Role.LEARNER), 2, ADDRESS, 0, 0);
     publish(first.configuration(), with(first.configuration(), added), List.of());
-    try (Seed seed = new Seed(null)) {
+    try (TestService seed = seed()) {
       final NodeConfig joiner =
           common().set("join", "127.0.0.1:" + seed.port()).set("address", ADDRESS).build();
       assertEquals(first.fingerprint(), NodeEntry.resolve(joiner, log::add).fingerprint());
@@ -194,60 +186,43 @@ class NodeEntryTest {
   }
 
   @Test
-  void shouldIgnoreACallerThatIsForgedOrMalformed() {
-    final NodeConfig config = bootstrap().keys(KEYS).build();
-    publish(config.configuration(), config.configuration(), List.of());
-    final String query = "nonce=1" + ConfigurationPage.caller(config, 5);
-    final String unsigned = query.substring(0, query.indexOf("&signature"));
-    final List<String> callers = new ArrayList<>();
-    final ObjIntConsumer<Member> listener =
-        (from, number) -> callers.add(from.id() + " " + from.address() + " " + number);
+  void shouldRecogniseItsClusterWhateverTheAddresses() {
+    final Configuration origin = bootstrap().build().configuration();
+    publish(origin, origin, List.of(1, 2));
 
-    ConfigurationPage.readCaller(query, KEYS, listener);
-    ConfigurationPage.readCaller(query.replace("25510", "25511"), KEYS, listener);
-    ConfigurationPage.readCaller(unsigned, KEYS, listener);
-    ConfigurationPage.readCaller(unsigned.replace("id=1", "id=0"), null, listener);
-    ConfigurationPage.readCaller(unsigned.replace("%3A", "%"), null, listener);
-    ConfigurationPage.readCaller(null, null, listener);
-
-    assertEquals(List.of("1 127.0.0.1:25510 5"), callers);
-    assertEquals(200, page.answer(query, KEYS).status());
+    assertTrue(
+        Discovery.isOfCluster(page, bootstrap().set("members", "1=x:1000,2=y:1000").build()));
+    assertFalse(Discovery.isOfCluster(page, bootstrap().set("cluster.id", "8").build()));
+    assertFalse(Discovery.isOfCluster(page, bootstrap().set("quorum.phase2", "1").build()));
   }
 
   @Test
-  void shouldRefuseAForgedReplayedOrMalformedPage() {
-    final Configuration origin = bootstrap().build().configuration();
-    publish(origin, origin, List.of(1, 2));
-    final AdminResponse answer = page.answer("nonce=1", KEYS);
-    final String json = new String(answer.body(), StandardCharsets.UTF_8);
-    final String signature = answer.headers().get(ConfigurationPage.SIGNATURE_HEADER);
-    final MessageKeys rotated = new MessageKeys(List.of("cd".repeat(32), "ab".repeat(32)));
-    assertEquals(page, ConfigurationPage.parse("nonce=1", json, signature, rotated));
-    assertEquals(
-        page, ConfigurationPage.parse(null, json.replace("{", "{\"later\":1,"), null, null));
-    assertEquals(400, page.answer("nonce=1&x", KEYS).status());
+  void shouldFindAReadyNodeWhileAnotherIsSilent() throws IOException, InterruptedException {
+    final NodeConfig config = bootstrap().build();
+    publish(config.configuration(), config.configuration(), List.of());
+    try (ServerSocket silent = new ServerSocket(0);
+        TestService ready = seed()) {
+      final Endpoint first = new Endpoint("127.0.0.1", silent.getLocalPort());
 
-    final List<Executable> invalid =
-        new ArrayList<>(
-            List.of(
-                () -> ConfigurationPage.parse("nonce=2", json, signature, KEYS),
-                () ->
-                    ConfigurationPage.parse(
-                        "nonce=1", json.replace("true", "false"), signature, KEYS),
-                () -> ConfigurationPage.parse("nonce=1", json, null, KEYS),
-                () ->
-                    ConfigurationPage.parse(
-                        "nonce=1", json, signature, new MessageKeys(List.of("cd".repeat(32))))));
-    IntStream.range(0, json.indexOf(']'))
-        .forEach(
-            end ->
-                invalid.add(
-                    () -> ConfigurationPage.parse(null, json.substring(0, end), null, null)));
-    invalid.forEach(parse -> assertThrows(IllegalArgumentException.class, parse));
+      assertFalse(new Discovery(config).isAnyReady(List.of(first), 1));
+      assertTrue(new Discovery(config).isAnyReady(List.of(first, ready.endpoint()), 60_000));
+    }
+  }
 
-    assertTrue(page.isOfCluster(bootstrap().set("members", "1=x:1000,2=y:1000").build()));
-    assertFalse(page.isOfCluster(bootstrap().set("cluster.id", "8").build()));
-    assertFalse(page.isOfCluster(bootstrap().set("quorum.phase2", "1").build()));
+  @Test
+  void shouldRefuseASeedOfAnotherCluster() {
+    try (TestService seed = seed()) {
+      final NodeConfig joiner =
+          common()
+              .set("join", "" + seed.endpoint())
+              .set("address", ADDRESS)
+              .set("cluster.id", "8")
+              .build();
+
+      final Exception problem =
+          assertThrows(IllegalArgumentException.class, () -> NodeEntry.resolve(joiner, log::add));
+      assertTrue(problem.getMessage().contains("belongs to cluster 7"), problem.getMessage());
+    }
   }
 
   private void assertWaitsUntilInterrupted(final NodeConfig config, final String expected)
@@ -269,7 +244,7 @@ class NodeEntryTest {
 
   private void publish(
       final Configuration origin, final Configuration latest, final List<Integer> heard) {
-    page = new ConfigurationPage(7, "test", origin, latest, true, heard);
+    page = new Description(7, "test", origin, latest, true, heard, true);
   }
 
   private static Configuration with(final Configuration origin, final Member added) {
@@ -291,31 +266,7 @@ class NodeEntryTest {
         .set("data.dir", directory.resolve("data").toString());
   }
 
-  /** Serves the current page as another node would. */
-  private final class Seed implements AutoCloseable {
-    private final HttpServer server =
-        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-
-    Seed(final MessageKeys keys) throws IOException {
-      server.createContext(
-          ConfigurationPage.PATH,
-          exchange -> {
-            final AdminResponse answer = page.answer(exchange.getRequestURI().getRawQuery(), keys);
-            answer.headers().forEach(exchange.getResponseHeaders()::set);
-            exchange.sendResponseHeaders(answer.status(), answer.body().length);
-            exchange.getResponseBody().write(answer.body());
-            exchange.close();
-          });
-      server.start();
-    }
-
-    int port() {
-      return server.getAddress().getPort();
-    }
-
-    @Override
-    public void close() {
-      server.stop(0);
-    }
+  private TestService seed() {
+    return new TestService(7, null, (request, caller) -> page);
   }
 }

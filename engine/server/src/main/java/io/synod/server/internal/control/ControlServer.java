@@ -1,0 +1,154 @@
+package io.synod.server.internal.control;
+
+import io.synod.client.internal.net.SocketStream;
+import io.synod.client.internal.tls.Identity;
+import io.synod.server.internal.control.ControlMessage.Link;
+import io.synod.server.internal.control.ControlMessage.Refusal;
+import io.synod.server.internal.runtime.ThreadWorker;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Answers the requests to the service for members, on a thread of its own. A slow caller delays no
+ * other. The connections are few and short, so the thread polls them while there are any.
+ */
+public final class ControlServer implements AutoCloseable {
+  /** If more callers wait, one is dropped. A correct caller is served within a round trip. */
+  static final int MAX_CALLERS = 64;
+
+  private static final long TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(ControlClient.TIMEOUT_MS);
+  private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(2);
+
+  /** Decides what a caller may know and do. It runs on the server's thread. */
+  public interface Handler {
+    /**
+     * Returns the answer to a request.
+     *
+     * @param caller a member or an operator of this cluster, or null without TLS.
+     */
+    ControlMessage answer(ControlMessage request, Identity caller);
+
+    /** Takes over a connection on which a {@link Link} has been sent as the answer. */
+    default void keep(final int peerId, final SocketStream stream) {
+      stream.close();
+    }
+  }
+
+  private static final class Call {
+    final SocketStream stream;
+    final long startNs = System.nanoTime();
+    final ByteBuffer request = ByteBuffer.allocate(ControlCodec.MAX_REQUEST_LENGTH);
+    ControlMessage answer;
+    ByteBuffer unsent;
+
+    Call(final SocketStream stream) {
+      this.stream = stream;
+    }
+  }
+
+  private final Handler handler;
+  private final ThreadWorker worker = new ThreadWorker("synod-control");
+
+  /** Guarded by this server's lock, which the handler is never called with. */
+  private final Queue<Call> calls = new ArrayDeque<>();
+
+  private volatile boolean isClosed;
+
+  /** Starts the thread. */
+  public ControlServer(final Handler handler) {
+    this.handler = handler;
+    worker.start(this::run);
+  }
+
+  /** Takes over an open connection, without blocking. Any thread may call this. */
+  public synchronized void accept(final SocketStream stream) {
+    if (isClosed) {
+      stream.close();
+      return;
+    }
+    if (calls.size() >= MAX_CALLERS) {
+      calls.remove().stream.close();
+    }
+    calls.add(new Call(stream));
+    worker.wake();
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+    worker.wake();
+    worker.join();
+    synchronized (this) {
+      calls.forEach(call -> call.stream.close());
+      calls.clear();
+    }
+  }
+
+  private void run() {
+    while (!isClosed) {
+      for (int count = waiting(); count > 0; count--) {
+        final Call call = next();
+        if (!serve(call)) {
+          putBack(call);
+        }
+      }
+      if (waiting() == 0) {
+        worker.idle();
+      } else {
+        LockSupport.parkNanos(POLL_INTERVAL_NS);
+      }
+    }
+  }
+
+  private synchronized int waiting() {
+    return calls.size();
+  }
+
+  private synchronized Call next() {
+    return calls.remove();
+  }
+
+  private synchronized void putBack(final Call call) {
+    calls.add(call);
+  }
+
+  /** Advances a call, and returns true if it has ended. */
+  private boolean serve(final Call call) {
+    final SocketStream stream = call.stream;
+    if (call.answer == null && stream.read(call.request) > 0) {
+      call.answer = answer(call.request, stream.peer());
+      call.unsent = call.answer == null ? null : ControlCodec.encode(call.answer);
+    }
+    final boolean isSent =
+        call.unsent != null
+            && stream.write(call.unsent) >= 0
+            && !call.unsent.hasRemaining()
+            && stream.flush();
+    if (isSent && call.answer instanceof Link link) {
+      handler.keep(link.to(), stream);
+    } else if (isSent
+        || stream.failure() != null
+        || System.nanoTime() - call.startNs >= TIMEOUT_NS) {
+      stream.close();
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  /** Returns null if the request is incomplete. */
+  private ControlMessage answer(final ByteBuffer received, final Identity caller) {
+    if (caller != null && caller.role() == Identity.Role.CLIENT) {
+      return new Refusal("this service is for members, but the certificate is that of " + caller);
+    }
+    try {
+      final ControlMessage request = ControlCodec.decode(received);
+      return request == null ? null : handler.answer(request, caller);
+    } catch (final RuntimeException e) {
+      return new Refusal("the request has failed: " + e.getMessage());
+    }
+  }
+}
