@@ -36,6 +36,7 @@
           <arguments>
             <argument>${project.basedir}/src/main/resources/sbe/peer.xml</argument>
             <argument>${project.basedir}/src/main/resources/sbe/client.xml</argument>
+            <argument>${project.basedir}/src/main/resources/sbe/feed.xml</argument>
             <argument>${project.basedir}/src/main/resources/sbe/log.xml</argument>
             <argument>${project.basedir}/src/main/resources/sbe/journal.xml</argument>
             <argument>${project.basedir}/src/main/resources/sbe/snapshot.xml</argument>

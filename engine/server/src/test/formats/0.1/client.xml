@@ -183,11 +183,4 @@
     <field name="instance" id="3" type="int64" description="Instance in which the state machine sent it"/>
     <data name="payload" id="4" type="varDataEncoding" description="The message"/>
   </sbe:message>
-
-  <sbe:message name="Event" id="18" semanticType="Prefix" description="An event that the state machine published. The live feed sends one per message, and the response to GET /feed concatenates them">
-    <field name="frameHeader" id="100" type="FrameHeader"/>
-    <field name="number" id="1" type="int64" description="Number of the event in the cluster, from 1 and ascending by one"/>
-    <field name="clusterTimeNs" id="2" type="int64" description="Cluster time of the event, in nanoseconds since 1970-01-01T00:00:00Z"/>
-    <data name="payload" id="3" type="varDataEncoding" description="The event"/>
-  </sbe:message>
 </sbe:messageSchema>

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Fuzzes all UDP ports of three nodes, their feeds, a client and a feed subscriber while commands
- * flow. Afterwards every stream must recover, and each command must have been applied once.
+ * Fuzzes all UDP ports of three nodes and a client while commands and events flow. Afterwards every
+ * stream must recover, and each command must have been applied once.
  *
  * <p>The properties {@code synod.fuzz.datagrams}, {@code synod.fuzz.seed} and {@code
  * synod.fuzz.driver} set the number of datagrams, the seed and the nodes' driver mode.
@@ -93,15 +93,15 @@ class DatagramFuzzTest {
               FeedSubscriber.connect(cluster.clientContext(1, 2, 3), 1, this::onEvent);
           DatagramFuzzer fuzzer =
               new DatagramFuzzer(
-                  SEED, List.of(cluster.node(1), cluster.node(2), cluster.node(3), client, feed))) {
-        assertEquals(2 * NODES + 2, fuzzer.driverCount());
+                  SEED, List.of(cluster.node(1), cluster.node(2), cluster.node(3), client))) {
+        assertEquals(NODES + 1, fuzzer.driverCount());
         awaitRecovery(cluster, client, feed);
         while (fuzzer.sent() < DATAGRAMS) {
           attack(cluster, client, feed, fuzzer);
           awaitRecovery(cluster, client, feed);
         }
         cluster.awaitHashes(1, 2, 3);
-        report(cluster, client, feed, fuzzer);
+        report(cluster, client, fuzzer);
       }
     }
   }
@@ -170,15 +170,10 @@ class DatagramFuzzTest {
   }
 
   private void report(
-      final TestCluster cluster,
-      final SynodClient client,
-      final FeedSubscriber feed,
-      final DatagramFuzzer fuzzer) {
+      final TestCluster cluster, final SynodClient client, final DatagramFuzzer fuzzer) {
     long byNodes = 0;
-    long byFeeds = 0;
     for (int id = 1; id <= NODES; id++) {
       assertTrue(cluster.metric(id, Metric.DATAGRAMS_DROPPED, "malformed") > 0);
-      byFeeds += cluster.metric(id, Metric.FEED_DATAGRAMS_DROPPED);
       byNodes +=
           cluster.node(id).metrics().entrySet().stream()
               .filter(counter -> counter.getKey().startsWith(Metric.DATAGRAMS_DROPPED.metricName()))
@@ -187,16 +182,14 @@ class DatagramFuzzTest {
     }
     System.out.printf(
         "fuzzed %d datagrams, seed %d, driver %s, bounds checks %b, %d commands; dropped by nodes"
-            + " %d, feeds %d, client %d, subscriber %d%n",
+            + " %d, client %d%n",
         fuzzer.sent(),
         SEED,
         MODE,
         DirectBuffer.SHOULD_BOUNDS_CHECK,
         offered,
         byNodes,
-        byFeeds,
-        client.droppedDatagrams(),
-        feed.droppedDatagrams());
-    assertTrue(byFeeds > 0 && client.droppedDatagrams() > 0 && feed.droppedDatagrams() > 0);
+        client.droppedDatagrams());
+    assertTrue(client.droppedDatagrams() > 0);
   }
 }

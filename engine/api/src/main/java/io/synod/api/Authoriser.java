@@ -3,8 +3,8 @@ package io.synod.api;
 import org.agrona.DirectBuffer;
 
 /**
- * Decides whether a client may send a command or a query. The node that receives the request calls
- * its own authoriser before it processes the request.
+ * Decides whether a client may send a command or a query, or read the event feed. The node that
+ * receives the request calls its own authoriser before it processes the request.
  *
  * <p>The first decision about a command is final. The log records a rejection, so a client that
  * resends the command gets the same rejection from any later leader.
@@ -19,7 +19,9 @@ public interface Authoriser {
     /** A command, which is appended to the log. */
     COMMAND,
     /** A query, which only reads the state. */
-    QUERY
+    QUERY,
+    /** A connection that reads the event feed. It is checked once, with an empty buffer. */
+    FEED
   }
 
   /**

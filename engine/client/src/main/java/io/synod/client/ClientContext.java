@@ -404,11 +404,16 @@ public final class ClientContext {
 
   /** Validates all settings, loads the keys, and returns the settings of the protocol. */
   ClientConfig validate() {
+    return validate(false);
+  }
+
+  /** An operator's certificate can read the feed, but it cannot open a session. */
+  ClientConfig validate(final boolean isForFeed) {
     final List<String> problems = new ArrayList<>();
     checkTransport(problems);
     checkLimits(problems);
     final SessionToken token = checkSession(problems);
-    tls = loadTls(problems);
+    tls = loadTls(problems, isForFeed);
     MessageKeys keys = null;
     try {
       keys = keyFile == null ? null : MessageKeys.load(keyFile);
@@ -456,7 +461,7 @@ public final class ClientContext {
         : idleStrategy;
   }
 
-  private TlsContext loadTls(final List<String> problems) {
+  private TlsContext loadTls(final List<String> problems, final boolean isForFeed) {
     if (tlsFiles.isEmpty()) {
       return null;
     }
@@ -464,6 +469,7 @@ public final class ClientContext {
       final TlsContext loaded = new TlsContext(tlsFiles.get(0), tlsFiles.get(1), tlsFiles.get(2));
       final String refusal =
           loaded.own().role() == Identity.Role.CLIENT
+                  || (isForFeed && loaded.own().role() == Identity.Role.OPERATOR)
               ? loaded.refusal()
               : tlsFiles.get(0) + " is the certificate of " + loaded.own() + ": use a client's";
       if (!refusal.isEmpty()) {

@@ -1,20 +1,25 @@
 package io.synod.client;
 
-import io.synod.client.internal.core.ClientConfig;
 import io.synod.client.internal.feed.EventPages;
+import java.lang.ref.Cleaner;
+import java.lang.ref.Reference;
 
 /**
- * Reads stored events from any position of the feed, for example to serve retransmissions. It asks
- * the nodes over HTTP, needs neither a session nor a media driver, and has nothing to close. To
- * follow the feed, use {@link FeedSubscriber} instead.
+ * Reads stored events from any position of the feed, for example to serve retransmissions. It needs
+ * no session. It keeps its connections for the next read, and has nothing to close: the nodes end
+ * idle connections, and the garbage collector releases their sockets. To follow the feed, use
+ * {@link FeedSubscriber} instead.
  *
  * <p>This class is not thread-safe.
  */
 public final class FeedReader {
+  private static final Cleaner CLEANER = Cleaner.create();
+
   private final EventPages pages;
 
-  private FeedReader(final ClientConfig config) {
-    pages = new EventPages(config.clusterId(), config.endpoints());
+  private FeedReader(final ClientContext context) {
+    pages = new EventPages(FeedSubscriber.nodesOf(context));
+    CLEANER.register(this, pages::close);
   }
 
   /**
@@ -24,7 +29,7 @@ public final class FeedReader {
    * @throws IllegalArgumentException if settings are invalid; the message lists all of them.
    */
   public static FeedReader create(final ClientContext context) {
-    return new FeedReader(context.validate());
+    return new FeedReader(context);
   }
 
   /**
@@ -33,14 +38,18 @@ public final class FeedReader {
    *
    * @param from the number of the first event to deliver, from 1.
    * @return the number of events delivered, which is 0 if the first does not exist yet.
-   * @throws IllegalStateException if no reachable node has a feed, or if none retains the first
-   *     event and the listener does not override {@link FeedListener#onLost}.
+   * @throws IllegalStateException if no reachable node serves the feed to this reader, or if none
+   *     retains the first event and the listener does not override {@link FeedListener#onLost}.
    * @throws InterruptedException if the thread is interrupted while it waits.
    */
   public int read(final long from, final FeedListener listener) throws InterruptedException {
     if (from < 1) {
       throw new IllegalArgumentException("from=" + from + ": events are numbered from 1");
     }
-    return pages.read(from, new FeedSubscriber.Listener(listener));
+    try {
+      return pages.read(from, new FeedSubscriber.Listener(listener));
+    } finally {
+      Reference.reachabilityFence(this);
+    }
   }
 }

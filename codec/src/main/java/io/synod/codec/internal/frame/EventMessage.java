@@ -1,43 +1,29 @@
 package io.synod.codec.internal.frame;
 
-import io.synod.codec.internal.client.EventDecoder;
-import io.synod.codec.internal.client.EventEncoder;
-import io.synod.codec.internal.client.MessageHeaderDecoder;
-import io.synod.codec.internal.client.MessageHeaderEncoder;
-import java.nio.ByteOrder;
+import io.synod.codec.internal.feed.EventDecoder;
+import io.synod.codec.internal.feed.EventEncoder;
+import io.synod.codec.internal.feed.MessageHeaderEncoder;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Encodes and decodes a message of the event feed, in place. The same format is used for
- * subscribers and between nodes.
+ * Encodes and decodes the frame of an event, in place. The same format is used for subscribers and
+ * between nodes.
  */
 public final class EventMessage {
-  private static final ByteOrder BYTE_ORDER = EventDecoder.BYTE_ORDER;
   private static final int HEAD_LENGTH =
-      MessageHeaderEncoder.ENCODED_LENGTH
-          + EventEncoder.BLOCK_LENGTH
-          + EventEncoder.payloadHeaderLength();
+      FeedFrame.BLOCK_OFFSET + EventEncoder.BLOCK_LENGTH + EventEncoder.payloadHeaderLength();
 
   private final MessageHeaderEncoder header = new MessageHeaderEncoder();
   private final EventEncoder encoder = new EventEncoder();
-  private final FrameWriter seal = new FrameWriter();
-  private final ClientFrame frame = new ClientFrame();
-  private final EventDecoder decoder = new EventDecoder();
-  private final long clusterId;
-  private DirectBuffer buffer;
-  private int offset;
-  private int length;
-
-  public EventMessage(final long clusterId) {
-    this.clusterId = clusterId;
-  }
+  private final FeedFrame frame = new FeedFrame();
+  private EventDecoder decoder;
 
   public static int lengthOf(final int payloadLength) {
     return HEAD_LENGTH + payloadLength;
   }
 
-  /** Encodes an event, except for the cluster id and checksum, which {@link FrameWriter} adds. */
+  /** Writes {@link #lengthOf} bytes. */
   public void encode(
       final MutableDirectBuffer target,
       final int at,
@@ -46,64 +32,37 @@ public final class EventMessage {
       final DirectBuffer payload,
       final int payloadOffset,
       final int payloadLength) {
+    target.putInt(at, lengthOf(payloadLength) - Integer.BYTES, EventEncoder.BYTE_ORDER);
     encoder
-        .wrapAndApplyHeader(target, at, header)
+        .wrapAndApplyHeader(target, at + Integer.BYTES, header)
         .number(number)
         .clusterTimeNs(clusterTimeNs)
         .putPayload(payload, payloadOffset, payloadLength);
   }
 
-  public void seal(final MutableDirectBuffer message, final int at, final int messageLength) {
-    seal.put(clusterId, message, at, messageLength);
-  }
-
   /**
-   * Wraps the first message in a buffer.
+   * Wraps the first frame in a buffer.
    *
-   * @return the message's length, or 0 if the buffer does not start with a complete and intact
-   *     event of this cluster.
+   * @return the frame's length, or 0 if the buffer does not start with a complete event.
    */
-  public int wrap(final DirectBuffer messages, final int at, final int available) {
-    if (available < HEAD_LENGTH) {
+  public int wrap(final DirectBuffer frames, final int at, final int available) {
+    if (frame.wrap(frames, at, available) <= 0 || frame.templateId() != EventDecoder.TEMPLATE_ID) {
       return 0;
     }
-    final int blockLength =
-        messages.getShort(at + MessageHeaderDecoder.blockLengthEncodingOffset(), BYTE_ORDER)
-            & 0xFFFF;
-    final int headLength =
-        MessageHeaderDecoder.ENCODED_LENGTH + blockLength + EventDecoder.payloadHeaderLength();
-    if (available < headLength) {
-      return 0;
-    }
-    final int payloadLength =
-        messages.getInt(at + headLength - EventDecoder.payloadHeaderLength(), BYTE_ORDER);
-    if (payloadLength < 0 || payloadLength > available - headLength) {
-      return 0;
-    }
-    final int whole = headLength + payloadLength;
-    if (frame.wrap(messages, at, whole) != null
-        || frame.clusterId() != clusterId
-        || frame.templateId() != EventDecoder.TEMPLATE_ID
-        || !frame.hasBlockAndData(EventDecoder.BLOCK_LENGTH, payloadLength)) {
-      return 0;
-    }
-    decoder.wrapAndApplyHeader(messages, at, frame.header());
-    buffer = messages;
-    offset = at;
-    length = whole;
-    return whole;
+    decoder = frame.asEvent();
+    return frame.length();
   }
 
   public DirectBuffer buffer() {
-    return buffer;
+    return frame.buffer();
   }
 
   public int offset() {
-    return offset;
+    return frame.offset();
   }
 
   public int length() {
-    return length;
+    return frame.length();
   }
 
   public long number() {
@@ -112,10 +71,6 @@ public final class EventMessage {
 
   public long clusterTimeNs() {
     return decoder.clusterTimeNs();
-  }
-
-  public int checksum() {
-    return decoder.frameHeader().checksum();
   }
 
   public int payloadOffset() {

@@ -3,7 +3,6 @@ package io.synod.server.compatibility;
 import io.synod.client.internal.core.EgressAdapter;
 import io.synod.client.internal.core.EgressHandler;
 import io.synod.client.internal.core.SessionToken;
-import io.synod.codec.internal.frame.EventMessage;
 import io.synod.codec.internal.peer.Durability;
 import io.synod.paxos.internal.ClockHandler;
 import io.synod.paxos.internal.Configuration;
@@ -88,18 +87,6 @@ final class Readers {
         new SessionToken(TestCluster.CLUSTER_ID, Samples.CLIENT_ID, 8, Samples.SESSION_ID, 0);
     new EgressAdapter(recorder(EgressHandler.class), session, null)
         .onMessage(message, 0, message.capacity(), 1);
-
-    // A response of the feed holds events back to back, so the length must be right, too.
-    final EventMessage event = new EventMessage(TestCluster.CLUSTER_ID);
-    if (event.wrap(message, 0, message.capacity()) == message.capacity()) {
-      record(
-          "event",
-          event.number(),
-          event.clusterTimeNs(),
-          message,
-          event.payloadOffset(),
-          event.payloadLength());
-    }
   }
 
   private void readValue() {

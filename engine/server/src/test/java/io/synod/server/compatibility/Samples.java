@@ -7,7 +7,6 @@ import io.synod.codec.internal.client.ConnectedEncoder;
 import io.synod.codec.internal.client.DisconnectEncoder;
 import io.synod.codec.internal.client.Durability;
 import io.synod.codec.internal.client.EndpointsEncoder;
-import io.synod.codec.internal.client.EventEncoder;
 import io.synod.codec.internal.client.KeepAliveAckEncoder;
 import io.synod.codec.internal.client.KeepAliveEncoder;
 import io.synod.codec.internal.client.MessageHeaderEncoder;
@@ -192,14 +191,6 @@ final class Samples {
             .sessionId(SESSION_ID)
             .number(2)
             .instance(3)
-            .putPayload(payload, 0, LENGTH)
-            .limit());
-    add(
-        "EVENT",
-        new EventEncoder()
-            .wrapAndApplyHeader(buffer, 0, header)
-            .number(1)
-            .clusterTimeNs(3)
             .putPayload(payload, 0, LENGTH)
             .limit());
     final ReplyBuilder replies = new ReplyBuilder(TestCluster.CLUSTER_ID, 1024, LENGTH);

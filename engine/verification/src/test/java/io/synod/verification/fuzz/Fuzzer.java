@@ -1,6 +1,7 @@
 package io.synod.verification.fuzz;
 
-import io.synod.codec.internal.frame.EventFuzzTarget;
+import io.synod.client.internal.feed.FeedFuzzTarget;
+import io.synod.client.internal.protocol.GreetingFuzzTarget;
 import io.synod.examples.exchange.ExchangeFuzzTarget;
 import io.synod.server.SettingsFuzzTarget;
 import io.synod.server.internal.feed.EventQueueFuzzTarget;
@@ -25,7 +26,7 @@ import java.util.List;
  */
 public final class Fuzzer {
   static final String DECODERS =
-      "peer,ingress,egress,batch,event,snapshot-file,snapshot-tables,exchange,settings";
+      "peer,ingress,egress,batch,greeting,feed,snapshot-file,snapshot-tables,exchange,settings";
   static final String RECOVERY = "segment,redo,sync-watermark,truncation-mark,manifest,feed-files";
   static final String REPORT_PREFIX = "fuzzed ";
 
@@ -40,7 +41,8 @@ public final class Fuzzer {
       case "ingress" -> new IngressFuzzTarget();
       case "egress" -> new EgressFuzzTarget();
       case "batch" -> new BatchFuzzTarget();
-      case "event" -> new EventFuzzTarget();
+      case "feed" -> new FeedFuzzTarget();
+      case "greeting" -> new GreetingFuzzTarget();
       case "snapshot-file" -> new SnapshotFuzzTarget(directory);
       case "snapshot-tables" -> new BatchFuzzTarget.Tables();
       case "exchange" -> new ExchangeFuzzTarget();

@@ -1,25 +1,23 @@
 package io.synod.client.internal.feed;
 
 import io.synod.codec.internal.frame.EventMessage;
-import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Delivers the events of the feed exactly once and in order. The caller passes in the events that
- * arrive live, and this class fetches any missing ones from other nodes over HTTP. Both {@code
+ * arrive live, and this class fetches any missing ones from other nodes. Both {@code
  * FeedSubscriber} and a node's own event queue use it.
  */
 public final class EventOrder {
   /** Receives the events in order. */
   public interface EventConsumer {
     /**
-     * Called with the next event, which is in direct memory and valid only during the call. If this
-     * method throws, the event is delivered again.
+     * Called with the next event, which is valid only during the call. If this method throws, the
+     * event is delivered again.
      */
     void onEvent(EventMessage event);
 
@@ -31,12 +29,10 @@ public final class EventOrder {
 
   private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  private final EventMessage message;
+  private final EventMessage message = new EventMessage();
   private final EventRequests requests;
   private final EventConsumer consumer;
   private final long timeoutNs;
-  private final UnsafeBuffer responseBuffer = new UnsafeBuffer(0, 0);
-  private ByteBuffer memory = direct(0);
 
   /** The number of the next event to deliver, or 0 while it is unknown. */
   private volatile long next;
@@ -48,7 +44,6 @@ public final class EventOrder {
   private volatile long ahead = NONE;
 
   private boolean isRequestDue;
-  private long validMessages;
   private long requestedNs;
   private long missingSinceNs;
 
@@ -68,12 +63,10 @@ public final class EventOrder {
    *     is tried at least once.
    */
   public EventOrder(
-      final long clusterId,
       final long next,
       final EventRequests requests,
       final long timeoutNs,
       final EventConsumer consumer) {
-    message = new EventMessage(clusterId);
     this.next = next;
     this.requests = requests;
     this.timeoutNs = timeoutNs;
@@ -106,22 +99,12 @@ public final class EventOrder {
   }
 
   /**
-   * Handles a live message.
+   * Handles the frame of a live event.
    *
    * @return false if earlier events are missing. The caller must then pass the message again later.
    */
   public boolean take(final DirectBuffer buffer, final int offset, final int length) {
-    // Skip a corrupt message. The gap in the numbers later reveals that its event is missing.
-    if (message.wrap(buffer, offset, length) == 0) {
-      return true;
-    }
-    validMessages++;
-    return take();
-  }
-
-  /** Returns the number of intact messages of this cluster that {@code take} has seen. */
-  public long validMessages() {
-    return validMessages;
+    return message.wrap(buffer, offset, length) == 0 || take();
   }
 
   /** Notes that events exist up to the given number. Returns false if any of them is missing. */
@@ -133,9 +116,9 @@ public final class EventOrder {
     return true;
   }
 
-  /** Schedules a request for the next event, even if it is not known to exist. */
-  public void ask() {
-    isRequestDue = true;
+  /** Sets whether the next event is requested even if it is not known to exist. */
+  public void ask(final boolean isDue) {
+    isRequestDue = isDue;
   }
 
   /**
@@ -196,20 +179,18 @@ public final class EventOrder {
     }
   }
 
-  /** Handles a node's response, which may be corrupt or report a failure. */
+  /** Handles a node's response, which may report a failure. */
   public void onAnswer(final EventRequests.Answer answer, final long nowNs) {
     if (next == 0 && answer.isOfFeed()) {
       next = answer.next();
     }
     final long before = next;
-    memory = memory.capacity() < answer.events().length ? direct(answer.events().length) : memory;
-    responseBuffer.wrap(memory, 0, answer.events().length);
-    responseBuffer.putBytes(0, answer.events());
+    final DirectBuffer events = answer.events();
     int at = 0;
-    int length = message.wrap(responseBuffer, 0, responseBuffer.capacity());
+    int length = message.wrap(events, 0, events.capacity());
     while (length > 0 && take()) {
       at += length;
-      length = message.wrap(responseBuffer, at, responseBuffer.capacity() - at);
+      length = message.wrap(events, at, events.capacity() - at);
     }
     if (next > before) {
       // The same node may have more events.
@@ -237,9 +218,5 @@ public final class EventOrder {
   private void skipLostEvents() {
     consumer.onLost(next, ahead - 1);
     advance(ahead);
-  }
-
-  private static ByteBuffer direct(final int length) {
-    return ByteBuffer.allocateDirect(length);
   }
 }

@@ -1,34 +1,31 @@
 package io.synod.client.internal.feed;
 
 import io.synod.codec.internal.frame.EventMessage;
-import java.nio.ByteBuffer;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
-import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.DirectBuffer;
 
 /** Fetches one page of stored events from the first node that has it, and waits for the result. */
-public final class EventPages {
+public final class EventPages implements AutoCloseable {
   /** A failed node is asked again after this time, or earlier if no other node answers. */
   private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(5);
 
   private static final long PARK_NS = TimeUnit.MICROSECONDS.toNanos(50);
 
-  /** Nodes accept numbers of up to 18 digits. No feed has a longer one. */
-  private static final long MAX_NUMBER = 999_999_999_999_999_999L;
-
-  private final UnsafeBuffer page =
-      new UnsafeBuffer(ByteBuffer.allocateDirect(EventRequests.MAX_BYTES));
-  private final EventMessage message;
+  private final EventMessage message = new EventMessage();
   private final EventRequests requests;
   private long failedNs = System.nanoTime();
 
-  public EventPages(final long clusterId, final List<String> endpoints) {
-    message = new EventMessage(clusterId);
-    requests = new EventRequests(clusterId, new FeedNodes(endpoints));
+  public EventPages(final FeedNodes nodes) {
+    requests = new EventRequests(nodes);
+  }
+
+  @Override
+  public void close() {
+    requests.close();
   }
 
   /** Delivers the page that starts with an event, and returns the number of its events. */
@@ -37,13 +34,12 @@ public final class EventPages {
     final Set<FeedNodes.Node> tried = new HashSet<>();
     final boolean isRetryDue = System.nanoTime() - failedNs >= RETRY_NS;
     long available = EventOrder.NONE;
-    while (from <= MAX_NUMBER) {
+    while (from < EventOrder.NONE) {
       final EventRequests.Answer answer = fetch(from);
-      final int length = answer.events().length;
-      page.putBytes(0, answer.events());
-      final boolean hasEvents = message.wrap(page, 0, length) > 0;
+      final DirectBuffer page = answer.events();
+      final boolean hasEvents = message.wrap(page, 0, page.capacity()) > 0;
       if (hasEvents && message.number() == from) {
-        return deliver(from, length, consumer);
+        return deliver(from, page, consumer);
       }
       if (answer.isOfFeed()) {
         available = Math.min(available, hasEvents ? message.number() : answer.next());
@@ -69,7 +65,7 @@ public final class EventPages {
       final EventOrder.EventConsumer consumer)
       throws InterruptedException {
     if (available == EventOrder.NONE) {
-      throw new IllegalStateException("no reachable node has an event feed: " + problem);
+      throw new IllegalStateException("no reachable node serves the event feed: " + problem);
     }
     if (available <= from) {
       return 0;
@@ -90,10 +86,11 @@ public final class EventPages {
     return answer;
   }
 
-  private int deliver(final long from, final int length, final EventOrder.EventConsumer consumer) {
+  private int deliver(
+      final long from, final DirectBuffer page, final EventOrder.EventConsumer consumer) {
     int count = 0;
     int at = 0;
-    while (message.wrap(page, at, length - at) > 0 && message.number() == from + count) {
+    while (message.wrap(page, at, page.capacity() - at) > 0 && message.number() == from + count) {
       consumer.onEvent(message);
       at += message.length();
       count++;

@@ -310,8 +310,10 @@ public final class SocketStream implements ByteStream {
           true);
     } else if (status == Status.BUSY) {
       end("the node has too many connections; try again later", false);
-    } else if (status == Status.UNAVAILABLE) {
-      end("the node is starting, or does not offer the service " + hello.service(), false);
+    } else if (status == Status.STARTING) {
+      end("the node is starting", false);
+    } else if (status == Status.NOT_OFFERED) {
+      end("the node does not offer the service " + hello.service(), true);
     } else if (status == Status.UNREACHABLE
         || (hello.nodeId() != Greeting.ANY_NODE && hello.nodeId() != welcome.nodeId())) {
       end("node " + welcome.nodeId() + " cannot forward to node " + hello.nodeId(), false);

@@ -29,10 +29,10 @@ public record Greeting(int version, int code, int nodeId, long clusterId) {
     WRONG_VERSION,
     OTHER_CLUSTER,
     BUSY,
-    /** The node is starting, or it does not offer the service. */
-    UNAVAILABLE,
+    STARTING,
     /** The node cannot forward the connection to the node that is wanted. */
-    UNREACHABLE
+    UNREACHABLE,
+    NOT_OFFERED
   }
 
   public static Greeting hello(final Service service, final int nodeId, final long clusterId) {

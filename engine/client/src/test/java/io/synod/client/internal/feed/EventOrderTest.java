@@ -4,18 +4,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
+import io.synod.client.Credentials;
+import io.synod.client.internal.net.SocketStream;
+import io.synod.client.internal.protocol.Greeting;
+import io.synod.client.internal.protocol.Service;
 import io.synod.codec.internal.frame.EventMessage;
+import io.synod.codec.internal.frame.FeedFrame;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.Semaphore;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -59,19 +61,6 @@ class EventOrderTest {
   }
 
   @Test
-  void shouldSkipCorruptEventsAndThoseOfAnotherCluster() {
-    final EventOrder order = order(1);
-    final UnsafeBuffer foreign = message(CLUSTER_ID + 1, 1);
-    final UnsafeBuffer corrupt = message(CLUSTER_ID, 1);
-    corrupt.putByte(corrupt.capacity() - 1, (byte) 1);
-
-    assertTrue(order.take(foreign, 0, foreign.capacity()));
-    assertTrue(order.take(corrupt, 0, corrupt.capacity()));
-
-    assertEquals(1, order.next());
-  }
-
-  @Test
   void shouldReportLostEventsIfNoNodeExistsOrResponds() {
     for (final List<String> nodes : List.of(List.<String>of(), List.of(NO_NODE, NO_NODE))) {
       delivered.clear();
@@ -89,13 +78,8 @@ class EventOrderTest {
 
   @Test
   void shouldTryEveryNodeEvenIfTheTimeoutHasExpired() throws IOException {
-    final HttpServer server =
-        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    server.createContext(FeedHttp.PATH, EventOrderTest::answerWithTheFirstEvent);
-    server.start();
-    try {
-      final EventOrder order =
-          order(1, List.of(NO_NODE, "127.0.0.1:" + server.getAddress().getPort()));
+    try (ServerSocket node = answerWith(List.of(message(1).byteBuffer(), FeedFrame.position(2)))) {
+      final EventOrder order = order(1, List.of(NO_NODE, "127.0.0.1:" + node.getLocalPort()));
       assertFalse(take(order, 2));
       while (order.isMissing()) {
         order.doWork(System.nanoTime() + 2 * TIMEOUT_NS);
@@ -103,72 +87,30 @@ class EventOrderTest {
       assertTrue(take(order, 2));
 
       assertEquals(List.of("event 1", "event 2"), delivered);
-    } finally {
-      server.stop(0);
     }
   }
 
   @Test
-  void shouldDiscardAnOversizedResponse() throws IOException {
-    final HttpServer server =
-        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    server.createContext(
-        FeedHttp.PATH,
-        exchange -> {
-          exchange.getResponseHeaders().set(FeedHttp.CLUSTER, Long.toString(CLUSTER_ID));
-          exchange.getResponseHeaders().set(FeedHttp.NEXT, "2");
-          // Neither response ever ends, and the second one does not declare its length.
-          exchange.sendResponseHeaders(
-              200, exchange.getRequestURI().getQuery().endsWith("1") ? 1L << 40 : 0);
-          exchange.getResponseBody().write(1);
-          exchange.getResponseBody().flush();
-        });
-    server.start();
-    try {
-      final EventRequests requests =
-          new EventRequests(
-              CLUSTER_ID, new FeedNodes(List.of("127.0.0.1:" + server.getAddress().getPort())));
-      for (int from = 1; from <= 2; from++) {
-        final EventRequests.Answer answer = answer(requests, from);
-        assertEquals(0, answer.events().length);
-        assertTrue(answer.problem().contains("responded with more than"), answer::problem);
-      }
-    } finally {
-      server.stop(0);
-    }
+  void shouldDiscardAnEndlessPageAndAnOversizedFrame() throws IOException {
+    assertProblem(
+        Collections.nCopies(100_000, message(1).byteBuffer()), "responded with more than");
+    assertProblem(List.of(ByteBuffer.wrap(new byte[] {0, 0, 0, 1})), "malformed frame");
   }
 
   @Test
   void shouldExplainThatTheNodeIsNotRunning() {
-    final String problem =
-        answer(new EventRequests(CLUSTER_ID, new FeedNodes(List.of("127.0.0.1:1"))), 1).problem();
+    final String problem = answer(requests(List.of(NO_NODE)), 1).problem();
 
     assertTrue(
-        problem.contains("127.0.0.1:1") && problem.contains("check that the node is running"),
-        problem);
+        problem.contains(NO_NODE) && problem.contains("check that the node is running"), problem);
   }
 
-  @Test
-  void shouldGetAnAnswerWhileTheCommonPoolIsBusy() throws Exception {
-    final int workers = ForkJoinPool.getCommonPoolParallelism();
-    final CountDownLatch busy = new CountDownLatch(workers);
-    final Semaphore release = new Semaphore(0);
-    try {
-      for (int i = 0; i < workers; i++) {
-        ForkJoinPool.commonPool()
-            .execute(
-                () -> {
-                  busy.countDown();
-                  release.acquireUninterruptibly();
-                });
-      }
-      busy.await();
+  private static void assertProblem(final List<ByteBuffer> frames, final String expected)
+      throws IOException {
+    try (ServerSocket node = answerWith(frames)) {
       final String problem =
-          answer(new EventRequests(CLUSTER_ID, new FeedNodes(List.of("127.0.0.1:1"))), 1).problem();
-
-      assertTrue(problem.contains("check that the node is running"), problem);
-    } finally {
-      release.release(workers);
+          answer(requests(List.of("127.0.0.1:" + node.getLocalPort())), 1).problem();
+      assertTrue(problem.contains(expected), problem);
     }
   }
 
@@ -182,15 +124,35 @@ class EventOrderTest {
     return answer;
   }
 
-  private static void answerWithTheFirstEvent(final HttpExchange exchange) throws IOException {
-    final UnsafeBuffer event = message(CLUSTER_ID, 1);
-    final byte[] body = new byte[event.capacity()];
-    event.getBytes(0, body);
-    exchange.getResponseHeaders().set(FeedHttp.CLUSTER, Long.toString(CLUSTER_ID));
-    exchange.getResponseHeaders().set(FeedHttp.NEXT, "2");
-    exchange.sendResponseHeaders(200, body.length);
-    exchange.getResponseBody().write(body);
-    exchange.close();
+  /** Starts a node that sends its welcome and the given frames to one caller. */
+  private static ServerSocket answerWith(final List<ByteBuffer> frames) throws IOException {
+    final ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+    new Thread(
+            () -> {
+              try (Socket socket = server.accept()) {
+                socket
+                    .getOutputStream()
+                    .write(Greeting.welcome(Greeting.Status.CLEAR, 1, CLUSTER_ID).encode().array());
+                for (final ByteBuffer frame : frames) {
+                  socket.getOutputStream().write(frame.array());
+                }
+                socket.getInputStream().readAllBytes();
+              } catch (final IOException ignored) {
+                // The caller has hung up.
+              }
+            })
+        .start();
+    return server;
+  }
+
+  private static EventRequests requests(final List<String> nodes) {
+    return new EventRequests(
+        new FeedNodes(
+            nodes,
+            new FeedAccess(
+                (node, id) -> SocketStream.connect(node, Service.FEED, id, CLUSTER_ID, null),
+                Credentials.NONE,
+                false)));
   }
 
   private EventOrder order(final long next) {
@@ -198,25 +160,19 @@ class EventOrderTest {
   }
 
   private EventOrder order(final long next, final List<String> nodes) {
-    return new EventOrder(
-        CLUSTER_ID,
-        next,
-        new EventRequests(CLUSTER_ID, new FeedNodes(nodes)),
-        TIMEOUT_NS,
-        consumer);
+    return new EventOrder(next, requests(nodes), TIMEOUT_NS, consumer);
   }
 
   private static boolean take(final EventOrder order, final long number) {
-    final UnsafeBuffer message = message(CLUSTER_ID, number);
+    final UnsafeBuffer message = message(number);
     return order.take(message, 0, message.capacity());
   }
 
-  private static UnsafeBuffer message(final long clusterId, final long number) {
+  private static UnsafeBuffer message(final long number) {
     final int length = EventMessage.lengthOf(8);
-    final UnsafeBuffer bytes = new UnsafeBuffer(ByteBuffer.allocateDirect(length));
-    final EventMessage message = new EventMessage(clusterId);
+    final UnsafeBuffer bytes = new UnsafeBuffer(ByteBuffer.allocate(length));
+    final EventMessage message = new EventMessage();
     message.encode(bytes, 0, number, 1, new UnsafeBuffer(new byte[8]), 0, 8);
-    message.seal(bytes, 0, length);
     return bytes;
   }
 }

@@ -188,15 +188,9 @@ final class ConfigChecks {
   }
 
   private void checkFeed() {
-    if (config.httpPort().equals(NodeSettings.OFF)) {
+    if (!config.feedChannel().equals(NodeSettings.OFF) && config.feedAeronDirectory().isEmpty()) {
       report(
-          "feed.max.bytes=%d needs http.port: subscribers fetch missed events from the admin API",
-          config.feedMaxBytes());
-    }
-    if (config.feedChannel().startsWith("aeron:ipc") && config.feedAeronDirectory().isEmpty()) {
-      report(
-          "feed.channel=%s needs feed.aeron.dir, the directory of the media driver that"
-              + " subscribers share",
+          "feed.channel=%s needs feed.aeron.dir, the directory of a media driver",
           config.feedChannel());
     }
   }

@@ -838,11 +838,6 @@ public final class NodeConfig {
     return feedMaxBytes() > 0 && self().member().isLearner();
   }
 
-  /** A node does not receive from itself, so the port of its own slot carries the live feed. */
-  public Endpoint feedEndpoint(final Endpoint base) {
-    return ClusterMember.peerEndpoint(base, self().member().slot());
-  }
-
   public long feedMaxBytes() {
     return get(NodeSettings.FEED_MAX_BYTES);
   }

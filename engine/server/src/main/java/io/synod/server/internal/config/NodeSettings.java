@@ -29,7 +29,7 @@ import java.util.function.Consumer;
  * ops/node.properties} and {@code engine/doc/reference/settings.md} from this table.
  */
 public final class NodeSettings {
-  /** The value of http.port and feed.channel that derives them from the node's address. */
+  /** The value of http.port that derives it from the node's address. */
   public static final String AUTO = "auto";
 
   /** The value of http.port and feed.channel that disables them. */
@@ -488,18 +488,21 @@ public final class NodeSettings {
 
   public static final Setting<String> FEED_CHANNEL =
       add(
-          text("feed.channel", "Aeron channel, auto or off", AUTO, NodeSettings::checkFeedChannel),
-          "The channel on which live events are published. With auto, each node serves its"
-              + " own subscribers from the unused port in its range. With a channel that has an"
-              + " endpoint, such as a multicast group, the leader publishes; use the same value on"
-              + " every node. A rolling restart changes it safely, because subscribers fetch the"
-              + " events that they miss. The channel aeron:ipc requires feed.aeron.dir.");
+          text("feed.channel", "Aeron channel or off", OFF, NodeSettings::checkFeedChannel),
+          "An Aeron channel on which events are also published, without encryption, for"
+              + " receivers of your own. With a channel that has an endpoint, such as a multicast"
+              + " group, only the leader publishes. It requires feed.aeron.dir.");
 
   public static final Setting<String> FEED_AERON_DIR =
       add(
           optionalPath("feed.aeron.dir"),
-          "The directory of an external media driver for the event feed. If empty, the feed"
-              + " runs a driver of its own.");
+          "The directory of the external media driver for feed.channel.");
+
+  public static final Setting<Long> FEED_CONNECTION_LIMIT =
+      add(
+          number("feed.connection.limit", "connections", 1024L, 8, 1 << 16),
+          "The maximum number of connections to this node's event feed. A subscriber uses up to"
+              + " three. At the limit, the principal with the most connections loses one.");
 
   private NodeSettings() {}
 
@@ -564,14 +567,14 @@ public final class NodeSettings {
   }
 
   private static String checkFeedChannel(final String channel) {
-    if (channel.equals(AUTO) || channel.equals(OFF)) {
+    if (channel.equals(OFF)) {
       return null;
     }
     try {
       ChannelUri.parse(channel);
       return null;
     } catch (final IllegalArgumentException e) {
-      return "must be auto, off or an Aeron channel: " + e.getMessage();
+      return "must be off or an Aeron channel: " + e.getMessage();
     }
   }
 }

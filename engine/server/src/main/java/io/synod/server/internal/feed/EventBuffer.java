@@ -18,7 +18,7 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  * dropped events from another node, if there is one.
  */
 final class EventBuffer implements EventSink {
-  /** The message type of an encoded event whose checksum has not been written yet. */
+  /** The message type of an event's frame. */
   static final int EVENT = 1;
 
   /** The message type that carries the number of the last published event, buffered or not. */
@@ -39,7 +39,7 @@ final class EventBuffer implements EventSink {
       new OneToOneRingBuffer(
           new UnsafeBuffer(
               ByteBuffer.allocateDirect(CAPACITY + RingBufferDescriptor.TRAILER_LENGTH)));
-  private final EventMessage message;
+  private final EventMessage message = new EventMessage();
   private final LongPredicate lacks;
 
   /**
@@ -59,9 +59,8 @@ final class EventBuffer implements EventSink {
    *
    * @param lacks tells whether the feed has yet to store the events through a given number.
    */
-  EventBuffer(final long clusterId, final LongPredicate lacks) {
+  EventBuffer(final LongPredicate lacks) {
     this.lacks = lacks;
-    message = new EventMessage(clusterId);
   }
 
   @Override

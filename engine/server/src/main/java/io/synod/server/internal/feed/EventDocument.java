@@ -2,6 +2,9 @@ package io.synod.server.internal.feed;
 
 import io.synod.codec.internal.frame.EventMessage;
 import io.synod.server.internal.journal.Sectors;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.zip.CRC32C;
 import net.openhft.chronicle.bytes.BytesStore;
 import net.openhft.chronicle.bytes.PointerBytesStore;
 import net.openhft.chronicle.wire.WireIn;
@@ -11,8 +14,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Encodes an event as a Chronicle document with named fields, so that Chronicle's own tools can
- * print it. Chronicle has no checksums, so the document stores the checksum of the message that
- * subscribers receive.
+ * print it. Chronicle has no checksums, so the document stores a CRC32C of the cluster id and the
+ * event.
  *
  * <p>The queue's length words have no checksum either, so a corrupt one can point into a payload.
  * The tag prevents a payload from being mistaken for an event. It is the directory's secret salt
@@ -27,13 +30,17 @@ final class EventDocument {
 
   private final PointerBytesStore bytes = BytesStore.nativePointer();
   private final UnsafeBuffer payload = new UnsafeBuffer(0, 0);
-  private final EventMessage message;
+  private final EventMessage message = new EventMessage();
+  private final CRC32C crc = new CRC32C();
+  private final ByteBuffer fields =
+      ByteBuffer.allocate(3 * Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+  private final long clusterId;
   private final long salt;
   private long number;
 
   EventDocument(final long clusterId, final long salt) {
     this.salt = salt;
-    message = new EventMessage(clusterId);
+    this.clusterId = clusterId;
   }
 
   /** Writes an event, which must be in direct memory. */
@@ -44,13 +51,13 @@ final class EventDocument {
     wire.write(PAYLOAD).bytes(bytes);
     final int length = event.payloadLength();
     final long fileOffset = wire.bytes().writePosition() - length;
-    wire.write(CHECKSUM).int32(event.checksum());
+    wire.write(CHECKSUM).int32(checksum(event));
     wire.write(TAG)
         .int64(salt + Sectors.countZero(event.buffer(), event.payloadOffset(), length, fileOffset));
   }
 
   /**
-   * Reads a document and rebuilds the event's message.
+   * Reads a document and rebuilds the event's frame.
    *
    * @param to the buffer that receives the message. It must be able to grow.
    * @param at the offset at which the message is written.
@@ -79,13 +86,29 @@ final class EventDocument {
       return 0;
     }
     message.encode(to, at, read, clusterTimeNs, payload, 0, length);
-    message.seal(to, at, EventMessage.lengthOf(length));
-    if (message.wrap(to, at, EventMessage.lengthOf(length)) == 0
-        || message.checksum() != checksum) {
+    if (message.wrap(to, at, EventMessage.lengthOf(length)) == 0 || checksum(message) != checksum) {
       return 0;
     }
     number = read;
     return EventMessage.lengthOf(length);
+  }
+
+  private int checksum(final EventMessage event) {
+    crc.reset();
+    crc.update(
+        fields
+            .clear()
+            .putLong(clusterId)
+            .putLong(event.number())
+            .putLong(event.clusterTimeNs())
+            .flip());
+    final int at = event.buffer().wrapAdjustment() + event.payloadOffset();
+    if (event.buffer().byteArray() != null) {
+      crc.update(event.buffer().byteArray(), at, event.payloadLength());
+    } else {
+      crc.update(event.buffer().byteBuffer().limit(at + event.payloadLength()).position(at));
+    }
+    return (int) crc.getValue();
   }
 
   /** Returns the number of the event that was read last. */

@@ -1,13 +1,15 @@
 package io.synod.server.internal.feed;
 
+import io.synod.client.Credentials;
 import io.synod.client.internal.feed.EventOrder;
 import io.synod.client.internal.feed.EventRequests;
-import io.synod.client.internal.feed.FeedHttp;
+import io.synod.client.internal.feed.FeedAccess;
 import io.synod.client.internal.feed.FeedNodes;
+import io.synod.client.internal.protocol.Service;
 import io.synod.codec.internal.frame.EventMessage;
-import io.synod.server.internal.admin.AdminResponse;
 import io.synod.server.internal.datadir.FreeSpaceProbe;
 import io.synod.server.internal.feed.EventQueue.OutOfSpaceException;
+import io.synod.server.internal.listener.Listener;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.metrics.Metrics;
 import io.synod.server.internal.rsm.EventSink;
@@ -28,19 +30,15 @@ import org.agrona.concurrent.IdleStrategy;
 
 /**
  * A node's side of the event feed. A dedicated thread appends each published event exactly once to
- * the node's {@link EventQueue} and sends it on the {@link LiveStream}. If this node has missed
- * events, for example because it installed a snapshot, the thread first fetches them from the other
- * nodes.
+ * the node's {@link EventQueue}, from which the {@link FeedServer} serves subscribers. If this node
+ * has missed events, for example because it installed a snapshot, the thread first fetches them
+ * from the other nodes.
  */
 public final class EventFeed implements AutoCloseable {
   /** The name of the feed's directory within the data directory. */
   public static final String DIRECTORY = "feed";
 
-  /** The HTTP path at which {@link #answer} is served. */
-  public static final String PATH = FeedHttp.PATH;
-
   private static final int READ_LIMIT = 256;
-  private static final int UNAVAILABLE = 503;
 
   /**
    * Bounds a fetch from another node. The buffer fills meanwhile, so a node that is down must not
@@ -57,16 +55,19 @@ public final class EventFeed implements AutoCloseable {
   private static final long MAX_PARK_NS = TimeUnit.MICROSECONDS.toNanos(100);
 
   private final ErrorLog log;
-  private final EventMessage message;
+  private final EventMessage message = new EventMessage();
   private final EventBuffer buffer;
-  private final FeedNodes sources = new FeedNodes(List.of());
+  private final Listener listener;
+  private final FeedAdmission admission;
+  private final FeedNodes sources;
+  private final EventRequests requests;
   private final SideFunction storage;
-  private final LiveStream live;
+  private final EventPublisher live;
   private final ThreadWorker worker = new ThreadWorker("synod-feed");
   private final ControlledMessageHandler handler = this::onMessage;
   private EventQueue queue;
   private volatile EventOrder order;
-  private volatile FeedPage page;
+  private volatile FeedServer server;
   private volatile FeedMembers members;
   private volatile boolean isRunning = true;
   private volatile String problem = "";
@@ -74,27 +75,40 @@ public final class EventFeed implements AutoCloseable {
   private long outOfSpaceNs;
 
   /**
-   * Opens the queue and the live stream, and starts the feed's thread. Either is opened later if
+   * Opens the queue and the Aeron channel, and starts the feed's thread. Either is opened later if
    * that is not possible now.
    *
    * @param isLeader tells whether this node leads. The feed's thread calls it.
    * @param log receives warnings and errors.
    */
   public EventFeed(
-      final FeedSettings settings, final BooleanSupplier isLeader, final ErrorLog log) {
-    this(settings, FreeSpaceProbe.SYSTEM, isLeader, log);
+      final FeedSettings settings,
+      final Listener listener,
+      final FeedAdmission admission,
+      final BooleanSupplier isLeader,
+      final ErrorLog log) {
+    this(settings, listener, admission, FreeSpaceProbe.SYSTEM, isLeader, log);
   }
 
   EventFeed(
       final FeedSettings settings,
+      final Listener listener,
+      final FeedAdmission admission,
       final FreeSpaceProbe freeSpace,
       final BooleanSupplier isLeader,
       final ErrorLog log) {
     this.log = log;
-    message = new EventMessage(settings.clusterId());
-    buffer = new EventBuffer(settings.clusterId(), this::lacks);
+    this.listener = listener;
+    this.admission = admission;
+    sources =
+        new FeedNodes(
+            List.of(),
+            new FeedAccess(
+                (node, id) -> listener.connect(node, Service.FEED), Credentials.NONE, true));
+    requests = new EventRequests(sources);
+    buffer = new EventBuffer(this::lacks);
     members = settings.members();
-    live = settings.channel().isEmpty() ? null : new LiveStream(settings, isLeader, log);
+    live = settings.channel().isEmpty() ? null : new EventPublisher(settings, isLeader, log);
     storage = new SideFunction("its event feed", () -> open(settings, freeSpace), log::onWarning);
   }
 
@@ -107,16 +121,19 @@ public final class EventFeed implements AutoCloseable {
       throw new IllegalStateException(
           e.getMessage() + "; repair or delete " + settings.directory(), e);
     }
-    order =
+    final EventOrder opened =
         new EventOrder(
-            settings.clusterId(),
-            queue.isInDoubt() ? 0 : queue.next(),
-            new EventRequests(settings.clusterId(), sources),
-            TIMEOUT_NS,
-            new EventWriter());
-    page =
-        new FeedPage(
-            settings.clusterId(), settings.advertisedChannel(), queue, order, () -> members);
+            queue.isInDoubt() ? 0 : queue.next(), requests, TIMEOUT_NS, new EventWriter());
+    try {
+      server =
+          new FeedServer(
+              listener, admission, settings.connectionLimit(), queue, opened, () -> members, log);
+    } catch (final IOException e) {
+      queue.close();
+      throw new IllegalStateException(e.getMessage() + "; raise the limit on open files", e);
+    }
+    order = opened;
+    server.open();
     worker.start(this::run);
   }
 
@@ -149,13 +166,6 @@ public final class EventFeed implements AutoCloseable {
     members = latest;
   }
 
-  /** Answers an HTTP request for {@link #PATH}. Any thread may call this method. */
-  public AdminResponse answer(final String query) {
-    return page == null
-        ? AdminResponse.error(UNAVAILABLE, "the event feed is not open")
-        : page.answer(query);
-  }
-
   /**
    * Returns the reason why events are not being stored or sent, or an empty string if they are. Any
    * thread may call this method.
@@ -173,8 +183,7 @@ public final class EventFeed implements AutoCloseable {
         Metric.FEED_STORED_SEQUENCE, () -> order == null ? 0 : Math.max(0, order.next() - 1));
     metrics.register(Metric.FEED_BUFFER_OVERFLOWS, buffer::skipped);
     metrics.register(Metric.FEED_LIVE_EVENTS_DROPPED, () -> live == null ? 0 : live.skipped());
-    metrics.register(
-        Metric.FEED_DATAGRAMS_DROPPED, () -> live == null ? 0 : live.droppedDatagrams());
+    metrics.register(Metric.FEED_CONNECTIONS, () -> server == null ? 0 : server.connections());
   }
 
   /** Stores the events that are still buffered, and then stops the feed's thread. */
@@ -185,7 +194,7 @@ public final class EventFeed implements AutoCloseable {
     if (order != null) {
       worker.join();
     }
-    CloseHelper.closeAll(live, queue);
+    CloseHelper.closeAll(server, requests, live, queue);
   }
 
   /** A feed that has failed or has no disk space cannot take the place of another, either. */
@@ -214,6 +223,9 @@ public final class EventFeed implements AutoCloseable {
     final long nowNs = System.nanoTime();
     final boolean isPaused = isWaitingForSpace && nowNs - outOfSpaceNs < SPACE_CHECK_INTERVAL_NS;
     final int work = isPaused ? 0 : storeEvents(nowNs);
+    if (work > 0) {
+      server.onStored();
+    }
     return live == null ? work : work + live.doWork(nowNs);
   }
 
@@ -242,7 +254,6 @@ public final class EventFeed implements AutoCloseable {
     if (type == EventBuffer.MARK) {
       return order.reach(source.getLong(index)) ? Action.CONTINUE : Action.ABORT;
     }
-    message.seal(source, index, length);
     try {
       return order.take(source, index, length) ? Action.CONTINUE : Action.ABORT;
     } catch (final OutOfSpaceException e) {
@@ -270,7 +281,6 @@ public final class EventFeed implements AutoCloseable {
     if (type == EventBuffer.MARK) {
       first = source.getLong(index) + 1;
     } else {
-      message.seal(source, index, length);
       message.wrap(source, index, length);
       first = message.number();
     }

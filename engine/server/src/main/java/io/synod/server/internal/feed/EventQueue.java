@@ -56,9 +56,6 @@ final class EventQueue implements AutoCloseable {
   /** Covers the queue's small files, and the header and index that an event may add to a file. */
   private static final int OVERHEAD_BYTES = 256 << 10;
 
-  /** A read stops once it has returned this many bytes. */
-  private static final int ANSWER_LENGTH = 1 << 18;
-
   private static final String BOOT = "boot";
   private static final String SALT = "salt";
   private static final int TIMEOUT_MS = 300;
@@ -209,8 +206,7 @@ final class EventQueue implements AutoCloseable {
     Files.deleteIfExists(directory.resolve(BOOT));
   }
 
-  /** Creates a reader of this queue's events, for use by one thread. */
-  EventDocument newDocument() {
+  private EventDocument newDocument() {
     return new EventDocument(settings.clusterId(), salt);
   }
 
@@ -252,30 +248,75 @@ final class EventQueue implements AutoCloseable {
     next = event.number() + 1;
   }
 
-  /**
-   * Reads stored events as consecutive messages. Any thread may call this method.
-   *
-   * @param from the number of the first event. If it is not stored, the next stored one is used.
-   * @param reader the calling thread's reader, which afterwards has the last event's number.
-   * @param to the buffer that receives the messages.
-   * @return the total length of the messages in bytes, or 0 if there are none.
-   * @throws IllegalStateException if a file cannot be read.
-   */
-  int read(final long from, final EventDocument reader, final MutableDirectBuffer to) {
-    int length = 0;
-    try (ExcerptTailer tailer = queue.createTailer()) {
-      boolean hasMore = moveTo(tailer, from);
-      while (hasMore && length < ANSWER_LENGTH) {
+  /** Reads stored events, on one thread at a time. Reading on from the last event needs no seek. */
+  final class Cursor implements AutoCloseable {
+    private final EventDocument reader = newDocument();
+    private ExcerptTailer tailer;
+    private long first;
+    private long end;
+    private boolean isPositioned;
+
+    /**
+     * Reads the frames of consecutive events.
+     *
+     * @param from the number of the first event. If it is not stored, the next stored one is used.
+     * @param limit no event with this number or a higher one is read.
+     * @param enough no further event is read after this many bytes.
+     * @return the total length of the frames in bytes, or 0 if there are none.
+     * @throws IllegalStateException if a file cannot be read.
+     */
+    int read(final long from, final long limit, final MutableDirectBuffer to, final int enough) {
+      try {
+        if (tailer == null) {
+          tailer = queue.createTailer();
+          tailer.singleThreadedCheckDisabled(true);
+        }
+        final int length = isPositioned && from == end ? readOn(limit, to, enough) : 0;
+        if (length > 0 && first == from) {
+          return length;
+        }
+        isPositioned = false;
+        return moveTo(tailer, from) ? readOn(limit, to, enough) : 0;
+      } catch (final Exception | AssertionError e) {
+        close();
+        throw unreadable(e);
+      }
+    }
+
+    /** Returns the number of the first event of the last read. */
+    long first() {
+      return first;
+    }
+
+    /** Returns the number after the last event of the last read. */
+    long end() {
+      return end;
+    }
+
+    /** Releases the mapped file. A later read maps it again. */
+    @Override
+    public void close() {
+      Closeable.closeQuietly(tailer);
+      tailer = null;
+      isPositioned = false;
+    }
+
+    private int readOn(final long limit, final MutableDirectBuffer to, final int enough) {
+      int length = 0;
+      do {
         try (DocumentContext context = tailer.readingDocument()) {
           final int event = context.isPresent() ? reader.read(context.wire(), to, length) : 0;
-          hasMore = event > 0;
-          length += event;
+          isPositioned =
+              event > 0 && reader.number() < limit && (length == 0 || reader.number() == end);
+          if (isPositioned) {
+            first = length == 0 ? reader.number() : first;
+            end = reader.number() + 1;
+            length += event;
+          }
         }
-      }
-    } catch (final Exception | AssertionError e) {
-      throw unreadable(e);
+      } while (isPositioned && length < enough && end < limit);
+      return length;
     }
-    return length;
   }
 
   @Override

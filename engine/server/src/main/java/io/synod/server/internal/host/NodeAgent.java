@@ -157,7 +157,9 @@ public final class NodeAgent implements Agent {
       metrics = new Metrics(countersFile);
       // These three steps may take a long time. Aeron must be served once it is launched.
       warmUp.run();
-      feed = new NodeFeed(config, () -> group != null && group.health().role().isLeader(), log);
+      feed =
+          new NodeFeed(
+              config, listener, () -> group != null && group.health().role().isLeader(), log);
       final SnapshotDirectory snapshots = openSnapshots();
       final TransportSettings transport = PackageSettings.transport(config, journal.incarnation());
       runtime = AeronRuntime.launch(transport, log);
@@ -363,7 +365,7 @@ public final class NodeAgent implements Agent {
       listener.forwardTo(NodeListener.members(config, forwardedTo));
     }
     feed.reconfigure(group.replica().confirmedConfiguration());
-    feed.onPublished(group.publishedEvents());
+    feed.doWork(group.publishedEvents(), group.replica().configuration());
     latency.doSlowWork(nowNs);
     if (peers.peerCount() != peerCount) {
       peerCount = peers.peerCount();

@@ -1,37 +1,52 @@
 package io.synod.server.internal.host;
 
-import io.synod.client.internal.protocol.Endpoint;
+import io.synod.client.internal.protocol.Service;
+import io.synod.client.internal.tls.Identity;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
-import io.synod.server.internal.admin.AdminResponse;
-import io.synod.server.internal.config.ClusterMember;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.feed.EventFeed;
+import io.synod.server.internal.feed.FeedAdmission;
 import io.synod.server.internal.feed.FeedMembers;
 import io.synod.server.internal.feed.FeedSettings;
+import io.synod.server.internal.listener.Listener;
 import io.synod.server.internal.metrics.Metrics;
 import io.synod.server.internal.rsm.EventSink;
 import io.synod.server.internal.runtime.NodeLogger;
-import io.synod.server.internal.startup.EndpointCheck;
+import io.synod.server.internal.startup.MemberService;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
-import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 
 /** Connects a node to its {@link EventFeed}. If the feed is disabled, every method does nothing. */
 public final class NodeFeed implements AutoCloseable {
   private final NodeConfig config;
   private final EventFeed feed;
+  private final FeedAdmission admission;
   private int configuration;
+  private volatile Configuration newest;
 
   /** Opens the feed if it is enabled. The feed's thread calls {@code isLeader}. */
-  NodeFeed(final NodeConfig config, final BooleanSupplier isLeader, final NodeLogger log) {
+  NodeFeed(
+      final NodeConfig config,
+      final Listener listener,
+      final BooleanSupplier isLeader,
+      final NodeLogger log) {
     this.config = config;
-    feed = config.hasFeed() ? new EventFeed(settings(config), isLeader, log) : null;
+    newest = config.latestConfiguration();
+    admission =
+        new FeedAdmission(config.authenticator(), config.authoriser(), this::isAccepted, log);
+    feed =
+        config.hasFeed()
+            ? new EventFeed(settings(config), listener, admission, isLeader, log)
+            : null;
+    if (feed == null) {
+      listener.decline(Service.FEED);
+    }
   }
 
   EventSink events() {
@@ -46,23 +61,18 @@ public final class NodeFeed implements AutoCloseable {
     }
   }
 
-  /** Passes on the sequence number of the last event that the state machine has published. */
-  void onPublished(final long through) {
+  /** Passes on the number of the last published event, and decides about a new subscriber. */
+  void doWork(final long published, final Configuration current) {
     if (feed != null) {
-      feed.onPublished(through);
+      newest = current;
+      feed.onPublished(published);
+      admission.doWork();
     }
   }
 
   void registerMetrics(final Metrics metrics) {
     if (feed != null) {
       feed.registerMetrics(metrics);
-    }
-  }
-
-  /** Adds the page from which subscribers and peers fetch stored events. */
-  void addTo(final Map<String, Function<String, AdminResponse>> pages) {
-    if (feed != null) {
-      pages.put(EventFeed.PATH, feed::answer);
     }
   }
 
@@ -76,46 +86,39 @@ public final class NodeFeed implements AutoCloseable {
     CloseHelper.close(feed);
   }
 
-  private static FeedSettings settings(final NodeConfig config) {
+  /** A member that is joining must be served before its configuration is confirmed. */
+  private boolean isAccepted(final Identity peer) {
+    return !config.tls().revocations().isRevoked(peer)
+        && (peer.role() != Identity.Role.MEMBER
+            || newest.peers().stream()
+                .anyMatch(member -> MemberService.names(peer, member, config)));
+  }
 
+  private static FeedSettings settings(final NodeConfig config) {
     return new FeedSettings(
         config.clusterId(),
         config.dataDirectory().resolve(EventFeed.DIRECTORY),
         config.feedMaxBytes(),
         config.diskReserveBytes(),
         config.maxReplyLength(),
-        channel(config, config.bindAddress()),
-        channel(config, config.self().endpoint()),
-        config.feedAeronDirectory().isEmpty() ? null : Path.of(config.feedAeronDirectory()),
-        config.driverTuning(),
-        members(config, config.latestConfiguration()),
-        config.keys());
+        config.feedChannel().equals(NodeSettings.OFF) ? "" : config.feedChannel(),
+        Path.of(config.feedAeronDirectory()),
+        config.get(NodeSettings.FEED_CONNECTION_LIMIT).intValue(),
+        members(config, config.latestConfiguration()));
   }
 
   /** A node that was just removed may still hold events that this one lacks. */
   private static FeedMembers members(final NodeConfig config, final Configuration latest) {
-    final String self = httpEndpoint(config, config.self().member());
-    return new FeedMembers(
-        latest.number(),
-        httpEndpoints(config, latest.members()).toList(),
-        httpEndpoints(config, latest.peers()).filter(each -> !each.equals(self)).toList());
+    final Map<String, Integer> sources = learners(config, latest.peers());
+    sources.values().remove(config.nodeId());
+    return new FeedMembers(latest.number(), learners(config, latest.members()), sources);
   }
 
-  private static Stream<String> httpEndpoints(final NodeConfig config, final List<Member> nodes) {
-    return nodes.stream().filter(Member::isLearner).map(node -> httpEndpoint(config, node));
-  }
-
-  private static String httpEndpoint(final NodeConfig config, final Member node) {
-    final ClusterMember member = new ClusterMember(node, config.endpointOf(node));
-    return member.endpoint().host() + ":" + EndpointCheck.httpPort(config, member);
-  }
-
-  private static String channel(final NodeConfig config, final Endpoint base) {
-    return switch (config.feedChannel()) {
-      case NodeSettings.OFF -> "";
-      case NodeSettings.AUTO ->
-          "aeron:udp?control-mode=dynamic|control=" + config.feedEndpoint(base);
-      default -> config.feedChannel();
-    };
+  private static Map<String, Integer> learners(final NodeConfig config, final List<Member> nodes) {
+    final Map<String, Integer> ids = new LinkedHashMap<>();
+    nodes.stream()
+        .filter(Member::isLearner)
+        .forEach(node -> ids.put(config.endpointOf(node).toString(), node.id()));
+    return ids;
   }
 }

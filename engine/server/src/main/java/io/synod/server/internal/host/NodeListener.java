@@ -28,7 +28,9 @@ final class NodeListener {
   static Listener open(final NodeConfig config, final ErrorLog log) {
     checkCertificate(config);
     // As many read-only clients as sessions, and as many again that replace a broken connection.
-    final int wanted = 3 * config.sessionLimit() + 256;
+    final int subscribers =
+        config.feedMaxBytes() > 0 ? config.get(NodeSettings.FEED_CONNECTION_LIMIT).intValue() : 0;
+    final int wanted = Math.max(3 * config.sessionLimit(), subscribers) + subscribers + 64;
     final ListenerLimits limits =
         ListenerLimits.of(wanted, config.get(NodeSettings.SESSION_TIMEOUT_MS));
     if (limits.connections() < config.sessionLimit()) {

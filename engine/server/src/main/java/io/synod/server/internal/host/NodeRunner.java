@@ -238,11 +238,6 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       }
       return config;
     }
-    if (config.feedMaxBytes() > 0) {
-      throw new IllegalArgumentException(
-          "feed.max.bytes needs HTTP, from which subscribers fetch missed events: add the"
-              + " dependency io.synod:synod-admin");
-    }
     log.onWarning(
         "synod-admin is not on the class path, so this node runs as with http.port=off: it has no"
             + " admin API or metrics; add the dependency"
@@ -680,7 +675,6 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     if (!config.httpPort().equals(NodeSettings.OFF)) {
       promotion = new Promotion(config, () -> watch().view().latest(), this::onPromoted);
       final Map<String, Function<String, AdminResponse>> pages = new HashMap<>();
-      agent.feed().addTo(pages);
 
       adminServer.serve(this, pages);
     }

@@ -55,6 +55,7 @@ final class Forwarder extends SelectorLoop {
 
   volatile Map<Integer, Endpoint> members = Map.of();
 
+  private final Port port;
   private final Queue<Pipe> arrivals = new ArrayBlockingQueue<>(MAX_ARRIVALS);
   private final FairShare<Pipe> pipes = new FairShare<>();
 
@@ -66,7 +67,8 @@ final class Forwarder extends SelectorLoop {
   private volatile long count;
 
   Forwarder(final Port port) throws IOException {
-    super(port, "synod-forwarder");
+    super("synod-forwarder", () -> port.isIsolated, port.log);
+    this.port = port;
   }
 
   long count() {
@@ -84,7 +86,7 @@ final class Forwarder extends SelectorLoop {
   }
 
   @Override
-  void doWork() throws IOException {
+  protected void doWork() throws IOException {
     selector.select(onReady, resolving.isEmpty() && arrivals.isEmpty() ? TICK_MS : 1);
     for (int i = 0; i < MAX_ARRIVALS && !arrivals.isEmpty(); i++) {
       admit(arrivals.remove());
@@ -96,7 +98,7 @@ final class Forwarder extends SelectorLoop {
   }
 
   @Override
-  void onTick(final long nowNs) {
+  protected void onTick(final long nowNs) {
     final long silenceNs = TimeUnit.MILLISECONDS.toNanos(port.limits.silenceTimeoutMs());
     for (final Pipe pipe : pipes.items()) {
       if (pipe.dialer != null && nowNs - pipe.activeNs >= CONNECT_TIMEOUT_NS) {
@@ -108,7 +110,7 @@ final class Forwarder extends SelectorLoop {
   }
 
   @Override
-  void onClose() {
+  protected void onClose() {
     arrivals.forEach(this::close);
     pipes.items().forEach(this::close);
   }
@@ -119,30 +121,23 @@ final class Forwarder extends SelectorLoop {
       refuse(pipe, Status.UNREACHABLE);
       return;
     }
-    final Object party = partyOf(pipe);
-    if (pipes.total() >= port.limits.forwarded()) {
-      final Pipe victim = pipes.victim();
-      final boolean isOwn =
-          victim == null || pipes.weightOf(partyOf(victim)) <= pipes.weightOf(party) + 1;
+    pipes.put(pipe, FairShare.partyOf(pipe.caller.channel.socket().getInetAddress()), 1);
+    if (pipes.total() > port.limits.forwarded()) {
+      final Pipe loser = pipes.loser(pipe);
       port.onRefused(
           "to forward a connection",
-          (isOwn ? pipe : victim).caller.channel,
+          loser.caller.channel,
           "its address has the most of the "
-              + pipes.total()
+              + port.limits.forwarded()
               + " that are possible; let clients reach the leader directly");
-      if (isOwn) {
+      if (loser == pipe) {
         refuse(pipe, Status.BUSY);
         return;
       }
-      close(victim);
+      close(loser);
     }
-    pipes.put(pipe, party, 1);
     pipe.dialer = new Dialer(member);
     connect(pipe);
-  }
-
-  private static Object partyOf(final Pipe pipe) {
-    return FairShare.partyOf(pipe.caller.channel.socket().getInetAddress());
   }
 
   private void connect(final Pipe pipe) {

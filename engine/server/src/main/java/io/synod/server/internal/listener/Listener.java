@@ -27,7 +27,7 @@ public final class Listener implements AutoCloseable {
   private final Port port;
   private final ServerSocketChannel server;
   private Forwarder forwarder;
-  private Acceptor acceptor;
+  private Greeter greeter;
 
   /**
    * Binds the port and starts the threads. Until {@link #identify}, the node has no id.
@@ -50,9 +50,9 @@ public final class Listener implements AutoCloseable {
       server.bind(new InetSocketAddress(address.host(), address.port()), BACKLOG);
       server.configureBlocking(false);
       forwarder = new Forwarder(port);
-      acceptor = new Acceptor(port, server, forwarder);
+      greeter = new Greeter(port, server, forwarder);
       forwarder.start();
-      acceptor.start();
+      greeter.start();
     } catch (final IOException | RuntimeException e) {
       close();
       throw e;
@@ -83,6 +83,11 @@ public final class Listener implements AutoCloseable {
     port.handlers.compute(service, (key, old) -> handler);
   }
 
+  /** Tells callers that this node will not offer a service, so that they need not wait for it. */
+  public void decline(final Service service) {
+    port.declined.add(service);
+  }
+
   /** Begins to connect to another node, with this node's cluster id, TLS and {@link #isolate}. */
   public SocketStream connect(final Endpoint node, final Service service) {
     final Greeting hello = Greeting.hello(service, Greeting.ANY_NODE, port.clusterId);
@@ -97,6 +102,14 @@ public final class Listener implements AutoCloseable {
     port.isolate(isolated);
   }
 
+  public boolean isIsolated() {
+    return port.isIsolated;
+  }
+
+  public ListenerLimits limits() {
+    return port.limits;
+  }
+
   /** Returns the number of connections that the services hold. */
   public int connections() {
     return port.served.get();
@@ -109,7 +122,7 @@ public final class Listener implements AutoCloseable {
 
   public void registerMetrics(final Metrics metrics) {
     metrics.register(Metric.CONNECTIONS, this::connections);
-    metrics.register(Metric.CONNECTIONS_UNFINISHED, acceptor::unfinished);
+    metrics.register(Metric.CONNECTIONS_UNFINISHED, greeter::unfinished);
     metrics.register(Metric.CONNECTIONS_FORWARDED, forwarder::count);
     metrics.register(Metric.CONNECTIONS_REFUSED, port.refused::get);
     if (port.tls != null) {
@@ -124,7 +137,7 @@ public final class Listener implements AutoCloseable {
   /** Closes the port and all connections that no service holds. */
   @Override
   public void close() {
-    CloseHelper.quietCloseAll(acceptor, forwarder, server);
+    CloseHelper.quietCloseAll(greeter, forwarder, server);
     port.isolate(false);
   }
 }

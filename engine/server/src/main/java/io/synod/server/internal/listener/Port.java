@@ -10,6 +10,7 @@ import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -27,6 +28,7 @@ final class Port {
   final int adminPort;
   final ErrorLog log;
   final Map<Service, Consumer<SocketStream>> handlers = new ConcurrentHashMap<>();
+  final Set<Service> declined = ConcurrentHashMap.newKeySet();
   final AtomicInteger served = new AtomicInteger();
   final AtomicLong refused = new AtomicLong();
   final Ticket uncounted = new Ticket();

@@ -1,40 +1,48 @@
 package io.synod.server.internal.listener;
 
+import io.synod.server.internal.runtime.ErrorLog;
 import io.synod.server.internal.runtime.ThreadWorker;
 import java.io.IOException;
 import java.nio.channels.Selector;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
 
-/** A thread of the listener. It sleeps in a selector, and it survives any fault of one cycle. */
-abstract class SelectorLoop implements AutoCloseable {
+/**
+ * A thread that serves TCP connections. It sleeps in a selector, and it survives any fault of one
+ * cycle.
+ */
+public abstract class SelectorLoop implements AutoCloseable {
   /** The interval in which deadlines are checked. */
-  static final long TICK_MS = 100;
+  protected static final long TICK_MS = 100;
 
   private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  final Port port;
-  final Selector selector = Selector.open();
+  protected final Selector selector = Selector.open();
 
+  private final BooleanSupplier isIsolated;
+  private final ErrorLog log;
   private final ThreadWorker thread;
   private volatile boolean isRunning = true;
   private long tickNs = System.nanoTime();
 
-  SelectorLoop(final Port port, final String name) throws IOException {
-    this.port = port;
+  protected SelectorLoop(final String name, final BooleanSupplier isIsolated, final ErrorLog log)
+      throws IOException {
+    this.isIsolated = isIsolated;
+    this.log = log;
     thread = new ThreadWorker(name);
   }
 
   /** Waits for at most {@link #TICK_MS}, and serves the connections that are ready. */
-  abstract void doWork() throws IOException;
+  protected abstract void doWork() throws IOException;
 
-  abstract void onTick(long nowNs);
+  protected abstract void onTick(long nowNs);
 
   /** Closes all connections. The thread has ended. */
-  abstract void onClose();
+  protected abstract void onClose();
 
-  final void start() {
+  public final void start() {
     thread.start(this::run);
   }
 
@@ -50,18 +58,19 @@ abstract class SelectorLoop implements AutoCloseable {
   private void run() {
     while (isRunning) {
       try {
-        if (port.isIsolated) {
+        if (isIsolated.getAsBoolean()) {
           LockSupport.parkNanos(PAUSE_NS);
           continue;
         }
         doWork();
         final long nowNs = System.nanoTime();
-        if (TimeUnit.NANOSECONDS.toMillis(nowNs - tickNs) >= TICK_MS && !port.isIsolated) {
+        if (TimeUnit.NANOSECONDS.toMillis(nowNs - tickNs) >= TICK_MS
+            && !isIsolated.getAsBoolean()) {
           tickNs = nowNs;
           onTick(nowNs);
         }
       } catch (final IOException | RuntimeException | LinkageError | OutOfMemoryError e) {
-        port.log.onError("could not serve its TCP port, and keeps trying", e);
+        log.onError("could not serve its TCP port, and keeps trying", e);
         LockSupport.parkNanos(PAUSE_NS);
       }
     }

@@ -306,9 +306,8 @@ public enum Metric {
       NONE,
       "Events that did not fit into the feed's buffer and must be fetched from another node."),
   FEED_LIVE_EVENTS_DROPPED(
-      COUNTER, NONE, "Events omitted from the live stream because a subscriber was too slow."),
-  FEED_DATAGRAMS_DROPPED(
-      COUNTER, NONE, "Datagrams dropped before they reached the feed's media driver.");
+      COUNTER, NONE, "Events left out of feed.channel because a receiver was too slow."),
+  FEED_CONNECTIONS(GAUGE, NONE, "Connections that read the event feed from this node.");
 
   /** Ends the name of every counter, and of no gauge. */
   public static final String COUNTER_SUFFIX = "_total";

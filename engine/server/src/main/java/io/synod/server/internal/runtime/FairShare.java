@@ -63,13 +63,24 @@ public final class FairShare<T> {
     return total;
   }
 
-  public long weightOf(final Object party) {
+  private long weightOf(final Object party) {
     return parties.containsKey(party) ? parties.get(party).weight : 0;
   }
 
   /** Returns a copy of all items, the oldest first. */
   public List<T> items() {
     return List.copyOf(charges.keySet());
+  }
+
+  /**
+   * Returns the item that must go so that an item just charged can stay. That is the new item
+   * itself unless another party holds more, so that a party does not displace its own items.
+   */
+  public T loser(final T newest) {
+    final T victim = victim();
+    return weightOf(charges.get(victim).party()) > weightOf(charges.get(newest).party())
+        ? victim
+        : newest;
   }
 
   /** Returns the oldest item of the heaviest parties, or null if there is no item. */

@@ -8,12 +8,15 @@ import io.aeron.Aeron;
 import io.aeron.Subscription;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
-import io.synod.client.internal.protocol.ClientStreams;
+import io.synod.api.Authenticator;
+import io.synod.server.internal.listener.TestPort;
 import io.synod.server.internal.rsm.EventSink;
 import io.synod.server.internal.runtime.ErrorLog;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +28,8 @@ import net.openhft.chronicle.queue.ChronicleQueue;
 import net.openhft.chronicle.queue.ExcerptTailer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.YieldingIdleStrategy;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +44,19 @@ class EventFeedTest {
   @TempDir private Path directory;
 
   private final List<String> logged = new CopyOnWriteArrayList<>();
+  private final FeedAdmission admission =
+      new FeedAdmission(Authenticator.ALLOW_ALL, null, peer -> true, errorLog(this::log));
+  private TestPort port;
+
+  @BeforeEach
+  void listen() throws IOException {
+    port = new TestPort(1, null, TestPort.ROOMY);
+  }
+
+  @AfterEach
+  void closePort() {
+    port.close();
+  }
 
   @Test
   void shouldLoseNothingWhenTheThreadPausesAndNoOtherNodeStoresEvents() {
@@ -47,6 +65,8 @@ class EventFeedTest {
     try (EventFeed feed =
         new EventFeed(
             settings(""),
+            port.listener,
+            admission,
             () -> true,
             errorLog(
                 (message, thrown) -> {
@@ -67,7 +87,12 @@ class EventFeedTest {
     final CompletableFuture<Void> resumed = new CompletableFuture<>();
     // The feed's thread logs the lost events before it skips them, and this log blocks it.
     try (EventFeed feed =
-        new EventFeed(settings(""), () -> true, errorLog((message, thrown) -> resumed.join()))) {
+        new EventFeed(
+            settings(""),
+            port.listener,
+            admission,
+            () -> true,
+            errorLog((message, thrown) -> resumed.join()))) {
       final EventSink events = feed.events();
       try {
         assertFalse(events.isIncomplete(0));
@@ -84,7 +109,9 @@ class EventFeedTest {
   @Test
   void shouldResumeWhenTheMediaDriverRestarts() {
     final MediaDriver first = launchDriver();
-    try (EventFeed feed = new EventFeed(settings("aeron:ipc"), () -> true, errorLog(this::log))) {
+    try (EventFeed feed =
+        new EventFeed(
+            settings("aeron:ipc"), port.listener, admission, () -> true, errorLog(this::log))) {
       publish(feed.events(), 1, 10);
       first.close();
       await(() -> !feed.problem().isEmpty());
@@ -106,8 +133,10 @@ class EventFeedTest {
     try (MediaDriver driver = launchDriver();
         Aeron aeron =
             Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName()));
-        Subscription subscription = aeron.addSubscription(channel, ClientStreams.FEED);
-        EventFeed feed = new EventFeed(settings(channel), () -> true, errorLog(this::log))) {
+        Subscription subscription = aeron.addSubscription(channel, EventPublisher.STREAM_ID);
+        EventFeed feed =
+            new EventFeed(
+                settings(channel), port.listener, admission, () -> true, errorLog(this::log))) {
       await(subscription::isConnected);
       feed.events().onEvent(1, 1, new UnsafeBuffer(new byte[10_000]), 0, 10_000);
       publish(feed.events(), 2, 10);
@@ -121,7 +150,13 @@ class EventFeedTest {
   void shouldResumeWhenTheDiskHasFreeSpaceAgain() {
     final AtomicLong free = new AtomicLong();
     try (EventFeed feed =
-        new EventFeed(settings(""), ignored -> free.get(), () -> true, errorLog(this::log))) {
+        new EventFeed(
+            settings(""),
+            port.listener,
+            admission,
+            ignored -> free.get(),
+            () -> true,
+            errorLog(this::log))) {
       publish(feed.events(), 1, 10);
       await(() -> feed.problem().contains("not enough free disk space"));
       free.set(Long.MAX_VALUE);
@@ -140,11 +175,9 @@ class EventFeedTest {
         0,
         LENGTH,
         channel,
-        channel,
         directory.resolve("driver"),
-        true,
-        new FeedMembers(1, List.of(), List.of()),
-        null);
+        8,
+        new FeedMembers(1, Map.of(), Map.of()));
   }
 
   private MediaDriver launchDriver() {

@@ -25,7 +25,6 @@ import org.agrona.concurrent.UnsafeBuffer;
  * because an event is parsed completely before its checksum is compared.
  */
 public final class EventQueueFuzzTarget implements FuzzTarget {
-  private static final long CLUSTER_ID = 12;
   private static final int EVENTS = 4;
   private static final int PAYLOAD_LENGTH = 24;
   private static final int USED_LENGTH = 128 * 1024;
@@ -34,7 +33,7 @@ public final class EventQueueFuzzTarget implements FuzzTarget {
   private static final int FIRST_EVENT = 1024;
 
   private final Path directory;
-  private final EventMessage message = new EventMessage(CLUSTER_ID);
+  private final EventMessage message = new EventMessage();
   private final ExpandableArrayBuffer answer = new ExpandableArrayBuffer();
   private final Path file;
   private final byte[] original;
@@ -56,7 +55,6 @@ public final class EventQueueFuzzTarget implements FuzzTarget {
             new UnsafeBuffer(new byte[PAYLOAD_LENGTH]),
             0,
             PAYLOAD_LENGTH);
-        message.seal(event, 0, length);
         message.wrap(event, 0, length);
         queue.freeSpaceFor(message);
         queue.append(message);
@@ -93,8 +91,8 @@ public final class EventQueueFuzzTarget implements FuzzTarget {
   }
 
   private int read(final EventQueue queue) {
-    try {
-      return queue.read(1, queue.newDocument(), answer);
+    try (EventQueue.Cursor cursor = queue.new Cursor()) {
+      return cursor.read(1, Long.MAX_VALUE, answer, Integer.MAX_VALUE);
     } catch (final IllegalStateException unreadable) {
       return 0;
     }

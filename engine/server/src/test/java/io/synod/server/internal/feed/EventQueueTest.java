@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.codec.internal.frame.EventMessage;
+import io.synod.codec.internal.frame.FeedFrame;
 import io.synod.server.internal.datadir.FreeSpaceProbe;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -18,6 +19,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import net.openhft.chronicle.queue.ChronicleQueue;
@@ -37,7 +39,7 @@ class EventQueueTest {
 
   @TempDir private Path directory;
 
-  private final EventMessage message = new EventMessage(CLUSTER_ID);
+  private final EventMessage message = new EventMessage();
   private final UnsafeBuffer encoded = new UnsafeBuffer(ByteBuffer.allocateDirect(1 << 14));
   private final ExpandableArrayBuffer answer = new ExpandableArrayBuffer();
 
@@ -342,11 +344,9 @@ class EventQueueTest {
         0,
         1 << 14,
         "",
-        "",
         null,
-        true,
-        new FeedMembers(1, List.of(), List.of()),
-        null);
+        8,
+        new FeedMembers(1, Map.of(), Map.of()));
   }
 
   private void append(final EventQueue queue, final long from, final int count, final int length) {
@@ -361,7 +361,6 @@ class EventQueueTest {
     final int messageLength = EventMessage.lengthOf(payload.capacity());
     message.encode(
         encoded, 0, number, number * 1000, new UnsafeBuffer(payload), 0, payload.capacity());
-    message.seal(encoded, 0, messageLength);
     assertEquals(messageLength, message.wrap(encoded, 0, messageLength));
     queue.freeSpaceFor(message);
     queue.append(message);
@@ -369,12 +368,14 @@ class EventQueueTest {
 
   private List<Long> read(final EventQueue queue, final long from) {
     final List<Long> numbers = new ArrayList<>();
-    final int length = queue.read(from, queue.newDocument(), answer);
-    for (int at = 0; at < length; at += message.length()) {
-      assertTrue(message.wrap(answer, at, length - at) > 0);
-      numbers.add(message.number());
-      assertEquals(message.number() * 1000, message.clusterTimeNs());
-      assertEquals(1 + message.number() % 100, answer.getByte(message.payloadOffset()));
+    try (EventQueue.Cursor cursor = queue.new Cursor()) {
+      final int length = cursor.read(from, queue.next(), answer, FeedFrame.PAGE_LENGTH);
+      for (int at = 0; at < length; at += message.length()) {
+        assertTrue(message.wrap(answer, at, length - at) > 0);
+        numbers.add(message.number());
+        assertEquals(message.number() * 1000, message.clusterTimeNs());
+        assertEquals(1 + message.number() % 100, answer.getByte(message.payloadOffset()));
+      }
     }
     return numbers;
   }

@@ -14,7 +14,6 @@ import io.synod.client.FeedListener;
 import io.synod.client.FeedSubscriber;
 import io.synod.client.internal.protocol.Endpoint;
 import java.io.PrintWriter;
-import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
@@ -60,12 +59,6 @@ public final class FeedCommand implements Callable<Integer> {
       description = "The maximum number of events (default: all).")
   private long limit = Long.MAX_VALUE;
 
-  @Option(
-      names = "--key",
-      paramLabel = "FILE",
-      description = "The nodes' key.file. Live events without a valid signature are dropped.")
-  private Path key;
-
   @Option(names = "--json", description = "Print one JSON object per line.")
   private boolean json;
 
@@ -76,8 +69,7 @@ public final class FeedCommand implements Callable<Integer> {
     final ClientContext context =
         new ClientContext()
             .ingressEndpoints(
-                cluster.httpEndpoints().stream().map(Endpoint::toString).toArray(String[]::new))
-            .keyFile(key)
+                cluster.endpoints().stream().map(Endpoint::toString).toArray(String[]::new))
             .clusterId(cluster.clusterId(clusterId));
     try (ApplicationLoader loader = applications.open()) {
       return Termination.guard(() -> follow(context, loader));

@@ -4,34 +4,24 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.aeron.Aeron;
-import io.aeron.Publication;
-import io.aeron.driver.MediaDriver;
-import io.aeron.driver.ThreadingMode;
 import io.synod.api.CommandContext;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
-import io.synod.client.ClientContext;
 import io.synod.client.FeedListener;
 import io.synod.client.FeedReader;
 import io.synod.client.FeedSubscriber;
 import io.synod.client.SynodClient;
-import io.synod.client.internal.protocol.ClientStreams;
-import io.synod.codec.internal.client.EventEncoder;
-import io.synod.codec.internal.client.MessageHeaderEncoder;
-import io.synod.codec.internal.frame.FrameWriter;
-import io.synod.codec.internal.frame.MessageKeys;
-import io.synod.codec.internal.frame.MessageSigner;
+import io.synod.client.internal.protocol.Greeting;
+import io.synod.client.internal.protocol.Service;
+import io.synod.codec.internal.frame.FeedFrame;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.transport.TransportException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -41,13 +31,10 @@ import net.openhft.chronicle.queue.ChronicleQueue;
 import net.openhft.chronicle.queue.ExcerptTailer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.agrona.concurrent.YieldingIdleStrategy;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests with real nodes that every subscriber gets every event exactly once and in order. */
 @Timeout(180)
@@ -55,7 +42,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FeedTest {
   private static final int BASE_PORT = 28_100;
 
-  /** The event of such a command spans several datagrams. */
   private static final int LONG_COMMAND = 4096;
 
   @TempDir private Path directory;
@@ -142,109 +128,6 @@ class FeedTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "auto",
-        "aeron:udp?endpoint=224.20.30.41:28190|interface=127.0.0.1|ttl=0",
-        "aeron:ipc"
-      })
-  void shouldStreamBy(final String channel) {
-    try (MediaDriver driver = channel.endsWith("ipc") ? launchDriver() : null) {
-      final Path drivers = driver == null ? null : Path.of(driver.aeronDirectoryName());
-      try (TestCluster cluster =
-          start(
-              1,
-              context ->
-                  context
-                      .set("feed.channel", channel)
-                      .set("feed.aeron.dir", drivers == null ? "" : drivers.toString()))) {
-        final SynodClient client = connect(cluster, 1);
-        final Follower follower = new Follower();
-        try (FeedSubscriber feed =
-            FeedSubscriber.connect(cluster.clientContext(1).aeronDirectory(drivers), 1, follower)) {
-          cluster.await(
-              "a stream",
-              () -> {
-                publish(cluster, client, 1, 8);
-                feed.poll();
-                return feed.liveEvents() > 100;
-              });
-          assertTrue(follower.last > 100);
-        }
-      }
-    }
-  }
-
-  @Test
-  void shouldStreamSignedEventsWithAndWithoutTheKey() throws IOException {
-    final Path key = writeKey();
-    try (TestCluster cluster = start(1, context -> context.keyFile(key))) {
-      final SynodClient client = cluster.connect(cluster.clientContext(1).keyFile(key));
-      try (FeedSubscriber with =
-              FeedSubscriber.connect(cluster.clientContext(1).keyFile(key), 1, new Follower());
-          FeedSubscriber without =
-              FeedSubscriber.connect(cluster.clientContext(1), 1, new Follower())) {
-        for (final int length : new int[] {8, LONG_COMMAND}) {
-          final long goal = Math.max(with.liveEvents(), without.liveEvents()) + 20;
-          cluster.await(
-              "both streams",
-              () -> {
-                publish(cluster, client, 1, length);
-                with.poll();
-                without.poll();
-                return with.liveEvents() > goal && without.liveEvents() > goal;
-              });
-        }
-      }
-    }
-  }
-
-  @Test
-  void shouldDropForgedEventsIfItHasTheKey() throws IOException {
-    final Path key = writeKey();
-    try (MediaDriver driver = launchDriver();
-        Aeron aeron =
-            Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName()));
-        TestCluster cluster =
-            start(
-                1,
-                context ->
-                    context
-                        .keyFile(key)
-                        .set("feed.channel", "aeron:ipc")
-                        .set("feed.aeron.dir", driver.aeronDirectoryName()))) {
-      final ClientContext subscriber =
-          cluster
-              .clientContext(1)
-              .keyFile(key)
-              .aeronDirectory(driver.context().aeronDirectory().toPath());
-      final Follower follower = new Follower();
-      try (FeedSubscriber feed = FeedSubscriber.connect(subscriber, 1, follower)) {
-        final Publication outsider = aeron.addPublication("aeron:ipc", ClientStreams.FEED);
-        for (final long reservedValue : new long[] {0, 1}) {
-          final UnsafeBuffer forged =
-              forgeFirstEvent(TestCluster.CLUSTER_ID, (int) reservedValue * MessageSigner.LENGTH);
-          cluster.await(
-              "a forged event",
-              () ->
-                  feed.poll() >= 0
-                      && outsider.offer(forged, 0, forged.capacity(), (t, o, l) -> reservedValue)
-                          > 0);
-        }
-        final SynodClient client = cluster.connect(cluster.clientContext(1).keyFile(key));
-        cluster.await(
-            "real events",
-            () -> {
-              feed.poll();
-              publish(cluster, client, 1, 8);
-              return feed.liveEvents() > 10;
-            });
-        assertEquals(1, follower.first);
-      }
-    }
-  }
-
   @Test
   void shouldStartAtTheGivenNumberOrAtTheNextEvent() {
     try (TestCluster cluster = start(1, context -> {})) {
@@ -282,8 +165,8 @@ class FeedTest {
         // This caller never reads its response either.
         silent
             .getOutputStream()
-            .write(
-                "GET /feed?from=1 HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            .write(Greeting.hello(Service.FEED, 0, TestCluster.CLUSTER_ID).encode().array());
+        silent.getOutputStream().write(FeedFrame.request(1, true, false, new byte[0]).array());
         for (int i = 0; i < 20_000; i++) {
           send(cluster, client, 1000);
           running.poll();
@@ -463,30 +346,6 @@ class FeedTest {
     }
   }
 
-  private Path writeKey() throws IOException {
-    final Path key =
-        Files.writeString(directory.resolve("key"), "5a".repeat(MessageKeys.MIN_LENGTH));
-    return Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
-  }
-
-  /** Returns an event with a correct checksum and a payload that a {@link Follower} rejects. */
-  private static UnsafeBuffer forgeFirstEvent(final long clusterId, final int offset) {
-    final UnsafeBuffer buffer = new UnsafeBuffer(new byte[256]);
-    final EventEncoder event =
-        new EventEncoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderEncoder());
-    event.number(1).clusterTimeNs(1).putPayload(new byte[Long.BYTES], 0, Long.BYTES);
-    new FrameWriter().put(clusterId, buffer, offset, event.limit() - offset);
-    return new UnsafeBuffer(buffer, 0, event.limit());
-  }
-
-  private static MediaDriver launchDriver() {
-    return MediaDriver.launchEmbedded(
-        new MediaDriver.Context()
-            .threadingMode(ThreadingMode.SHARED)
-            .sharedIdleStrategy(YieldingIdleStrategy.INSTANCE)
-            .dirDeleteOnShutdown(true));
-  }
-
   private TestCluster start(final int count, final Consumer<NodeContext> settings) {
     final String[] roles = new String[count];
     java.util.Arrays.fill(roles, "server");
@@ -495,10 +354,7 @@ class FeedTest {
             directory,
             BASE_PORT,
             context -> {
-              context
-                  .set("http.port", "auto")
-                  .feedMaxBytes(64 << 20)
-                  .set("disk.reserve.bytes", 1 << 20);
+              context.feedMaxBytes(64 << 20).set("disk.reserve.bytes", 1 << 20);
               settings.accept(context);
             },
             roles);

@@ -1,15 +1,12 @@
 package io.synod.server.internal.feed;
 
+import io.aeron.Aeron;
 import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
 import io.aeron.ExclusivePublication;
 import io.aeron.Publication;
 import io.synod.client.internal.driver.ExternalDriverClock;
-import io.synod.client.internal.feed.LiveSignature;
-import io.synod.client.internal.net.ClientDriver;
-import io.synod.client.internal.protocol.ClientStreams;
 import io.synod.codec.internal.frame.EventMessage;
-import io.synod.codec.internal.frame.MessageSigner;
 import io.synod.server.internal.runtime.ErrorLog;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -18,10 +15,12 @@ import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
 
 /**
- * Sends events to subscribers over Aeron as they are published. If a slow subscriber back-pressures
- * the stream, events are dropped, and subscribers fetch them over HTTP later.
+ * Publishes events on an Aeron channel of the operator's choice, through an external media driver.
+ * If a slow receiver back-pressures the stream, events are left out.
  */
-final class LiveStream implements AutoCloseable {
+final class EventPublisher implements AutoCloseable {
+  static final int STREAM_ID = 103;
+
   private static final int MIN_TERM_LENGTH = 4 << 20;
   private static final int MESSAGES_PER_TERM = 8;
   private static final long MAX_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -33,16 +32,9 @@ final class LiveStream implements AutoCloseable {
   private final String channel;
   private final BooleanSupplier isPublisher;
   private final ErrorLog log;
-
-  /** Null if the feed has an embedded driver. */
   private final ExternalDriverClock externalDriver;
 
-  /** Null if the cluster has no keys. */
-  private final LiveSignature signature;
-
-  private final int signatureLength;
-
-  private volatile ClientDriver driver;
+  private Aeron aeron;
   private ExclusivePublication publication;
   private boolean isSlow;
   private long triedNs;
@@ -58,24 +50,15 @@ final class LiveStream implements AutoCloseable {
    * @param log receives an error if the stream fails.
    * @throws IllegalArgumentException if the channel is malformed.
    */
-  LiveStream(final FeedSettings settings, final BooleanSupplier isLeader, final ErrorLog log) {
+  EventPublisher(final FeedSettings settings, final BooleanSupplier isLeader, final ErrorLog log) {
     this.settings = settings;
     this.log = log;
-    signature =
-        settings.keys() == null
-            ? null
-            : new LiveSignature(
-                MessageSigner.withRandomEpoch(settings.keys(), settings.clusterId()));
-    signatureLength = signature == null ? 0 : MessageSigner.LENGTH;
-    externalDriver =
-        settings.aeronDirectory() == null
-            ? null
-            : new ExternalDriverClock(settings.aeronDirectory());
+    externalDriver = new ExternalDriverClock(settings.aeronDirectory());
     final ChannelUri uri = ChannelUri.parse(settings.channel());
     isPublisher = uri.containsKey(CommonContext.ENDPOINT_PARAM_NAME) ? isLeader : () -> true;
     if (!uri.containsKey(CommonContext.TERM_LENGTH_PARAM_NAME)) {
       final int minTermLength =
-          MESSAGES_PER_TERM * (signatureLength + EventMessage.lengthOf(settings.maxEventLength()));
+          MESSAGES_PER_TERM * EventMessage.lengthOf(settings.maxEventLength());
       uri.put(
           CommonContext.TERM_LENGTH_PARAM_NAME,
           Integer.toString(
@@ -84,7 +67,7 @@ final class LiveStream implements AutoCloseable {
     channel = uri.toString();
     triedNs = System.nanoTime();
     problem =
-        "the event feed sends no live events until a media driver runs in feed.aeron.dir="
+        "the event feed publishes nothing on feed.channel until a media driver runs in feed.aeron.dir="
             + settings.aeronDirectory();
     reopen();
     if (!problem.isEmpty()) {
@@ -92,7 +75,7 @@ final class LiveStream implements AutoCloseable {
     }
   }
 
-  /** Runs the media driver. After a driver failure, periodically tries to reopen the stream. */
+  /** Serves the Aeron client. After a driver failure, periodically tries to reopen the stream. */
   int doWork(final long nowNs) {
     if (problem.isEmpty()) {
       return invoke();
@@ -113,7 +96,7 @@ final class LiveStream implements AutoCloseable {
     if (publication == null || !publication.isConnected() || !isPublisher.getAsBoolean()) {
       return;
     }
-    if (signatureLength + event.length() > publication.maxMessageLength()) {
+    if (event.length() > publication.maxMessageLength()) {
       // The configured channel may specify a term length that is too short for this event.
       skipped.incrementAndGet();
       return;
@@ -132,11 +115,6 @@ final class LiveStream implements AutoCloseable {
     }
   }
 
-  /** Returns how many datagrams the current media driver has dropped. Any thread may call this. */
-  long droppedDatagrams() {
-    return driver == null ? 0 : driver.guard().dropped();
-  }
-
   /** Returns how many events were back-pressured or too long to send. Any thread may call this. */
   long skipped() {
     return skipped.get();
@@ -144,15 +122,21 @@ final class LiveStream implements AutoCloseable {
 
   @Override
   public void close() {
-    CloseHelper.close(driver);
+    CloseHelper.close(aeron);
   }
 
   private void open() {
     try {
-      driver = new ClientDriver(settings.aeronDirectory(), false, settings.driverTuning());
-      publication = driver.aeron().addExclusivePublication(channel, ClientStreams.FEED);
+      // The default error handler exits the JVM. A fatal error closes the client, which is noticed.
+      aeron =
+          Aeron.connect(
+              externalDriver
+                  .configure(new Aeron.Context())
+                  .useConductorAgentInvoker(true)
+                  .errorHandler(error -> {}));
+      publication = aeron.addExclusivePublication(channel, STREAM_ID);
     } catch (final RuntimeException e) {
-      CloseHelper.quietClose(driver);
+      CloseHelper.quietClose(aeron);
       throw new IllegalStateException(
           "events cannot be published on feed.channel="
               + settings.channel()
@@ -164,7 +148,7 @@ final class LiveStream implements AutoCloseable {
 
   private void reopen() {
     // Connecting to a driver that is not running would block the feed's thread for seconds.
-    if (externalDriver == null || externalDriver.isDriverActive(DRIVER_TIMEOUT_MS)) {
+    if (externalDriver.isDriverActive(DRIVER_TIMEOUT_MS)) {
       try {
         open();
         problem = "";
@@ -175,23 +159,20 @@ final class LiveStream implements AutoCloseable {
   }
 
   private int invoke() {
-    try {
-      return driver.invoke();
-    } catch (final RuntimeException e) {
+    final int work = aeron.conductorAgentInvoker().invoke();
+    if (problem.isEmpty() && (aeron.isClosed() || aeron.conductorAgentInvoker().isClosed())) {
       // This also closes the publication, so that later offers fail.
-      CloseHelper.quietClose(driver);
-      problem =
-          "the event feed sends no live events until its media driver is available again: "
-              + e.getMessage();
-      log.onError(problem, e);
-      return 0;
+      CloseHelper.quietClose(aeron);
+      problem = "the event feed publishes nothing on feed.channel until its media driver is back";
+      log.onWarning(problem);
     }
+    return work;
   }
 
+  /** An Aeron message needs no length field. */
   private long offer(final EventMessage event) {
-    return signature == null
-        ? publication.offer(event.buffer(), event.offset(), event.length())
-        : signature.offer(publication, event);
+    return publication.offer(
+        event.buffer(), event.offset() + Integer.BYTES, event.length() - Integer.BYTES);
   }
 
   private static boolean isRetryable(final long result) {

@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  * turns at the processor, and if there are too many connections, the largest party loses one. A
  * flood therefore harms only its own address, and a flood of clients not even the members there.
  */
-final class Acceptor extends SelectorLoop {
+final class Greeter extends SelectorLoop {
   private static final int MAX_ACCEPTS_PER_CYCLE = 64;
   private static final long SLICE_NS = TimeUnit.MILLISECONDS.toNanos(2);
   private static final int MAX_DISCARDED = 16 * 1024;
@@ -55,6 +55,7 @@ final class Acceptor extends SelectorLoop {
     }
   }
 
+  private final Port port;
   private final ServerSocketChannel server;
   private final SelectionKey serverKey;
   private final Forwarder forwarder;
@@ -66,9 +67,10 @@ final class Acceptor extends SelectorLoop {
 
   private volatile long unfinished;
 
-  Acceptor(final Port port, final ServerSocketChannel server, final Forwarder forwarder)
+  Greeter(final Port port, final ServerSocketChannel server, final Forwarder forwarder)
       throws IOException {
-    super(port, "synod-listener");
+    super("synod-listener", () -> port.isIsolated, port.log);
+    this.port = port;
     this.server = server;
     this.forwarder = forwarder;
     serverKey = server.register(selector, SelectionKey.OP_ACCEPT);
@@ -79,7 +81,7 @@ final class Acceptor extends SelectorLoop {
   }
 
   @Override
-  void doWork() throws IOException {
+  protected void doWork() throws IOException {
     if (runnable.isEmpty()) {
       selector.select(this::onReady, TICK_MS);
     } else {
@@ -100,7 +102,7 @@ final class Acceptor extends SelectorLoop {
   }
 
   @Override
-  void onTick(final long nowNs) {
+  protected void onTick(final long nowNs) {
     serverKey.interestOps(SelectionKey.OP_ACCEPT);
     if (port.certificates != null) {
       port.certificates.onTick(nowNs);
@@ -113,7 +115,7 @@ final class Acceptor extends SelectorLoop {
   }
 
   @Override
-  void onClose() {
+  protected void onClose() {
     callers.items().forEach(this::drop);
   }
 
@@ -217,8 +219,10 @@ final class Acceptor extends SelectorLoop {
       refuse(caller, Status.OTHER_CLUSTER);
     } else if (hello.nodeId() != Greeting.ANY_NODE && hello.nodeId() != port.nodeId) {
       forward(caller, hello);
-    } else if (service == null || !port.handlers.containsKey(service)) {
-      refuse(caller, Status.UNAVAILABLE);
+    } else if (service == null || port.declined.contains(service)) {
+      refuse(caller, Status.NOT_OFFERED);
+    } else if (!port.handlers.containsKey(service)) {
+      refuse(caller, Status.STARTING);
     } else if (hasRoom(caller, service)) {
       caller.channel.write(port.welcome(port.tls == null ? Status.CLEAR : Status.TLS));
       caller.stream = SocketStream.accepted(caller.channel, port.tls, caller.ticket);

@@ -1,0 +1,16 @@
+package io.synod.client.internal.feed;
+
+import io.synod.client.Credentials;
+import io.synod.client.internal.net.SocketStream;
+import io.synod.client.internal.protocol.Endpoint;
+import java.util.function.BiFunction;
+
+/**
+ * How a subscriber or a member connects to the feed of a node.
+ *
+ * @param connector takes an endpoint, and the id of the node that is wanted there or 0.
+ */
+public record FeedAccess(
+    BiFunction<Endpoint, Integer, SocketStream> connector,
+    Credentials credentials,
+    boolean isMember) {}

@@ -1,0 +1,111 @@
+package io.synod.client.internal.feed;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.synod.client.internal.protocol.ByteStream;
+import io.synod.client.internal.protocol.Endpoint;
+import io.synod.codec.internal.feed.ChallengeDecoder;
+import io.synod.codec.internal.feed.MembersDecoder;
+import io.synod.codec.internal.feed.RefusalCode;
+import io.synod.codec.internal.feed.RefusalDecoder;
+import io.synod.codec.internal.feed.RequestDecoder;
+import io.synod.codec.internal.frame.EventMessage;
+import io.synod.codec.internal.frame.FeedFrame;
+import io.synod.test.FuzzTarget;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** Fuzzes the frames of the feed in both directions, as a stream that arrives in short reads. */
+public final class FeedFuzzTarget implements FuzzTarget {
+  private final EventMessage event = new EventMessage();
+
+  private record ShortReads(ByteBuffer bytes) implements ByteStream {
+    @Override
+    public int read(final ByteBuffer target) {
+      if (!bytes.hasRemaining()) {
+        return END;
+      }
+      final int length = Math.min(Math.min(7, target.remaining()), bytes.remaining());
+      target.put(bytes.slice(bytes.position(), length));
+      bytes.position(bytes.position() + length);
+      return length;
+    }
+
+    @Override
+    public int write(final ByteBuffer source) {
+      return END;
+    }
+
+    @Override
+    public String failure() {
+      return null;
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  @Override
+  public List<byte[]> seeds() {
+    final byte[] events = new byte[2 * EventMessage.lengthOf(10)];
+    event.encode(new UnsafeBuffer(events), 0, 1, 2, new UnsafeBuffer(new byte[10]), 0, 10);
+    System.arraycopy(events, 0, events, events.length / 2, events.length / 2);
+    return List.of(
+        events,
+        FeedFrame.request(1, true, false, new byte[3]).array(),
+        FeedFrame.keepAlive().array(),
+        FeedFrame.challenge(new byte[3]).array(),
+        FeedFrame.refusal(RefusalCode.DENIED, "no").array(),
+        FeedFrame.members(2, "1=a:1,2=[::1]:2").array(),
+        FeedFrame.position(5).array());
+  }
+
+  @Override
+  public boolean run(final byte[] bytes) {
+    final FrameInput input = new FrameInput(16, FeedFrame.MAX_REQUEST_LENGTH);
+    final ByteStream stream = new ShortReads(ByteBuffer.wrap(bytes));
+    int decoded = 0;
+    while (!input.isMalformed() && input.fill(stream) != ByteStream.END) {
+      for (FeedFrame frame = input.peek(); frame != null; frame = input.peek()) {
+        // The copy ends with the frame, so a read beyond it fails.
+        final UnsafeBuffer copy = new UnsafeBuffer(new byte[frame.length()]);
+        copy.putBytes(0, frame.buffer(), frame.offset(), frame.length());
+        assertEquals(
+            ByteBuffer.wrap(bytes, decoded, frame.length()), ByteBuffer.wrap(copy.byteArray()));
+        decode(copy);
+        decoded += frame.length();
+        input.consume();
+      }
+    }
+    return decoded == bytes.length;
+  }
+
+  private void decode(final UnsafeBuffer bytes) {
+    final FeedFrame frame = new FeedFrame();
+    assertEquals(bytes.capacity(), frame.wrap(bytes, 0, bytes.capacity()));
+    switch (frame.templateId()) {
+      case RequestDecoder.TEMPLATE_ID -> {
+        frame.asRequest().flags().follow();
+        assertEquals(frame.data().length, frame.asRequest().credentialsLength());
+      }
+      case ChallengeDecoder.TEMPLATE_ID -> frame.data();
+      case RefusalDecoder.TEMPLATE_ID -> {
+        frame.hasCode(RefusalCode.DENIED);
+        frame.data();
+      }
+      case MembersDecoder.TEMPLATE_ID -> {
+        final FeedNodes nodes = new FeedNodes(List.of("seed:1"), null);
+        nodes.onAnnounced(frame.configuration(), new String(frame.data(), UTF_8));
+        nodes.all().forEach(node -> assertTrue(Endpoint.parse(node.endpoint).port() > 0));
+      }
+      default -> frame.next();
+    }
+    if (event.wrap(bytes, 0, bytes.capacity()) > 0) {
+      assertTrue(event.payloadLength() >= 0);
+      assertTrue(event.payloadOffset() + event.payloadLength() <= bytes.capacity());
+    }
+  }
+}

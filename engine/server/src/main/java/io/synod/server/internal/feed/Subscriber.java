@@ -1,0 +1,112 @@
+package io.synod.server.internal.feed;
+
+import io.synod.api.Authenticator.Verdict;
+import io.synod.client.internal.feed.FrameInput;
+import io.synod.client.internal.net.SocketStream;
+import io.synod.codec.internal.frame.FeedFrame;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+
+/** One connection to a node's feed: what it has asked for, and how much of that has been sent. */
+final class Subscriber {
+  private static final int INITIAL_INPUT_LENGTH = 64;
+
+  enum State {
+    /** Has no request that is unanswered. */
+    IDLE,
+    /** Waits for its admission. */
+    DECIDING,
+    /** Has asked for one page. */
+    PAGING,
+    FOLLOWING,
+    CLOSED
+  }
+
+  final SocketStream stream;
+  final FrameInput input = new FrameInput(INITIAL_INPUT_LENGTH, FeedFrame.MAX_REQUEST_LENGTH);
+  State state = State.IDLE;
+  boolean follows;
+  boolean claimsMembership;
+  byte[] credentials;
+  byte[] challenge = {};
+  CompletableFuture<Verdict> verdict;
+  boolean isAdmitted;
+
+  /** True while the socket takes no more bytes. */
+  boolean isBlocked;
+
+  /** The number of the next event to send. */
+  long next;
+
+  /** The number at which the requested page ends, or 0 until its events have been read. */
+  long pageEnd;
+
+  /** The configuration whose members were last sent. */
+  int configuration;
+
+  long heardNs = System.nanoTime();
+  long sentNs;
+
+  private final ByteBuffer position = FeedFrame.position(0);
+
+  /** A frame other than an event, which is sent before any further event. */
+  private ByteBuffer control = ByteBuffer.allocate(0);
+
+  /** How many bytes of the next event's frame have been sent. */
+  private int sentBytes;
+
+  Subscriber(final SocketStream stream) {
+    this.stream = stream;
+  }
+
+  /** Sends the rest of a control frame. Returns true if the socket has taken all bytes so far. */
+  boolean flush() {
+    if (control.hasRemaining()) {
+      stream.write(control);
+    }
+    isBlocked = !stream.flush() || control.hasRemaining();
+    return !isBlocked;
+  }
+
+  boolean isBetweenFrames() {
+    return sentBytes == 0 && !control.hasRemaining();
+  }
+
+  /** Sends a control frame. The subscriber must be {@linkplain #isBetweenFrames between frames}. */
+  boolean send(final ByteBuffer frame) {
+    control = frame;
+    return flush();
+  }
+
+  void sendPosition(final long number) {
+    send(FeedFrame.position(position, number));
+  }
+
+  /**
+   * Sends the events of a page that covers the next one, until the socket is full.
+   *
+   * @return false if an event that was sent in part is no longer stored.
+   */
+  boolean sendEvents(final EventPage page, final long limit) {
+    if (page.first() > next && sentBytes > 0) {
+      return false;
+    }
+    next = Math.max(next, page.first());
+    int offset = page.offsetOf(next);
+    final ByteBuffer bytes = page.bytesFrom(offset + sentBytes);
+    if (limit < page.end()) {
+      bytes.limit(page.offsetOf(limit));
+    }
+    int written = 1;
+    while (bytes.hasRemaining() && written > 0) {
+      written = stream.write(bytes);
+    }
+    while (offset < bytes.position() && offset + page.frameLength(offset) <= bytes.position()) {
+      offset += page.frameLength(offset);
+      next++;
+    }
+    sentBytes = bytes.position() - offset;
+    isBlocked = !stream.flush() || bytes.hasRemaining();
+    return true;
+  }
+}
