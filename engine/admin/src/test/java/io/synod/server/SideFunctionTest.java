@@ -100,11 +100,7 @@ class SideFunctionTest {
     Files.createFile(feed);
     Files.delete(data.resolve("counters.dat"));
     Files.createDirectories(data.resolve("counters.dat/obstacle"));
-    final NodeContext context =
-        cluster
-            .context(2)
-            .set("admin.tls.certificate.file", "/no/such.crt")
-            .set("admin.tls.key.file", "/no/such.key");
+    final NodeContext context = cluster.context(2).set("admin.bind.address", "192.0.2.1");
 
     cluster.start(2, context, new EchoMachine());
     commit();

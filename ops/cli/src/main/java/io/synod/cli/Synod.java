@@ -8,6 +8,7 @@ import io.synod.cli.internal.Termination;
 import io.synod.cli.internal.UserException;
 import io.synod.cli.internal.backup.BackupCommand;
 import io.synod.cli.internal.backup.RestoreCommand;
+import io.synod.cli.internal.cert.CertCommand;
 import io.synod.cli.internal.doctor.DoctorCommand;
 import io.synod.cli.internal.feed.FeedCommand;
 import io.synod.cli.internal.init.InitCommand;
@@ -53,6 +54,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     exitCodeList = {"0:success", "1:failure; the reason is printed", "2:invalid arguments"},
     subcommands = {
       InitCommand.class,
+      CertCommand.class,
       NodeCommand.class,
       BootstrapCommand.class,
       StatusCommand.class,

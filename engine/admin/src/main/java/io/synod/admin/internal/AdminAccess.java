@@ -3,6 +3,7 @@ package io.synod.admin.internal;
 import static org.eclipse.jetty.http.HttpStatus.FORBIDDEN_403;
 import static org.eclipse.jetty.http.HttpStatus.UNAUTHORIZED_401;
 
+import io.synod.client.internal.tls.Identity;
 import io.synod.server.internal.admin.AdminResponse;
 import io.synod.server.internal.admin.AdminSource;
 import java.net.InetAddress;
@@ -13,11 +14,15 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Request;
 
 /**
  * Decides who may call a route, and logs the refusals. Each check returns the response that refuses
  * the request, or null if the request may be served.
+ *
+ * <p>With TLS, an operator's certificate allows everything, a member's allows reading, and a
+ * client's allows nothing. Browsers and Prometheus use tokens.
  *
  * <p>Tokens are bearer tokens (RFC 6750). A browser never sends one on its own, so a request with a
  * valid token cannot be forged by another web site. A request without a token must also pass the
@@ -29,9 +34,6 @@ final class AdminAccess {
   /** Browsers and reverse proxies connect from loopback on behalf of somebody else. */
   private static final List<String> INDIRECT_HEADERS =
       List.of("Origin", "Referer", "Sec-Fetch-Site", "Forwarded", "X-Forwarded-For", "Via");
-
-  private static final String SEND_TOKEN =
-      " with --token, or send the header Authorization: Bearer TOKEN";
 
   private final AdminSettings settings;
   private final CrossSitePolicy sites;
@@ -51,6 +53,22 @@ final class AdminAccess {
 
   static boolean isTls(final Request request) {
     return request.getConnectionMetaData().getConnection().getEndPoint().isSecure();
+  }
+
+  /**
+   * Returns the party whose certificate the caller has shown, or null. A browser shows its
+   * certificate on behalf of any web site, so that one does not count.
+   */
+  static Identity party(final Request request) {
+    final EndPoint.SslSessionData session =
+        request.getConnectionMetaData().getConnection().getEndPoint().getSslSessionData();
+    return session == null || session.peerCertificates() == null || isIndirect(request)
+        ? null
+        : Identity.of(session.peerCertificates()[0]);
+  }
+
+  private static boolean isIndirect(final Request request) {
+    return INDIRECT_HEADERS.stream().anyMatch(request.getHeaders()::contains);
   }
 
   static InetAddress caller(final Request request) {
@@ -83,11 +101,11 @@ final class AdminAccess {
       return refuse(
           request, FORBIDDEN_403, "this node serves its admin API only on its admin.bind.address");
     }
-    if (settings.certificate() != null && !isTls(request)) {
+    if (settings.tls() != null && !isTls(request)) {
       return refuse(
           request,
           FORBIDDEN_403,
-          "this node serves its admin API only with TLS: use https, or --ca-cert or --tls");
+          "this node serves its admin API only with TLS: use https, or name an operator's directory with --identity");
     }
     return null;
   }
@@ -98,31 +116,48 @@ final class AdminAccess {
       final Access access,
       final CrossSitePolicy.Origin origin,
       final AdminSource node) {
+    final Identity party = party(request);
+    if (party != null && settings.tls().revocations().isRevoked(party)) {
+      return refuse(
+          request, FORBIDDEN_403, "the certificate is revoked: " + party + " needs a new one");
+    }
+    final Identity.Role role = party == null ? null : party.role();
     final String authorization = request.getHeaders().get(HttpHeader.AUTHORIZATION);
-    if (settings.adminToken() == null) {
-      return access == Access.ADMIN ? checkLoopback(request) : checkSite(request, origin, node);
-    }
-    if (authorization == null && access == Access.READ && settings.readToken() == null) {
-      return checkSite(request, origin, node);
-    }
-    if (isToken(authorization, settings.adminToken())) {
+    if (role == Identity.Role.OPERATOR || isToken(authorization, settings.adminToken())) {
       return null;
     }
-    if (isToken(authorization, settings.readToken())) {
-      return access == Access.READ
-          ? null
-          : refuse(
-              request,
-              FORBIDDEN_403,
-              "the read token does not allow this operation; pass the node's admin.token.file"
-                  + SEND_TOKEN);
+    final boolean mayRead =
+        role == Identity.Role.MEMBER || isToken(authorization, settings.readToken());
+    if (access == Access.READ && mayRead) {
+      return null;
     }
+    if (settings.tls() == null && access == Access.ADMIN && settings.adminToken() == null) {
+      return checkLoopback(request);
+    }
+    // A wrong token is refused even if none is needed, so that the mistake shows at once.
+    if (settings.tls() == null
+        && access == Access.READ
+        && settings.readToken() == null
+        && (authorization == null || settings.adminToken() == null)) {
+      return checkSite(request, origin, node);
+    }
+    if (party == null && !mayRead) {
+      return refuse(request, UNAUTHORIZED_401, "the token is missing or wrong; " + remedy(access));
+    }
+    final String credential = party == null ? "the read token" : "a " + role + "'s certificate";
     return refuse(
-        request,
-        UNAUTHORIZED_401,
+        request, FORBIDDEN_403, credential + " does not allow this operation; " + remedy(access));
+  }
+
+  private String remedy(final Access access) {
+    final String file =
         access == Access.READ && settings.readToken() != null
-            ? "the token is missing or wrong; pass the node's admin.read.token.file" + SEND_TOKEN
-            : "the admin token is missing or wrong; pass the node's admin.token.file" + SEND_TOKEN);
+            ? "admin.read.token.file"
+            : "admin.token.file";
+    return (settings.tls() == null ? "" : "name an operator's directory with --identity, or ")
+        + "pass the node's "
+        + file
+        + " with --token or in the header Authorization: Bearer TOKEN";
   }
 
   /** Checks that a request without a token does not come from another web site. */
@@ -148,7 +183,7 @@ final class AdminAccess {
   private AdminResponse checkLoopback(final Request request) {
     // Browsers send Sec-Fetch-Site to localhost and 127.0.0.1, but not to other names of the host.
     if (caller(request).isLoopbackAddress()
-        && INDIRECT_HEADERS.stream().noneMatch(request.getHeaders()::contains)
+        && !isIndirect(request)
         && (!CrossSitePolicy.mayBeBrowser(request) || CrossSitePolicy.namesLoopback(request))) {
       return null;
     }

@@ -1,12 +1,13 @@
 package io.synod.admin.internal;
 
+import io.synod.client.internal.tls.TlsContext;
 import io.synod.server.internal.admin.AdminResponse;
 import io.synod.server.internal.admin.AdminService;
 import io.synod.server.internal.admin.AdminSource;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.ServiceLoader;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import javax.net.ssl.SSLEngine;
 import org.agrona.CloseHelper;
 import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.server.ConnectionFactory;
@@ -26,6 +28,7 @@ import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.server.SslConnectionFactory;
 import org.eclipse.jetty.util.component.LifeCycle;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
 
@@ -44,19 +47,43 @@ public final class AdminServer implements AdminService {
   private static final int ACCEPT_BACKLOG = 128;
   private static final int SEND_BUFFER_BYTES = 256 * 1024;
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(40);
-  private static final Duration CERTIFICATE_INTERVAL = Duration.ofSeconds(10);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
 
   private final Routes routes = new Routes();
   private final ConnectionBudget budget = new ConnectionBudget();
-  private final ServerCertificate certificate;
-  private final Consumer<String> audit;
-  private final Consumer<String> warn;
+  private final TlsContext tls;
   private final Dispatcher dispatcher;
   private final HealthRoutes health = new HealthRoutes();
   private final QueuedThreadPool adminThreads;
   private final Server server;
-  private String loggedWarning = "";
+
+  /** Takes each engine from the node's context, and so follows its reloads and revocations. */
+  private static final class Engines extends SslContextFactory.Server {
+    private final TlsContext tls;
+
+    Engines(final TlsContext tls) {
+      this.tls = tls;
+      setSslContext(tls.sslContext());
+    }
+
+    @Override
+    public SSLEngine newSSLEngine() {
+      final SSLEngine engine = tls.newServerEngine();
+      // Browsers and Prometheus send a token instead of a certificate.
+      engine.setWantClientAuth(true);
+      return engine;
+    }
+
+    @Override
+    public SSLEngine newSSLEngine(final String host, final int port) {
+      return newSSLEngine();
+    }
+
+    @Override
+    public SSLEngine newSSLEngine(final InetSocketAddress address) {
+      return newSSLEngine();
+    }
+  }
 
   /**
    * Starts a server.
@@ -67,9 +94,7 @@ public final class AdminServer implements AdminService {
    */
   AdminServer(
       final AdminSettings settings, final Consumer<String> audit, final Consumer<String> warn) {
-    this.audit = audit;
-    this.warn = warn;
-    certificate = settings.certificate();
+    tls = settings.tls();
     new NodeRoutes().addTo(routes);
     health.addTo(routes);
     ServiceLoader.load(AdminExtension.class, AdminExtension.class.getClassLoader())
@@ -105,9 +130,6 @@ public final class AdminServer implements AdminService {
               + "; free the port, choose another http.port, or set http.port=off",
           e);
     }
-    if (certificate != null) {
-      watchCertificate();
-    }
   }
 
   /** Starts a server without tokens or TLS on a free loopback port. */
@@ -126,11 +148,6 @@ public final class AdminServer implements AdminService {
   public void serve(
       final AdminSource node, final Map<String, Function<String, AdminResponse>> dataPages) {
     dispatcher.serve(node, dataPages);
-  }
-
-  @Override
-  public String warning() {
-    return certificate == null ? "" : certificate.warning(Instant.now());
   }
 
   @Override
@@ -179,12 +196,12 @@ public final class AdminServer implements AdminService {
     http.setSendServerVersion(false);
     http.setSendDateHeader(false);
     final List<ConnectionFactory> protocols = new ArrayList<>();
-    if (certificate != null) {
+    if (tls != null) {
       // The caller verifies the name in the certificate, so the server need not repeat that.
       http.addCustomizer(new SecureRequestCustomizer(false));
       protocols.add(
           new DetectorConnectionFactory(
-              new SslConnectionFactory(certificate.factory(), HttpVersion.HTTP_1_1.asString())));
+              new SslConnectionFactory(new Engines(tls), HttpVersion.HTTP_1_1.asString())));
     }
     protocols.add(new HttpConnectionFactory(http));
     // The selector thread also accepts, so connections cannot be opened faster than evicted.
@@ -199,19 +216,5 @@ public final class AdminServer implements AdminService {
     server.addConnector(connector);
     connector.open();
     return connector.getLocalPort();
-  }
-
-  /** Runs on Jetty's timer thread until the server stops. */
-  private void watchCertificate() {
-    final Instant now = Instant.now();
-    if (certificate.refresh(now)) {
-      audit.accept("uses a new TLS certificate, which expires at " + certificate.expiry());
-    }
-    final String warning = certificate.warning(now);
-    if (!warning.isEmpty() && !warning.equals(loggedWarning)) {
-      warn.accept(warning);
-    }
-    loggedWarning = warning;
-    server.getScheduler().schedule(this::watchCertificate, CERTIFICATE_INTERVAL);
   }
 }

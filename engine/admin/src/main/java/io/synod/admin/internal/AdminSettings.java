@@ -1,6 +1,7 @@
 package io.synod.admin.internal;
 
 import io.synod.client.internal.protocol.Endpoint;
+import io.synod.client.internal.tls.TlsContext;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.startup.EndpointCheck;
@@ -8,8 +9,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.UnknownHostException;
-import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,16 +18,16 @@ import java.util.List;
  * @param nodeAddress the local address at which peers and subscribers reach the node.
  * @param adminAddress the local address at which operators reach it.
  * @param port the TCP port, or 0 to let the operating system choose one.
- * @param certificate null if the server does not speak TLS.
- * @param adminToken null if only direct callers on loopback are admins.
- * @param readToken null if reading needs no token.
+ * @param tls null if the server does not speak TLS.
+ * @param adminToken null if no token allows admin requests.
+ * @param readToken null if no token allows only reading.
  * @param knownApis the admin APIs that the settings name, including the node's own.
  */
 record AdminSettings(
     InetAddress nodeAddress,
     InetAddress adminAddress,
     int port,
-    ServerCertificate certificate,
+    TlsContext tls,
     String adminToken,
     String readToken,
     List<Endpoint> knownApis) {
@@ -50,19 +49,10 @@ record AdminSettings(
         nodeAddress,
         adminAddress == null ? nodeAddress : adminAddress,
         port,
-        certificate(config),
+        config.tls(),
         config.adminToken(),
         config.readToken(),
         List.copyOf(known));
-  }
-
-  /** Reads the TLS files, and returns null if there are none. */
-  static ServerCertificate certificate(final NodeConfig config) {
-    final String file = config.get(NodeSettings.ADMIN_TLS_CERTIFICATE_FILE);
-    return file.isEmpty()
-        ? null
-        : new ServerCertificate(
-            Path.of(file), Path.of(config.get(NodeSettings.ADMIN_TLS_KEY_FILE)), Instant.now());
   }
 
   /** Returns the value of {@code admin.bind.address} as a local address, or null if it is empty. */

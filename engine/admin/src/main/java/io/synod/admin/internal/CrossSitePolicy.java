@@ -93,7 +93,7 @@ final class CrossSitePolicy {
       return Origin.OWN;
     }
     final Matcher parts = ORIGIN.matcher(origin);
-    final boolean isTls = settings.certificate() != null;
+    final boolean isTls = settings.tls() != null;
     if (!parts.matches() || (isTls && parts.group(1).equals("http"))) {
       return Origin.FOREIGN;
     }

@@ -7,6 +7,7 @@ import static org.eclipse.jetty.http.HttpStatus.NOT_FOUND_404;
 import static org.eclipse.jetty.http.HttpStatus.NO_CONTENT_204;
 import static org.eclipse.jetty.http.HttpStatus.SERVICE_UNAVAILABLE_503;
 
+import io.synod.client.internal.tls.Identity;
 import io.synod.server.internal.admin.AdminResponse;
 import io.synod.server.internal.admin.AdminSource;
 import java.io.IOException;
@@ -148,6 +149,7 @@ final class Dispatcher extends Handler.Abstract {
       final Request request, final Routes.Route route, final AdminExchange exchange) {
     try {
       final String body = route.hasJsonBody() ? " " + exchange.readBody() : "";
+      final Identity party = AdminAccess.party(request);
       audit.accept(
           "admin request "
               + route.method()
@@ -155,6 +157,7 @@ final class Dispatcher extends Handler.Abstract {
               + request.getHttpURI().getPathQuery()
               + body
               + " from "
+              + (party == null ? "" : party + " at ")
               + AdminAccess.caller(request).getHostAddress());
       route.handler().handle(exchange);
     } catch (final IOException | RuntimeException | Error e) {

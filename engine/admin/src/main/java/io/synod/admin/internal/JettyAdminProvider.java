@@ -9,7 +9,6 @@ import io.synod.server.internal.runtime.NodeLogger;
 public final class JettyAdminProvider implements AdminProvider {
   @Override
   public void check(final NodeConfig config) {
-    AdminSettings.certificate(config);
     AdminSettings.adminAddress(config);
   }
 

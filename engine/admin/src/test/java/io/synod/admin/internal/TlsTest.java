@@ -1,28 +1,34 @@
 package io.synod.admin.internal;
 
+import static io.synod.client.internal.tls.Identity.Role.CLIENT;
+import static io.synod.client.internal.tls.Identity.Role.MEMBER;
+import static io.synod.client.internal.tls.Identity.Role.OPERATOR;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.client.internal.tls.Identity;
 import io.synod.client.internal.tls.Pem;
+import io.synod.client.internal.tls.TestAuthority;
+import io.synod.client.internal.tls.TlsContext;
 import io.synod.server.EchoMachine;
 import io.synod.server.NodeContext;
 import io.synod.server.SynodNode;
-import io.synod.server.internal.admin.AdminResponse;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
@@ -30,24 +36,29 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the certificate files, their renewal, and what is served on which connection. */
+/** Tests what a first start refuses, and what is served to whom on which connection. */
 @Timeout(60)
 class TlsTest {
   private static final String NODE_HOST = "127.0.0.1";
-  private static final String DESCRIPTION = "/v1/openapi.yaml";
+  private static final String ADDRESS = NODE_HOST + ":26100";
+  private static final String DESCRIPTION = "GET /v1/openapi.yaml";
+  private static final String READ = "GET /v1/status";
+  private static final String CHANGE = "POST /v1/snapshot";
+
+  /** The server has no node, and says so only to a caller that it has authorised. */
+  private static final int AUTHORISED = 503;
 
   @TempDir private Path directory;
 
   private final List<AutoCloseable> resources = new ArrayList<>();
-  private TestSecrets secrets;
+  private TestAuthority authority;
+  private TlsContext node;
   private AdminServer server;
 
   @BeforeEach
-  void createSecrets() {
-    secrets = new TestSecrets(directory);
+  void createAuthority() {
+    authority = new TestAuthority(directory, 1);
   }
 
   @AfterEach
@@ -55,112 +66,125 @@ class TlsTest {
     CloseHelper.quietCloseAll(resources);
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "admin.tls.certificate.file, expired.crt, expired at 2020",
-    "admin.tls.certificate.file, ec.key, must hold certificates in PEM format",
-    "admin.tls.certificate.file, =/no/such.crt, there is no such file",
-    "admin.tls.key.file, expired.key, is not the key of the first certificate",
-    "admin.tls.key.file, rsa.key, is not the key of the first certificate",
-    "admin.tls.key.file, ec.crt, must hold a private key",
-    "admin.tls.key.file, =, set both or neither",
-    "admin.token.file, =, needs admin.token.file",
-    "admin.bind.address, =192.0.2.1, is not an address of this host",
-    "admin.bind.address, =127.0.0.1:80, without a port"
-  })
-  void shouldRefuseToStartAndChangeNothing(
-      final String setting, final String value, final String expected) {
-    final Path data = directory.resolve("data");
-    final NodeContext context =
-        new NodeContext().clusterId(1).nodeId(1).members("1=127.0.0.1:26100").bootstrap(true);
-    secrets.settings().forEach(context.dataDirectory(data)::set);
-    context.set(
-        setting, value.startsWith("=") ? value.substring(1) : "" + secrets.copy(value, "bad"));
-
-    final String message =
-        assertThrows(
-                IllegalArgumentException.class, () -> SynodNode.launch(context, new EchoMachine()))
-            .getMessage();
-    assertTrue(message.contains(setting) && message.contains(expected), message);
-    assertFalse(Files.exists(data));
+  @Test
+  void shouldRefuseAFirstStartAndChangeNothing() {
+    assertRefused(
+        "expired at",
+        TestAuthority.settingsOf(authority.issue(MEMBER, ADDRESS, Duration.ofDays(-1))));
+    assertRefused(
+        "a node needs a member's", TestAuthority.settingsOf(authority.issue(CLIENT, "ann")));
+    assertRefused("run synod cert issue member " + ADDRESS, authority.nodeSettings("other:9000"));
+    assertRefused(
+        "is for cluster 2, but cluster.id=1",
+        new TestAuthority(directory, 2).nodeSettings(ADDRESS));
+    assertRefused("set all or none", Map.of("tls.key.file", "tls.key"));
+    assertRefused("is not an address of this host", Map.of("admin.bind.address", "192.0.2.1"));
+    assertRefused("without a port", Map.of("admin.bind.address", "127.0.0.1:80"));
   }
 
   @Test
-  void shouldRefuseAFutureCertificateAndWarnBeforeOneExpires() {
-    final Path file = secrets.copy("expired.crt", "tls.crt");
-    final Path key = secrets.copy("expired.key", "tls.key");
-    final Instant start = Instant.parse("2020-01-03T00:00:00Z");
+  void shouldGiveAdminPowerOnlyToAnOperatorsCertificate() throws Exception {
+    start();
+    final SSLContext operator = authority.context(OPERATOR, "olga").sslContext();
+    final SSLContext member = authority.context(MEMBER, "peer:9000").sslContext();
+    final SSLContext client = authority.context(CLIENT, "ann").sslContext();
 
-    final Exception early =
-        assertThrows(
-            IllegalArgumentException.class,
-            () -> new ServerCertificate(file, key, start.minus(Duration.ofDays(7))));
-    assertTrue(early.getMessage().contains("is not valid before"), early.getMessage());
-
-    final ServerCertificate certificate = new ServerCertificate(file, key, start);
-    assertEquals("", certificate.warning(start));
-    assertTrue(certificate.warning(certificate.expiry().minusSeconds(60)).contains("expires at"));
-    assertTrue(certificate.warning(certificate.expiry().plusSeconds(60)).contains("expired at"));
-  }
-
-  @Test
-  void shouldUseARenewedCertificateOnlyAfterBothFilesAreWritten() throws Exception {
-    final ServerCertificate certificate = start();
-    String current = "ec";
-
-    for (final String next : List.of("rsa", "ed25519")) {
-      secrets.copy(next + ".crt", "tls.crt");
-      assertFalse(certificate.refresh(Instant.now()));
-      assertTrue(server.warning().contains("keeps its former"), server.warning());
-      assertEquals(200, status(tls(TestSecrets.ADMIN_HOST, current), DESCRIPTION));
-
-      secrets.copy(next + ".key", "tls.key");
-      assertTrue(certificate.refresh(Instant.now()));
-      assertEquals("", server.warning());
-      assertEquals(200, status(tls(TestSecrets.ADMIN_HOST, next), DESCRIPTION));
-      current = next;
+    for (final Routes.Route route : server.routes().all()) {
+      final String request = route.method() + " " + route.path().replace("*", "7");
+      if (route.access() != Access.PUBLIC) {
+        assertEquals(AUTHORISED, status(tls(operator), request), request);
+        assertEquals(
+            route.access() == Access.READ ? AUTHORISED : 403,
+            status(tls(member), request),
+            request);
+        assertEquals(403, status(tls(client), request), request);
+        assertEquals(401, status(tls(browser()), request), request);
+      }
     }
+    // A browser would show the certificate on behalf of any web site.
+    assertEquals(401, status(tls(operator), CHANGE, "Origin: https://evil.example"));
+    final String token = "Authorization: Bearer " + TestSecrets.READ_TOKEN;
+    assertEquals(AUTHORISED, status(tls(browser()), READ, token));
+    assertEquals(403, status(tls(browser()), CHANGE, token));
   }
 
   @Test
-  void shouldServeOnlyDataPagesWithoutTlsOrOnTheNodesAddress() throws Exception {
+  void shouldRefuseARevokedOperatorOnAnOpenConnection() throws Exception {
+    start();
+    final TlsContext operator = authority.context(OPERATOR, "olga");
+    final SSLSocket open = tls(operator.sslContext());
+    open.getOutputStream().write("HEAD /health HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(US_ASCII));
+    final StringBuilder head = new StringBuilder();
+    while (head.indexOf("\r\n\r\n") < 0) {
+      head.append((char) open.getInputStream().read());
+    }
+    node.revocations().follow(() -> List.of(operator.own().certificateId()));
+
+    assertEquals(403, status(open, CHANGE));
+    assertThrows(IOException.class, () -> status(tls(operator.sslContext()), CHANGE));
+  }
+
+  @Test
+  void shouldPresentARenewedCertificate() throws Exception {
+    start();
+    final Identity renewed = authority.context(MEMBER, ADDRESS).own();
+    assertTrue(node.reload());
+
+    assertEquals(
+        renewed,
+        Identity.of((X509Certificate) tls(browser()).getSession().getPeerCertificates()[0]));
+  }
+
+  @Test
+  void shouldServeOnlyProbesWithoutTlsOrOnTheNodesAddress() throws Exception {
     start();
 
-    assertEquals(200, status(tls(TestSecrets.ADMIN_HOST, "ec"), DESCRIPTION));
-    assertEquals(403, status(tls(NODE_HOST, "ec"), DESCRIPTION));
+    assertEquals(200, status(tls(browser()), DESCRIPTION));
+    assertEquals(403, status(tls(browser(), NODE_HOST), DESCRIPTION));
     assertEquals(403, status(plain(TestSecrets.ADMIN_HOST), DESCRIPTION));
-    assertEquals(403, status(plain(TestSecrets.ADMIN_HOST), "https://localhost" + DESCRIPTION));
-    assertEquals(200, status(plain(NODE_HOST), "/feed"));
-    assertEquals(200, status(tls(TestSecrets.ADMIN_HOST, "ec"), "/feed"));
+    assertEquals(
+        403, status(plain(TestSecrets.ADMIN_HOST), "GET https://localhost/v1/openapi.yaml"));
+    assertEquals(200, status(plain(NODE_HOST), "GET /health"));
+    assertEquals(200, status(tls(browser()), "GET /health"));
   }
 
   @Test
   void shouldEvictConnectionsThatNeverFinishTheHandshake() throws Exception {
     start();
     final Socket oldest = plain(NODE_HOST);
-    assertEquals(200, status(plain(NODE_HOST), "/feed"));
+    assertEquals(200, status(plain(NODE_HOST), "GET /health"));
     for (int i = 0; i < 2 * ConnectionBudget.MAX_CONNECTIONS; i++) {
       plain(NODE_HOST).getOutputStream().write(new byte[] {0x16, 3, 3}, 0, i % 4);
     }
 
     assertEquals(-1, oldest.getInputStream().read());
-    assertEquals(200, status(tls(TestSecrets.ADMIN_HOST, "ec"), DESCRIPTION));
+    assertEquals(200, status(tls(browser()), DESCRIPTION));
   }
 
-  private ServerCertificate start() throws IOException {
-    final ServerCertificate certificate =
-        new ServerCertificate(
-            secrets.copy("ec.crt", "tls.crt"), secrets.copy("ec.key", "tls.key"), Instant.now());
-    final InetAddress node = InetAddress.getAllByName(NODE_HOST)[0];
+  private void assertRefused(final String expected, final Map<String, String> settings) {
+    final Path data = directory.resolve("data");
+    final NodeContext context =
+        new NodeContext().clusterId(1).nodeId(1).members("1=" + ADDRESS).bootstrap(true);
+    settings.forEach(context.dataDirectory(data)::set);
+
+    final String message =
+        assertThrows(
+                IllegalArgumentException.class, () -> SynodNode.launch(context, new EchoMachine()))
+            .getMessage();
+    assertTrue(message.contains(expected), message);
+    assertFalse(Files.exists(data));
+  }
+
+  private void start() throws IOException {
+    node = authority.context(MEMBER, ADDRESS);
+    final InetAddress own = InetAddress.getAllByName(NODE_HOST)[0];
     final InetAddress admin = InetAddress.getAllByName(TestSecrets.ADMIN_HOST)[0];
     server =
         new AdminServer(
-            new AdminSettings(node, admin, 0, certificate, null, null, List.of()),
+            new AdminSettings(own, admin, 0, node, null, TestSecrets.READ_TOKEN, List.of()),
             line -> {},
             line -> {});
     resources.add(server);
-    server.serve(null, Map.of("/feed", query -> AdminResponse.json(200, "{}")));
-    return certificate;
   }
 
   private Socket plain(final String host) throws IOException {
@@ -171,24 +195,40 @@ class TlsTest {
     return socket;
   }
 
-  /** Connects with TLS, and trusts only one certificate. */
-  private Socket tls(final String host, final String trusted) throws Exception {
+  /** Returns a context that trusts the authority and has no certificate. */
+  private SSLContext browser() throws Exception {
     final KeyStore store = KeyStore.getInstance("JKS");
     store.load(null, null);
-    store.setCertificateEntry("ca", Pem.certificates(secrets.copy(trusted + ".crt", "ca")).get(0));
+    final Path file = TestAuthority.write(directory, "ca.crt", authority.certificate());
+    store.setCertificateEntry("ca", Pem.certificates(file).get(0));
     final TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
     trust.init(store);
     final SSLContext context = SSLContext.getInstance("TLS");
     context.init(null, trust.getTrustManagers(), null);
-    return context.getSocketFactory().createSocket(plain(host), host, server.port(), true);
+    return context;
   }
 
-  private static int status(final Socket socket, final String target) throws IOException {
+  private SSLSocket tls(final SSLContext context) throws IOException {
+    return tls(context, TestSecrets.ADMIN_HOST);
+  }
+
+  private SSLSocket tls(final SSLContext context, final String host) throws IOException {
+    return (SSLSocket)
+        context.getSocketFactory().createSocket(plain(host), host, server.port(), true);
+  }
+
+  private static int status(final Socket socket, final String request, final String... headers)
+      throws IOException {
     try (socket) {
+      final String more = headers.length == 0 ? "" : headers[0] + "\r\n";
       socket
           .getOutputStream()
-          .write(("GET " + target + " HTTP/1.1\r\nHost: localhost\r\n\r\n").getBytes(US_ASCII));
-      return Integer.parseInt(new String(socket.getInputStream().readNBytes(12), 9, 3, US_ASCII));
+          .write((request + " HTTP/1.1\r\nHost: localhost\r\n" + more + "\r\n").getBytes(US_ASCII));
+      final byte[] line = socket.getInputStream().readNBytes(12);
+      if (line.length < 12) {
+        throw new IOException("the server has closed the connection");
+      }
+      return Integer.parseInt(new String(line, 9, 3, US_ASCII));
     }
   }
 }

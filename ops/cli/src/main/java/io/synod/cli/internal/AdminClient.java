@@ -6,6 +6,8 @@ import com.google.gson.JsonSyntaxException;
 import io.synod.admin.internal.ChangeJson;
 import io.synod.client.internal.net.HostLookup;
 import io.synod.client.internal.protocol.Endpoint;
+import io.synod.client.internal.tls.Identity;
+import io.synod.client.internal.tls.TlsContext;
 import io.synod.server.internal.admin.AdminSource;
 import io.synod.server.internal.membership.ChangeRequest;
 import java.io.IOException;
@@ -20,27 +22,16 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.CertPathBuilderException;
-import java.security.cert.CertPathValidatorException;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateExpiredException;
-import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509TrustManager;
+import javax.net.ssl.SSLSession;
 
 /**
  * The client of the admin API that every command uses. {@link AdminOptions} creates it from the
@@ -48,7 +39,7 @@ import javax.net.ssl.X509TrustManager;
  * This class is thread-safe.
  *
  * <p>Without TLS, a token is sent only to an address that has shown that it serves the admin API
- * without TLS. A forgotten {@code --ca-cert} or a mistyped port therefore does not disclose it.
+ * without TLS. A forgotten {@code --identity} or a mistyped port therefore does not disclose it.
  */
 public final class AdminClient {
   /** A client without TLS and tokens, for clusters that a tool has started itself. */
@@ -80,6 +71,7 @@ public final class AdminClient {
   }
 
   private final HttpClient tls;
+  private final Identity identity;
   private final String readToken;
   private final String adminToken;
   private final Set<Endpoint> plainApis = ConcurrentHashMap.newKeySet();
@@ -87,40 +79,31 @@ public final class AdminClient {
   /**
    * Creates a client.
    *
-   * @param trust null for plain HTTP.
+   * @param context null for plain HTTP.
    * @param readToken is sent with requests that only read the status; may be null.
    * @param adminToken is sent with all other requests; may be null.
    */
-  public AdminClient(final SSLContext trust, final String readToken, final String adminToken) {
+  public AdminClient(final TlsContext context, final String readToken, final String adminToken) {
     // The connect timeout includes the handshake, and the first one of a JVM is slow.
-    tls = trust == null ? null : builder(Duration.ofSeconds(4)).sslContext(trust).build();
+    tls =
+        context == null
+            ? null
+            : builder(Duration.ofSeconds(4)).sslContext(context.sslContext()).build();
+    identity = context == null ? null : context.own();
     this.readToken = readToken;
     this.adminToken = adminToken;
   }
 
-  /** Returns a TLS context that trusts some certificates, and optionally the JVM's authorities. */
-  static SSLContext trusting(final List<X509Certificate> certificates, final boolean andDefaults) {
-    try {
-      final List<X509Certificate> trusted = new ArrayList<>(certificates);
-      final TrustManagerFactory trust =
-          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      if (andDefaults) {
-        trust.init((KeyStore) null);
-        trusted.addAll(
-            List.of(((X509TrustManager) trust.getTrustManagers()[0]).getAcceptedIssuers()));
-      }
-      final KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-      store.load(null, null);
-      for (int i = 0; i < trusted.size(); i++) {
-        store.setCertificateEntry(Integer.toString(i), trusted.get(i));
-      }
-      trust.init(store);
-      final SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, trust.getTrustManagers(), null);
-      return context;
-    } catch (final GeneralSecurityException | IOException e) {
-      throw new UserException("this JVM cannot use TLS: " + e.getMessage(), e);
-    }
+  /** Returns the party that this client authenticates as, or null without TLS. */
+  public Identity identity() {
+    return identity;
+  }
+
+  /** Returns the identity in the certificate that a node presents now. This needs TLS. */
+  public Identity identityOf(final Endpoint node) throws IOException, InterruptedException {
+    final HttpRequest probe = request(node, "/health", null, TIMEOUT).timeout(TIMEOUT).build();
+    final SSLSession session = send(node, probe).sslSession().orElseThrow();
+    return Identity.of((X509Certificate) session.getPeerCertificates()[0]);
   }
 
   /** Returns the response of an operation that only reads, such as {@code /v1/status}. */
@@ -215,17 +198,13 @@ public final class AdminClient {
 
   /** Describes why a request to a node failed. */
   public static String describe(final IOException error) {
-    Throwable root = error;
-    boolean isTls = false;
     for (Throwable cause = error; cause != null; cause = cause.getCause()) {
       if (cause instanceof UnresolvedAddressException || cause instanceof UnknownHostException) {
         return "unknown host";
       }
-      isTls |= cause instanceof SSLException;
-      root = cause;
-    }
-    if (isTls) {
-      return describeTls(root);
+      if (cause instanceof SSLException) {
+        return describeTls(String.valueOf(cause.getMessage()));
+      }
     }
     if (error instanceof ConnectException) {
       return "down";
@@ -233,18 +212,15 @@ public final class AdminClient {
     return error.getMessage() == null ? error.getClass().getSimpleName() : error.getMessage();
   }
 
-  private static String describeTls(final Throwable root) {
-    if (root instanceof CertificateExpiredException
-        || root instanceof CertificateNotYetValidException) {
-      return "its TLS certificate is not valid now (" + root.getMessage() + "): renew it";
+  private static String describeTls(final String reason) {
+    if (reason.contains("fatal alert")) {
+      return "it refuses this command's certificate (" + reason + "): see synod cert list";
     }
-    if (root instanceof CertPathBuilderException || root instanceof CertPathValidatorException) {
-      return "its TLS certificate is not trusted: name the issuer's certificate with --ca-cert";
-    }
-    if (root instanceof CertificateException) {
-      return "its TLS certificate does not fit this address: " + root.getMessage();
-    }
-    return "TLS failed (" + root.getMessage() + "): does the node have admin.tls.certificate.file?";
+    return reason.contains("certificate")
+        ? reason
+        : "TLS failed ("
+            + reason
+            + "): is this the admin port of a node with tls.certificate.file?";
   }
 
   private static HttpClient.Builder builder(final Duration connectTimeout) {

@@ -26,7 +26,8 @@ import picocli.CommandLine.Spec;
 
 /**
  * The options that identify a cluster, either by the addresses of its nodes or by the settings file
- * of one node. Without either, the {@code SYNOD_} environment variables identify it.
+ * of one node. Without either, the {@code SYNOD_} environment variables or the {@link
+ * IdentityOption} identify it.
  */
 public final class ClusterOptions {
   /** The cluster id that is assumed without a configuration file. The demo uses it. */
@@ -72,7 +73,7 @@ public final class ClusterOptions {
     if (source == null && !hasSettings()) {
       throw new ParameterException(
           spec.commandLine(),
-          "specify the cluster with --nodes=HOST:PORT[,HOST:PORT...] or with CONFIG, the"
+          "specify the cluster with --nodes=HOST:PORT[,HOST:PORT...], --identity=DIR or CONFIG, the"
               + " settings file of one of its nodes");
     }
     if (hasSettings()) {
@@ -220,7 +221,7 @@ public final class ClusterOptions {
   }
 
   private boolean hasSettings() {
-    return source == null ? SettingsSources.isClusterInEnvironment() : source.config != null;
+    return config() != null || (source == null && SettingsSources.isClusterInEnvironment());
   }
 
   private String origin() {
@@ -229,7 +230,7 @@ public final class ClusterOptions {
 
   /** Returns the settings file, or null if none was given. */
   public Path config() {
-    return source == null ? null : source.config;
+    return source == null ? IdentityOption.settingsOf(spec) : source.config;
   }
 
   private <T> T setting(final Setting<T> setting) {

@@ -17,7 +17,7 @@ public interface AdminProvider {
   }
 
   /**
-   * Checks the TLS files and {@code admin.bind.address} without changing anything.
+   * Checks {@code admin.bind.address} without changing anything.
    *
    * @throws IllegalArgumentException with the cause and the remedy.
    */

@@ -13,8 +13,10 @@ public interface AdminService extends AutoCloseable {
    */
   void serve(AdminSource node, Map<String, Function<String, AdminResponse>> dataPages);
 
-  /** Returns a warning about the TLS certificate, or an empty string. Any thread may call this. */
-  String warning();
+  /** Returns why the server does not run, or an empty string. Any thread may call this. */
+  default String warning() {
+    return "";
+  }
 
   /** Sets the reason that {@code /ready} gives until a node is served. */
   void notReady(String reason);

@@ -174,14 +174,6 @@ final class ConfigChecks {
   }
 
   private void checkAdminApi() {
-    if (config.get(NodeSettings.ADMIN_TLS_CERTIFICATE_FILE).isEmpty()
-        != config.get(NodeSettings.ADMIN_TLS_KEY_FILE).isEmpty()) {
-      report(
-          "TLS needs both admin.tls.certificate.file and admin.tls.key.file: set both or neither");
-    }
-    if (config.readToken() != null && config.get(NodeSettings.ADMIN_TOKEN_FILE).isEmpty()) {
-      report("admin.read.token.file needs admin.token.file: set that too");
-    }
     if (config.readToken() != null && config.readToken().equals(config.adminToken())) {
       report("admin.read.token.file holds the admin token: give each file its own token");
     }

@@ -12,8 +12,8 @@ import java.util.stream.Stream;
  * Reads settings from environment variables. The variable of a setting is {@code SYNOD_} followed
  * by its name in upper case with underscores, such as {@code SYNOD_DATA_DIR} for {@code data.dir}.
  *
- * <p>An unknown variable with this prefix is an error, because a misspelt {@code SYNOD_KEY_FILE}
- * would otherwise start a node that signs nothing.
+ * <p>An unknown variable with this prefix is an error, because a misspelt {@code SYNOD_DURABILITY}
+ * would otherwise start a node with a weaker guarantee.
  */
 public final class EnvironmentSettings {
   private static final String PREFIX = "SYNOD_";
@@ -21,8 +21,8 @@ public final class EnvironmentSettings {
   /** The variables that the launcher and the synod command read for themselves. */
   private static final List<String> NOT_SETTINGS =
       List.of(
-          "SYNOD_CA_FILE",
           "SYNOD_CLASS_PATH",
+          "SYNOD_IDENTITY",
           "SYNOD_JAVA_OPTS",
           "SYNOD_LOG_FORMAT",
           "SYNOD_LOG_LEVEL",

@@ -6,7 +6,6 @@ import io.synod.api.Authoriser;
 import io.synod.api.Durability;
 import io.synod.api.WarmUpWorkload;
 import io.synod.client.internal.protocol.Endpoint;
-import io.synod.client.internal.tls.Identity;
 import io.synod.client.internal.tls.TlsContext;
 import io.synod.codec.internal.frame.MessageKeys;
 import io.synod.codec.internal.frame.PrivateFile;
@@ -305,14 +304,7 @@ public final class NodeConfig {
       return null;
     }
     try {
-      final TlsContext context = new TlsContext(files.get(0), files.get(1), files.get(2));
-      if (context.own().role() != Identity.Role.MEMBER) {
-        problems.add(
-            "tls.certificate.file is the certificate of "
-                + context.own()
-                + ": a node needs a member's");
-      }
-      return context;
+      return new TlsContext(files.get(0), files.get(1), files.get(2));
     } catch (final IllegalArgumentException e) {
       problems.add("TLS: " + e.getMessage());
       return null;

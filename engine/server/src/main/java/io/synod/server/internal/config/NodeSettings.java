@@ -455,29 +455,15 @@ public final class NodeSettings {
   public static final Setting<String> ADMIN_TOKEN_FILE =
       add(
           optionalPath("admin.token.file"),
-          "The file with the token that admin requests need to change the cluster, take or"
-              + " download a snapshot, hash the state or transfer leadership. Keep the file private."
-              + " If empty, these requests are served on loopback only.");
+          "The private file with a token that allows all admin requests. With TLS, operators use"
+              + " their certificates, and only the console's buttons need this. Without TLS and"
+              + " this token, requests that change something are served on loopback only.");
 
   public static final Setting<String> ADMIN_READ_TOKEN_FILE =
       add(
           optionalPath("admin.read.token.file"),
-          "The file with a token that allows only reading the status and the metrics. If it"
-              + " is set, reading needs this token or the admin token. If empty, anybody may read."
-              + " It requires admin.token.file.");
-
-  public static final Setting<String> ADMIN_TLS_CERTIFICATE_FILE =
-      add(
-          optionalPath("admin.tls.certificate.file"),
-          "The PEM file with this node's certificate, followed by those of its issuers. If it"
-              + " is set, the admin API, the metrics and the console are served only with TLS. A"
-              + " renewed certificate is used within ten seconds.");
-
-  public static final Setting<String> ADMIN_TLS_KEY_FILE =
-      add(
-          optionalPath("admin.tls.key.file"),
-          "The PEM file with the private key of admin.tls.certificate.file, without a"
-              + " passphrase. Keep the file private.");
+          "The private file with a token that allows only reading the status and the metrics, for"
+              + " Prometheus and the console. Without TLS and this token, anybody may read.");
 
   public static final Setting<Long> FEED_MAX_BYTES =
       add(

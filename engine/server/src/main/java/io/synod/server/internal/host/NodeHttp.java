@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.agrona.CloseHelper;
 
-/** A node's HTTP server, which starts as soon as its port, address and TLS files are usable. */
+/** A node's HTTP server, which starts as soon as its port and address are usable. */
 final class NodeHttp implements AdminService {
   private final SideFunction opening;
   private volatile AdminService server;
@@ -38,7 +38,7 @@ final class NodeHttp implements AdminService {
 
   @Override
   public String warning() {
-    return server == null ? opening.problem() : server.warning();
+    return opening.problem();
   }
 
   @Override

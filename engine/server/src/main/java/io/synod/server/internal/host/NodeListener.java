@@ -55,10 +55,14 @@ final class NodeListener {
    * a warning instead, as it would keep running, and takes part as soon as its files are renewed.
    */
   static void checkCertificate(final NodeConfig config) {
-    if (config.tls() == null || StoredMembership.exists(config.dataDirectory())) {
+    final Identity own = config.tls() == null ? null : config.tls().own();
+    if (own != null && own.role() != Identity.Role.MEMBER) {
+      throw new IllegalArgumentException(
+          "tls.certificate.file is the certificate of " + own + ": a node needs a member's");
+    }
+    if (own == null || StoredMembership.exists(config.dataDirectory())) {
       return;
     }
-    final Identity own = config.tls().own();
     final Long clusterId = config.get(NodeSettings.CLUSTER_ID);
     final String address = config.ownEndpoint().toString();
     if (clusterId != null && clusterId != own.clusterId()) {

@@ -9,6 +9,7 @@ import io.synod.server.internal.config.NodeSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -84,17 +85,36 @@ final class NodeChecks {
   }
 
   List<Finding> findings() {
-    return List.of(core(), distance(), idle(), datagrams(), driver(), terms(), disks(), adminApi());
+    return List.of(
+        core(),
+        distance(),
+        idle(),
+        datagrams(),
+        driver(),
+        terms(),
+        disks(),
+        certificate(),
+        adminApi());
   }
 
   /** Checks the TLS files and the admin address as a starting node does. */
+  private Finding certificate() {
+    if (node.tls() == null) {
+      return Finding.unknown("TLS", "off, so nothing is authenticated or encrypted");
+    }
+    final String warning = node.tls().warning(Instant.now());
+    return warning.isEmpty()
+        ? Finding.good("TLS", node.tls().own() + ", until " + node.tls().expiry())
+        : Finding.change("TLS", node.tls().own().toString(), warning);
+  }
+
   private Finding adminApi() {
     if (node.httpPort().equals(NodeSettings.OFF)) {
       return Finding.good(ADMIN_API, "off");
     }
     try {
       AdminProvider.find().ifPresent(provider -> provider.check(node));
-      return Finding.good(ADMIN_API, "its settings and files are valid");
+      return Finding.good(ADMIN_API, "its settings are valid");
     } catch (final IllegalArgumentException e) {
       return Finding.change(ADMIN_API, "the HTTP server would not start", e.getMessage());
     }

@@ -1,20 +1,21 @@
 package io.synod.cli.internal.init;
 
 import static io.synod.server.internal.config.NodeSettings.ADMIN_READ_TOKEN_FILE;
-import static io.synod.server.internal.config.NodeSettings.ADMIN_TLS_CERTIFICATE_FILE;
-import static io.synod.server.internal.config.NodeSettings.ADMIN_TLS_KEY_FILE;
 import static io.synod.server.internal.config.NodeSettings.ADMIN_TOKEN_FILE;
-import static io.synod.server.internal.config.NodeSettings.CLIENTS_FILE;
 import static io.synod.server.internal.config.NodeSettings.CLUSTER_ID;
 import static io.synod.server.internal.config.NodeSettings.DATA_DIR;
 import static io.synod.server.internal.config.NodeSettings.HTTP_PORT;
-import static io.synod.server.internal.config.NodeSettings.KEY_FILE;
 import static io.synod.server.internal.config.NodeSettings.MEMBERS;
-import static io.synod.server.internal.config.NodeSettings.MTU;
 import static io.synod.server.internal.config.NodeSettings.NODE_ID;
+import static io.synod.server.internal.config.NodeSettings.TLS_CA_FILE;
+import static io.synod.server.internal.config.NodeSettings.TLS_CERTIFICATE_FILE;
+import static io.synod.server.internal.config.NodeSettings.TLS_KEY_FILE;
 import static io.synod.server.internal.config.NodeSettings.WARM_UP;
 
-import io.synod.cli.internal.init.CertificateAuthority.Credential;
+import io.synod.cli.internal.IdentityOption;
+import io.synod.cli.internal.cert.ClusterDirectory;
+import io.synod.cli.internal.cert.PrivateDirectory;
+import io.synod.client.internal.tls.TlsContext;
 import io.synod.server.internal.config.NodeConfig;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,23 +27,11 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Generates the secrets of a new cluster, and writes one directory for each party. A directory has
- * only the secrets that its party needs. Its settings name them by relative paths, so it can be
- * copied anywhere.
+ * Generates the settings and the tokens of a new cluster. The settings name files by relative
+ * paths, so a party's directory can be copied anywhere.
  */
 final class ClusterFiles {
-  static final String NODE_SETTINGS = "node.properties";
-  static final String CLUSTER_SETTINGS = "cluster.properties";
-  static final String OPERATOR = "operator";
-
-  private static final String KEY = "cluster.key";
-  private static final String CLIENTS = "clients.secrets";
-  private static final String ADMIN_TOKEN = "admin.token";
-  static final String READ_TOKEN = "read.token";
-  private static final String CERTIFICATE = "tls.crt";
-  private static final String PRIVATE_KEY = "tls.key";
-  static final String CA_CERTIFICATE = "ca.crt";
-  private static final int SECRET_LENGTH = 32;
+  private static final int TOKEN_LENGTH = 32;
 
   private static final String WARM_UP_ADVICE =
       """
@@ -53,39 +42,29 @@ final class ClusterFiles {
       """;
 
   private final SecureRandom random = new SecureRandom();
-  private final String key = secret();
-  private final String adminToken = secret();
-  private final String readToken = secret();
-  private final Map<String, String> clientSecrets = new LinkedHashMap<>();
   private final Map<String, String> shared = new LinkedHashMap<>();
+  private final boolean hasAdminToken;
 
   /**
-   * Generates the secrets.
+   * Draws the cluster's id.
    *
    * @param members the value of the setting {@code members}.
    * @param settings further settings of every node, which override the generated ones.
    */
   ClusterFiles(
-      final String members, final List<String> clients, final Map<String, String> settings) {
-    clients.forEach(name -> clientSecrets.put(name, secret()));
+      final String members, final boolean hasAdminToken, final Map<String, String> settings) {
+    this.hasAdminToken = hasAdminToken;
     // The id fits an int, so that JavaScript and YAML, whose numbers are doubles, keep it exact.
     shared.put(CLUSTER_ID.name(), Integer.toString(random.nextInt(1_000_000, Integer.MAX_VALUE)));
     shared.put(MEMBERS.name(), members);
-    shared.put(KEY_FILE.name(), KEY);
-    shared.put(CLIENTS_FILE.name(), CLIENTS);
-    shared.put(ADMIN_TOKEN_FILE.name(), ADMIN_TOKEN);
-    shared.put(ADMIN_READ_TOKEN_FILE.name(), READ_TOKEN);
-    shared.put(ADMIN_TLS_CERTIFICATE_FILE.name(), CERTIFICATE);
-    shared.put(ADMIN_TLS_KEY_FILE.name(), PRIVATE_KEY);
+    shared.put(TLS_CERTIFICATE_FILE.name(), TlsContext.CERTIFICATE_FILE);
+    shared.put(TLS_KEY_FILE.name(), TlsContext.KEY_FILE);
+    shared.put(TLS_CA_FILE.name(), TlsContext.AUTHORITIES_FILE);
+    shared.put(ADMIN_READ_TOKEN_FILE.name(), ClusterDirectory.READ_TOKEN);
+    if (hasAdminToken) {
+      shared.put(ADMIN_TOKEN_FILE.name(), ClusterDirectory.ADMIN_TOKEN);
+    }
     shared.putAll(settings);
-  }
-
-  static String nodeDirectory(final int id) {
-    return "node-" + id;
-  }
-
-  static String clientDirectory(final String name) {
-    return "client-" + name;
   }
 
   /** Returns the cluster id, or throws {@link IllegalArgumentException} if it is invalid. */
@@ -95,78 +74,49 @@ final class ClusterFiles {
         .parse(CLUSTER_ID);
   }
 
-  /**
-   * Writes a node's directory, and then reads it as the node will.
-   *
-   * @throws IllegalArgumentException if the node would refuse its settings.
-   */
-  void writeNode(
-      final PrivateDirectory root,
-      final int id,
-      final Path dataDirectory,
-      final Credential node,
-      final Credential ca)
-      throws IOException {
-    final Map<String, String> settings = new LinkedHashMap<>();
-    settings.put(NODE_ID.name(), Integer.toString(id));
-    settings.put(DATA_DIR.name(), dataDirectory.toString());
-    settings.putAll(shared);
-    final PrivateDirectory directory = root.createDirectory(nodeDirectory(id));
-    directory.write(
-        NODE_SETTINGS,
-        "# Node "
-            + id
-            + ". The files that these settings name are in the same directory as this file.\n"
-            + "# conf/node.properties in the release archive describes every setting.\n"
-            + lines(settings)
-            + (settings.containsKey(WARM_UP.name()) ? "" : WARM_UP_ADVICE));
-    directory.write(KEY, key + "\n");
-    directory.write(CLIENTS, lines(clientSecrets));
-    directory.write(ADMIN_TOKEN, adminToken + "\n");
-    directory.write(READ_TOKEN, readToken + "\n");
-    // With the CA in the chain, a command that is given this node's settings trusts all nodes.
-    directory.write(CERTIFICATE, node.certificate() + ca.certificate());
-    directory.write(PRIVATE_KEY, node.key());
-    NodeConfig.builder().load(directory.path().resolve(NODE_SETTINGS)).build();
-  }
-
-  /** Writes the directories of the operator, of each client and of the CA. */
-  void writeOthers(final PrivateDirectory root, final Credential ca) throws IOException {
+  /** Writes the files from which every party gets its own, now and later. */
+  void writeShared(final PrivateDirectory ca, final Path dataDirectory) throws IOException {
+    ca.write(ClusterDirectory.NODE_SETTINGS, sharedSettings(dataDirectory));
     final Map<String, String> cluster = new LinkedHashMap<>(shared);
     cluster
         .keySet()
-        .retainAll(List.of(CLUSTER_ID.name(), MEMBERS.name(), HTTP_PORT.name(), MTU.name()));
-    for (final Map.Entry<String, String> client : clientSecrets.entrySet()) {
-      final PrivateDirectory directory = root.createDirectory(clientDirectory(client.getKey()));
-      directory.write(CLUSTER_SETTINGS, "# The values for a ClientContext.\n" + lines(cluster));
-      directory.write(KEY, key + "\n");
-      directory.write("client.secret", lines(Map.ofEntries(client)));
+        .retainAll(
+            List.of(
+                CLUSTER_ID.name(),
+                MEMBERS.name(),
+                HTTP_PORT.name(),
+                TLS_CERTIFICATE_FILE.name(),
+                TLS_KEY_FILE.name(),
+                TLS_CA_FILE.name()));
+    ca.write(
+        IdentityOption.SETTINGS_FILE,
+        "# The cluster, for a client or a synod command.\n" + lines(cluster));
+    ca.write(ClusterDirectory.READ_TOKEN, token());
+    if (hasAdminToken) {
+      ca.write(ClusterDirectory.ADMIN_TOKEN, token());
     }
-
-    cluster.put(ADMIN_TOKEN_FILE.name(), ADMIN_TOKEN);
-    cluster.put(ADMIN_READ_TOKEN_FILE.name(), READ_TOKEN);
-    if (!shared.get(ADMIN_TLS_CERTIFICATE_FILE.name()).isEmpty()) {
-      cluster.put(ADMIN_TLS_CERTIFICATE_FILE.name(), CA_CERTIFICATE);
-    }
-    final PrivateDirectory operator = root.createDirectory(OPERATOR);
-    operator.write(
-        CLUSTER_SETTINGS,
-        "# Give this file to synod status and the other admin commands.\n"
-            + "# Only synod bootstrap needs a node.properties instead, for the cluster's key.\n"
-            + lines(cluster));
-    operator.write(ADMIN_TOKEN, adminToken + "\n");
-    operator.write(READ_TOKEN, readToken + "\n");
-    operator.write(CA_CERTIFICATE, ca.certificate());
-
-    final PrivateDirectory authority = root.createDirectory("ca");
-    authority.write(CA_CERTIFICATE, ca.certificate());
-    authority.write("ca.key", ca.key());
   }
 
-  private String secret() {
-    final byte[] bytes = new byte[SECRET_LENGTH];
+  /** Returns the text of a node's settings file. */
+  String nodeSettings(final int id, final Path dataDirectory) {
+    return "# Node "
+        + id
+        + ". The files that these settings name are in the same directory as this file.\n"
+        + "# conf/node.properties in the release archive describes every setting.\n"
+        + lines(Map.of(NODE_ID.name(), Integer.toString(id)))
+        + sharedSettings(dataDirectory);
+  }
+
+  private String sharedSettings(final Path dataDirectory) {
+    return lines(Map.of(DATA_DIR.name(), dataDirectory.toString()))
+        + lines(shared)
+        + (shared.containsKey(WARM_UP.name()) ? "" : WARM_UP_ADVICE);
+  }
+
+  private String token() {
+    final byte[] bytes = new byte[TOKEN_LENGTH];
     random.nextBytes(bytes);
-    return HexFormat.of().formatHex(bytes);
+    return HexFormat.of().formatHex(bytes) + "\n";
   }
 
   private static String lines(final Map<String, String> pairs) {

@@ -4,8 +4,13 @@ import io.synod.cli.internal.Arguments;
 import io.synod.cli.internal.FileProblem;
 import io.synod.cli.internal.Termination;
 import io.synod.cli.internal.UserException;
-import io.synod.cli.internal.init.CertificateAuthority.Credential;
+import io.synod.cli.internal.cert.CertCommand;
+import io.synod.cli.internal.cert.ClusterDirectory;
+import io.synod.cli.internal.cert.PrivateDirectory;
 import io.synod.client.internal.protocol.Endpoint;
+import io.synod.client.internal.tls.Identity;
+import io.synod.client.internal.tls.Identity.Role;
+import io.synod.client.internal.tls.TlsContext;
 import io.synod.server.internal.config.ClusterMember;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
@@ -38,7 +43,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "init",
     description = {
-      "Generates the settings, keys, tokens and TLS certificates of a new cluster.",
+      "Generates the settings, keys and certificates of a new cluster.",
       "DIR gets one directory for each node, for the operator, for each client and for the"
           + " certificate authority. Copy each to the host that needs it. Only their owner can"
           + " access them, and nothing is ever overwritten."
@@ -49,6 +54,7 @@ public final class InitCommand implements Callable<Integer> {
   /** The distance between the default ports of nodes on one host, which leaves room to grow. */
   private static final int PORT_STEP = 100;
 
+  private static final String OPERATOR = "operator";
   private static final Path DEFAULT_DATA_DIRECTORY = Path.of("/var/lib/synod");
 
   /** The settings that {@code --set} must not give, each with the alternative. */
@@ -79,7 +85,7 @@ public final class InitCommand implements Callable<Integer> {
       split = ",",
       paramLabel = "NAME",
       defaultValue = "app",
-      description = "The clients that get a secret, separated by commas (default: app).")
+      description = "The clients that get a certificate, separated by commas (default: app).")
   private List<String> clients;
 
   @Option(
@@ -102,9 +108,15 @@ public final class InitCommand implements Callable<Integer> {
   @Option(
       names = "--certificate-days",
       paramLabel = "DAYS",
-      defaultValue = "825",
-      description = "The validity of the nodes' certificates (default: 825).")
-  private int certificateDays;
+      description = "The validity of the certificates (default: ${DEFAULT-VALUE}).")
+  private int certificateDays = CertCommand.DEFAULT_DAYS;
+
+  @Option(
+      names = "--admin-token",
+      description =
+          "Also generate an admin token, which the console's buttons need. Unlike an operator's"
+              + " certificate, it is stored on every node and cannot be revoked.")
+  private boolean hasAdminToken;
 
   private List<ClusterMember> members;
 
@@ -118,7 +130,7 @@ public final class InitCommand implements Callable<Integer> {
     }
     try {
       members = NodeConfig.builder().set(NodeSettings.MEMBERS, memberList).parseMembers();
-      final ClusterFiles files = new ClusterFiles(memberList, clients, settings);
+      final ClusterFiles files = new ClusterFiles(memberList, hasAdminToken, settings);
       Termination.guard(() -> write(files));
       printNextSteps(files.clusterId(), spec.commandLine().getOut());
       return 0;
@@ -134,13 +146,14 @@ public final class InitCommand implements Callable<Integer> {
   }
 
   private void checkOptions() {
-    Arguments.checkRange(
-        spec, "--certificate-days", certificateDays, 1, CertificateAuthority.VALIDITY_DAYS - 1);
+    Arguments.checkRange(spec, "--certificate-days", certificateDays, 1, CertCommand.MAX_DAYS);
     for (final String name : clients) {
       Arguments.check(
           spec,
-          name.matches("[A-Za-z0-9._-]{1,64}"),
-          "--clients: '" + name + "' must be 1 to 64 ASCII letters, digits and the characters ._-");
+          name.matches(Identity.NAME),
+          "--clients: '"
+              + name
+              + "' must be 1 to 64 ASCII letters, digits and the characters ._@-");
     }
     settings.forEach(
         (name, value) -> {
@@ -185,16 +198,25 @@ public final class InitCommand implements Callable<Integer> {
     return String.join(",", entries);
   }
 
-  private Path write(final ClusterFiles files) throws IOException, InterruptedException {
+  private Path write(final ClusterFiles files) throws IOException {
     final PrivateDirectory root = PrivateDirectory.beside(directory.toAbsolutePath());
     try {
-      try (CertificateAuthority ca = new CertificateAuthority(root, files.clusterId())) {
-        for (final ClusterMember member : members) {
-          final int id = member.member().id();
-          final Credential credential = ca.issue(id, member.endpoint(), certificateDays);
-          files.writeNode(root, id, dataDirectoryOf(member), credential, ca.own());
-        }
-        files.writeOthers(root, ca.own());
+      files.writeShared(root.directory(ClusterDirectory.AUTHORITY), baseDataDirectory());
+      final List<String> names = members.stream().map(each -> each.endpoint().host()).toList();
+      final ClusterDirectory cluster =
+          ClusterDirectory.create(root.path(), files.clusterId(), names);
+      for (final ClusterMember member : members) {
+        final String text = files.nodeSettings(member.member().id(), dataDirectoryOf(member));
+        cluster.add(
+            nameOf(member), Role.MEMBER, member.endpoint().toString(), text, certificateDays);
+        // This refuses the settings that the node would refuse.
+        NodeConfig.builder()
+            .load(root.path().resolve(nameOf(member)).resolve(ClusterDirectory.NODE_SETTINGS))
+            .build();
+      }
+      cluster.add(OPERATOR, Role.OPERATOR, "admin", null, certificateDays);
+      for (final String name : clients) {
+        cluster.add("client-" + name, Role.CLIENT, name, null, certificateDays);
       }
       return Files.move(root.path(), directory);
     } finally {
@@ -202,14 +224,20 @@ public final class InitCommand implements Callable<Integer> {
     }
   }
 
+  private static String nameOf(final ClusterMember member) {
+    return "node-" + member.member().id();
+  }
+
+  private Path baseDataDirectory() {
+    if (dataDirectory != null) {
+      return dataDirectory;
+    }
+    return isLocal() ? directory.toAbsolutePath().resolve("data") : DEFAULT_DATA_DIRECTORY;
+  }
+
   private Path dataDirectoryOf(final ClusterMember member) {
-    final Path base =
-        dataDirectory != null
-            ? dataDirectory
-            : isLocal() ? directory.toAbsolutePath().resolve("data") : DEFAULT_DATA_DIRECTORY;
-    return isLocal() || sharesHost(member)
-        ? base.resolve(ClusterFiles.nodeDirectory(member.member().id()))
-        : base;
+    final Path base = baseDataDirectory();
+    return isLocal() || sharesHost(member) ? base.resolve(nameOf(member)) : base;
   }
 
   private boolean sharesHost(final ClusterMember member) {
@@ -229,14 +257,14 @@ public final class InitCommand implements Callable<Integer> {
     for (final ClusterMember member : members) {
       out.printf(
           row,
-          ClusterFiles.nodeDirectory(member.member().id()),
+          nameOf(member),
           "for " + member.endpoint() + ", with data in " + dataDirectoryOf(member));
     }
-    out.printf(row, ClusterFiles.OPERATOR, "for admin commands, the console and Prometheus");
-    clients.forEach(name -> out.printf(row, ClusterFiles.clientDirectory(name), "for a client"));
-    out.printf(row, "ca", "issues further certificates; keep it off the nodes");
+    out.printf(row, OPERATOR, "for admin commands, the console and Prometheus");
+    clients.forEach(name -> out.printf(row, "client-" + name, "for a client"));
+    out.printf(row, "ca", "for synod cert; keep it off the nodes");
     out.println(
-        "The nodes' certificates expire on "
+        "The certificates expire on "
             + LocalDate.now(ZoneOffset.UTC).plusDays(certificateDays)
             + ".");
     out.println();
@@ -247,10 +275,7 @@ public final class InitCommand implements Callable<Integer> {
       printInstallation(out);
     }
     out.println("Check the cluster:");
-    out.println(
-        "  synod status "
-            + quote(
-                directory.resolve(ClusterFiles.OPERATOR).resolve(ClusterFiles.CLUSTER_SETTINGS)));
+    out.println("  synod status --identity " + quote(directory.resolve(OPERATOR)));
     printConsole(out);
   }
 
@@ -282,23 +307,23 @@ public final class InitCommand implements Callable<Integer> {
       return;
     }
     final Endpoint first = members.get(0).endpoint();
-    final Path operator = directory.resolve(ClusterFiles.OPERATOR);
-    final boolean hasTls = !"".equals(settings.get(NodeSettings.ADMIN_TLS_CERTIFICATE_FILE.name()));
+    final Path operator = directory.resolve(OPERATOR);
     out.println(
         "Open the console with the token in "
-            + operator.resolve(ClusterFiles.READ_TOKEN)
-            + (hasTls
-                ? ", in a browser that trusts " + operator.resolve(ClusterFiles.CA_CERTIFICATE)
-                : "")
+            + operator.resolve(ClusterDirectory.READ_TOKEN)
+            + ", in a browser that trusts "
+            + operator.resolve(TlsContext.AUTHORITIES_FILE)
             + ":");
     out.println(
-        (hasTls ? "  https://" : "  http://")
-            + (port.equals(NodeSettings.AUTO) ? first.toString() : first.host() + ":" + port)
+        "  https://"
+            + first.host()
+            + ":"
+            + (port.equals(NodeSettings.AUTO) ? first.port() + 1 : port)
             + "/");
   }
 
   private Path localPath(final ClusterMember member) {
-    return directory.resolve(ClusterFiles.nodeDirectory(member.member().id()));
+    return directory.resolve(nameOf(member));
   }
 
   private String nodeCommand(final Path nodeDirectory) {
@@ -311,7 +336,7 @@ public final class InitCommand implements Callable<Integer> {
                 ? ""
                 : " --class-path " + quote(Path.of(home, "examples", "synod-examples.jar"));
     return "synod node "
-        + quote(nodeDirectory.resolve(ClusterFiles.NODE_SETTINGS))
+        + quote(nodeDirectory.resolve(ClusterDirectory.NODE_SETTINGS))
         + classPath
         + " --set bootstrap=true";
   }

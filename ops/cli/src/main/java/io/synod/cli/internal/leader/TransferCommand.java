@@ -4,6 +4,7 @@ import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.AdminOptions;
 import io.synod.cli.internal.Arguments;
 import io.synod.cli.internal.ClusterOptions;
+import io.synod.cli.internal.IdentityOption;
 import io.synod.cli.internal.SettingsSources;
 import io.synod.cli.internal.UserException;
 import io.synod.cli.internal.status.ClusterFinder;
@@ -57,9 +58,10 @@ final class TransferCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     final boolean isFile = nodes.size() == 1 && Files.isRegularFile(Path.of(nodes.get(0)));
-    final Path config = isFile ? Path.of(nodes.remove(0)) : null;
-    if (isFile
-        || (nodes.isEmpty() && named.isEmpty() && SettingsSources.isClusterInEnvironment())) {
+    final boolean isUnnamed = nodes.isEmpty() && named.isEmpty();
+    final Path implied = isUnnamed ? IdentityOption.settingsOf(spec) : null;
+    final Path config = isFile ? Path.of(nodes.remove(0)) : implied;
+    if (config != null || (isUnnamed && SettingsSources.isClusterInEnvironment())) {
       ClusterOptions.of(config).adminEndpoints().forEach(each -> nodes.add(each.toString()));
     }
     nodes.addAll(named);

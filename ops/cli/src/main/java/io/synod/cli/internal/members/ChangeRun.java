@@ -19,7 +19,7 @@ import org.agrona.CloseHelper;
  * Sends one change to whichever node leads, and repeats it until the outcome is known. Every
  * attempt has the same request id, so the change takes effect at most once.
  */
-final class ChangeRun implements AutoCloseable {
+public final class ChangeRun implements AutoCloseable {
   private static final long RETRY_INTERVAL_MS = 100;
   private static final int PERCENT = 100;
 
@@ -44,7 +44,7 @@ final class ChangeRun implements AutoCloseable {
    * @param out receives the changes of the configuration as they are seen.
    * @param err receives what the run is waiting for.
    */
-  ChangeRun(
+  public ChangeRun(
       final ClusterFinder finder,
       final boolean waitsForMembers,
       final PrintWriter out,
@@ -62,7 +62,7 @@ final class ChangeRun implements AutoCloseable {
    *
    * @throws UserException if the change is rejected.
    */
-  ClusterView apply(final ChangeRequest request, final Duration timeout)
+  public ClusterView apply(final ChangeRequest request, final Duration timeout)
       throws InterruptedException {
     final long startNs = System.nanoTime();
     shown = finder.find().membership();

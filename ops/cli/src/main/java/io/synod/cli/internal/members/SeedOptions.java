@@ -3,6 +3,7 @@ package io.synod.cli.internal.members;
 import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.AdminOptions;
 import io.synod.cli.internal.ClusterOptions;
+import io.synod.cli.internal.IdentityOption;
 import io.synod.cli.internal.SettingsSources;
 import io.synod.cli.internal.status.ClusterFinder;
 import io.synod.client.internal.protocol.Endpoint;
@@ -19,7 +20,7 @@ import picocli.CommandLine.Spec;
  * The options that name a cluster, for commands whose positional arguments mean something else.
  * Without them, the {@code SYNOD_} environment variables name it.
  */
-final class SeedOptions {
+public final class SeedOptions {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
 
@@ -53,13 +54,21 @@ final class SeedOptions {
     return ClusterOptions.of(source == null ? null : source.config).nodeId();
   }
 
-  ClusterFinder finder() {
-    if (source == null && !SettingsSources.isClusterInEnvironment()) {
+  /** Returns true if an option or the environment names a cluster. */
+  public boolean isGiven() {
+    return source != null
+        || SettingsSources.isClusterInEnvironment()
+        || IdentityOption.settingsOf(spec) != null;
+  }
+
+  public ClusterFinder finder() {
+    if (!isGiven()) {
       throw new ParameterException(
-          spec.commandLine(), "specify the cluster with --nodes=HOST:PORT or with --config=FILE");
+          spec.commandLine(),
+          "specify the cluster with --nodes=HOST:PORT, --config=FILE or --identity=DIR");
     }
     if (source == null || source.nodes == null) {
-      final Path config = source == null ? null : source.config;
+      final Path config = source == null ? IdentityOption.settingsOf(spec) : source.config;
       return new ClusterFinder(admin.client(config), ClusterOptions.of(config).adminEndpoints());
     }
     final AdminClient client = admin.client(null);

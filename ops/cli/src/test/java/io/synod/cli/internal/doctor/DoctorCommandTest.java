@@ -5,14 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.cli.internal.CommandRun;
 import io.synod.cli.internal.doctor.Finding.Verdict;
+import io.synod.client.internal.tls.Identity;
+import io.synod.client.internal.tls.TestAuthority;
 import io.synod.server.internal.config.NodeConfig;
-import io.synod.server.internal.config.NodeSettings;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -24,19 +25,17 @@ class DoctorCommandTest {
   @TempDir private Path root;
 
   @Test
-  void shouldReportACertificateThatTheNodeWouldRefuse() throws IOException {
-    final Path file = Files.writeString(root.resolve("tls"), "no certificate");
-    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
-    final NodeConfig node =
-        settings("1=127.0.0.1:9000")
-            .set("profile", "small")
-            .set(NodeSettings.ADMIN_TLS_CERTIFICATE_FILE.name(), file.toString())
-            .set(NodeSettings.ADMIN_TLS_KEY_FILE.name(), file.toString())
-            .build();
+  void shouldReportACertificateThatPeersWouldRefuse() {
+    final NodeConfig.Builder builder = settings("1=127.0.0.1:9000").set("profile", "small");
+    final Path files =
+        new TestAuthority(root, 1)
+            .issue(Identity.Role.MEMBER, "127.0.0.1:9000", Duration.ofDays(-1));
+    TestAuthority.settingsOf(files).forEach(builder::set);
+    final NodeConfig node = builder.build();
     final StringWriter out = new StringWriter();
     DoctorCommand.print(
         new NodeChecks(node, new SystemFiles(root), 2, null).findings(), new PrintWriter(out));
-    assertTrue(out.toString().contains("the HTTP server would not start"), out.toString());
+    assertTrue(out.toString().contains("expired at"), out.toString());
   }
 
   @Test

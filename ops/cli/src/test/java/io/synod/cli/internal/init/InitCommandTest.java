@@ -2,7 +2,6 @@ package io.synod.cli.internal.init;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.cli.internal.CommandRun;
@@ -41,7 +40,7 @@ class InitCommandTest {
             "synod node /etc/synod-node-3/node.properties",
             "systemd",
             "operator/ca.crt",
-            "https://a.example:9000/")) {
+            "https://a.example:9001/")) {
       assertTrue(run.out().contains(step), run.out());
     }
 
@@ -65,13 +64,14 @@ class InitCommandTest {
     assertEquals(load(root, 1).fingerprint(), third.fingerprint());
     assertEquals(8192, third.mtu());
     assertFalse(third.bootstrap());
-    assertNotEquals(read(root, "operator/admin.token"), read(root, "operator/read.token"));
     assertEquals(
-        read(root, "client-ann/client.secret") + read(root, "client-bob/client.secret"),
-        read(root, "node-1/clients.secrets"));
-    assertEquals(
-        List.of("client.secret", "cluster.key", "cluster.properties"),
+        List.of("ca.crt", "cluster.properties", "tls.crt", "tls.key"),
         names(root.resolve("client-ann")));
+    assertEquals(
+        List.of("ca.crt", "node.properties", "read.token", "tls.crt", "tls.key"),
+        names(root.resolve("node-1")));
+    assertEquals("member a.example:9100", third.tls().own().toString());
+    assertEquals(third.clusterId(), third.tls().own().clusterId());
 
     final X509Certificate second = certificate(root.resolve("node-2/tls.crt"));
     second.verify(certificate(root.resolve("operator/ca.crt")).getPublicKey());
@@ -101,8 +101,15 @@ class InitCommandTest {
   @Tag("slow")
   void shouldLeaveNoSecretsBehindAfterALateFailure() throws IOException {
     assertFails(init("--hosts=a --set=lease.mss=1"), 1, "did you mean lease.ms?");
-    assertFails(init("--hosts=a,b_c"), 1, "the certificate of node-2 cannot be created");
     assertEquals(List.of(), names(parent));
+  }
+
+  @Test
+  void shouldGenerateAnAdminTokenOnRequest() throws IOException {
+    assertEquals(0, init("--hosts=a --admin-token").exitCode());
+    final Path root = parent.resolve("c");
+    assertEquals(read(root, "operator/admin.token").strip(), load(root, 1).adminToken());
+    assertFalse(Files.exists(root.resolve("client-app/admin.token")));
   }
 
   @Test

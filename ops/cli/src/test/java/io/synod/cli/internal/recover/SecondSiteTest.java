@@ -183,7 +183,6 @@ class SecondSiteTest {
   private CommandRun run(final String... arguments) {
     final List<String> all = new ArrayList<>(List.of(arguments));
     all.add("--token=" + secure.get("admin.token.file"));
-    all.add("--ca-cert=" + secure.get("admin.tls.certificate.file"));
     return CommandRun.of(all.toArray(String[]::new));
   }
 

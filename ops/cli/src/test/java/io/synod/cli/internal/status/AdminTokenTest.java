@@ -54,7 +54,7 @@ class AdminTokenTest {
 
   @Test
   @Tag("slow")
-  void shouldTakeTlsAndTokensFromTheSettingsAndExplainEachRefusal() throws IOException {
+  void shouldTakeTokensFromTheSettingsAndExplainEachRefusal() throws IOException {
     final TestSecrets secrets = new TestSecrets(directory);
     final Map<String, String> secure = secrets.settings();
     final NodeContext context = context(directory);
@@ -63,7 +63,6 @@ class AdminTokenTest {
     secure.forEach((name, value) -> settings.append(name + "=" + value + "\n"));
     final Path config = secrets.write("node.properties", settings.toString());
     final String admin = endpoint.replace("127.0.0.1", TestSecrets.ADMIN_HOST);
-    final String trust = "--ca-cert=" + secure.get("admin.tls.certificate.file");
     final String read = "--token=" + secure.get("admin.read.token.file");
 
     try (SynodNode node = SynodNode.launch(context, new SumMachine())) {
@@ -74,14 +73,11 @@ class AdminTokenTest {
       final CommandRun change =
           CommandRun.of("members", "add", "127.0.0.1:1", "--config=" + config);
       assertEquals(0, change.exitCode(), change.err());
-      assertEquals(0, CommandRun.of("members", "list", "--nodes=" + admin, trust, read).exitCode());
+      assertEquals(0, CommandRun.of("members", "list", "--nodes=" + admin, read).exitCode());
 
-      assertFails("only with TLS", "members", "list", "--nodes=" + admin, read);
-      assertFails("not trusted", "members", "list", "--nodes=" + admin, "--tls", read);
-      assertFails("admin.bind.address", "members", "list", "--nodes=" + endpoint, trust, read);
-      assertFails("token is missing", "backup", directory + "/backup", "--nodes=" + admin, trust);
-      assertFails("read token does not allow", "snapshot", "take", admin, trust, read);
-      assertFails("no such file", "snapshot", "take", admin, "--ca-cert=" + directory + "/none");
+      assertFails("admin.bind.address", "members", "list", "--nodes=" + endpoint, read);
+      assertFails("token is missing", "backup", directory + "/backup", "--nodes=" + admin);
+      assertFails("read token does not allow", "snapshot", "take", admin, read);
     }
   }
 
