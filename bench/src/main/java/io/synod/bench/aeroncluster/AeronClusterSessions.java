@@ -1,11 +1,13 @@
 package io.synod.bench.aeroncluster;
 
+import io.aeron.Aeron;
 import io.aeron.cluster.client.AeronCluster;
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.ThreadingMode;
 import io.aeron.logbuffer.BufferClaim;
 import io.aeron.logbuffer.Header;
 import io.synod.bench.load.Connection;
 import io.synod.bench.load.RoundRobinConnection;
-import io.synod.client.internal.net.ClientDriver;
 import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
 import java.net.SocketException;
@@ -17,9 +19,8 @@ import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
 /**
- * Many sessions of Aeron Cluster, which are used round-robin. As in Synod, each has its own ingress
- * and egress stream. They run on the media driver that Synod's clients share. That driver skips
- * their idle ingress streams, but visits every egress stream in every cycle, as Aeron's own does.
+ * Many sessions of Aeron Cluster, which are used round-robin. Each has its own ingress and egress
+ * stream. They share one stock media driver with its own thread.
  */
 public final class AeronClusterSessions implements Connection {
   private static final String SHORT_TERMS = "term-length=64k";
@@ -36,7 +37,17 @@ public final class AeronClusterSessions implements Connection {
   /** All sessions share one socket, as Synod's do, so their egress streams need different ids. */
   private final int egressPort = freePort();
 
-  private final ClientDriver driver = new ClientDriver(null, true, true);
+  private final MediaDriver driver =
+      MediaDriver.launchEmbedded(
+          new MediaDriver.Context()
+              .threadingMode(ThreadingMode.SHARED)
+              .termBufferSparseFile(true)
+              .dirDeleteOnShutdown(true));
+  private final Aeron aeron =
+      Aeron.connect(
+          new Aeron.Context()
+              .aeronDirectoryName(driver.aeronDirectoryName())
+              .useConductorAgentInvoker(true));
   private final List<AeronCluster.AsyncConnect> connecting = new ArrayList<>();
   private final List<Session> sessions = new ArrayList<>();
   private final BufferClaim claim = new BufferClaim();
@@ -75,14 +86,14 @@ public final class AeronClusterSessions implements Connection {
       claim.buffer().putLong(start, ++sequence, ByteOrder.LITTLE_ENDIAN);
       claim.commit();
     }
-    session.wakeDriver();
+
     return isClaimed ? sequence : 0;
   }
 
   @Override
   public int poll(final ReplyHandler handler) {
     replies = handler;
-    int work = driver.invoke() + connect();
+    int work = aeron.conductorAgentInvoker().invoke() + connect();
     final long nowNs = System.nanoTime();
     for (int i = Math.min(sessions.size(), RoundRobinConnection.MAX_POLLED); i > 0; i--) {
       nextToPoll = nextToPoll + 1 < sessions.size() ? nextToPoll + 1 : 0;
@@ -97,7 +108,7 @@ public final class AeronClusterSessions implements Connection {
     for (final Session session : sessions) {
       CloseHelper.quietClose(session.cluster);
     }
-    driver.close();
+    CloseHelper.closeAll(aeron, driver);
   }
 
   private int connect() {
@@ -105,7 +116,7 @@ public final class AeronClusterSessions implements Connection {
       connecting.add(
           AeronCluster.asyncConnect(
               new AeronCluster.Context()
-                  .aeron(driver.aeron())
+                  .aeron(aeron)
                   .ownsAeronClient(false)
                   .messageTimeoutNs(TIMEOUT_NS)
                   .ingressChannel("aeron:udp?" + SHORT_TERMS)
@@ -119,7 +130,7 @@ public final class AeronClusterSessions implements Connection {
       final AeronCluster cluster = connecting.get(i).poll();
       if (cluster != null) {
         connecting.remove(i);
-        cluster.egressSubscription().forEachImage(driver.guard()::trust);
+
         sessions.add(new Session(cluster));
         work++;
       }
@@ -157,13 +168,8 @@ public final class AeronClusterSessions implements Connection {
       if (nowNs - keptAliveNs > KEEP_ALIVE_NS) {
         keptAliveNs = nowNs;
         cluster.sendKeepAlive();
-        wakeDriver();
       }
       return cluster.pollEgress();
-    }
-
-    void wakeDriver() {
-      driver.guard().activity().onOffer(cluster.ingressPublication());
     }
   }
 }

@@ -105,11 +105,11 @@ final class FailoverTrial extends SituationTrial {
 
   /** The first client to connect is the scout, and the measured one follows it. */
   private void measureSharedDriver() throws IOException, InterruptedException {
-    try (Connection scout = new SynodConnection(system.cluster().client().sharedDriver(true));
+    try (Connection scout = new SynodConnection(system.cluster().client());
         LoadRun scoutLoad =
             LoadRun.start(scout, trial.source().first(1), Pacing.closed(1), Idle.BACK_OFF)) {
       scoutLoad.awaitFirstReply();
-      try (Connection other = new SynodConnection(system.cluster().client().sharedDriver(true));
+      try (Connection other = new SynodConnection(system.cluster().client());
           LoadRun run = startLoad(other)) {
         repeat(KILLED + ", shared driver", 1, this::kill);
         run.finish("");

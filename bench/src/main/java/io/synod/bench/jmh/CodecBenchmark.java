@@ -1,9 +1,5 @@
 package io.synod.bench.jmh;
 
-import io.synod.codec.internal.client.CommandsEncoder;
-import io.synod.codec.internal.frame.ClientFrame;
-import io.synod.codec.internal.frame.DropReason;
-import io.synod.codec.internal.frame.FrameWriter;
 import io.synod.codec.internal.peer.AcceptDecoder;
 import io.synod.codec.internal.peer.AcceptEncoder;
 import io.synod.codec.internal.peer.Durability;
@@ -30,8 +26,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.infra.Blackhole;
 
 /**
- * Measures encoding, decoding, checksums and signatures, for a client command and for the Accept
- * that every commit needs. Both carry 64 bytes.
+ * Measures encoding, decoding and the checksum of the Accept that every commit needs. It carries 64
+ * bytes.
  *
  * <p>One operation takes about as long as reading the clock. Percentiles are therefore sampled for
  * batches of 1,000 messages at separate offsets, so a result in microseconds equals nanoseconds per
@@ -45,9 +41,6 @@ public class CodecBenchmark extends ForkedBenchmark {
   private static final int BATCH = 1_000;
   private static final int STRIDE = 256;
 
-  /** The length of the message header, the fixed block, the entry header and the command. */
-  private static final int COMMAND_LENGTH = 8 + CommandsEncoder.BLOCK_LENGTH + 8 + VALUE_LENGTH;
-
   private final UnsafeBuffer messages = new UnsafeBuffer(new byte[BATCH * STRIDE]);
   private final UnsafeBuffer value = new UnsafeBuffer(new byte[VALUE_LENGTH]);
   private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
@@ -60,31 +53,13 @@ public class CodecBenchmark extends ForkedBenchmark {
           new WireConfig(1, Configuration.servers(1, 2, 3), 1, Durability.REPLICATED, VALUE_LENGTH),
           1,
           new ClaimOutput());
-  private final UnsafeBuffer command = new UnsafeBuffer(ByteBuffer.allocateDirect(STRIDE));
-  private final FrameWriter frameWriter = new FrameWriter();
-  private final ClientFrame frame = new ClientFrame();
+
   private long instance;
 
   /** Prepares the messages that the decoding benchmarks read. */
   @Setup
   public void encodeAll() {
     encodeThousandAccepts();
-    new CommandsEncoder()
-        .wrapAndApplyHeader(command, 0, new io.synod.codec.internal.client.MessageHeaderEncoder());
-    checksumCommand();
-  }
-
-  /** Writes the cluster id and the checksum into a client message with one command. */
-  @Benchmark
-  public int checksumCommand() {
-    frameWriter.put(1, command, 0, COMMAND_LENGTH);
-    return COMMAND_LENGTH;
-  }
-
-  /** Validates that message, which is the first thing a node does with it. */
-  @Benchmark
-  public DropReason checkCommand() {
-    return frame.wrap(command, 0, COMMAND_LENGTH);
   }
 
   /** Encodes an Accept with the SBE encoder alone. */

@@ -50,7 +50,6 @@ public final class InvokedCluster implements AutoCloseable {
           cluster.connect(
               cluster
                   .clientContext(1, 2, 3)
-                  .mtuLength(MTU)
                   .replyListener((sequence, instance, buffer, offset, length) -> replied = sequence)
                   .queryListener((number, instance, buffer, offset, length) -> answered = number));
       cluster.await("a connection", client::isConnected);

@@ -128,11 +128,9 @@ public final class LoadCommand implements Callable<Integer> {
   private ClientContext client() {
     final ClientContext client =
         new ClientContext()
-            .keyFile(key)
             .clusterId(cluster.clusterId(clusterId))
             .ingressEndpoints(
-                cluster.endpoints().stream().map(Endpoint::toString).toArray(String[]::new))
-            .mtuLength(cluster.mtu(mtu));
+                cluster.endpoints().stream().map(Endpoint::toString).toArray(String[]::new));
     if (useSharedMemory) {
       cluster.byMemory(client);
     }

@@ -51,7 +51,6 @@ public final class SessionPool implements AutoCloseable {
                     new SynodConnection(
                         overrides.apply(
                             withScaledTimeouts(clients.get(), count)
-                                .sharedDriver(count > 1)
                                 .maxCommandLength(CommandSource.MAX_LENGTH)
                                 .maxInFlightCommands(share)
                                 .maxInFlightBytes(

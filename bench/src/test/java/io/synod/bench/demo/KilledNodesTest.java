@@ -110,7 +110,6 @@ class KilledNodesTest {
             .clusterId(LoopbackCluster.CLUSTER_ID)
             .ingressEndpoints(
                 cluster.endpoints().stream().map(Endpoint::toString).toArray(String[]::new))
-            .mtuLength(LoopbackCluster.MTU)
             .replyListener(
                 (sequence, instance, buffer, offset, length) -> {
                   replied++;

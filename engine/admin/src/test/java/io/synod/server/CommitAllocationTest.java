@@ -265,7 +265,7 @@ class CommitAllocationTest {
   }
 
   private ClientContext clientContext() {
-    return cluster.clientContext(1, 2, 3).sharedDriver(driverMode == DriverMode.DEDICATED);
+    return cluster.clientContext(1, 2, 3);
   }
 
   private void run(final LongSupplier send, final int count) {

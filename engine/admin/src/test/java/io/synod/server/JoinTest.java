@@ -215,8 +215,7 @@ class JoinTest {
   private void commit(final TestCluster cluster, final int... ids) {
     final long commands =
         Arrays.stream(ids).mapToLong(id -> cluster.machine(id).commands()).max().orElseThrow();
-    try (SynodClient client =
-        SynodClient.connect(cluster.clientContext(ids[0]).keyFile(directory.resolve("keys")))) {
+    try (SynodClient client = SynodClient.connect(cluster.clientContext(ids[0]))) {
       final UnsafeBuffer command = new UnsafeBuffer(new byte[8]);
       cluster.await("an offer", () -> client.poll() >= 0 && client.offer(command, 0, 8) > 0);
       cluster.await(

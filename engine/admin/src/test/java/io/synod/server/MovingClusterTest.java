@@ -88,10 +88,7 @@ class MovingClusterTest {
         UdpRelay mapping = new UdpRelay(MAPPED_PORT, BASE_PORT + 10, 2);
         AsyncClient mapped =
             AsyncClient.launch(
-                cluster
-                    .clientContext()
-                    .ingressEndpoints("127.0.0.1:" + MAPPED_PORT)
-                    .sharedDriver(true));
+                cluster.clientContext().ingressEndpoints("127.0.0.1:" + MAPPED_PORT));
         FeedSubscriber subscriber =
             FeedSubscriber.connect(cluster.clientContext(1), 1, this::onEvent)) {
       feed = subscriber;

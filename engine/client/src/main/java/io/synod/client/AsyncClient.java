@@ -3,9 +3,7 @@ package io.synod.client;
 import io.synod.api.ReadConsistency;
 import io.synod.client.internal.Request;
 import io.synod.client.internal.RequestLoop;
-import io.synod.client.internal.core.ClientConfig;
 import io.synod.client.internal.core.SessionToken;
-import io.synod.client.internal.net.AeronConnector;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -45,12 +43,12 @@ public final class AsyncClient implements AutoCloseable {
    * @throws IllegalArgumentException if settings are invalid; the message lists all of them.
    */
   public static AsyncClient launch(final ClientContext context) {
-    final ClientConfig config = context.validate();
+
     final RequestLoop loop =
         new RequestLoop(
-            new AeronConnector(config, context.transport()),
+            context.connector(),
             context.listeners(),
-            config.maxInFlightCommands(),
+            context.maxInFlightCommands(),
             context.idleStrategy());
     loop.start();
     return new AsyncClient(loop);

@@ -4,13 +4,12 @@ import io.synod.client.internal.ClientJvmFlags;
 import io.synod.client.internal.core.ClientConfig;
 import io.synod.client.internal.core.ClientListeners;
 import io.synod.client.internal.core.SessionToken;
-import io.synod.client.internal.net.TransportConfig;
-import io.synod.client.internal.protocol.ClientLimits;
+import io.synod.client.internal.net.NetworkConnector;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.client.internal.tls.Identity;
 import io.synod.client.internal.tls.TlsContext;
+import io.synod.codec.internal.frame.ClientFrame;
 import io.synod.codec.internal.frame.CommandEntry;
-import io.synod.codec.internal.frame.MessageKeys;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -30,11 +29,8 @@ import org.agrona.concurrent.IdleStrategy;
  */
 public final class ClientContext {
   /** The upper limit of {@link #maxCommandLength}, in bytes. */
-  public static final int MAX_COMMAND_LENGTH = ClientLimits.MAX_COMMAND_LENGTH;
+  public static final int MAX_COMMAND_LENGTH = ClientFrame.MAX_PAYLOAD_LENGTH;
 
-  private static final int MIN_MTU = 1024;
-  private static final int MAX_MTU = 65504;
-  private static final int FRAME_ALIGNMENT = 32;
   private static final int MAX_IN_FLIGHT_COMMANDS = 1 << 20;
   private static final int IDLE_SPINS = 10;
   private static final int IDLE_YIELDS = 20;
@@ -44,11 +40,9 @@ public final class ClientContext {
   private long clusterId;
   private List<String> ingressEndpoints = List.of();
   private final Map<String, Path> localNodes = new LinkedHashMap<>();
-  private Path aeronDirectory;
-  private boolean sharedDriver;
-  private boolean driverTuning = true;
+
   private IdleStrategy idleStrategy;
-  private int mtuLength = 1408;
+
   private int maxCommandLength = 64 * 1024;
   private int maxInFlightCommands = 1024;
   private int maxInFlightBytes = 4 << 20;
@@ -56,7 +50,7 @@ public final class ClientContext {
   private long idleKeepAliveIntervalMs = 1000;
   private long leaderTimeoutMs = 400;
   private Credentials credentials = Credentials.NONE;
-  private Path keyFile;
+
   private List<Path> tlsFiles = List.of();
   private TlsContext tls;
   private String resumeToken = "";
@@ -85,9 +79,8 @@ public final class ClientContext {
 
   /**
    * Sets the nodes' addresses, as {@code host:port} with the ports in their {@code members}
-   * setting. Write an IPv6 address in brackets. One running node is enough to find the leader, but
-   * list all nodes: the client learns of others only through redirects, so it cannot start or fail
-   * over while all listed nodes are down.
+   * setting, or the address of a load balancer. Write an IPv6 address in brackets. One running node
+   * is enough to find all members, but the client cannot start while all listed nodes are down.
    *
    * @param endpoints each is one address, or several that are separated by commas.
    */
@@ -101,8 +94,9 @@ public final class ClientContext {
   }
 
   /**
-   * Declares that a node runs on this host under the same user. The client reaches that node only
-   * through shared memory, which saves each side two system calls per round trip.
+   * Declares that a node runs on this host under the same user. The client reaches that node
+   * through shared memory, which saves each side two system calls per round trip. This needs the
+   * dependency {@code io.aeron:aeron-client}.
    *
    * @param endpoint the node's endpoint, exactly as in the nodes' {@code members}.
    * @param aeronDirectory the node's {@code aeron.dir}.
@@ -113,52 +107,12 @@ public final class ClientContext {
   }
 
   /**
-   * Sets the directory of an external Aeron media driver. The default, null, embeds a driver. Synod
-   * cannot validate the datagrams that an external driver receives.
-   */
-  public ClientContext aeronDirectory(final Path directory) {
-    aeronDirectory = directory;
-    return this;
-  }
-
-  /**
-   * Sets whether to share one embedded media driver, which has its own thread, with the other
-   * clients in this process that set this option. Use it for many clients. By default, each client
-   * has its own driver and runs it in {@link SynodClient#poll}, which gives the lowest latency.
-   * This option cannot be combined with {@link #aeronDirectory}.
-   */
-  public ClientContext sharedDriver(final boolean shared) {
-    sharedDriver = shared;
-    return this;
-  }
-
-  /**
-   * Sets whether Synod tunes the embedded media driver for low latency, which is the default. If
-   * this is false, the driver runs Aeron's stock duty cycle. Datagrams are validated either way.
-   * The system property {@code synod.driver.tuning=false} switches the tuning off for the whole
-   * JVM.
-   */
-  public ClientContext driverTuning(final boolean enabled) {
-    driverTuning = enabled;
-    return this;
-  }
-
-  /**
    * Sets how the thread of an {@link AsyncClient} idles. The default backs off to 1 ms and costs
    * almost no CPU time. A yielding or spinning strategy lowers latency. Do not share an instance
    * between clients.
    */
   public ClientContext idleStrategy(final IdleStrategy strategy) {
     idleStrategy = strategy;
-    return this;
-  }
-
-  /**
-   * Sets the maximum datagram length in bytes: a multiple of 32 from 1024 to 65504. The default of
-   * 1408 suits Ethernet, and 8192 suits loopback.
-   */
-  public ClientContext mtuLength(final int bytes) {
-    mtuLength = bytes;
     return this;
   }
 
@@ -196,9 +150,8 @@ public final class ClientContext {
   }
 
   /**
-   * Sets the interval in milliseconds between keep-alives to the leader, at least 1. The default is
-   * 100. If the leader is silent for one and a half intervals, the client starts to look for a new
-   * one.
+   * Sets after how many milliseconds of silence the client sends a keep-alive, if it waits for a
+   * reply or has a push listener. It must be at least 1, and the default is 100.
    */
   public ClientContext keepAliveIntervalMs(final long milliseconds) {
     keepAliveIntervalMs = milliseconds;
@@ -211,10 +164,9 @@ public final class ClientContext {
   }
 
   /**
-   * Sets the interval in milliseconds between the keep-alives of a client with a {@link
-   * #sharedDriver} while no response is overdue. One client of the driver watches the leader for
-   * the others, and always uses {@link #keepAliveIntervalMs(long)}. The default is 1000. It must be
-   * less than half of the cluster's {@code session.timeout.ms}, and 0 disables the longer interval.
+   * Sets the interval in milliseconds between the keep-alives of a client that waits for nothing.
+   * The default is 1000, and the client uses at most a quarter of the cluster's {@code
+   * session.timeout.ms}. With 0, it uses {@link #keepAliveIntervalMs(long)}.
    */
   public ClientContext idleKeepAliveIntervalMs(final long milliseconds) {
     idleKeepAliveIntervalMs = milliseconds;
@@ -244,15 +196,6 @@ public final class ClientContext {
   /** Sets how the client authenticates, such as by a {@link SharedSecret}. The default is none. */
   public ClientContext credentials(final Credentials value) {
     credentials = Objects.requireNonNull(value, "credentials");
-    return this;
-  }
-
-  /**
-   * Sets the file with the keys that sign all messages, like the nodes' {@code key.file}. It has
-   * one key per line and must be readable only by its owner. The default, null, disables signing.
-   */
-  public ClientContext keyFile(final Path file) {
-    keyFile = file;
     return this;
   }
 
@@ -329,9 +272,9 @@ public final class ClientContext {
   }
 
   /**
-   * Sets whether the client asks a follower to relay its messages if it cannot reach the leader for
-   * {@link #leaderTimeoutMs}. The default is true. With false, the client stays disconnected, and
-   * its session expires unless the leader becomes reachable in time.
+   * Sets whether the client asks a follower to forward its connection if it cannot reach the leader
+   * for {@link #leaderTimeoutMs}. The default is true. With false, the client stays disconnected,
+   * and its session expires unless the leader becomes reachable in time.
    */
   public ClientContext relay(final boolean value) {
     relay = value;
@@ -382,12 +325,6 @@ public final class ClientContext {
         + ingressEndpoints
         + " localNodes="
         + localNodes.keySet()
-        + " sharedDriver="
-        + sharedDriver
-        + " driverTuning="
-        + driverTuning
-        + " mtuLength="
-        + mtuLength
         + " maxCommandLength="
         + maxCommandLength
         + " maxInFlightCommands="
@@ -402,7 +339,7 @@ public final class ClientContext {
         + leaderTimeoutMs;
   }
 
-  /** Validates all settings, loads the keys, and returns the settings of the protocol. */
+  /** Validates all settings, loads the certificate, and returns the settings of the protocol. */
   ClientConfig validate() {
     return validate(false);
   }
@@ -414,12 +351,6 @@ public final class ClientContext {
     checkLimits(problems);
     final SessionToken token = checkSession(problems);
     tls = loadTls(problems, isForFeed);
-    MessageKeys keys = null;
-    try {
-      keys = keyFile == null ? null : MessageKeys.load(keyFile);
-    } catch (final IllegalArgumentException e) {
-      problems.add("keyFile: " + e.getMessage());
-    }
     if (!problems.isEmpty()) {
       throw new IllegalArgumentException(
           "invalid client settings:\n  " + String.join("\n  ", problems));
@@ -434,21 +365,21 @@ public final class ClientContext {
         TimeUnit.MILLISECONDS.toNanos(idleKeepAliveIntervalMs),
         TimeUnit.MILLISECONDS.toNanos(leaderTimeoutMs),
         credentials,
-        keys,
         token,
         resumeFrom,
         readOnly,
         relay);
   }
 
-  TransportConfig transport() {
-    return new TransportConfig(
-        aeronDirectory, sharedDriver, driverTuning, Map.copyOf(localNodes), mtuLength);
-  }
-
   /** Returns the files that {@link #validate} has loaded, or null without TLS. */
   TlsContext tlsContext() {
     return tls;
+  }
+
+  /** Validates the settings, and returns the network of a client with a session or queries. */
+  NetworkConnector connector() {
+    final ClientConfig config = validate();
+    return new NetworkConnector(config, tls, localNodes);
   }
 
   ClientListeners listeners() {
@@ -468,8 +399,7 @@ public final class ClientContext {
     try {
       final TlsContext loaded = new TlsContext(tlsFiles.get(0), tlsFiles.get(1), tlsFiles.get(2));
       final String refusal =
-          loaded.own().role() == Identity.Role.CLIENT
-                  || (isForFeed && loaded.own().role() == Identity.Role.OPERATOR)
+          isForFeed || loaded.own().role() != Identity.Role.OPERATOR
               ? loaded.refusal()
               : tlsFiles.get(0) + " is the certificate of " + loaded.own() + ": use a client's";
       if (!refusal.isEmpty()) {
@@ -488,14 +418,6 @@ public final class ClientContext {
     }
     ingressEndpoints.forEach(endpoint -> checkEndpoint(problems, "ingressEndpoints", endpoint));
     localNodes.keySet().forEach(endpoint -> checkEndpoint(problems, "localNode", endpoint));
-    if (mtuLength < MIN_MTU || mtuLength > MAX_MTU || mtuLength % FRAME_ALIGNMENT != 0) {
-      problems.add("mtuLength=" + mtuLength + " must be a multiple of 32 from 1024 to 65504");
-    }
-    if (aeronDirectory != null && sharedDriver) {
-      problems.add(
-          "sharedDriver cannot be combined with aeronDirectory, because an external driver"
-              + " is always shared");
-    }
   }
 
   private void checkLimits(final List<String> problems) {

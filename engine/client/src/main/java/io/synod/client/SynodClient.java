@@ -4,7 +4,6 @@ import io.synod.api.ReadConsistency;
 import io.synod.client.internal.BlockingCalls;
 import io.synod.client.internal.core.ClientCore;
 import io.synod.client.internal.core.OfferResult;
-import io.synod.client.internal.net.AeronConnector;
 import java.time.Duration;
 import java.util.List;
 import org.agrona.DirectBuffer;
@@ -34,13 +33,12 @@ public final class SynodClient implements AutoCloseable {
   /** Result of {@link #offer}: too many commands or bytes are in flight. Poll and try again. */
   public static final long WINDOW_FULL = OfferResult.WINDOW_FULL;
 
-  private final AeronConnector connector;
   private final BlockingCalls calls;
   private final ClientCore core;
 
   private SynodClient(final ClientContext context) {
-    connector = new AeronConnector(context.validate(), context.transport());
-    calls = new BlockingCalls(connector, context.listeners());
+
+    calls = new BlockingCalls(context.connector(), context.listeners());
     core = calls.core();
   }
 
@@ -273,14 +271,6 @@ public final class SynodClient implements AutoCloseable {
   /** Returns how many messages were corrupt, malformed, or meant for another cluster or session. */
   public long droppedMessages() {
     return core.droppedMessages();
-  }
-
-  /**
-   * Returns how many invalid or unsolicited datagrams the embedded media driver dropped. Clients
-   * that share a driver share this count.
-   */
-  public long droppedDatagrams() {
-    return connector.droppedDatagrams();
   }
 
   /**

@@ -5,17 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.client.internal.core.IngressPublisher;
 import io.synod.client.internal.protocol.Endpoint;
-import io.synod.codec.internal.frame.CommandEntry;
-import io.synod.codec.internal.frame.MessageSigner;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class ClientContextTest {
   @Test
@@ -36,7 +28,6 @@ class ClientContextTest {
     final ClientContext context =
         new ClientContext()
             .ingressEndpoints("127.0.0.1:22000|mtu=9", "no-port")
-            .mtuLength(1400)
             .maxCommandLength(0)
             .maxInFlightCommands(3)
             .leaderTimeoutMs(1)
@@ -50,33 +41,13 @@ class ClientContextTest {
         List.of(
             "|mtu=9",
             "no-port",
-            "mtuLength=1400",
             "maxCommandLength=0",
             "maxInFlightCommands=3",
             "leaderTimeoutMs=1",
             "resume: not a session token: 'no token'")) {
       assertTrue(message.contains(part), () -> part + " is missing in: " + message);
     }
-    assertEquals(8, message.lines().count());
-  }
-
-  /** Aeron throws if a message is longer than an eighth of a term. */
-  @Test
-  void shouldSizeTheTermForTheLongestSignedCommand(@TempDir final Path directory)
-      throws IOException {
-    final Path key = Files.writeString(directory.resolve("key"), "0123456789abcdef".repeat(4));
-    Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
-    final ClientContext context =
-        new ClientContext().ingressEndpoints("127.0.0.1:1").keyFile(key).conclude();
-    for (int length = 65_300; length <= 65_536; length++) {
-      final String settings =
-          context
-              .transport()
-              .channelParameters(context.maxCommandLength(length).validate().maxMessageLength());
-      final int term = Integer.parseInt(settings.replaceAll(".*term-length=", ""));
-      final int message = IngressPublisher.COMMANDS_OVERHEAD + CommandEntry.lengthOf(length);
-      assertTrue(message + MessageSigner.LENGTH <= term / 8, settings);
-    }
+    assertEquals(7, message.lines().count());
   }
 
   @Test

@@ -1,14 +1,10 @@
 package io.synod.test;
 
-import io.synod.codec.internal.client.FrameHeaderEncoder;
-import io.synod.codec.internal.client.MessageHeaderEncoder;
-import io.synod.codec.internal.frame.FrameWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /** Packs several messages into one input. Each follows its length, which takes two bytes. */
 public final class FuzzInput {
@@ -47,14 +43,5 @@ public final class FuzzInput {
     final CRC32C crc = new CRC32C();
     crc.update(bytes, offset, length);
     return (int) crc.getValue();
-  }
-
-  /** Gives a client or feed message a valid checksum, if it is long enough to hold one. */
-  public static byte[] seal(final long clusterId, final byte[] message) {
-    final byte[] sealed = message.clone();
-    if (sealed.length >= MessageHeaderEncoder.ENCODED_LENGTH + FrameHeaderEncoder.ENCODED_LENGTH) {
-      new FrameWriter().put(clusterId, new UnsafeBuffer(sealed), 0, sealed.length);
-    }
-    return sealed;
   }
 }

@@ -308,7 +308,7 @@ class AuthenticationTest {
       // Node 1 does not have the key with which the others sign yet.
       cluster.stop(1);
       final SynodClient client =
-          cluster.connect(cluster.clientContext(2, 3).keyFile(both).maxCommandLength(1 << 16));
+          cluster.connect(cluster.clientContext(2, 3).maxCommandLength(1 << 16));
       call(cluster, client);
       final UnsafeBuffer large = new UnsafeBuffer(new byte[50_000]);
       cluster.await("an accepted offer", () -> client.offer(large, 0, large.capacity()) > 0);
@@ -335,7 +335,7 @@ class AuthenticationTest {
         new TestCluster(
             directory, BASE_PORT, context -> context.keyFile(key), "server", "observer")) {
       start(cluster, 1, true);
-      final SynodClient client = cluster.connect(cluster.clientContext(1).keyFile(key));
+      final SynodClient client = cluster.connect(cluster.clientContext(1));
       for (int i = 0; i < 2; i++) {
         call(cluster, client);
         start(cluster, 2, i == 0);

@@ -67,12 +67,11 @@ class ClientFailoverTest implements ConnectionListener {
       final SynodClient client = connect(cluster);
       final int leader = cluster.leader();
       final int asked = leader % 3 + 1;
-      final long redirects = cluster.metric(asked, Metric.CLIENT_REDIRECTS);
+      final long redirects = cluster.metric(asked, Metric.CONNECTIONS);
       cluster.pause(leader);
       assertTrue(client.offer(command, 0, 16) > 0);
       cluster.await(
-          "another node to be asked",
-          () -> cluster.metric(asked, Metric.CLIENT_REDIRECTS) > redirects);
+          "another node to be asked", () -> cluster.metric(asked, Metric.CONNECTIONS) > redirects);
 
       cluster.resume(leader);
 

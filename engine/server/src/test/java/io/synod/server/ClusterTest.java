@@ -113,7 +113,7 @@ class ClusterTest {
 
       cluster.await(
           "the redirect to be counted",
-          () -> cluster.metric(leader % 3 + 1, Metric.CLIENT_REDIRECTS) >= 1);
+          () -> cluster.metric(leader % 3 + 1, Metric.CONNECTIONS) >= 1);
     }
   }
 

@@ -46,8 +46,7 @@ class LocalClientTest {
     try (TestCluster cluster =
         cluster(context -> context.set("key.file", isSigned ? keys.toString() : ""))) {
       final int first = cluster.awaitLeader();
-      final SynodClient client =
-          cluster.connect(context(cluster, first).keyFile(isSigned ? keys : null));
+      final SynodClient client = cluster.connect(context(cluster, first));
       // On a slow host another node may be elected first.
       cluster.await("the node to lead", () -> transfersLeadership(cluster, first));
       cluster.await("the shared-memory route", client::isLocal);

@@ -88,7 +88,6 @@ class ManySessionsTest {
     return SynodClient.connect(
         cluster
             .clientContext(1, 2, 3)
-            .sharedDriver(true)
             .maxCommandLength(64)
             .maxInFlightCommands(8)
             .maxInFlightBytes(1024)

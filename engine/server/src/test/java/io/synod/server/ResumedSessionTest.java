@@ -123,9 +123,8 @@ class ResumedSessionTest {
 
   private static void awaitRedirection(
       final TestCluster cluster, final int node, final SynodClient client) {
-    final long before = cluster.metric(node, Metric.CLIENT_REDIRECTS);
-    await(
-        cluster, client, "an answer", () -> cluster.metric(node, Metric.CLIENT_REDIRECTS) > before);
+    final long before = cluster.metric(node, Metric.CONNECTIONS);
+    await(cluster, client, "an answer", () -> cluster.metric(node, Metric.CONNECTIONS) > before);
   }
 
   /**
@@ -143,7 +142,6 @@ class ResumedSessionTest {
               cluster
                   .clientContext(leader, leader % 3 + 1, (leader + 1) % 3 + 1)
                   // With a shared driver, the client contacts only the leader.
-                  .sharedDriver(true)
                   .resume(former.sessionToken()))) {
         await(cluster, next, "the session", next::isConnected);
         cluster.stop(leader);

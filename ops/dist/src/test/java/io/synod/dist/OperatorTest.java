@@ -113,7 +113,6 @@ class OperatorTest {
         new ClientContext()
             .clusterId(Long.parseLong(cluster.getProperty("cluster.id")))
             .ingressEndpoints(NODES.toArray(String[]::new))
-            .keyFile(client.resolve("cluster.key"))
             .credentials(SharedSecret.load(client.resolve("client.secret")));
     try (AsyncClient session = AsyncClient.launch(context)) {
       final UnsafeBuffer empty = new UnsafeBuffer(new byte[0]);

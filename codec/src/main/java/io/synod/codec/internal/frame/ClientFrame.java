@@ -1,63 +1,38 @@
 package io.synod.codec.internal.frame;
 
-import io.synod.codec.internal.client.CommandsDecoder;
-import io.synod.codec.internal.client.FrameHeaderDecoder;
 import io.synod.codec.internal.client.MessageHeaderDecoder;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 
 /**
- * Validates an untrusted message between a client and a node. It checks the checksum, the header
- * and the lengths, so that an SBE decoder can then read the message safely.
+ * Checks the lengths in an untrusted message between a client and a node, so that an SBE decoder
+ * can then read it safely.
  */
 public final class ClientFrame {
-  /** The oldest supported schema version, which is the first with client authentication. */
-  private static final int OLDEST_VERSION = 5;
+  /** No command, query, reply or push is longer, in bytes. No setting can raise this limit. */
+  public static final int MAX_PAYLOAD_LENGTH = 1 << 20;
 
-  private static final int DATA_LENGTH_BYTES = 4;
-  private static final int CLUSTER_OFFSET =
-      MessageHeaderDecoder.ENCODED_LENGTH + FrameHeaderDecoder.clusterIdEncodingOffset();
-  private static final int GROUP_OFFSET =
-      MessageHeaderDecoder.ENCODED_LENGTH + FrameHeaderDecoder.groupIdEncodingOffset();
-  private static final int MIN_LENGTH =
-      MessageHeaderDecoder.ENCODED_LENGTH + FrameHeaderDecoder.ENCODED_LENGTH;
+  /** The bytes by which a frame may be longer than its longest payload. */
+  public static final int MAX_OVERHEAD = 512;
 
-  private final WireChecksum checksum = new WireChecksum();
+  /** Several commands, queries or replies share a frame only up to this length in bytes. */
+  public static final int BATCH_LENGTH = 16 << 10;
 
   private final MessageHeaderDecoder header = new MessageHeaderDecoder();
   private DirectBuffer buffer;
-  private int bodyOffset;
+  private int blockEnd;
   private int end;
 
-  /**
-   * Wraps a message, and verifies its checksum and then its header.
-   *
-   * @return null if both are valid, otherwise the reason to drop the message.
-   */
-  public DropReason wrap(final DirectBuffer buffer, final int offset, final int length) {
-    if (length < MIN_LENGTH) {
-      return DropReason.MALFORMED;
+  /** Wraps a message, and returns false unless it has a header of this schema and its block. */
+  public boolean wrap(final DirectBuffer message, final int offset, final int length) {
+    if (length < MessageHeaderDecoder.ENCODED_LENGTH) {
+      return false;
     }
-    if (!checksum.matches(buffer, offset, length)) {
-      return DropReason.CORRUPTED;
-    }
-    this.buffer = buffer;
-    header.wrap(buffer, offset);
-    bodyOffset = offset + MessageHeaderDecoder.ENCODED_LENGTH;
+    header.wrap(message, offset);
+    buffer = message;
+    blockEnd = offset + MessageHeaderDecoder.ENCODED_LENGTH + header.blockLength();
     end = offset + length;
-    if (header.schemaId() != CommandsDecoder.SCHEMA_ID) {
-      return DropReason.MALFORMED;
-    }
-    if (buffer.getByte(offset + GROUP_OFFSET) != 0) {
-      return DropReason.FOREIGN_GROUP;
-    }
-    return header.version() < OLDEST_VERSION ? DropReason.UNSUPPORTED_VERSION : null;
-  }
-
-  /** Returns the id of the cluster that the message is meant for. */
-  public long clusterId() {
-    return buffer.getLong(
-        bodyOffset - MessageHeaderDecoder.ENCODED_LENGTH + CLUSTER_OFFSET, ByteOrder.LITTLE_ENDIAN);
+    return header.schemaId() == MessageHeaderDecoder.SCHEMA_ID && blockEnd <= end;
   }
 
   /** Returns the SBE template id, which identifies the message type. */
@@ -70,47 +45,22 @@ public final class ClientFrame {
     return header;
   }
 
-  /**
-   * Returns true if the message contains a complete block of at least {@code blockLength} bytes. A
-   * later schema version may have a longer block.
-   */
+  /** Returns true if the block has at least this length. A later version may have a longer one. */
   public boolean hasBlock(final int blockLength) {
-    return header.blockLength() >= blockLength && end - bodyOffset >= header.blockLength();
+    return header.blockLength() >= blockLength;
   }
 
   /**
-   * Returns true if the message contains a complete block and one complete variable-length field of
-   * at most {@code maxLength} bytes.
+   * Returns true if the block has at least this length, and a complete variable-length field of at
+   * most {@code maxLength} bytes follows it.
    */
   public boolean hasBlockAndData(final int blockLength, final int maxLength) {
-    return hasBlock(blockLength) && dataEnd(bodyOffset + header.blockLength(), maxLength) >= 0;
-  }
-
-  /**
-   * Returns true if the message contains a complete block and two complete variable-length fields,
-   * of at most {@code maxFirst} and {@code maxSecond} bytes.
-   */
-  public boolean hasBlockAndData(final int blockLength, final int maxFirst, final int maxSecond) {
-    if (!hasBlock(blockLength)) {
+    final int remaining = end - blockEnd - Integer.BYTES;
+    if (!hasBlock(blockLength) || remaining < 0) {
       return false;
     }
-    final int second = dataEnd(bodyOffset + header.blockLength(), maxFirst);
-    return second >= 0 && dataEnd(second, maxSecond) >= 0;
-  }
-
-  /**
-   * Returns the end of the variable-length field at an offset, or -1 if the field is truncated or
-   * too long.
-   */
-  private int dataEnd(final int at, final int maxLength) {
-    final int remaining = end - at - DATA_LENGTH_BYTES;
-    if (remaining < 0) {
-      return -1;
-    }
     // The length is read as signed, so a value above 2^31 - 1 is negative and is rejected.
-    final int length = buffer.getInt(at, ByteOrder.LITTLE_ENDIAN);
-    return length >= 0 && length <= remaining && length <= maxLength
-        ? at + DATA_LENGTH_BYTES + length
-        : -1;
+    final int length = buffer.getInt(blockEnd, ByteOrder.LITTLE_ENDIAN);
+    return length >= 0 && length <= remaining && length <= maxLength;
   }
 }

@@ -1,6 +1,5 @@
 package io.synod.codec.internal.frame;
 
-import io.synod.codec.internal.client.Durability;
 import io.synod.codec.internal.client.MessageHeaderEncoder;
 import io.synod.codec.internal.client.RepliesEncoder;
 import io.synod.codec.internal.client.ReplyEncoder;
@@ -23,9 +22,9 @@ public final class ReplyBuilder {
   private final MessageHeaderEncoder header = new MessageHeaderEncoder();
   private final RepliesEncoder replies = new RepliesEncoder();
   private final ReplyEncoder reply = new ReplyEncoder();
-  private final FrameWriter seal = new FrameWriter();
+
   private final UnsafeBuffer buffer;
-  private final long clusterId;
+
   private final int batchLength;
   private int length;
   private int count;
@@ -36,8 +35,8 @@ public final class ReplyBuilder {
    * @param batchLength the maximum length in bytes of a message that holds several replies.
    * @param maxReplyLength the maximum length of one reply in bytes.
    */
-  public ReplyBuilder(final long clusterId, final int batchLength, final int maxReplyLength) {
-    this.clusterId = clusterId;
+  public ReplyBuilder(final int batchLength, final int maxReplyLength) {
+
     this.batchLength = batchLength;
     buffer = new UnsafeBuffer(new byte[Math.max(batchLength, lengthOf(maxReplyLength))]);
   }
@@ -52,22 +51,11 @@ public final class ReplyBuilder {
    *
    * @param instance the instance that holds the commands or, for queries, the last applied
    *     instance.
-   * @param durability the level at which the instance was chosen.
    */
-  public void begin(
-      final long sessionId,
-      final long instance,
-      final Durability durability,
-      final ReplyKind kind) {
+  public void begin(final long instance, final ReplyKind kind) {
     length = HEADER_LENGTH;
     count = 0;
-    replies
-        .wrapAndApplyHeader(buffer, 0, header)
-        .sessionId(sessionId)
-        .instance(instance)
-        .durability(durability)
-        .kind(kind)
-        .reserved2(0);
+    replies.wrapAndApplyHeader(buffer, 0, header).instance(instance).kind(kind);
   }
 
   /**
@@ -90,11 +78,6 @@ public final class ReplyBuilder {
     count++;
     replies.replyCount(count);
     return true;
-  }
-
-  /** Writes the cluster id and checksum. The message can then be sent at any time. */
-  public void seal() {
-    seal.put(clusterId, buffer, 0, length);
   }
 
   /** Returns the number of replies in the message. */

@@ -11,7 +11,7 @@ import io.synod.client.ReplyTooLongException;
 import io.synod.client.SessionEndedException;
 import io.synod.client.internal.core.ClientCore;
 import io.synod.client.internal.core.ClientListeners;
-import io.synod.client.internal.net.AeronConnector;
+import io.synod.client.internal.net.NetworkConnector;
 import io.synod.client.internal.tuning.SharedCoreIdleStrategy;
 import java.time.Duration;
 import org.agrona.DirectBuffer;
@@ -43,7 +43,7 @@ public final class BlockingCalls {
    */
   private RuntimeException deferred;
 
-  public BlockingCalls(final AeronConnector connector, final ClientListeners listeners) {
+  public BlockingCalls(final NetworkConnector connector, final ClientListeners listeners) {
     replies = listeners.replies();
     queries = listeners.queries();
     core = connector.newClient(listeners.with(new Replies(), new Results()));

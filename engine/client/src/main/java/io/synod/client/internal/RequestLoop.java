@@ -13,7 +13,7 @@ import io.synod.client.internal.core.ClientCore;
 import io.synod.client.internal.core.ClientListeners;
 import io.synod.client.internal.core.OfferResult;
 import io.synod.client.internal.core.SessionToken;
-import io.synod.client.internal.net.AeronConnector;
+import io.synod.client.internal.net.NetworkConnector;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -92,7 +92,7 @@ public final class RequestLoop {
 
   /** Creates the core. The listeners get the outcomes that arrive after their deadline. */
   public RequestLoop(
-      final AeronConnector connector,
+      final NetworkConnector connector,
       final ClientListeners listeners,
       final int maxInFlight,
       final IdleStrategy idle) {

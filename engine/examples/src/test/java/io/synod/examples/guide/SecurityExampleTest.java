@@ -70,7 +70,7 @@ class SecurityExampleTest {
   private static SynodClient connect(final String name, final String secret, final Path keyFile) {
     final ClientContext context = new ClientContext().clusterId(1).ingressEndpoints(ENDPOINT);
     context.credentials(new SharedSecret(name, secret));
-    context.keyFile(keyFile);
+
     return SynodClient.connect(context);
   }
 

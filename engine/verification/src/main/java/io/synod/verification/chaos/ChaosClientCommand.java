@@ -99,10 +99,7 @@ public final class ChaosClientCommand implements Callable<Integer> {
   }
 
   private ClientContext baseContext() {
-    return new ClientContext()
-        .clusterId(Testbed.CLUSTER_ID)
-        .ingressEndpoints(endpoints)
-        .keyFile(keyFile);
+    return new ClientContext().clusterId(Testbed.CLUSTER_ID).ingressEndpoints(endpoints);
   }
 
   private ClientContext context() {

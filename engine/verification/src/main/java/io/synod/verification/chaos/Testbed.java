@@ -144,10 +144,7 @@ final class Testbed extends ProcessCluster {
 
   /** Returns a new context for a client in this process. */
   ClientContext clientContext() {
-    return new ClientContext()
-        .clusterId(CLUSTER_ID)
-        .ingressEndpoints(addresses().split(","))
-        .keyFile(topology.isSigned ? keyFile() : null);
+    return new ClientContext().clusterId(CLUSTER_ID).ingressEndpoints(addresses().split(","));
   }
 
   /** The addresses of the current members, separated by commas. */

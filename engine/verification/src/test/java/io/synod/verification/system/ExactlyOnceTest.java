@@ -127,7 +127,6 @@ class ExactlyOnceTest {
             .clusterId(LoopbackCluster.CLUSTER_ID)
             .ingressEndpoints(
                 cluster.endpoints().stream().map(Endpoint::toString).toArray(String[]::new))
-            .mtuLength(MTU)
             .maxInFlightCommands(WINDOW)
             .connectionListener(leader)
             .replyListener(this::onReply));

@@ -145,7 +145,6 @@ class StoppedLeaderTest implements ConnectionListener {
         .clusterId(LoopbackCluster.CLUSTER_ID)
         .ingressEndpoints(
             cluster.endpoints().stream().map(Endpoint::toString).toArray(String[]::new))
-        .mtuLength(LoopbackCluster.MTU)
         .maxInFlightCommands(CLIENT_WINDOW)
         .replyListener((sequence, instance, buffer, offset, length) -> replied++);
   }

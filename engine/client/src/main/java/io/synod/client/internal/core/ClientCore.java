@@ -4,13 +4,14 @@ import io.synod.api.ReadConsistency;
 import io.synod.client.ConnectionListener;
 import io.synod.client.ReplyListener;
 import io.synod.client.SessionEndedException;
+import io.synod.client.internal.protocol.FrameChannel;
 import io.synod.codec.internal.client.RejectCode;
-import io.synod.codec.internal.frame.MessageSigner;
+import io.synod.codec.internal.client.ReplyKind;
+import java.nio.ByteOrder;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
-import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.EpochNanoClock;
 import org.agrona.concurrent.NanoClock;
@@ -25,31 +26,39 @@ import org.agrona.concurrent.UnsafeBuffer;
  * from the ports passed to its constructor, so the simulator can run the same code as production.
  */
 public final class ClientCore {
+  /** The range of a random offset, which separates two clients that skip past the same epoch. */
+  private static final long EPOCH_SPREAD = 1L << 32;
+
+  private final IngressPublisher publisher = new IngressPublisher();
   private final ReplyListener replies;
   private final ConnectionListener listener;
-  private final Connector connector;
+
   private final NanoClock clock;
-  private final IngressPublisher publisher;
-  private final EgressAdapter egress;
+  private final RandomGenerator random;
   private final LeaderConnection connection;
   private final ClientSessionState session;
   private final CommandStream commands;
   private final QueryStream queries;
   private final PushSequencer pushes;
+  private final int window;
+  private final boolean acceptsPushes;
+
+  /** A fencing token. After the log has named it, the session's earlier clients are ignored. */
+  private long epoch;
+
   private int leaderId = -1;
   private long duplicateReplies;
   private boolean isClosed;
   private boolean isDetached;
   private boolean isPolling;
-  private boolean hasSentControlMessage;
+
   private boolean isBackPressured;
 
   /**
    * Creates a client, which starts to look for the leader when it is polled.
    *
-   * @param connector the network, which is closed with the client.
    * @param clock the monotonic clock for all timeouts.
-   * @param wallClock orders the epochs and query numbers of successive owners of a session.
+   * @param wallClock orders the epochs of successive owners of a session.
    * @param random must be cryptographically strong in production, because it generates the
    *     session's identity.
    */
@@ -60,7 +69,7 @@ public final class ClientCore {
       final NanoClock clock,
       final EpochNanoClock wallClock,
       final RandomGenerator random) {
-    this.connector = connector;
+    this.random = random;
     this.clock = clock;
     replies = listeners.replies();
     listener = listeners.connection();
@@ -69,20 +78,12 @@ public final class ClientCore {
         isNewSession
             ? new SessionToken(config.clusterId(), random.nextLong(), random.nextLong(), 0, 0)
             : config.resumeToken().next();
-    final int window = config.readOnly() ? 0 : config.maxInFlightCommands();
-    final long nowUs = TimeUnit.NANOSECONDS.toMicros(wallClock.nanoTime());
-    final ConnectionEpochs epochs = new ConnectionEpochs(token.generation(), nowUs, random);
-    final MessageSigner signer =
-        config.keys() == null
-            ? null
-            : MessageSigner.withRandomEpoch(config.keys(), config.clusterId(), random);
-    final Events events = new Events();
-    publisher = new IngressPublisher(token, window, listeners.pushes() != null);
-    egress = new EgressAdapter(events, token, config.keys());
-    connector.start(egress);
-    connection = new LeaderConnection(config, connector, clock, epochs, publisher, signer, events);
+    window = config.readOnly() ? 0 : config.maxInFlightCommands();
+    acceptsPushes = listeners.pushes() != null;
+    epoch = token.epoch(TimeUnit.NANOSECONDS.toMicros(wallClock.nanoTime()));
+    connection = new LeaderConnection(config, connector, publisher, new Events(), clock.nanoTime());
     commands = new CommandStream(config, connection, publisher);
-    queries = new QueryStream(config, connection, publisher, wallClock, listeners.queries());
+    queries = new QueryStream(config, connection, publisher, listeners.queries());
     session = new ClientSessionState(token, config.resumeFrom(), commands);
     pushes = new PushSequencer(listeners.pushes(), isNewSession);
   }
@@ -225,16 +226,16 @@ public final class ClientCore {
   }
 
   public long droppedMessages() {
-    return egress.dropped();
+    return connection.malformed();
   }
 
-  /** Ends the session if possible, and closes the connector. A listener may call this. */
+  /** Ends the session if possible, and closes the connections. A listener may call this. */
   public void close() {
     if (isClosed) {
       return;
     }
     isClosed = true;
-    // During a poll, a listener's buffer lies in memory that the connector would unmap.
+    // During a poll, the connection that called the listener is still in use.
     if (!isPolling) {
       release();
     }
@@ -258,17 +259,15 @@ public final class ClientCore {
   }
 
   private int doWork() {
-    int work = connection.isConnected() ? commands.send() : 0;
-    work += connection.isConnected() ? queries.send() : 0;
-    work += connector.poll(hasSentControlMessage || work > 0);
+    int work = connection.isConnected() ? commands.send() + queries.send() : 0;
+    connection.flush();
+    final long nowNs = clock.nanoTime();
+    work += connection.doWork(nowNs, acceptsPushes || !commands.isIdle() || !queries.isIdle());
     if (isClosed) {
       return work;
     }
     session.checkNotEnded();
-    final long nowNs = clock.nanoTime();
-    final boolean isIdle = commands.isIdle() && queries.isIdle();
-    hasSentControlMessage = connection.doWork(nowNs, isIdle) + probe(nowNs) > 0;
-    work += hasSentControlMessage ? 1 : 0;
+    work += probe(nowNs);
     notifyBackPressure();
     return work;
   }
@@ -292,39 +291,24 @@ public final class ClientCore {
     }
   }
 
+  /** If the request to end the session is lost, the session times out instead. */
   private void release() {
-    try {
-      if (connection.isConnected()
-          && !isDetached
-          && !session.hasUndeliveredReplies()
-          && publisher.disconnect(connection.channel()) > 0) {
-        connector.flush();
-      }
-    } catch (final RuntimeException ignored) {
-      // The network is gone, so the session will time out instead.
-    } finally {
-      CloseHelper.quietCloseAll(connection::close, connector::close);
+    if (connection.isConnected() && !isDetached && !session.hasUndeliveredReplies()) {
+      publisher.disconnect(connection.channel());
+      connection.flush();
     }
+    connection.close();
   }
 
-  /** Completes a command, and returns true if its outcome must be passed to the listener. */
-  private boolean complete(final long sequence) {
-    if (isClosed) {
-      return false;
-    }
-    if (commands.complete(sequence)) {
-      return true;
-    }
-    duplicateReplies++;
-    return false;
-  }
-
-  /** Handles the messages of nodes and the changes of the connection. */
-  private final class Events implements EgressHandler, LeaderConnection.Listener {
+  /** Handles the messages of the leader and the changes of the connection. */
+  private final class Events implements LeaderConnection.Listener {
     @Override
-    public void onAdmitted(final ConnectResponse response) {
-      publisher.sessionId(response.sessionId());
-      egress.sessionId(response.sessionId());
+    public void requestAdmission(final FrameChannel channel) {
+      publisher.connect(channel, session.token(), epoch, window, acceptsPushes);
+    }
+
+    @Override
+    public void onAdmitted(final int nodeId, final ConnectResponse response) {
       final String problem = session.onAdmitted(response);
       if (!problem.isEmpty()) {
         onSessionEnded(problem);
@@ -336,12 +320,26 @@ public final class ClientCore {
         pushes.onConnected(response.pushedThrough());
       }
       final int previousLeaderId = leaderId;
-      leaderId = response.leaderId();
+      leaderId = nodeId;
       if (!isClosed && previousLeaderId >= 0 && previousLeaderId != leaderId) {
         listener.onLeaderChanged(previousLeaderId, leaderId);
       }
       if (!isClosed) {
         listener.onConnected(leaderId, response.ballot());
+      }
+    }
+
+    /**
+     * A client may raise its epoch only before its first admission. Later, the other client may
+     * have used the sequences of this client's commands, which would then get the wrong replies.
+     */
+    @Override
+    public void onFenced(final long latestEpoch) {
+      if (connection.connectionCount() > 0) {
+        onSessionEnded("another client has resumed the session");
+      } else {
+        epoch = Math.max(epoch, latestEpoch) + 1 + random.nextLong(EPOCH_SPREAD);
+        connection.reset();
       }
     }
 
@@ -362,98 +360,6 @@ public final class ClientCore {
     }
 
     @Override
-    public void onReply(
-        final long sequence,
-        final long instance,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length) {
-      connection.onLeaderHeard();
-      if (complete(sequence)) {
-        replies.onReply(sequence, instance, buffer, offset, length);
-      }
-    }
-
-    @Override
-    public void onReplyTooLong(final long sequence, final int maxLength) {
-      connection.onLeaderHeard();
-      if (complete(sequence)) {
-        replies.onReplyTooLong(sequence, maxLength);
-      }
-    }
-
-    @Override
-    public void onReplyEvicted(final long sequence) {
-      connection.onLeaderHeard();
-      if (complete(sequence)) {
-        replies.onReplyEvicted(sequence);
-      }
-    }
-
-    @Override
-    public void onCommandRejected(final long sequence, final RejectCode reason, final String text) {
-      if (isClosed || !commands.isInFlight(sequence)) {
-        return;
-      }
-      // A command that exceeds a lowered limit is rejected through the log, and its text says so.
-      final String description =
-          text.startsWith(RejectCode.TOO_LONG + ": ") ? text : reason + ": " + text;
-      if (reason != RejectCode.NOT_AUTHORISED) {
-        // The log has no entry for this sequence, so later commands would wait at the gap for ever.
-        // The outcome stays unknown, because a leader with another limit may have applied it.
-        onSessionEnded("a command was rejected: sequence=" + sequence + " " + description);
-      } else if (complete(sequence)) {
-        replies.onRejected(sequence, description);
-      }
-    }
-
-    @Override
-    public void onQueryResult(
-        final long number,
-        final boolean isAnswered,
-        final long instance,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length) {
-      connection.onLeaderHeard();
-      if (!isClosed) {
-        queries.onResult(number, isAnswered, instance, buffer, offset, length);
-      }
-    }
-
-    @Override
-    public void onPush(
-        final int streamId,
-        final long number,
-        final long instance,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length) {
-      if (!isClosed && connection.isCurrent(streamId)) {
-        connection.onLeaderHeard();
-        pushes.onPush(number, instance, buffer, offset, length);
-      }
-    }
-
-    @Override
-    public void onAlive(final long epoch, final long pushedThrough) {
-      if (connection.onAlive(epoch) && !isClosed) {
-        pushes.advanceTo(pushedThrough);
-        commands.onAlive();
-      }
-    }
-
-    @Override
-    public void onConnected(final ConnectResponse response, final int streamId) {
-      connection.onConnected(response, streamId);
-    }
-
-    @Override
-    public void onEndpoints(final Endpoints endpoints) {
-      connection.onEndpoints(endpoints);
-    }
-
-    @Override
     public void onEndpointsChanged(final List<String> endpoints) {
       if (!isClosed) {
         listener.onEndpointsChanged(endpoints);
@@ -461,24 +367,51 @@ public final class ClientCore {
     }
 
     @Override
-    public void onRedirect(final Redirect redirect, final int streamId) {
-      connection.onRedirect(redirect, streamId);
+    public void onReply(
+        final ReplyKind kind,
+        final long number,
+        final long instance,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length) {
+      if (isClosed) {
+        return;
+      }
+      if (kind == ReplyKind.QUERY || kind == ReplyKind.REJECTED_QUERY) {
+        queries.onResult(number, kind == ReplyKind.QUERY, instance, buffer, offset, length);
+      } else if (!commands.complete(number)) {
+        duplicateReplies++;
+      } else if (kind == ReplyKind.COMMAND) {
+        replies.onReply(number, instance, buffer, offset, length);
+      } else if (kind == ReplyKind.EVICTED_COMMAND) {
+        replies.onReplyEvicted(number);
+      } else if (kind == ReplyKind.TOO_LONG_REPLY) {
+        replies.onReplyTooLong(number, buffer.getInt(offset, ByteOrder.LITTLE_ENDIAN));
+      } else {
+        // The text of a command that exceeds a lowered limit names its own code.
+        final String text = buffer.getStringWithoutLengthAscii(offset, length);
+        final boolean isTooLong = text.startsWith(RejectCode.TOO_LONG + ": ");
+        replies.onRejected(number, isTooLong ? text : RejectCode.NOT_AUTHORISED + ": " + text);
+      }
     }
 
     @Override
-    public void onRejected(
-        final int streamId, final long epoch, final RejectCode reason, final String text) {
-      connection.onRejected(streamId, epoch, reason, text);
+    public void onPush(
+        final long number,
+        final long instance,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length) {
+      if (!isClosed) {
+        pushes.onPush(number, instance, buffer, offset, length);
+      }
     }
 
     @Override
-    public void onChallenged(final long epoch, final int challengeId, final byte[] challenge) {
-      connection.onChallenged(epoch, challengeId, challenge);
-    }
-
-    @Override
-    public void onStreamEnded(final int streamId) {
-      connection.onStreamEnded(streamId);
+    public void onAlive(final long pushedThrough) {
+      if (!isClosed) {
+        pushes.advanceTo(pushedThrough);
+      }
     }
   }
 }

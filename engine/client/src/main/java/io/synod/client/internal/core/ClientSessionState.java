@@ -47,6 +47,10 @@ final class ClientSessionState {
    * @return why the session cannot be resumed as configured, or an empty string.
    */
   String onAdmitted(final ConnectResponse response) {
+    if (isOpen() && token.sessionId() != response.sessionId()) {
+      // A late request to open the session has opened another one, so this one had ended.
+      return "the session has expired; open a new session";
+    }
     token = token.withSessionId(response.sessionId());
     if (isStarted) {
       return "";

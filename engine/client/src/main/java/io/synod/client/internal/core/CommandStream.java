@@ -1,14 +1,12 @@
 package io.synod.client.internal.core;
 
-import io.synod.client.internal.protocol.MessageChannel;
+import io.synod.client.internal.protocol.FrameChannel;
 import java.util.Objects;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Numbers and buffers commands, and sends them on every new connection until they have a reply. */
 final class CommandStream extends Retransmitter {
-  /** The reply timeout counts keep-alive responses, so that pauses of either side do not count. */
-  private static final long MIN_REPLY_TIMEOUT_KEEP_ALIVES = 50;
 
   private final InFlightBuffer inFlight;
   private final int maxCommandLength;
@@ -17,15 +15,12 @@ final class CommandStream extends Retransmitter {
   private long firstUnsent = 1;
   private long backPressure;
   private long resent;
-  private long awaitedSequence;
-  private long keepAlives;
-  private long replyTimeoutKeepAlives = MIN_REPLY_TIMEOUT_KEEP_ALIVES;
 
   CommandStream(
       final ClientConfig config,
       final LeaderConnection connection,
       final IngressPublisher publisher) {
-    super(connection, publisher, IngressPublisher.COMMANDS_OVERHEAD);
+    super(connection, publisher);
     inFlight = new InFlightBuffer(config.maxInFlightCommands(), config.maxInFlightBytes());
     maxCommandLength = config.maxCommandLength();
     leaderMaxCommandLength = maxCommandLength;
@@ -92,24 +87,8 @@ final class CommandStream extends Retransmitter {
   }
 
   /**
-   * Counts a keep-alive response. If the leader answers many keep-alives but not the oldest
-   * command, the client reconnects and resends, so that no lost message stalls it for ever. The
-   * timeout then doubles, because the leader may only be slow, and resending makes it slower.
-   */
-  void onAlive() {
-    if (awaitedSequence != inFlight.first() || awaitedSequence >= nextToSend()) {
-      awaitedSequence = inFlight.first();
-      keepAlives = 0;
-    } else if (++keepAlives >= replyTimeoutKeepAlives) {
-      keepAlives = 0;
-      replyTimeoutKeepAlives *= 2;
-      connection.onReplyTimeout(awaitedSequence);
-    }
-  }
-
-  /**
-   * Completes the oldest command, and returns false for any other. This keeps replies in order if
-   * one is lost: the later ones arrive again, after it, on the next connection.
+   * Completes the oldest command, and returns false for any other. A new connection may first carry
+   * the replies to commands that were sent on an earlier one. They arrive again, in order.
    */
   boolean complete(final long sequence) {
     return sequence == inFlight.first() && inFlight.complete(sequence);
@@ -173,13 +152,13 @@ final class CommandStream extends Retransmitter {
   }
 
   @Override
-  long publish(final MessageChannel channel, final long first, final int offset, final int length) {
-    final long confirmedThrough = inFlight.first() - 1;
-    return publisher.commands(channel, first, confirmedThrough, inFlight.buffer(), offset, length);
-  }
-
-  @Override
-  void onSent(final long first, final long end) {
+  void publish(
+      final FrameChannel channel,
+      final long first,
+      final long end,
+      final int offset,
+      final int length) {
+    publisher.commands(channel, first, inFlight.first() - 1, inFlight.buffer(), offset, length);
     resent += Math.max(0, Math.min(end, firstUnsent) - first);
     firstUnsent = Math.max(firstUnsent, end);
   }

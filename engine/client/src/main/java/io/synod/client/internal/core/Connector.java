@@ -1,32 +1,19 @@
 package io.synod.client.internal.core;
 
-/** The network of one {@link ClientCore}: Aeron in production, or a simulated network. */
+import io.synod.client.internal.protocol.ByteStream;
+
+/** The network of one {@link ClientCore}: TCP and Aeron IPC in production, or a simulated one. */
 public interface Connector {
-  /** Sets the receiver of all messages from nodes. It is called once, before any other method. */
-  void start(EgressAdapter egress);
-
   /**
-   * Starts to open the streams to and from a node.
+   * Starts to connect, without blocking. If that fails, the stream ends.
    *
-   * @param endpoint of the node as {@code host:port}, from the settings or from a redirect.
-   * @throws RouteException if the node cannot be reached now.
+   * @param endpoint the {@code host:port} of a node or a load balancer.
+   * @param nodeId 0 for the node that answers, or the member to which it must forward the bytes.
    */
-  Route open(String endpoint) throws RouteException;
+  ByteStream open(String endpoint, int nodeId);
 
-  /**
-   * Transmits sent messages and delivers received ones. The receiver may open and close routes.
-   *
-   * @param hasSent true if a message may have been sent since the last call.
-   * @return the amount of work done.
-   */
-  int poll(boolean hasSent);
-
-  /** Transmits sent messages without delivering any. */
-  void flush();
-
-  /** Returns the cache shared with co-located clients, or null if the client searches alone. */
-  LeaderHintCache leaderHints();
-
-  /** Releases the network, after all routes have been closed. */
-  void close();
+  /** Returns true if a stream to this endpoint that is not forwarded uses shared memory. */
+  default boolean isLocal(final String endpoint) {
+    return false;
+  }
 }

@@ -1,234 +1,180 @@
 package io.synod.client.internal.core;
 
 import io.synod.client.Credentials;
-import io.synod.client.internal.protocol.ClientStreams;
-import io.synod.client.internal.protocol.Endpoint;
-import io.synod.client.internal.protocol.SigningChannel;
+import io.synod.client.internal.protocol.NodeAddress;
 import io.synod.codec.internal.client.ChallengeDecoder;
+import io.synod.codec.internal.client.ClusterDecoder;
 import io.synod.codec.internal.client.ConnectedDecoder;
-import io.synod.codec.internal.client.EndpointsDecoder;
 import io.synod.codec.internal.client.KeepAliveAckDecoder;
+import io.synod.codec.internal.client.LeaderDecoder;
 import io.synod.codec.internal.client.PushDecoder;
-import io.synod.codec.internal.client.RedirectDecoder;
 import io.synod.codec.internal.client.RejectCode;
 import io.synod.codec.internal.client.RejectedDecoder;
 import io.synod.codec.internal.client.RepliesDecoder;
+import io.synod.codec.internal.client.ReplyDecoder;
+import io.synod.codec.internal.client.ReplyKind;
 import io.synod.codec.internal.frame.ClientFrame;
-import io.synod.codec.internal.frame.DropReason;
-import io.synod.codec.internal.frame.MessageKeys;
-import io.synod.codec.internal.frame.MessageSigner;
-import io.synod.codec.internal.frame.SignatureCheck;
+import io.synod.codec.internal.frame.ReplyBuilder;
 import java.util.List;
+import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 
-/**
- * Validates and decodes the messages that nodes send to a client. It counts and drops those that
- * are corrupt, malformed or meant for another client.
- */
+/** Validates and decodes the messages that nodes send to a client. */
 public final class EgressAdapter {
   private static final int MAX_TEXT_LENGTH = 4096;
 
   private final ClientFrame frame = new ClientFrame();
+  private final ChallengeDecoder challenge = new ChallengeDecoder();
+  private final ClusterDecoder cluster = new ClusterDecoder();
+  private final LeaderDecoder leader = new LeaderDecoder();
   private final ConnectedDecoder connected = new ConnectedDecoder();
-  private final RedirectDecoder redirect = new RedirectDecoder();
-  private final EndpointsDecoder endpoints = new EndpointsDecoder();
-  private final ReplyReader replies = new ReplyReader();
+  private final RepliesDecoder replies = new RepliesDecoder();
+  private final ReplyDecoder reply = new ReplyDecoder();
   private final RejectedDecoder rejected = new RejectedDecoder();
   private final KeepAliveAckDecoder alive = new KeepAliveAckDecoder();
   private final PushDecoder push = new PushDecoder();
-  private final ChallengeDecoder challenge = new ChallengeDecoder();
-  private final EgressHandler handler;
-  private final SignatureCheck signatures;
-  private final long clusterId;
-  private final long clientId;
-  private long sessionId;
-  private long dropped;
-
-  /** Creates the adapter. The keys are null if messages are not signed. */
-  public EgressAdapter(
-      final EgressHandler handler, final SessionToken session, final MessageKeys keys) {
-    signatures = keys == null ? null : new SignatureCheck(keys, session.clusterId());
-    this.handler = handler;
-    clusterId = session.clusterId();
-    clientId = session.clientId();
-    sessionId = session.sessionId();
-  }
-
-  /** Sets the id that the log has assigned to the session. */
-  public void sessionId(final long id) {
-    sessionId = id;
-  }
-
-  public long dropped() {
-    return dropped;
-  }
-
-  /** Reports that a stream has ended, so that some of its messages may be lost. */
-  public void onStreamEnded(final int streamId) {
-    handler.onStreamEnded(streamId);
-  }
 
   /**
-   * Handles a message from the given stream.
+   * Passes a frame to a handler. It skips a message of an unknown type, which a later version sent.
    *
-   * @return false if the message is corrupt, forged, replayed or from another cluster.
+   * @return false if the frame is malformed.
+   * @throws RuntimeException the first that the handler threw. It is thrown after all replies of
+   *     the frame have been delivered, because the node does not send them again.
    */
-  public boolean onMessage(
-      final DirectBuffer buffer, final int offset, final int length, final int streamId) {
-    if (signatures == null) {
-      return onFrame(buffer, offset, length, streamId);
-    }
-    final long stream = SigningChannel.stream(ClientStreams.EGRESS, streamId);
-    if (signatures.check(stream, buffer, offset, length) != null) {
-      dropped++;
-      // The message may have replaced a reply.
-      handler.onStreamEnded(streamId);
-      return false;
-    }
-    return onFrame(buffer, offset + MessageSigner.LENGTH, length - MessageSigner.LENGTH, streamId);
+  public boolean onFrame(
+      final DirectBuffer buffer, final int offset, final int length, final EgressHandler handler) {
+    return frame.wrap(buffer, offset, length)
+        && switch (frame.templateId()) {
+          case RepliesDecoder.TEMPLATE_ID -> onReplies(buffer, offset, offset + length, handler);
+          case PushDecoder.TEMPLATE_ID -> onPush(buffer, offset, handler);
+          case KeepAliveAckDecoder.TEMPLATE_ID -> onAlive(buffer, offset, handler);
+          case ChallengeDecoder.TEMPLATE_ID -> onChallenge(buffer, offset, handler);
+          case ClusterDecoder.TEMPLATE_ID -> onCluster(buffer, offset, handler);
+          case LeaderDecoder.TEMPLATE_ID -> onLeader(buffer, offset, handler);
+          case ConnectedDecoder.TEMPLATE_ID -> onConnected(buffer, offset, handler);
+          case RejectedDecoder.TEMPLATE_ID -> onRejected(buffer, offset, handler);
+          default -> true;
+        };
   }
 
-  private boolean onFrame(
-      final DirectBuffer buffer, final int offset, final int length, final int streamId) {
-    final DropReason dropReason = frame.wrap(buffer, offset, length);
-    if (dropReason == DropReason.CORRUPTED) {
-      // The message may have held replies, and the node resends them only on a new connection.
-      handler.onStreamEnded(streamId);
-    }
-    if (dropReason != null || frame.clusterId() != clusterId) {
-      dropped++;
+  private boolean onReplies(
+      final DirectBuffer buffer, final int offset, final int end, final EgressHandler handler) {
+    if (!frame.hasBlock(RepliesDecoder.BLOCK_LENGTH)
+        || replies.wrapAndApplyHeader(buffer, offset, frame.header()).kindRaw()
+            > ReplyKind.TOO_LONG_REPLY.value()) {
       return false;
     }
-    if (!dispatch(buffer, offset, length, streamId)) {
-      dropped++;
-    } else if (signatures != null) {
-      signatures.onTaken();
+    final ReplyKind kind = replies.kind();
+    final int minLength = kind == ReplyKind.TOO_LONG_REPLY ? Integer.BYTES : 0;
+    int count = replies.replyCount();
+    int at = replies.limit();
+    RuntimeException failure = null;
+    for (; count > 0 && end - at >= ReplyBuilder.ENTRY_OVERHEAD; count--) {
+      reply.wrap(buffer, at, ReplyDecoder.BLOCK_LENGTH, ReplyDecoder.SCHEMA_VERSION);
+      final int payload = at + ReplyBuilder.ENTRY_OVERHEAD;
+      final int length = reply.payloadLength();
+      if (length < minLength || length > end - payload) {
+        break;
+      }
+      try {
+        handler.onReply(kind, reply.sequence(), replies.instance(), buffer, payload, length);
+      } catch (final RuntimeException e) {
+        failure = failure == null ? e : failure;
+      }
+      at = payload + BitUtil.align(length, ReplyBuilder.ENTRY_ALIGNMENT);
     }
+    if (failure != null) {
+      throw failure;
+    }
+    return count == 0 && at == end;
+  }
+
+  private boolean onPush(final DirectBuffer buffer, final int offset, final EgressHandler handler) {
+    if (!frame.hasBlockAndData(PushDecoder.BLOCK_LENGTH, Integer.MAX_VALUE)) {
+      return false;
+    }
+    push.wrapAndApplyHeader(buffer, offset, frame.header());
+    final int payload = push.limit() + PushDecoder.payloadHeaderLength();
+    handler.onPush(push.number(), push.instance(), buffer, payload, push.payloadLength());
     return true;
   }
 
-  private boolean dispatch(
-      final DirectBuffer buffer, final int offset, final int length, final int streamId) {
-    return switch (frame.templateId()) {
-      case RepliesDecoder.TEMPLATE_ID ->
-          replies.read(frame, buffer, offset, length, sessionId, handler);
-      case ConnectedDecoder.TEMPLATE_ID -> onConnected(buffer, offset, streamId);
-      case RedirectDecoder.TEMPLATE_ID -> onRedirect(buffer, offset, streamId);
-      case EndpointsDecoder.TEMPLATE_ID -> onEndpoints(buffer, offset);
-      case RejectedDecoder.TEMPLATE_ID -> onRejected(buffer, offset, streamId);
-      case KeepAliveAckDecoder.TEMPLATE_ID -> onAlive(buffer, offset);
-      case PushDecoder.TEMPLATE_ID -> onPush(buffer, offset, streamId);
-      case ChallengeDecoder.TEMPLATE_ID -> onChallenge(buffer, offset);
-      default -> false;
-    };
+  private boolean onAlive(
+      final DirectBuffer buffer, final int offset, final EgressHandler handler) {
+    if (!frame.hasBlock(KeepAliveAckDecoder.BLOCK_LENGTH)) {
+      return false;
+    }
+    handler.onAlive(alive.wrapAndApplyHeader(buffer, offset, frame.header()).pushedThrough());
+    return true;
   }
 
-  private boolean onConnected(final DirectBuffer buffer, final int offset, final int streamId) {
-    if (!frame.hasBlock(ConnectedDecoder.BLOCK_LENGTH)
-        || connected.wrapAndApplyHeader(buffer, offset, frame.header()).clientId() != clientId) {
+  private boolean onChallenge(
+      final DirectBuffer buffer, final int offset, final EgressHandler handler) {
+    if (!frame.hasBlockAndData(ChallengeDecoder.BLOCK_LENGTH, Credentials.MAX_LENGTH)) {
+      return false;
+    }
+    challenge.wrapAndApplyHeader(buffer, offset, frame.header());
+    final byte[] bytes = new byte[challenge.payloadLength()];
+    challenge.getPayload(bytes, 0, bytes.length);
+    handler.onChallenge(bytes);
+    return true;
+  }
+
+  private boolean onCluster(
+      final DirectBuffer buffer, final int offset, final EgressHandler handler) {
+    if (!frame.hasBlockAndData(ClusterDecoder.BLOCK_LENGTH, NodeAddress.MAX_LIST_LENGTH)) {
+      return false;
+    }
+    cluster.wrapAndApplyHeader(buffer, offset, frame.header());
+    final List<NodeAddress> members = NodeAddress.split(cluster.members());
+    if (members.isEmpty() || cluster.nodeId() == 0 || cluster.sessionTimeoutMs() < 1) {
+      return false;
+    }
+    handler.onCluster(
+        cluster.nodeId(), cluster.sessionTimeoutMs(), cluster.configuration(), members);
+    return true;
+  }
+
+  private boolean onLeader(
+      final DirectBuffer buffer, final int offset, final EgressHandler handler) {
+    if (!frame.hasBlock(LeaderDecoder.BLOCK_LENGTH)) {
+      return false;
+    }
+    leader.wrapAndApplyHeader(buffer, offset, frame.header());
+    handler.onLeader(leader.leaderId(), leader.ballot());
+    return true;
+  }
+
+  private boolean onConnected(
+      final DirectBuffer buffer, final int offset, final EgressHandler handler) {
+    if (!frame.hasBlock(ConnectedDecoder.BLOCK_LENGTH)) {
+      return false;
+    }
+    connected.wrapAndApplyHeader(buffer, offset, frame.header());
+    if (connected.maxCommandLength() < 0) {
       return false;
     }
     handler.onConnected(
         new ConnectResponse(
             connected.sessionId(),
-            connected.epoch(),
             connected.ballot(),
-            connected.leaderId(),
             connected.appliedThrough(),
             connected.confirmedThrough(),
             connected.pushedThrough(),
             connected.maxCommandLength(),
-            connected.window(),
-            connected.previousEpoch()),
-        streamId);
+            connected.window()));
     return true;
   }
 
-  private boolean onRedirect(final DirectBuffer buffer, final int offset, final int streamId) {
-    if (!frame.hasBlockAndData(RedirectDecoder.BLOCK_LENGTH, MAX_TEXT_LENGTH)
-        || redirect.wrapAndApplyHeader(buffer, offset, frame.header()).clientId() != clientId) {
+  private boolean onRejected(
+      final DirectBuffer buffer, final int offset, final EgressHandler handler) {
+    if (!frame.hasBlockAndData(RejectedDecoder.BLOCK_LENGTH, MAX_TEXT_LENGTH)) {
       return false;
     }
-    handler.onRedirect(
-        new Redirect(
-            redirect.epoch(), redirect.latestEpoch(), redirect.leaderId(), redirect.endpoint()),
-        streamId);
-    return true;
-  }
-
-  private boolean onEndpoints(final DirectBuffer buffer, final int offset) {
-    if (!frame.hasBlockAndData(
-            EndpointsDecoder.BLOCK_LENGTH, MAX_TEXT_LENGTH, Endpoint.MAX_LIST_LENGTH)
-        || endpoints.wrapAndApplyHeader(buffer, offset, frame.header()).clientId() != clientId) {
-      return false;
-    }
-    final String sender = endpoints.sender();
-    final List<String> members = Endpoint.split(endpoints.endpoints());
-    if (members.isEmpty() || endpoints.candidates() < 0) {
-      return false;
-    }
-    final int candidates = Math.min(endpoints.candidates(), members.size());
-    handler.onEndpoints(
-        new Endpoints(endpoints.epoch(), endpoints.configuration(), sender, members, candidates));
-    return true;
-  }
-
-  private boolean onRejected(final DirectBuffer buffer, final int offset, final int streamId) {
-    if (!frame.hasBlockAndData(RejectedDecoder.BLOCK_LENGTH, MAX_TEXT_LENGTH)
-        || rejected.wrapAndApplyHeader(buffer, offset, frame.header()).clientId() != clientId) {
-      return false;
-    }
-    final RejectCode reason = rejectCode(rejected.reasonRaw());
-    if (rejected.sequence() == 0) {
-      handler.onRejected(streamId, rejected.epoch(), reason, rejected.text());
-    } else {
-      handler.onCommandRejected(rejected.sequence(), reason, rejected.text());
-    }
-    return true;
-  }
-
-  /** A later version may add codes. The client then reports the text and tries again. */
-  private static RejectCode rejectCode(final short raw) {
-    for (final RejectCode code : RejectCode.values()) {
-      if (code.value() == raw) {
-        return code;
-      }
-    }
-    return RejectCode.NULL_VAL;
-  }
-
-  private boolean onChallenge(final DirectBuffer buffer, final int offset) {
-    if (!frame.hasBlockAndData(ChallengeDecoder.BLOCK_LENGTH, Credentials.MAX_LENGTH)
-        || challenge.wrapAndApplyHeader(buffer, offset, frame.header()).clientId() != clientId) {
-      return false;
-    }
-    final byte[] bytes = new byte[challenge.payloadLength()];
-    challenge.getPayload(bytes, 0, bytes.length);
-    handler.onChallenged(challenge.epoch(), challenge.challengeId(), bytes);
-    return true;
-  }
-
-  private boolean onAlive(final DirectBuffer buffer, final int offset) {
-    if (!frame.hasBlock(KeepAliveAckDecoder.BLOCK_LENGTH)
-        || alive.wrapAndApplyHeader(buffer, offset, frame.header()).clientId() != clientId) {
-      return false;
-    }
-    handler.onAlive(alive.epoch(), alive.pushedThrough());
-    return true;
-  }
-
-  private boolean onPush(final DirectBuffer buffer, final int offset, final int streamId) {
-    if (!frame.hasBlockAndData(PushDecoder.BLOCK_LENGTH, Integer.MAX_VALUE)
-        || push.wrapAndApplyHeader(buffer, offset, frame.header()).sessionId() != sessionId) {
-      return false;
-    }
-    handler.onPush(
-        streamId,
-        push.number(),
-        push.instance(),
-        buffer,
-        push.limit() + PushDecoder.payloadHeaderLength(),
-        push.payloadLength());
+    final short code = rejected.wrapAndApplyHeader(buffer, offset, frame.header()).reasonRaw();
+    final boolean isKnown = code > 0 && code <= RejectCode.NOT_AUTHORISED.value();
+    handler.onRejected(
+        isKnown ? rejected.reason() : RejectCode.NULL_VAL, rejected.latestEpoch(), rejected.text());
     return true;
   }
 }

@@ -1,33 +1,37 @@
 package io.synod.client.internal.core;
 
-import io.synod.client.internal.protocol.MessageChannel;
+import io.synod.client.internal.protocol.BufferBudget;
+import io.synod.client.internal.protocol.ByteStream;
+import io.synod.client.internal.protocol.FrameChannel;
+import io.synod.client.internal.protocol.NodeAddress;
 import io.synod.codec.internal.client.RejectCode;
-import io.synod.codec.internal.frame.MessageSigner;
-import java.util.ArrayList;
-import java.util.EnumSet;
+import io.synod.codec.internal.client.ReplyKind;
+import io.synod.codec.internal.frame.ClientFrame;
+import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.agrona.concurrent.NanoClock;
+import org.agrona.DirectBuffer;
 
 /**
- * Finds the leader and keeps the connection to it.
+ * Finds the leader and keeps the connection to it. For a read-only client, the first node that
+ * admits it takes the place of the leader.
  *
- * <p>Without a leader, the client opens links to one node after another and keeps them open. A
- * follower names the leader, reports when that changes, and admits the client if it is elected
- * itself. The search also starts when the leader is late with a keep-alive response, while the
- * connection to it continues. A new leader then already knows the client, and nothing is lost if
- * the old leader was only slow.
- *
- * <p>If a node keeps naming a leader that does not admit the client, the client asks that node to
- * relay. The relayed link is a connection like any other. Meanwhile the client keeps asking the
- * leader directly, in a higher epoch, so the direct path takes over as soon as it works.
+ * <p>The client keeps an authenticated standby connection to each server. A node announces that it
+ * has become the leader, and the client asks it for admission, so a failover takes no handshake and
+ * no timeout. If a node names a leader that the client cannot reach, the client connects through
+ * that node. It keeps trying the direct path, which takes over as soon as it works.
  */
 final class LeaderConnection {
-  /** Receives the changes of the connection. */
-  interface Listener {
+  /** Receives the changes of the connection, and the replies and pushes that arrive on it. */
+  interface Listener extends EgressHandler {
+    /** Must queue a Connect message. */
+    void requestAdmission(FrameChannel channel);
+
     /** A node has admitted the client. It may replace a leader without an earlier disconnection. */
-    void onAdmitted(ConnectResponse response);
+    void onAdmitted(int nodeId, ConnectResponse response);
+
+    /** A client with a higher epoch has resumed the session. */
+    void onFenced(long latestEpoch);
 
     void onDisconnected(String reason);
 
@@ -36,139 +40,69 @@ final class LeaderConnection {
     void onEndpointsChanged(List<String> endpoints);
   }
 
-  /** The time that a node has to respond before the next one is tried as well. */
-  private static final long SEARCH_STEP_NS = TimeUnit.MILLISECONDS.toNanos(20);
-
-  /**
-   * A step is extended by this multiple of the time it took to open a route. More routes would only
-   * slow down a media driver that is already busy.
-   */
-  private static final int OPEN_DURATION_MULTIPLIER = 4;
-
-  private static final long MAX_SEARCH_STEP_NS = TimeUnit.SECONDS.toNanos(2);
-
-  /** While a leader is connected, links to the other nodes are opened at this interval. */
-  private static final long STANDBY_STEP_NS = TimeUnit.MILLISECONDS.toNanos(200);
+  /** While a leader is connected, the other links are served at this interval. */
+  private static final long STANDBY_POLL_NS = TimeUnit.MICROSECONDS.toNanos(500);
 
   /**
    * A longer gap between two polls counts as a pause of the client, not as silence of the nodes.
    */
   private static final long STALL_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /**
-   * The link to an unreachable node is replaced after this many leader timeouts. The time then
-   * doubles, because a new link is work for a node that may be overloaded. A node that receives the
-   * stream but does not respond gets the maximum time.
-   */
-  private static final int CONNECT_TIMEOUT_MULTIPLIER = 10;
+  /** A load balancer is asked for another node after this many leader timeouts without a leader. */
+  private static final int ALIAS_TIMEOUTS = 3;
 
-  private static final long MAX_CONNECT_TIMEOUT_NS = TimeUnit.MINUTES.toNanos(1);
+  /** One poll reads this often if replies keep arriving, so that a late poll delivers them all. */
+  private static final int MAX_READS = 16;
 
-  private static final Set<RejectCode> PERMANENT =
-      EnumSet.of(RejectCode.OTHER_CLUSTER, RejectCode.VERSION, RejectCode.NOT_AUTHENTICATED);
+  private static final int MIN_READ_LENGTH = 4 << 10;
+  private static final int MAX_READ_LENGTH = 64 << 10;
+  private static final byte[] NO_CHALLENGE = {};
 
-  /** For this long, a rejection is reported in preference to the less informative redirects. */
-  private static final long REJECTION_TTL_NS = TimeUnit.SECONDS.toNanos(2);
-
-  /**
-   * A leader that has consumed this many bytes counts as alive. Keep-alives alone never reach this
-   * threshold.
-   */
-  private static final int PROGRESS_BYTES = 64 * 1024;
-
-  /** Limits the links that redirects can make the client open. */
-  private static final int MAX_LINKS = 32;
-
-  private static final String TAKEN_OVER = "another client has resumed the session";
-
+  private final BufferBudget budget = new BufferBudget(Long.MAX_VALUE, null);
+  private final EgressAdapter adapter = new EgressAdapter();
+  private final Frames frames = new Frames();
   private final ClientConfig config;
   private final Connector connector;
-  private final NanoClock clock;
-  private final ConnectionEpochs epochs;
   private final IngressPublisher publisher;
-  private final MessageSigner signer;
   private final Listener listener;
-  private final long keepAliveIntervalNs;
-  private final long idleKeepAliveIntervalNs;
-  private final long leaderTimeoutNs;
-
-  /** The search for a new leader starts after the current one has been silent for this long. */
-  private final long suspicionNs;
-
-  private final long searchStepNs;
-
-  /** False if a process has many clients, because each link is work for both of its ends. */
-  private final boolean keepsStandbyLinks;
-
-  private final List<NodeLink> links = new ArrayList<>();
-  private final EndpointSelector selector;
+  private final NodeLinks links;
+  private final FrameChannel.Scratch scratch;
+  private final int readLength;
+  private final long idleIntervalNs;
 
   /** One of the links, or null if no leader is connected. */
   private NodeLink leader;
 
-  private String problem =
-      "no node has answered yet; check that the nodes are running, and that this client has"
-          + " their clusterId and, if they use one, their key";
+  private String problem = "no node has answered yet; check that the nodes are running";
   private boolean isPermanentlyRejected;
   private boolean isClosed;
-  private int leaderStreamId;
-  private boolean hasLeaderStreamEnded;
   private long nowNs;
-  private long nextStepNs;
-  private long keepAliveSentNs;
-  private boolean awaitsKeepAliveAck;
-  private long rejectedNs;
-  private long connectTimeoutNs;
+  private long standbyPolledNs;
+  private long nextOpenNs;
   private long leaderLostNs;
-
-  /** How long the leader may take to admit the client before a relay is tried. */
-  private long relayDelayNs;
-
-  /** The leader that the last node that was asked to relay had named. */
-  private String relayTarget;
-
-  /** The leader's position in the ingress stream when its progress was last noted. */
-  private long takenBytes;
-
+  private long rejectedNs;
   private long connectionCount;
+  private long malformed;
 
-  /** The signer is null if messages are not signed. */
   LeaderConnection(
       final ClientConfig config,
       final Connector connector,
-      final NanoClock clock,
-      final ConnectionEpochs epochs,
       final IngressPublisher publisher,
-      final MessageSigner signer,
-      final Listener listener) {
+      final Listener listener,
+      final long nowNs) {
     this.config = config;
     this.connector = connector;
-    this.clock = clock;
-    this.epochs = epochs;
     this.publisher = publisher;
-    this.signer = signer;
     this.listener = listener;
-    keepAliveIntervalNs = config.keepAliveIntervalNs();
-    idleKeepAliveIntervalNs = config.idleKeepAliveIntervalNs();
-    leaderTimeoutNs = config.leaderTimeoutNs();
-    connectTimeoutNs = CONNECT_TIMEOUT_MULTIPLIER * leaderTimeoutNs;
-    // Any node admits a read-only client, which prefers the nodes in the configured order.
-    final boolean isReadOnly = config.readOnly();
-    suspicionNs = isReadOnly ? leaderTimeoutNs : keepAliveIntervalNs + keepAliveIntervalNs / 2;
-    searchStepNs = isReadOnly ? leaderTimeoutNs : SEARCH_STEP_NS;
-    final LeaderHintCache hints = isReadOnly ? null : connector.leaderHints();
-    keepsStandbyLinks = !isReadOnly && hints == null;
-    selector = new EndpointSelector(config.endpoints(), links, hints, suspicionNs);
-    nowNs = clock.nanoTime();
+    this.nowNs = nowNs;
+    links = new NodeLinks(config, connector);
+    readLength = Math.min(MAX_READ_LENGTH, Math.max(MIN_READ_LENGTH, config.maxInFlightBytes()));
+    scratch = new FrameChannel.Scratch(ByteBuffer.allocateDirect(readLength));
+    idleIntervalNs = Math.max(config.idleKeepAliveIntervalNs(), config.keepAliveIntervalNs());
+    nextOpenNs = nowNs;
     leaderLostNs = nowNs;
-    relayDelayNs = leaderTimeoutNs;
-    nextStepNs = nowNs;
-    rejectedNs = nowNs - 2 * REJECTION_TTL_NS;
-  }
-
-  /** Returns true if the egress stream belongs to the current connection. */
-  boolean isCurrent(final int streamId) {
-    return leader != null && streamId == leaderStreamId;
+    standbyPolledNs = nowNs;
+    rejectedNs = nowNs - ALIAS_TIMEOUTS * config.leaderTimeoutNs();
   }
 
   boolean isConnected() {
@@ -176,29 +110,28 @@ final class LeaderConnection {
   }
 
   boolean isLocal() {
-    return leader != null && leader.route().isLocal();
+    return leader != null && leader.isLocal;
   }
 
   boolean isRelayed() {
-    return leader != null && leader.isRelay();
+    return leader != null && leader.isRelay;
   }
 
   List<String> endpoints() {
-    return selector.current();
+    return links.endpoints();
   }
 
   long connectionCount() {
     return connectionCount;
   }
 
+  /** Returns the number of connections that were closed because of a malformed frame. */
+  long malformed() {
+    return malformed;
+  }
+
   /** Describes why there is no connection. */
   String problem() {
-    for (int i = 0; i < links.size() && !isPermanentlyRejected; i++) {
-      final Route route = links.get(i).route();
-      if (route.isResolving()) {
-        return problem + " (" + route.addressProblem() + ")";
-      }
-    }
     return problem;
   }
 
@@ -207,188 +140,48 @@ final class LeaderConnection {
     return isPermanentlyRejected;
   }
 
-  /** Returns the stream to the leader. The client must be connected. */
-  MessageChannel channel() {
+  /** Returns the connection to the leader. The client must be connected. */
+  FrameChannel channel() {
     return leader.channel();
   }
 
-  /** Runs one duty cycle. The client is idle if no command or query is in flight. */
-  int doWork(final long timeNs, final boolean isIdle) {
-    if (isClosed) {
-      return 0;
+  /** Writes the requests that have been queued for the leader. */
+  void flush() {
+    if (leader != null && !leader.channel().isFlushed() && leader.channel().flush() > 0) {
+      leader.onSent(nowNs);
     }
-    final long gapNs = timeNs - nowNs;
+  }
+
+  /**
+   * Runs one duty cycle.
+   *
+   * @param isWaiting true if the client expects a message from the leader.
+   */
+  int doWork(final long timeNs, final boolean isWaiting) {
+    // Part of a pause still counts, so that timeouts expire even if the client is polled rarely.
+    for (int i = 0; timeNs - nowNs > STALL_NS && i < links.size(); i++) {
+      links.get(i).onStall(timeNs - nowNs - STALL_NS);
+    }
     nowNs = timeNs;
-    if (gapNs > STALL_NS) {
-      // Part of the gap still counts, so that timeouts expire even if the client is always
-      // polled rarely.
-      final long stallNs = gapNs - STALL_NS;
-      nextStepNs += stallNs;
-      for (int i = 0; i < links.size(); i++) {
-        links.get(i).onStall(stallNs);
+    int work = leader == null ? 0 : poll(leader, isWaiting, idleIntervalNs);
+    if (leader != null && nowNs - standbyPolledNs < STANDBY_POLL_NS) {
+      return work;
+    }
+    standbyPolledNs = nowNs;
+    for (int i = 0; i < links.size(); i++) {
+      final NodeLink link = links.get(i);
+      if (link != leader && link.isOpen()) {
+        work += poll(link, leader == null || link.awaitsAdmission, Long.MAX_VALUE);
       }
     }
-    final int work = leader == null ? 0 : checkLeader(isIdle);
-    if (isSearching()) {
-      return work + search();
-    }
-    final boolean needsOtherLinks = keepsStandbyLinks || selector.isScout() || isRelayed();
-    return work + (needsOtherLinks ? maintainStandbyLinks() : closeOtherLinks());
+    return isClosed ? work : work + followLeader() + openNext();
   }
 
-  void onConnected(final ConnectResponse response, final int streamId) {
-    final NodeLink link = findLink(response.epoch());
-    if (link != null && link != leader && link.channel() != null) {
-      if (connectionCount > 0 && isForeign(response.previousEpoch())) {
-        listener.onSessionEnded(TAKEN_OVER);
-        return;
-      }
-      adoptLeader(link, streamId, response);
-      listener.onAdmitted(response);
-    } else if (link == null && leader != null && response.epoch() > leader.epoch()) {
-      // A closed link was admitted, perhaps to the same node under another name. Its epoch fences
-      // the current connection.
-      reconnect("a delayed response to a newer connection epoch has fenced this connection");
-    }
-  }
-
-  void onRedirect(final Redirect redirect, final int streamId) {
-    final NodeLink link = findLink(redirect.epoch());
-    if (link == null || isFromOtherNode(link, streamId)) {
-      return;
-    }
-    link.onHeard(nowNs);
-    final String target = redirect.endpoint();
-    if (epochs.isOfLaterClient(redirect.latestEpoch())) {
-      if (connectionCount == 0) {
-        // Renew all links, so that a response to a lower epoch can no longer admit this client.
-        epochs.skipPast(redirect.latestEpoch());
-        links.forEach(each -> each.renew(epochs.next()));
-      } else if (link.endpoint().equals(target) || link.nodeId() == redirect.leaderId()) {
-        // Only the leader is believed. A follower may know a client that never reached the leader.
-        listener.onSessionEnded(TAKEN_OVER);
-        return;
-      }
-    }
-    final String reason = redirect.describe(link.endpoint());
-    if (link == leader && config.readOnly() && redirect.leaderId() < 0 && selector.hasChoice()) {
-      // The node cannot confirm reads without a leader, and another node may have one.
-      selector.continueAfter(link.endpoint());
-      abandonLeader(reason);
-    } else if (link == leader) {
-      // The node will name the next leader, or lead again.
-      reconnect(reason);
-      nextStepNs = nowNs + searchStepNs;
-    } else if (link.isRelay()) {
-      link.restart(epochs.next(), nowNs);
-    } else {
-      if (nowNs - rejectedNs > REJECTION_TTL_NS) {
-        noteProblem(reason);
-      }
-      if (link.leadsTo(target)
-          || (redirect.latestEpoch() > link.epoch() && findLink(redirect.latestEpoch()) == null)) {
-        // The node leads, perhaps under another name, and has seen a higher epoch than this link's.
-        link.renew(epochs.next());
-      }
-      considerRelay(link, redirect);
-    }
-    if (config.readOnly() && selector.hasMembers()) {
-      // The node may have been removed, or may still be catching up.
-      nextStepNs = nowNs;
-    }
-    if (redirect.hasEndpoint()
-        && isSearching()
-        && links.size() < MAX_LINKS
-        && !selector.isLinked(target)) {
-      openLink(target);
-      nextStepNs = nowNs + suspicionNs;
-    }
-  }
-
-  void onEndpoints(final Endpoints endpoints) {
-    final NodeLink link = findLink(endpoints.epoch());
-    if (link != null && !link.isRelay() && !endpoints.sender().isEmpty()) {
-      link.advertised(endpoints.sender());
-      // A node keeps one connection for each client, so two links to it would displace each other.
-      for (int i = links.size() - 1; i >= 0; i--) {
-        final NodeLink other = links.get(i);
-        if (other != link && other != leader && other.endpoint().equals(endpoints.sender())) {
-          closeLink(other);
-        }
-      }
-    }
-    final boolean isAlias = links.stream().anyMatch(NodeLink::isAlias);
-    final List<String> previous = selector.current();
-    if (selector.onEndpoints(endpoints, isAlias) && !selector.current().equals(previous)) {
-      listener.onEndpointsChanged(selector.current());
-    }
-  }
-
-  void onRejected(final int streamId, final long epoch, final RejectCode code, final String text) {
-    final NodeLink link = findLink(epoch);
-    if (link == null || isFromOtherNode(link, streamId)) {
-      return;
-    }
-    link.onHeard(nowNs);
-    nextStepNs = nowNs;
-    final String reason = "the node at " + link.endpoint() + " rejected the client: " + text;
-    if (!isSearching() && link != leader) {
-      // The node rejects the client, or is the leader under another name.
-      closeLink(link);
-      selector.exclude(link.endpoint());
-    } else if (code != RejectCode.OTHER_CLUSTER || !selector.isOutsider(link.endpoint())) {
-      // The address of a removed node may have been reused, which says nothing about this cluster.
-      isPermanentlyRejected = PERMANENT.contains(code) && (leader == null || link == leader);
-      rejectedNs = nowNs;
-      noteProblem(reason);
-    }
-    if (link == leader) {
-      loseLeader(reason);
-    }
-    if (code == RejectCode.SESSION_ENDED) {
-      listener.onSessionEnded(text);
-    }
-  }
-
-  void onChallenged(final long epoch, final int challengeId, final byte[] challenge) {
-    final NodeLink link = findLink(epoch);
-    if (link != null && link != leader) {
-      link.onHeard(nowNs);
-      link.onChallenged(challengeId, challenge, nowNs);
-    }
-  }
-
-  void onLeaderHeard() {
-    if (leader != null) {
-      leader.onHeard(nowNs);
-    }
-  }
-
-  /** Handles a keep-alive response, and returns true if it belongs to the current connection. */
-  boolean onAlive(final long epoch) {
-    if (leader == null || epoch != leader.epoch()) {
-      return false;
-    }
-    leader.onHeard(nowNs);
-    awaitsKeepAliveAck = false;
-    selector.onLeaderHeard(leader.endpoint(), nowNs);
-    return true;
-  }
-
-  /** Notes that replies may be lost. The next duty cycle reconnects, as Aeron is not re-entrant. */
-  void onStreamEnded(final int streamId) {
-    hasLeaderStreamEnded |= streamId == leaderStreamId;
-  }
-
-  /** The leader answers keep-alives, but has not replied to a command for a long time. */
-  void onReplyTimeout(final long sequence) {
-    reconnect("the leader at " + leader.endpoint() + " has not replied to command " + sequence);
-  }
-
-  /** The stream to the leader is closed or no longer connected. */
-  void onChannelLost() {
-    if (leader != null) {
-      abandonLeader("the connection to " + leader.endpoint() + " was lost");
+  /** Closes all connections, so that no answer to an earlier Connect can admit the client. */
+  void reset() {
+    leader = null;
+    for (int i = 0; i < links.size(); i++) {
+      links.get(i).close(nowNs);
     }
   }
 
@@ -401,285 +194,310 @@ final class LeaderConnection {
 
   void close() {
     isClosed = true;
-    leader = null;
-    links.forEach(link -> link.route().close());
-    links.clear();
+    reset();
   }
 
-  private boolean isSearching() {
-    return leader == null
-        || nowNs - leader.heardNs() > suspicionNs
-        || selector.isLeaderSuperseded();
+  private int poll(final NodeLink link, final boolean isWaiting, final long maxSendIntervalNs) {
+    final FrameChannel channel = link.channel();
+    int work = 0;
+    int result;
+    int reads = 0;
+    frames.link = link;
+    do {
+      frames.length = 0;
+      result = channel.receive(frames);
+      work += Math.max(0, result);
+    } while (result > 0
+        && ++reads < MAX_READS
+        && (frames.length > readLength / 2
+            || !channel.input().isEmpty()
+            || channel.stream().hasBufferedInput()));
+    if (link.channel() != channel) {
+      return work;
+    }
+    if (work > 0) {
+      link.onHeard(nowNs);
+    }
+    if (result < 0 || link.hasTimedOut(nowNs)) {
+      onFailure(link, result);
+      return work + 1;
+    }
+    if (link.pollKeepAlive(isWaiting, maxSendIntervalNs, nowNs)) {
+      publisher.keepAlive(channel);
+      work++;
+    }
+    channel.flush();
+    return work;
   }
 
-  /** Asks a node to relay if the leader that it names has had enough time to admit the client. */
-  private void considerRelay(final NodeLink link, final Redirect redirect) {
-    link.onLeaderNamed(
-        redirect.hasEndpoint() && !link.leadsTo(redirect.endpoint()) ? redirect.leaderId() : -1,
-        nowNs);
-    if (relayOverdueNs(link) >= 0 && links.stream().noneMatch(NodeLink::isRelay)) {
-      // The leader may only be slow. Each attempt then restarts the admission, so the delay grows.
-      relayDelayNs = Math.min(2 * relayDelayNs, CONNECT_TIMEOUT_MULTIPLIER * leaderTimeoutNs);
-      relayTarget = redirect.endpoint();
-      link.relay(epochs.next(), nowNs);
+  private void onFailure(final NodeLink link, final int result) {
+    final ByteStream stream = link.channel().stream();
+    if (result == FrameChannel.TOO_LONG) {
+      onMalformed(link);
+    } else if (result == FrameChannel.END) {
+      link.isRefused = stream.isRefused();
+      final String reason = "the connection to " + link.endpoint + " failed: " + stream.failure();
+      if (link.isRefused && !isPermanentlyRejected) {
+        noteRejection(reason, !links.knowsMembers() || areAllRefused());
+      }
+      close(link, reason);
+    } else if (link.isAuthenticated()) {
+      close(
+          link,
+          "the " + (link == leader ? "leader" : "node") + " at " + link.endpoint + " is silent");
+    } else {
+      close(
+          link,
+          "the node at "
+              + link.endpoint
+              + " does not answer; check that it is running, that its name resolves, and that"
+              + " this TCP port is open");
     }
   }
 
-  /** Returns for how long it has been time to ask a node to relay. It is negative before that. */
-  private long relayOverdueNs(final NodeLink link) {
-    return config.relay() && leader == null
-        ? Math.min(link.namedForNs(nowNs), nowNs - leaderLostNs) - relayDelayNs
-        : -1;
+  private void onMalformed(final NodeLink link) {
+    malformed++;
+    close(link, "the node at " + link.endpoint + " sent a malformed frame");
   }
 
-  private void adoptLeader(
-      final NodeLink link, final int streamId, final ConnectResponse response) {
-    leader = link;
-    leaderStreamId = streamId;
-    hasLeaderStreamEnded = false;
-    link.route().prefer();
-    link.onHeard(nowNs);
-    link.nodeId(response.leaderId());
-    relayDelayNs = leaderTimeoutNs;
-    selector.unreachableLeader(link.isRelay() ? relayTarget : null);
-    selector.onAdmitted(link.endpoint(), response.ballot(), nowNs);
-    keepAliveSentNs = nowNs;
-    awaitsKeepAliveAck = false;
-    takenBytes = link.channel().takenBytes();
-    connectTimeoutNs = CONNECT_TIMEOUT_MULTIPLIER * leaderTimeoutNs;
-    connectionCount++;
-    isPermanentlyRejected = false;
-    for (int i = links.size() - 1; i >= 0; i--) {
-      final NodeLink other = links.get(i);
-      if (other == leader) {
+  /** The address of one member may have been reused, which says nothing about the cluster. */
+  private boolean areAllRefused() {
+    for (int i = 0; i < links.size(); i++) {
+      if (!links.get(i).isRefused && !links.get(i).isRelay) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Asks a node that leads for admission, or connects to the leader that another node names. */
+  private int followLeader() {
+    int work = 0;
+    for (int i = 0; i < links.size(); i++) {
+      final NodeLink link = links.get(i);
+      if (!link.isAuthenticated() || link == leader || link.awaitsAdmission) {
         continue;
       }
-      if (selector.isStandby(other.endpoint())) {
-        // The next leader needs an epoch above this one, and the id that the session now has.
-        other.restart(epochs.next(), nowNs);
-      } else {
-        // A redirect opened this link, and the node has another name in the settings.
-        closeLink(other);
+      final NodeLink next =
+          leader == null && !config.readOnly() && link.leaderId != 0 && link.ballot == 0
+              ? links.toLeader(link, nowNs)
+              : null;
+      if (next != null) {
+        return work + open(next);
       }
-    }
-  }
-
-  /** Sends keep-alives, and disconnects from the leader if it is silent or a stream has ended. */
-  private int checkLeader(final boolean isIdle) {
-    final String endpoint = leader.endpoint();
-    final long taken = leader.channel().takenBytes();
-    if (taken - takenBytes >= PROGRESS_BYTES) {
-      // Long commands keep the leader busy. Resending them would make it slower still.
-      takenBytes = taken;
-      leader.onHeard(nowNs);
-    }
-    final boolean mayDefer =
-        selector.reliesOnScout()
-            && !awaitsKeepAliveAck
-            && idleKeepAliveIntervalNs > keepAliveIntervalNs;
-    if (mayDefer && isIdle) {
-      // The leader owes this client no response, so its silence means nothing.
-      leader.onHeard(nowNs);
-    }
-    if (nowNs - leader.heardNs() > leaderTimeoutNs) {
-      final String reason = "the leader at " + endpoint + " is silent";
-      if (leader.route().isLocal()) {
-        // If the node's media driver died with it, this route will never work again.
-        abandonLeader(reason);
-      } else {
-        // The leader may only be slow, and a new route would make it slower still.
-        reconnect(reason);
-      }
-      return 1;
-    }
-    if (hasLeaderStreamEnded) {
-      abandonLeader("the stream of the leader at " + endpoint + " has ended or lost a message");
-      if (!selector.isLinked(endpoint)) {
-        openLink(endpoint);
-      }
-      return 1;
-    }
-    if (!leader.route().isConnected()) {
-      onChannelLost();
-      return 1;
-    }
-    final boolean isDeferred = mayDefer && nowNs - leader.heardNs() < keepAliveIntervalNs;
-    if (nowNs - keepAliveSentNs >= (isDeferred ? idleKeepAliveIntervalNs : keepAliveIntervalNs)
-        && publisher.keepAlive(leader.channel()) > 0) {
-      keepAliveSentNs = nowNs;
-      awaitsKeepAliveAck = true;
-      return 1;
-    }
-    return 0;
-  }
-
-  private int search() {
-    int work = 0;
-    long longestOpenNs = 0;
-    for (int i = links.size() - 1; i >= 0; i--) {
-      final NodeLink link = links.get(i);
-      if (link != leader) {
-        work += pollLink(link);
-      }
-      longestOpenNs = Math.max(longestOpenNs, link.openDurationNs());
-      if (link.isOpening()) {
-        nextStepNs = nowNs + searchStepNs;
-      }
-    }
-    final long extensionNs = Math.min(MAX_SEARCH_STEP_NS, OPEN_DURATION_MULTIPLIER * longestOpenNs);
-    if (nowNs - nextStepNs >= extensionNs) {
-      nextStepNs = nowNs + searchStepNs;
-      work += tryNextNode();
-    }
-    return work;
-  }
-
-  /** Keeps the client known to the followers, so that the next leader admits it without delay. */
-  private int maintainStandbyLinks() {
-    int work = 0;
-    for (int i = links.size() - 1; i >= 0; i--) {
-      if (links.get(i) != leader) {
-        work += pollLink(links.get(i));
-      }
-    }
-    if (nowNs - nextStepNs >= STANDBY_STEP_NS) {
-      nextStepNs = nowNs;
-      work += tryNextNode();
-    }
-    return work;
-  }
-
-  private int closeOtherLinks() {
-    int work = 0;
-    for (int i = links.size() - 1; i >= 0; i--) {
-      if (links.get(i) != leader) {
-        closeLink(links.get(i));
+      if (config.readOnly() ? leader == null : link.ballot > (leader == null ? 0 : leader.ballot)) {
+        link.awaitsAdmission = true;
+        listener.requestAdmission(link.channel());
+        link.channel().flush();
         work++;
+      } else if (isUseless(link)) {
+        link.close(nowNs);
       }
     }
     return work;
   }
 
-  /** Continues the handshake of a link, or closes the link if it is broken or has timed out. */
-  private int pollLink(final NodeLink link) {
-    if (link.route().isBroken(nowNs)) {
-      closeLink(link);
-      return 1;
+  private boolean isUseless(final NodeLink link) {
+    if (leader != null) {
+      return link.isRelay || !links.isStandby(link);
     }
-    if (link.isRelay() && nowNs - link.relayNs() > CONNECT_TIMEOUT_MULTIPLIER * leaderTimeoutNs) {
-      link.restart(epochs.next(), nowNs);
-    }
-    final long overdueNs = relayOverdueNs(link);
-    if (overdueNs >= 0) {
-      // Only a fresh redirect shows that the node still follows that leader and knows this client.
-      link.connectUnlessSentSince(nowNs - overdueNs);
-    }
-    final long timeoutNs = link.route().isConnected() ? MAX_CONNECT_TIMEOUT_NS : connectTimeoutNs;
-    if (nowNs - link.heardNs() > timeoutNs) {
-      if (isSearching()) {
-        connectTimeoutNs =
-            Math.max(connectTimeoutNs, Math.min(2 * connectTimeoutNs, MAX_CONNECT_TIMEOUT_NS));
-      }
-      selector.onSilent(link.endpoint());
-      closeLink(link);
-      noteProblem(
-          "the node at "
-              + link.endpoint()
-              + " does not answer; check that it is running, that this UDP port and the next"
-              + " one are open, and that this client has the right clusterId and key");
-      return 1;
-    }
-    try {
-      return link.connect(publisher, !isSearching() && !isRelayed(), nowNs);
-    } catch (final RouteException e) {
-      // The link stays until it times out, so that other nodes are tried in the meantime.
-      noteProblem("cannot send to " + link.endpoint() + ": " + e.getMessage());
-      return 1;
-    }
+    final long timeoutNs = config.leaderTimeoutNs() * (link.isRelay ? 1 : ALIAS_TIMEOUTS);
+    return (link.isRelay || links.isAlias(link))
+        && Math.min(link.ageNs(nowNs), nowNs - leaderLostNs) > timeoutNs;
   }
 
-  private int tryNextNode() {
-    final String endpoint = selector.next(isSearching(), nowNs);
-    if (endpoint == null) {
+  /** Opens one link at a time, because every handshake is work for a node. */
+  private int openNext() {
+    if (nowNs - nextOpenNs < 0) {
       return 0;
     }
-    openLink(endpoint);
+    final NodeLink next = links.next(leader == null, nowNs);
+    return next == null ? 0 : open(next);
+  }
+
+  private int open(final NodeLink link) {
+    final FrameChannel channel =
+        new FrameChannel(
+            connector.open(link.endpoint, link.isRelay ? link.nodeId : 0),
+            scratch,
+            ClientFrame.MAX_PAYLOAD_LENGTH + ClientFrame.MAX_OVERHEAD,
+            budget,
+            budget);
+    link.onOpened(channel, nowNs);
+    // A read-only client prefers the nodes in the configured order, so it is more patient.
+    nextOpenNs =
+        nowNs + (config.readOnly() ? config.leaderTimeoutNs() : config.keepAliveIntervalNs());
+    authenticate(link, NO_CHALLENGE);
     return 1;
   }
 
-  private void openLink(final String endpoint) {
+  private void authenticate(final NodeLink link, final byte[] challenge) {
     try {
-      final NodeLink link =
-          new NodeLink(endpoint, connector.open(endpoint), config.credentials(), signer, clock);
-      startLink(link);
-    } catch (final RouteException | IllegalArgumentException e) {
-      noteProblem("cannot connect to " + endpoint + ": " + e.getMessage());
-    }
-  }
-
-  private void startLink(final NodeLink link) {
-    try {
-      link.restart(epochs.next(), nowNs);
+      publisher.authenticate(link.channel(), config.credentials().respond(challenge));
     } catch (final RuntimeException e) {
-      // The application's Credentials threw an exception or returned too many bytes.
-      link.route().close();
+      link.close(nowNs);
       throw e;
     }
-    links.add(link);
+    link.channel().flush();
   }
 
-  private void closeLink(final NodeLink link) {
-    links.remove(link);
-    link.route().close();
-  }
-
-  /** Starts a new handshake with the leader on the existing route. */
-  private void reconnect(final String reason) {
-    leader.restart(epochs.next(), nowNs);
-    nextStepNs = nowNs;
-    loseLeader(reason);
-  }
-
-  private void abandonLeader(final String reason) {
-    closeLink(leader);
-    nextStepNs = nowNs;
-    loseLeader(reason);
+  private void close(final NodeLink link, final String reason) {
+    link.close(nowNs);
+    if (link == leader) {
+      loseLeader(reason);
+    } else if (leader == null) {
+      nextOpenNs = nowNs;
+      noteProblem(reason);
+    }
   }
 
   private void loseLeader(final String reason) {
     leader = null;
-    selector.onLeaderLost();
     leaderLostNs = nowNs;
-    hasLeaderStreamEnded = false;
+    nextOpenNs = nowNs;
     problem = reason;
     listener.onDisconnected(reason);
   }
 
+  /** A recent rejection is reported in preference to the less informative messages of others. */
   private void noteProblem(final String reason) {
-    if (leader == null) {
+    if (leader == null
+        && !isPermanentlyRejected
+        && nowNs - rejectedNs >= ALIAS_TIMEOUTS * config.leaderTimeoutNs()) {
       problem = reason;
     }
   }
 
-  /**
-   * Returns true if the epoch shows that another client has owned the session. That client may have
-   * used the sequences of this client's commands, which would then get the wrong replies.
-   */
-  private boolean isForeign(final long previousEpoch) {
-    return previousEpoch != 0 && !epochs.isOwn(previousEpoch);
+  private void noteRejection(final String reason, final boolean isPermanent) {
+    if (leader == null) {
+      problem = reason;
+      rejectedNs = nowNs;
+      isPermanentlyRejected = isPermanent;
+    }
   }
 
-  /** Only the leader may end the connection. An attacker could make other nodes quote its epoch. */
-  private boolean isFromOtherNode(final NodeLink link, final int streamId) {
-    return link == leader && streamId != leaderStreamId;
-  }
+  /** Handles the frames of the link that is being polled. */
+  private final class Frames implements FrameChannel.Handler, EgressHandler {
+    private NodeLink link;
 
-  private NodeLink findLink(final long epoch) {
-    for (int i = 0; i < links.size(); i++) {
-      if (links.get(i).epoch() == epoch) {
-        return links.get(i);
+    /** The bytes that the current read has delivered. */
+    private int length;
+
+    @Override
+    public boolean onFrame(final DirectBuffer buffer, final int offset, final int frameLength) {
+      length += frameLength;
+      // A listener may throw, and the node has been heard all the same.
+      link.onHeard(nowNs);
+      if (!adapter.onFrame(buffer, offset, frameLength, this)) {
+        onMalformed(link);
+      }
+      return true;
+    }
+
+    @Override
+    public void onChallenge(final byte[] challenge) {
+      authenticate(link, challenge);
+    }
+
+    @Override
+    public void onCluster(
+        final int nodeId,
+        final int sessionTimeoutMs,
+        final int configuration,
+        final List<NodeAddress> members) {
+      final NodeLink sender = link;
+      sender.onAuthenticated(nodeId, TimeUnit.MILLISECONDS.toNanos(sessionTimeoutMs), nowNs);
+      final boolean haveEndpointsChanged = links.onMembers(sender, configuration, members);
+      final NodeLink twin = links.twinOf(sender);
+      if (twin != null && sender.isBetterThan(twin)) {
+        close(twin, "the client is moving to a more direct connection to node " + nodeId);
+      } else if (twin != null) {
+        close(sender, problem);
+      }
+      if (haveEndpointsChanged) {
+        listener.onEndpointsChanged(links.endpoints());
       }
     }
-    return null;
+
+    @Override
+    public void onLeader(final int leaderId, final long ballot) {
+      if (config.readOnly()) {
+        return;
+      }
+      link.leaderId = leaderId;
+      link.ballot = ballot;
+      link.awaitsAdmission = false;
+      final String reason =
+          "the node at "
+              + link.endpoint
+              + (leaderId == 0 ? " knows no leader" : " names node " + leaderId + " as the leader");
+      if (link == leader) {
+        loseLeader(reason);
+      } else {
+        noteProblem(reason);
+      }
+    }
+
+    @Override
+    public void onConnected(final ConnectResponse response) {
+      link.onAdmitted();
+      link.ballot = response.ballot();
+      if (leader != null && leader != link && (config.readOnly() || link.ballot < leader.ballot)) {
+        link.close(nowNs);
+        return;
+      }
+      leader = link;
+      connectionCount++;
+      isPermanentlyRejected = false;
+      // Standby connections wait, so that they do not delay the first connections of other clients.
+      nextOpenNs = nowNs + config.leaderTimeoutNs();
+      listener.onAdmitted(link.nodeId, response);
+    }
+
+    @Override
+    public void onRejected(final RejectCode code, final long latestEpoch, final String text) {
+      final String reason = "the node at " + link.endpoint + " rejected the client: " + text;
+      close(link, reason);
+      if (code == RejectCode.FENCED) {
+        listener.onFenced(latestEpoch);
+      } else if (code == RejectCode.SESSION_ENDED || code == RejectCode.TOO_LONG) {
+        // A command that is too long would be resent for ever, and later ones would wait for it.
+        listener.onSessionEnded(text);
+      } else if (!isClosed) {
+        noteRejection(reason, code == RejectCode.NOT_AUTHENTICATED);
+      }
+    }
+
+    @Override
+    public void onAlive(final long pushedThrough) {
+      if (link == leader) {
+        listener.onAlive(pushedThrough);
+      }
+    }
+
+    @Override
+    public void onReply(
+        final ReplyKind kind,
+        final long number,
+        final long instance,
+        final DirectBuffer buffer,
+        final int offset,
+        final int replyLength) {
+      if (link == leader) {
+        listener.onReply(kind, number, instance, buffer, offset, replyLength);
+      }
+    }
+
+    @Override
+    public void onPush(
+        final long number,
+        final long instance,
+        final DirectBuffer buffer,
+        final int offset,
+        final int pushLength) {
+      if (link == leader) {
+        listener.onPush(number, instance, buffer, offset, pushLength);
+      }
+    }
   }
 }

@@ -1,266 +1,186 @@
 package io.synod.client.internal.core;
 
-import io.synod.client.Credentials;
-import io.synod.client.internal.core.IngressPublisher.Purpose;
-import io.synod.client.internal.protocol.ClientStreams;
-import io.synod.client.internal.protocol.MessageChannel;
-import io.synod.client.internal.protocol.SigningChannel;
-import io.synod.codec.internal.frame.MessageSigner;
-import java.util.concurrent.TimeUnit;
-import org.agrona.concurrent.NanoClock;
+import io.synod.client.internal.protocol.FrameChannel;
 
-/** The client's handshake with one node: it opens the route, and repeats Connect with back-off. */
+/**
+ * An address at which the client may reach a node, with the current connection to it if there is
+ * one. The link decides when to send a keep-alive, when the node has been silent for too long, and
+ * when to try again. It never waits for TCP's timers, which back off to minutes.
+ */
 final class NodeLink {
-  private static final long MIN_CONNECT_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+  /** A node may need this many leader timeouts for a handshake, if many clients connect at once. */
+  private static final int HANDSHAKE_TIMEOUTS = 20;
 
-  /** A node forgets a waiting client that has been silent for two seconds. */
-  private static final long MAX_CONNECT_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final int MAX_CONNECT_DOUBLINGS = 2;
 
-  private static final byte[] NO_CHALLENGE = {};
+  /** The first delay before another attempt is this fraction of the leader timeout. */
+  private static final int RETRY_DIVISOR = 16;
 
-  private final String endpoint;
-  private final Route route;
-  private final Credentials credentials;
-  private final MessageSigner signer;
-  private final NanoClock clock;
-  private boolean hasFailed;
-  private boolean isResolving;
-  private MessageChannel channel;
-  private long epoch;
-  private int challengeId;
-  private byte[] challengeResponse;
-  private long lastConnectNs;
-  private long nextConnectNs;
-  private long connectIntervalNs;
-  private long openStartNs;
-  private long openDurationNs;
-  private long heardNs;
-  private int nodeId;
-  private String advertised = "";
+  private static final int MAX_RETRY_DOUBLINGS = 5;
 
-  // Relaying.
-  private int namedLeader = -1;
-  private long namedNs;
-  private boolean isRelay;
-  private long relayNs;
+  final String endpoint;
 
-  /** The signer is null if messages are not signed. */
+  /** True if the node at the endpoint forwards the bytes to another one. */
+  final boolean isRelay;
+
+  final boolean isLocal;
+
+  /** The node that the link leads to, or did last time. It is 0 if that is not known. */
+  int nodeId;
+
+  /** The leader that the node has named, or 0 for none. */
+  int leaderId;
+
+  /** The ballot in which the node says that it leads, or 0. */
+  long ballot;
+
+  /** True if a Connect has been sent and has not been answered. */
+  boolean awaitsAdmission;
+
+  /** True if the last connection ended because the two sides do not fit together. */
+  boolean isRefused;
+
+  private final ClientConfig config;
+  private FrameChannel channel;
+  private boolean isAuthenticated;
+  private long maxSendIntervalNs;
+  private int failures;
+  private long downNs;
+  private long retryNs;
+  private long openedNs;
+  private long sentNs;
+  private long quietSinceNs;
+  private long keepAliveNs;
+  private boolean awaitsAnswer;
+
   NodeLink(
+      final ClientConfig config,
       final String endpoint,
-      final Route route,
-      final Credentials credentials,
-      final MessageSigner signer,
-      final NanoClock clock) {
+      final boolean isRelay,
+      final boolean isLocal) {
+    this.config = config;
     this.endpoint = endpoint;
-    this.route = route;
-    this.credentials = credentials;
-    this.signer = signer;
-    this.clock = clock;
-    openStartNs = clock.nanoTime();
-    isResolving = route.isResolving();
+    this.isRelay = isRelay;
+    this.isLocal = isLocal;
   }
 
-  String endpoint() {
-    return endpoint;
-  }
-
-  Route route() {
-    return route;
-  }
-
-  /**
-   * Returns the node's id, or 0 if it has never admitted the client on this link. On a relayed link
-   * it is the leader's id.
-   */
-  int nodeId() {
-    return nodeId;
-  }
-
-  void nodeId(final int id) {
-    nodeId = id;
-  }
-
-  /** Returns true if the link leads to the node with an endpoint, perhaps under another name. */
-  boolean leadsTo(final String other) {
-    return endpoint.equals(other) || (isIdentified() && advertised.equals(other));
-  }
-
-  /** Records the node's advertised endpoint, which differs from the link's behind NAT. */
-  void advertised(final String value) {
-    advertised = value;
-  }
-
-  /** Returns true if the node has announced its advertised endpoint on this link. */
-  boolean isIdentified() {
-    return !advertised.isEmpty();
-  }
-
-  /** Returns true if the node is known to advertise another endpoint than the link uses. */
-  boolean isAlias() {
-    return isIdentified() && !advertised.equals(endpoint);
-  }
-
-  /** Notes the leader that the node names, which is negative for none. */
-  void onLeaderNamed(final int leaderId, final long nowNs) {
-    if (leaderId != namedLeader) {
-      namedLeader = leaderId;
-      namedNs = nowNs;
-    }
-  }
-
-  /** Returns for how long the node has named the same leader, or 0 if it names none. */
-  long namedForNs(final long nowNs) {
-    return namedLeader < 0 ? 0 : nowNs - namedNs;
-  }
-
-  /** Repeats the Connect without delay, unless one has been sent since the given time. */
-  void connectUnlessSentSince(final long sinceNs) {
-    if (lastConnectNs - sinceNs < 0) {
-      nextConnectNs = sinceNs;
-    }
-  }
-
-  /** Asks the node to relay a new epoch to the leader that it names. The next epoch is direct. */
-  void relay(final long newEpoch, final long nowNs) {
-    restart(newEpoch, nowNs);
-    isRelay = true;
-    relayNs = nowNs;
-    nodeId = namedLeader;
-    namedLeader = -1;
-  }
-
-  boolean isRelay() {
-    return isRelay;
-  }
-
-  /** Returns when the node was asked to relay. */
-  long relayNs() {
-    return relayNs;
-  }
-
-  long epoch() {
-    return epoch;
-  }
-
-  /** Returns the stream to the node, or null if it is not open yet. */
-  MessageChannel channel() {
+  /** Returns the connection, or null if there is none. */
+  FrameChannel channel() {
     return channel;
   }
 
-  /** Returns true while the link waits for the local network stack. */
-  boolean isOpening() {
-    return channel == null && !hasFailed && !isResolving;
+  boolean isOpen() {
+    return channel != null;
   }
 
-  /** Returns how long it took to open the route, or 0 if it is not open yet. */
-  long openDurationNs() {
-    return openDurationNs;
+  boolean isAuthenticated() {
+    return isAuthenticated;
   }
 
-  /** Returns when the node was last heard from, or when the handshake could start. */
-  long heardNs() {
-    return heardNs;
+  /** Returns true if this link is the better one of two that lead to the same node. */
+  boolean isBetterThan(final NodeLink other) {
+    return (isLocal && !other.isLocal) || (!isRelay && other.isRelay);
+  }
+
+  /** Returns true if the link has no connection, and it is time for another attempt. */
+  boolean mayOpen(final long nowNs) {
+    return channel == null && (failures == 0 || nowNs - retryNs >= 0);
+  }
+
+  /** Returns true if no attempt has succeeded for a leader timeout, and one has failed. */
+  boolean isUnreachable(final long nowNs) {
+    return !isAuthenticated && failures > 0 && nowNs - downNs >= config.leaderTimeoutNs();
+  }
+
+  /** Returns for how long the connection has been open. */
+  long ageNs(final long nowNs) {
+    return nowNs - openedNs;
+  }
+
+  void onOpened(final FrameChannel opened, final long nowNs) {
+    channel = opened;
+    openedNs = nowNs;
+    downNs = failures == 0 ? nowNs : downNs;
+  }
+
+  void onAuthenticated(final int id, final long sessionTimeoutNs, final long nowNs) {
+    nodeId = id;
+    maxSendIntervalNs = sessionTimeoutNs / 4;
+    sentNs = isAuthenticated ? sentNs : nowNs;
+    isAuthenticated = true;
+    isRefused = false;
+  }
+
+  /** Ends the back-off, because the connection has proved useful. */
+  void onAdmitted() {
+    failures = 0;
+    awaitsAdmission = false;
   }
 
   void onHeard(final long nowNs) {
-    heardNs = nowNs;
+    quietSinceNs = nowNs;
+    awaitsAnswer = false;
+  }
+
+  void onSent(final long nowNs) {
+    sentNs = nowNs;
   }
 
   /** Excludes a pause of the client from the node's silence. */
   void onStall(final long durationNs) {
-    heardNs += durationNs;
-  }
-
-  /** Starts a handshake in a new epoch without delay. */
-  void restart(final long newEpoch, final long nowNs) {
-    renew(newEpoch);
-    heardNs = nowNs;
-    nextConnectNs = nowNs;
-    connectIntervalNs = MIN_CONNECT_INTERVAL_NS;
-  }
-
-  /** Uses a new epoch from the next scheduled Connect on. */
-  void renew(final long newEpoch) {
-    nodeId = isRelay ? 0 : nodeId;
-    isRelay = false;
-    epoch = newEpoch;
-    respond(0, NO_CHALLENGE);
-  }
-
-  /** Answers a new challenge without delay. */
-  void onChallenged(final int id, final byte[] challenge, final long nowNs) {
-    if (id != challengeId) {
-      respond(id, challenge);
-      nextConnectNs = nowNs;
-    }
+    openedNs += durationNs;
+    keepAliveNs += durationNs;
   }
 
   /**
-   * Sends a Connect if one is due, and returns the amount of work done.
+   * Returns true if the caller must send a keep-alive now.
    *
-   * @param isStandby true if another node serves the client, so that there is no hurry.
-   * @throws RouteException once, if the route cannot be opened.
+   * @param isWaiting true if the client expects a message from this node.
+   * @param idleIntervalNs the longest time without sending, if the node allows that much.
    */
-  int connect(final IngressPublisher publisher, final boolean isStandby, final long nowNs)
-      throws RouteException {
-    if (channel == null && !open(nowNs)) {
-      // A local delay must not count as silence of the node.
-      heardNs = isOpening() ? nowNs : heardNs;
-      return 0;
-    }
-    final Purpose direct = isStandby ? Purpose.STANDBY : Purpose.CONNECT;
-    if (nowNs - nextConnectNs < 0
-        || !route.isConnected()
-        || publisher.connect(
-                channel,
-                epoch,
-                route.responseEndpoint(),
-                challengeId,
-                challengeResponse,
-                isRelay ? Purpose.RELAY : direct)
-            <= 0) {
-      return 0;
-    }
-    lastConnectNs = nowNs;
-    nextConnectNs = nowNs + (isStandby ? MAX_CONNECT_INTERVAL_NS : connectIntervalNs);
-    connectIntervalNs = Math.min(MAX_CONNECT_INTERVAL_NS, 2 * connectIntervalNs);
-    return 1;
-  }
-
-  private void respond(final int id, final byte[] challenge) {
-    challengeId = id;
-    challengeResponse = credentials.respond(challenge);
-    if (challengeResponse.length > Credentials.MAX_LENGTH) {
-      throw new IllegalArgumentException(
-          "credentials are too long: length="
-              + challengeResponse.length
-              + " max="
-              + Credentials.MAX_LENGTH);
-    }
-  }
-
-  private boolean open(final long nowNs) throws RouteException {
-    if (hasFailed) {
+  boolean pollKeepAlive(final boolean isWaiting, final long idleIntervalNs, final long nowNs) {
+    quietSinceNs = isWaiting ? quietSinceNs : nowNs;
+    if (!isAuthenticated
+        || (nowNs - sentNs < Math.min(idleIntervalNs, maxSendIntervalNs)
+            && (awaitsAnswer || nowNs - quietSinceNs < config.keepAliveIntervalNs()))) {
       return false;
     }
-    final MessageChannel opened;
-    try {
-      opened = route.open(nowNs);
-    } catch (final RouteException e) {
-      hasFailed = true;
-      throw e;
-    }
-    if (isResolving) {
-      // A slow name service must not be mistaken for a slow media driver.
-      isResolving = route.isResolving();
-      openStartNs = clock.nanoTime();
-    }
-    if (opened == null) {
-      return false;
-    }
-    openDurationNs = clock.nanoTime() - openStartNs;
-    final long stream = SigningChannel.stream(ClientStreams.INGRESS, route.streamId());
-    channel = signer == null ? opened : new SigningChannel(opened, signer, stream);
+    keepAliveNs = awaitsAnswer ? keepAliveNs : nowNs;
+    awaitsAnswer = true;
+    sentNs = nowNs;
     return true;
+  }
+
+  /** Returns true if the node has not answered in time. The link must be open. */
+  boolean hasTimedOut(final long nowNs) {
+    final long timeoutNs = config.leaderTimeoutNs();
+    if (isAuthenticated) {
+      return awaitsAnswer && nowNs - keepAliveNs > timeoutNs - config.keepAliveIntervalNs();
+    }
+    return ageNs(nowNs)
+        > (channel.stream().isConnecting()
+            ? timeoutNs << Math.min(failures, MAX_CONNECT_DOUBLINGS)
+            : HANDSHAKE_TIMEOUTS * timeoutNs);
+  }
+
+  /** Closes the connection. Attempts that fail in quick succession back off exponentially. */
+  void close(final long nowNs) {
+    if (channel == null) {
+      return;
+    }
+    channel.close();
+    channel = null;
+    if (isAuthenticated) {
+      downNs = nowNs;
+      failures = ageNs(nowNs) > config.leaderTimeoutNs() ? 0 : failures;
+    }
+    final long delayNs =
+        config.leaderTimeoutNs() / RETRY_DIVISOR << Math.min(failures, MAX_RETRY_DOUBLINGS);
+    retryNs = failures++ == 0 ? nowNs : nowNs + delayNs;
+    isAuthenticated = false;
+    awaitsAdmission = false;
+    awaitsAnswer = false;
+    leaderId = 0;
+    ballot = 0;
   }
 }

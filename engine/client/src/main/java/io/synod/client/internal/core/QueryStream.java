@@ -2,16 +2,15 @@ package io.synod.client.internal.core;
 
 import io.synod.api.ReadConsistency;
 import io.synod.client.QueryListener;
-import io.synod.client.internal.protocol.MessageChannel;
+import io.synod.client.internal.protocol.FrameChannel;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.EpochNanoClock;
 
 /**
  * Numbers and buffers queries, and sends them on every new connection until they have a result. A
  * query changes nothing, so it is harmless if two nodes execute it.
  */
 final class QueryStream extends Retransmitter {
-  private final EpochNanoClock wallClock;
+
   private final QueryListener listener;
   private final int maxInFlight;
   private final int maxBytes;
@@ -25,10 +24,9 @@ final class QueryStream extends Retransmitter {
       final ClientConfig config,
       final LeaderConnection connection,
       final IngressPublisher publisher,
-      final EpochNanoClock wallClock,
       final QueryListener listener) {
-    super(connection, publisher, IngressPublisher.QUERIES_OVERHEAD);
-    this.wallClock = wallClock;
+    super(connection, publisher);
+
     this.listener = listener;
     maxInFlight = config.maxInFlightCommands();
     maxBytes = config.maxInFlightBytes();
@@ -46,8 +44,6 @@ final class QueryStream extends Retransmitter {
     if (inFlight == null) {
       inFlight = new InFlightBuffer(maxInFlight, maxBytes);
       consistencies = new ReadConsistency[maxInFlight];
-      // Results for the session's previous owner must not match the numbers of this client.
-      inFlight.start(wallClock.nanoTime());
       restart(inFlight);
     }
     if (!inFlight.hasCapacity(length)) {
@@ -98,8 +94,13 @@ final class QueryStream extends Retransmitter {
   }
 
   @Override
-  long publish(final MessageChannel channel, final long first, final int offset, final int length) {
-    return publisher.queries(
+  void publish(
+      final FrameChannel channel,
+      final long first,
+      final long end,
+      final int offset,
+      final int length) {
+    publisher.queries(
         channel, first, consistencies[slot(first)], inFlight.buffer(), offset, length);
   }
 

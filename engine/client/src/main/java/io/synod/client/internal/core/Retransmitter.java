@@ -1,6 +1,7 @@
 package io.synod.client.internal.core;
 
-import io.synod.client.internal.protocol.MessageChannel;
+import io.synod.client.internal.protocol.FrameChannel;
+import io.synod.codec.internal.frame.ClientFrame;
 import io.synod.codec.internal.loss.ProbeTimer;
 
 /**
@@ -8,24 +9,21 @@ import io.synod.codec.internal.loss.ProbeTimer;
  * connection it starts again with the oldest one.
  */
 abstract class Retransmitter {
-  private static final int MAX_MESSAGES_PER_CYCLE = 64;
+  /** No further frame is queued if this many bytes have not been written. */
+  private static final int MAX_QUEUED_BYTES = 48 << 10;
 
   final LeaderConnection connection;
   final IngressPublisher publisher;
-  private final int overhead;
+
   private final ProbeTimer probeTimer = new ProbeTimer();
   private long probes;
   private InFlightBuffer entries;
   private long nextToSend;
   private boolean isBackPressured;
-  private boolean hasUnsent;
 
-  /** The overhead is the number of bytes that precede the entries in a message. */
-  Retransmitter(
-      final LeaderConnection connection, final IngressPublisher publisher, final int overhead) {
+  Retransmitter(final LeaderConnection connection, final IngressPublisher publisher) {
     this.connection = connection;
     this.publisher = publisher;
-    this.overhead = overhead;
   }
 
   /** Starts again with the oldest entry of the buffer. */
@@ -33,7 +31,6 @@ abstract class Retransmitter {
     entries = inFlight;
     nextToSend = inFlight.first();
     probeTimer.restart(nextToSend - 1);
-    hasUnsent = inFlight.first() < inFlight.next();
   }
 
   /** Returns the oldest entry that has not been sent on the current connection. */
@@ -41,14 +38,14 @@ abstract class Retransmitter {
     return nextToSend;
   }
 
-  /** Returns true if the channel refused a message in the last call of {@link #send}. */
+  /** Returns true if the connection was full in the last call of {@link #send}. */
   final boolean isBackPressured() {
     return isBackPressured;
   }
 
-  /** Returns true if the last call of {@link #send} left entries unsent. */
+  /** Returns true if the current connection has not carried all entries. */
   final boolean hasUnsent() {
-    return hasUnsent;
+    return entries != null && nextToSend < entries.next();
   }
 
   /** Returns true if no entry awaits a response. */
@@ -56,23 +53,24 @@ abstract class Retransmitter {
     return entries == null || entries.first() == entries.next();
   }
 
-  /** Sends entries that the current connection has not carried, and returns the message count. */
+  /**
+   * Queues entries that the current connection has not carried, and returns the frame count. The
+   * client must be connected.
+   */
   final int send() {
     int work = 0;
     isBackPressured = false;
-    while (entries != null
-        && nextToSend < entries.next()
-        && work < MAX_MESSAGES_PER_CYCLE
-        && !isBackPressured) {
+    while (hasUnsent() && !isBackPressured) {
       if (!entries.contains(nextToSend)) {
         nextToSend++;
-      } else if (sendBatch()) {
+      } else if (connection.channel().output().size() < MAX_QUEUED_BYTES) {
+        sendBatch();
         work++;
       } else {
-        isBackPressured = true;
+        connection.flush();
+        isBackPressured = !connection.channel().isFlushed();
       }
     }
-    hasUnsent = entries != null && nextToSend < entries.next();
     return work;
   }
 
@@ -81,11 +79,11 @@ abstract class Retransmitter {
    * count. The client must be connected.
    */
   final int probe(final long nowNs) {
-    if (entries == null
-        || !probeTimer.isDue(nextToSend - 1, entries.first() - 1, nowNs)
-        || publisher.keepAlive(connection.channel()) <= 0) {
+    if (entries == null || !probeTimer.isDue(nextToSend - 1, entries.first() - 1, nowNs)) {
       return 0;
     }
+    publisher.keepAlive(connection.channel());
+    connection.flush();
     probeTimer.onProbe(nowNs);
     probes++;
     return 1;
@@ -95,22 +93,12 @@ abstract class Retransmitter {
     return probes;
   }
 
-  private boolean sendBatch() {
-    final MessageChannel channel = connection.channel();
-    final int maxLength = channel.maxPayloadLength() - overhead;
-    final long end = limitBatch(nextToSend, entries.batchEnd(nextToSend, maxLength));
+  private void sendBatch() {
+    final long end = limitBatch(nextToSend, entries.batchEnd(nextToSend, ClientFrame.BATCH_LENGTH));
     final int offset = entries.offset(nextToSend);
     final int length = entries.offset(end - 1) + entries.length(end - 1) - offset;
-    final long result = publish(channel, nextToSend, offset, length);
-    if (result > 0) {
-      onSent(nextToSend, end);
-      nextToSend = end;
-      return true;
-    }
-    if (result != MessageChannel.BACK_PRESSURED && result != MessageChannel.ADMIN_ACTION) {
-      connection.onChannelLost();
-    }
-    return false;
+    publish(connection.channel(), nextToSend, end, offset, length);
+    nextToSend = end;
   }
 
   /** Returns the exclusive end of the batch that starts at {@code first}, at most {@code end}. */
@@ -118,9 +106,6 @@ abstract class Retransmitter {
     return end;
   }
 
-  /** Sends one message and returns the channel's result. */
-  abstract long publish(MessageChannel channel, long first, int offset, int length);
-
-  /** Called after the entries from {@code first} to just before {@code end} have been sent. */
-  void onSent(final long first, final long end) {}
+  /** Queues one frame with the entries from {@code first} to just before {@code end}. */
+  abstract void publish(FrameChannel channel, long first, long end, int offset, int length);
 }

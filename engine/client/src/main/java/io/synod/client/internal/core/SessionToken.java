@@ -15,6 +15,12 @@ public record SessionToken(
   private static final String PREFIX = "synod1-";
   private static final HexFormat HEX = HexFormat.of();
   private static final int DIGITS = 16;
+
+  /** Microseconds since 1970 fit into this many bits until the year 2112. */
+  private static final int CLOCK_BITS = 52;
+
+  private static final int MAX_GENERATION = (1 << (Long.SIZE - 1 - CLOCK_BITS)) - 2;
+
   private static final int LENGTH = PREFIX.length() + 4 * DIGITS + 2 * Integer.BYTES;
 
   /**
@@ -40,6 +46,16 @@ public record SessionToken(
 
   public SessionToken withSessionId(final long id) {
     return new SessionToken(clusterId, clientId, nonce, id, generation);
+  }
+
+  /**
+   * Returns the epoch of a client that starts with this token. The generation takes precedence over
+   * the clock, which may lag that of the previous owner.
+   *
+   * @param clockUs microseconds since 1970, which order clients that have the same token.
+   */
+  long epoch(final long clockUs) {
+    return ((long) Math.min(generation, MAX_GENERATION) << CLOCK_BITS) + Math.max(1, clockUs);
   }
 
   /** Returns the token for the session's next owner. */

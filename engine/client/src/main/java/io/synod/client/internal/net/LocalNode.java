@@ -2,24 +2,22 @@ package io.synod.client.internal.net;
 
 import io.aeron.Aeron;
 import io.aeron.CommonContext;
-import io.aeron.FragmentAssembler;
+import io.aeron.ExclusivePublication;
 import io.aeron.Subscription;
-import io.aeron.UnavailableImageHandler;
-import io.aeron.exceptions.AeronException;
-import io.synod.client.internal.core.Route;
-import io.synod.client.internal.core.RouteException;
 import io.synod.client.internal.driver.ExternalDriverClock;
+import io.synod.client.internal.protocol.ByteStream;
 import io.synod.client.internal.protocol.Endpoint;
-import io.synod.client.internal.protocol.SharedMemory;
 import java.nio.file.Path;
 import java.util.concurrent.ThreadLocalRandom;
 import org.agrona.CloseHelper;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A node on this host, reached through the shared memory of its media driver. Each route connects
- * to the driver anew, because the node may have restarted.
+ * A node on this host, reached through the shared memory of its media driver. Each stream connects
+ * to the driver anew, because the node may have restarted. Only this class and {@link IpcStream}
+ * need Aeron.
  */
-final class LocalNode implements AutoCloseable {
+final class LocalNode {
   /**
    * A driver that is silent for this long is assumed to have terminated, together with its node.
    */
@@ -28,35 +26,69 @@ final class LocalNode implements AutoCloseable {
   private final Endpoint endpoint;
   private final Path directory;
   private final ExternalDriverClock clock;
-  private final String channel;
-  private final UnavailableImageHandler ended;
-  private Aeron aeron;
-  private Subscription egress;
-  private long egressId;
 
-  /** Creates the object without connecting. The handler is called when a reply stream ends. */
-  LocalNode(
-      final String endpoint,
-      final Path directory,
-      final String channelSettings,
-      final UnavailableImageHandler ended) {
-    this.endpoint = Endpoint.parse(endpoint);
+  LocalNode(final Endpoint endpoint, final Path directory) {
+    this.endpoint = endpoint;
     this.directory = directory;
     clock = new ExternalDriverClock(directory);
-    channel = CommonContext.IPC_CHANNEL + "?" + channelSettings;
-    this.ended = ended;
   }
 
-  boolean isAt(final String other) {
-    return endpoint.toString().equals(other);
+  /** Starts to connect. The name is empty if the client has no certificate. */
+  ByteStream open(final long clusterId, final String name) {
+    return new Stream(clusterId, name);
   }
 
-  /** Opens a route to the node, and closes the previous one. */
-  Route open(final ClientDriver udpDriver) throws RouteException {
-    close();
-    try {
+  private final class Stream extends IpcStream {
+    private final int replyStream =
+        MIN_REPLY_STREAM + ThreadLocalRandom.current().nextInt(MIN_REPLY_STREAM);
+    private final UnsafeBuffer greeting;
+    private Aeron aeron;
+    private long publicationId;
+    private long subscriptionId;
+    private ExclusivePublication requests;
+    private Subscription replies;
+
+    Stream(final long clusterId, final String name) {
+      greeting = new UnsafeBuffer(new byte[NAME_OFFSET + name.length()]);
+      greeting.putInt(REPLY_STREAM_OFFSET, replyStream);
+      greeting.putLong(CLUSTER_ID_OFFSET, clusterId);
+      greeting.putStringWithoutLengthAscii(NAME_OFFSET, name);
+    }
+
+    @Override
+    protected void advance() {
+      if (aeron == null && !connect()) {
+        return;
+      }
+      aeron.conductorAgentInvoker().invoke();
+      if (aeron.isClosed()) {
+        fail("the node's media driver has terminated");
+      } else if (image == null) {
+        requests = requests == null ? aeron.getExclusivePublication(publicationId) : requests;
+        replies = replies == null ? aeron.getSubscription(subscriptionId) : replies;
+        if (publication == null
+            && requests != null
+            && replies != null
+            && requests.offer(greeting) > 0) {
+          publication = requests;
+        }
+        image = replies == null || replies.hasNoImages() ? null : replies.imageAtIndex(0);
+      }
+    }
+
+    @Override
+    public void close() {
+      fail("the stream was closed by this side");
+      CloseHelper.quietClose(aeron);
+    }
+
+    private boolean connect() {
       if (!clock.isDriverActive(DRIVER_TIMEOUT_MS)) {
-        throw noDriver(null);
+        fail(
+            "no media driver is running in "
+                + directory
+                + "; check that the node is running and that this is its aeron.dir");
+        return false;
       }
       aeron =
           Aeron.connect(
@@ -64,51 +96,10 @@ final class LocalNode implements AutoCloseable {
                   .configure(new Aeron.Context())
                   .driverTimeoutMs(DRIVER_TIMEOUT_MS)
                   .useConductorAgentInvoker(true)
-                  .errorHandler(ignored -> {})
-                  .subscriberErrorHandler(ClientDriver::rethrow));
-      final int stream = SharedMemory.anyEgress(ThreadLocalRandom.current());
-      egressId = aeron.asyncAddSubscription(CommonContext.IPC_CHANNEL, stream, null, ended);
-      return new IpcRoute(udpDriver, aeron, channel, SharedMemory.ingress(endpoint), stream);
-    } catch (final AeronException e) {
-      // The driver has just terminated, or is still starting.
-      close();
-      throw noDriver(e);
+                  .errorHandler(ignored -> {}));
+      subscriptionId = aeron.asyncAddSubscription(CommonContext.IPC_CHANNEL, replyStream);
+      publicationId = aeron.asyncAddExclusivePublication(CHANNEL, requestStream(endpoint));
+      return true;
     }
-  }
-
-  private RouteException noDriver(final Throwable cause) {
-    return new RouteException(
-        "no media driver is running in "
-            + directory
-            + "; check that the node at "
-            + endpoint
-            + " is running and that this is its aeron.dir",
-        cause);
-  }
-
-  int poll(final FragmentAssembler assembler, final int limit) {
-    if (aeron == null) {
-      return 0;
-    }
-    int work;
-    try {
-      work = aeron.conductorAgentInvoker().invoke();
-      if (egress == null) {
-        egress = aeron.isClosed() ? null : aeron.getSubscription(egressId);
-      }
-    } catch (final AeronException e) {
-      // The driver was killed so recently that its heartbeat still looked fresh, but it does not
-      // respond.
-      close();
-      return 0;
-    }
-    return egress == null ? work : work + egress.poll(assembler, limit);
-  }
-
-  @Override
-  public void close() {
-    CloseHelper.quietClose(aeron);
-    aeron = null;
-    egress = null;
   }
 }

@@ -44,6 +44,11 @@ public interface ByteStream extends AutoCloseable {
     return false;
   }
 
+  /** Returns true while the other host has not answered at all. */
+  default boolean isConnecting() {
+    return false;
+  }
+
   /** Returns why the stream has ended, with the remedy if one is known, or null if it has not. */
   String failure();
 

@@ -100,6 +100,11 @@ public record Identity(long clusterId, Role role, String name, BigInteger serial
     }
   }
 
+  /** Returns the name that the application sees. Only a client's has no prefix with its role. */
+  public String principal() {
+    return role == Role.CLIENT ? name : role + "/" + name;
+  }
+
   /** Returns the role and the name, such as "client app". */
   @Override
   public String toString() {

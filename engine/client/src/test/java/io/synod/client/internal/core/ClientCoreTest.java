@@ -2,178 +2,309 @@ package io.synod.client.internal.core;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.ConnectionListener;
 import io.synod.client.Credentials;
-import io.synod.client.internal.protocol.MessageChannel;
+import io.synod.client.SessionEndedException;
+import io.synod.client.internal.protocol.BufferBudget;
+import io.synod.client.internal.protocol.FrameChannel;
+import io.synod.client.internal.protocol.MemoryStream;
+import io.synod.codec.internal.client.ClusterEncoder;
+import io.synod.codec.internal.client.ConnectDecoder;
+import io.synod.codec.internal.client.ConnectedEncoder;
+import io.synod.codec.internal.client.KeepAliveAckEncoder;
+import io.synod.codec.internal.client.KeepAliveDecoder;
+import io.synod.codec.internal.client.LeaderEncoder;
+import io.synod.codec.internal.client.MessageHeaderDecoder;
+import io.synod.codec.internal.client.MessageHeaderEncoder;
 import io.synod.codec.internal.client.RejectCode;
+import io.synod.codec.internal.client.RejectedEncoder;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.Set;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Runs the core on a network in which no node can be reached. */
+/** Plays the nodes for one client, on a clock that the test advances. */
 class ClientCoreTest {
-  private static final long MILLISECOND = 1_000_000;
+  private static final long MS = 1_000_000;
+  private static final String MEMBERS = "1=a:1/server,2=b:1/server,3=c:1/witness";
 
-  private final List<String> opened = new ArrayList<>();
-  private int closed;
+  /** The latest connection to each endpoint. A forwarded one is named like {@code a:1>2}. */
+  private final Map<String, Node> nodes = new LinkedHashMap<>();
+
+  private Credentials credentials = Credentials.NONE;
+  private SessionToken token;
+  private ClientCore core;
   private long nowNs;
 
   @Test
   void shouldTryEachNodeInTurnAndReportWhyItFailed() {
-    final ClientCore client = newClient(Credentials.NONE);
-
-    pollFor(client, 1000);
-
-    assertEquals(List.of("a:1", "b:1"), opened);
-    assertEquals("cannot send to b:1: unreachable", client.connectionProblem());
-    client.close();
-    assertEquals(2, closed);
+    start("a:1", "b:1");
+    assertEquals(Set.of("a:1"), nodes.keySet());
+    nodes.get("a:1").stream.close();
+    run(1);
+    assertEquals(Set.of("a:1", "b:1"), nodes.keySet());
+    assertEquals("the connection to a:1 failed: closed", core.connectionProblem());
+    assertFalse(core.isPermanentlyRejected());
   }
 
   @Test
-  void shouldCloseTheRouteIfTheCredentialsAreInvalid() {
-    final ClientCore client = newClient(challenge -> new byte[Credentials.MAX_LENGTH + 1]);
-
-    pollFor(client, 1000);
-
-    assertTrue(client.connectionProblem().contains("credentials are too long"));
-    assertTrue(closed > 0);
-    assertEquals(opened.size(), closed);
+  void shouldCloseTheConnectionIfTheCredentialsAreTooLong() {
+    credentials = challenge -> new byte[Credentials.MAX_LENGTH + 1];
+    assertThrows(IllegalArgumentException.class, () -> start("a:1"));
+    assertTrue(nodes.get("a:1").stream.other().isClosed());
   }
 
-  /** The search during a failover also asks the seeds, whose addresses may have been reused. */
   @Test
-  void shouldNotGiveUpIfTheAddressOfARemovedNodeBelongsToAnotherCluster() {
-    final ConnectionEpochs epochs = new ConnectionEpochs(0, 0, new Random(1));
-    final LeaderConnection connection =
-        new LeaderConnection(
-            config(Credentials.NONE),
-            new DeadNetwork(),
-            () -> nowNs,
-            epochs,
-            null,
-            null,
-            new Ignoring());
-    connection.onEndpoints(new Endpoints(0, 2, "b:1", List.of("b:1"), 1));
-    while (opened.size() < 2) {
-      nowNs += MILLISECOND;
-      connection.doWork(nowNs, true);
-    }
+  void shouldGiveUpOnARefusalOnlyIfNoNodeHasEverAcceptedIt() {
+    start("a:1").stream.other().refuse("another cluster");
+    run(1);
+    assertTrue(core.isPermanentlyRejected());
 
-    connection.onRejected(0, 1 + opened.indexOf("a:1"), RejectCode.OTHER_CLUSTER, "");
-    assertFalse(connection.isPermanentlyRejected());
-    connection.onRejected(0, 1 + opened.indexOf("b:1"), RejectCode.OTHER_CLUSTER, "");
-    assertTrue(connection.isPermanentlyRejected());
+    run(100);
+    nodes.get("a:1").lead(1);
+    run(1000);
+    nodes.get("a:1").stream.other().refuse("another cluster");
+    run(1);
+    assertFalse(core.isConnected() || core.isPermanentlyRejected());
   }
 
-  private void pollFor(final ClientCore client, final int milliseconds) {
-    for (int i = 0; i < milliseconds; i++) {
-      nowNs += MILLISECOND;
-      client.poll();
+  @Test
+  void shouldFailOverOnAStandbyConnectionWithoutATimeout() {
+    start("a:1").lead(1);
+    run(500);
+    assertEquals(Set.of("a:1", "b:1"), nodes.keySet());
+    final Node standby = nodes.get("b:1").accept(2).name(1, 0);
+    core.offer(new UnsafeBuffer(new byte[1]), 0, 1);
+    run(1);
+
+    standby.name(2, 20).admit(20);
+    assertEquals(List.of("Authenticate", "Connect", "Commands"), standby.received);
+    assertEquals(1, core.resentCommands());
+
+    // The claim of the deposed leader is not followed.
+    nodes.get("a:1").name(1, 10).admit(10);
+    assertEquals(2, core.connectionCount());
+  }
+
+  @Test
+  void shouldOpenANewConnectionIfTheLeaderIsSilent() {
+    final Node leader = start("a:1").lead(1);
+    leader.isSilent = true;
+    run(900);
+    assertTrue(core.isConnected());
+    core.offer(new UnsafeBuffer(new byte[1]), 0, 1);
+    run(390);
+    assertTrue(core.isConnected());
+    run(20);
+    assertFalse(core.isConnected());
+    assertNotSame(leader, nodes.get("a:1"));
+  }
+
+  @Test
+  void shouldSendFewKeepAlivesWhileIdleAndStillNoticeSilence() {
+    final Node leader = start("a:1").lead(1);
+    run(5500);
+    assertEquals(5, Collections.frequency(leader.received, "KeepAlive"));
+    leader.isSilent = true;
+    run(1400);
+    assertFalse(core.isConnected());
+  }
+
+  @Test
+  void shouldReachTheLeaderThroughALoadBalancerAndLeaveItWhenItCan() {
+    start("balancer:1").accept(1).name(2, 0);
+    run(450);
+    nodes.get("balancer:1>2").lead(2);
+    assertTrue(core.isRelayed());
+
+    run(1000);
+    nodes.get("b:1").lead(2);
+    assertTrue(core.isConnected() && !core.isRelayed());
+    assertTrue(nodes.get("balancer:1>2").stream.other().isClosed());
+  }
+
+  @Test
+  void shouldAskALoadBalancerForAnotherNodeIfItsNodeKnowsNoLeader() {
+    final Node first = start("balancer:1").accept(1).name(0, 0);
+    run(2000);
+    assertNotSame(first, nodes.get("balancer:1"));
+  }
+
+  @Test
+  void shouldRaiseItsEpochOnlyBeforeItsFirstAdmission() {
+    token = new SessionToken(1, 2, 3, 5, 0);
+    final Node first = start("a:1").accept(1).name(1, 10);
+    first.fence(first.epoch + 7);
+    run(100);
+    final Node second = nodes.get("a:1").lead(1);
+    assertTrue(second.epoch > first.epoch + 7);
+    assertThrows(SessionEndedException.class, () -> second.fence(second.epoch + 1));
+  }
+
+  @Test
+  void shouldOrderEpochsByGenerationAndThenByClock() {
+    final SessionToken first = new SessionToken(1, 2, 3, 5, 0);
+    assertTrue(first.next().epoch(1) > first.epoch(1L << 51));
+    assertTrue(first.epoch(2) > first.epoch(1));
+    assertTrue(new SessionToken(1, 2, 3, 5, Integer.MAX_VALUE).epoch(1L << 51) > 0);
+  }
+
+  @Test
+  void shouldAdoptOnlyNewerMembersAndKeepTheSeedsAsAFallback() {
+    final Node leader = start("a:1", "b:1").lead(1);
+    leader.announce(1, 3, "1=a:1/server,4=d:1/server");
+    leader.announce(1, 2, MEMBERS);
+    assertEquals(List.of("a:1", "d:1"), core.endpoints());
+
+    leader.stream.close();
+    run(500);
+    assertEquals(Set.of("a:1", "b:1", "d:1"), nodes.keySet());
+  }
+
+  private Node start(final String... endpoints) {
+    final ClientConfig config =
+        new ClientConfig(
+            1,
+            List.of(endpoints),
+            64,
+            16,
+            1024,
+            100 * MS,
+            1000 * MS,
+            400 * MS,
+            credentials,
+            token,
+            0,
+            false,
+            true);
+    final Connector connector =
+        (endpoint, nodeId) -> {
+          final Node node = new Node();
+          nodes.put(endpoint + (nodeId == 0 ? "" : ">" + nodeId), node);
+          return node.stream.other();
+        };
+    final ClientListeners listeners =
+        new ClientListeners(
+            (a, b, c, d, e) -> {}, (a, b, c, d, e) -> {}, null, ConnectionListener.NONE);
+    core = new ClientCore(config, listeners, connector, () -> nowNs, () -> nowNs, new Random(1));
+    run(1);
+    return nodes.get(endpoints[0]);
+  }
+
+  private void run(final int ms) {
+    for (int i = 0; i < ms; i++) {
+      nowNs += MS;
+      core.poll();
+      core.poll();
+      nodes.values().forEach(node -> node.channel.receive(node));
     }
   }
 
-  private static ClientConfig config(final Credentials credentials) {
-    return new ClientConfig(
-        1,
-        List.of("a:1", "b:1"),
-        64,
-        8,
-        1024,
-        100 * MILLISECOND,
-        0,
-        400 * MILLISECOND,
-        credentials,
-        null,
-        null,
-        0,
-        false,
-        true);
-  }
+  /** The node's end of one connection. It answers keep-alives, and nothing else unless told to. */
+  private final class Node implements FrameChannel.Handler {
+    private static final List<String> NAMES =
+        List.of("Authenticate", "Connect", "Commands", "Queries", "KeepAlive", "Disconnect");
 
-  private ClientCore newClient(final Credentials credentials) {
-    return new ClientCore(
-        config(credentials),
-        new ClientListeners(null, null, null, ConnectionListener.NONE),
-        new DeadNetwork(),
-        () -> nowNs,
-        () -> nowNs,
-        new Random(1));
-  }
+    private final MemoryStream stream = new MemoryStream();
+    private final BufferBudget budget = new BufferBudget(Long.MAX_VALUE, null);
+    private final FrameChannel channel =
+        new FrameChannel(
+            stream, new FrameChannel.Scratch(ByteBuffer.allocate(1024)), 1024, budget, budget);
+    private final UnsafeBuffer message = new UnsafeBuffer(new byte[1024]);
+    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+    private final List<String> received = new ArrayList<>();
+    private boolean isSilent;
+    private long epoch;
 
-  private static final class Ignoring implements LeaderConnection.Listener {
-    @Override
-    public void onAdmitted(final ConnectResponse response) {}
+    Node() {
+      stream.other().isConnecting = true;
+    }
 
-    @Override
-    public void onDisconnected(final String reason) {}
+    Node lead(final int id) {
+      return accept(id).name(id, 10).admit(10);
+    }
 
-    @Override
-    public void onSessionEnded(final String reason) {}
+    Node accept(final int id) {
+      stream.other().isConnecting = false;
+      return announce(id, 1, MEMBERS);
+    }
 
-    @Override
-    public void onEndpointsChanged(final List<String> endpoints) {}
-  }
+    Node announce(final int id, final int configuration, final String members) {
+      return send(
+          new ClusterEncoder()
+              .wrapAndApplyHeader(message, 0, header)
+              .sessionTimeoutMs(10_000)
+              .configuration(configuration)
+              .nodeId(id)
+              .members(members)
+              .limit());
+    }
 
-  private final class DeadNetwork implements Connector {
-    @Override
-    public void start(final EgressAdapter egress) {}
+    Node name(final int leaderId, final long ballot) {
+      return send(
+          new LeaderEncoder()
+              .wrapAndApplyHeader(message, 0, header)
+              .ballot(ballot)
+              .leaderId(leaderId)
+              .limit());
+    }
 
-    @Override
-    public Route open(final String endpoint) {
-      opened.add(endpoint);
-      return new DeadRoute();
+    Node admit(final long ballot) {
+      message.setMemory(0, message.capacity(), (byte) 0);
+      return send(
+          new ConnectedEncoder()
+              .wrapAndApplyHeader(message, 0, header)
+              .sessionId(5)
+              .ballot(ballot)
+              .maxCommandLength(64)
+              .window(16)
+              .limit());
+    }
+
+    void fence(final long latestEpoch) {
+      send(
+          new RejectedEncoder()
+              .wrapAndApplyHeader(message, 0, header)
+              .latestEpoch(latestEpoch)
+              .reason(RejectCode.FENCED)
+              .text("")
+              .limit());
     }
 
     @Override
-    public int poll(final boolean hasSent) {
-      return 0;
+    public boolean onFrame(final DirectBuffer buffer, final int offset, final int length) {
+      final MessageHeaderDecoder type = new MessageHeaderDecoder().wrap(buffer, offset);
+      received.add(NAMES.get(type.templateId() - 1));
+      if (type.templateId() == ConnectDecoder.TEMPLATE_ID) {
+        epoch = new ConnectDecoder().wrapAndApplyHeader(buffer, offset, type).epoch();
+      } else if (type.templateId() == KeepAliveDecoder.TEMPLATE_ID && !isSilent) {
+        channel.send(
+            message,
+            new KeepAliveAckEncoder()
+                .wrapAndApplyHeader(message, 0, header)
+                .pushedThrough(0)
+                .limit());
+        channel.flush();
+      }
+      return true;
     }
 
-    @Override
-    public void flush() {}
-
-    @Override
-    public LeaderHintCache leaderHints() {
-      return null;
-    }
-
-    @Override
-    public void close() {}
-  }
-
-  private final class DeadRoute implements Route {
-    @Override
-    public MessageChannel open(final long timeNs) throws RouteException {
-      throw new RouteException("unreachable", null);
-    }
-
-    @Override
-    public int streamId() {
-      return 0;
-    }
-
-    @Override
-    public boolean isConnected() {
-      return false;
-    }
-
-    @Override
-    public boolean isBroken(final long timeNs) {
-      return false;
-    }
-
-    @Override
-    public String responseEndpoint() {
-      return "";
-    }
-
-    @Override
-    public void close() {
-      closed++;
+    private Node send(final int length) {
+      channel.send(message, length);
+      channel.flush();
+      run(1);
+      return this;
     }
   }
 }

@@ -56,7 +56,7 @@ final class ExchangeOptions {
     if (clusterId != null) {
       context.clusterId(clusterId);
     }
-    return key == null ? context : context.keyFile(key);
+    return context;
   }
 
   /** Returns the file with the secret of {@code --client}, or null without that option. */
@@ -73,8 +73,7 @@ final class ExchangeOptions {
       final String members = settings.getProperty("members", "").replaceAll("\\d+=|/\\w+|\\s", "");
       return new ClientContext()
           .clusterId(Long.parseLong(settings.getProperty("cluster.id", "").strip()))
-          .ingressEndpoints(members.split(",", -1))
-          .keyFile(client.resolve("cluster.key"));
+          .ingressEndpoints(members.split(",", -1));
     } catch (final IOException | NumberFormatException e) {
       throw new IllegalArgumentException(
           "cannot read the cluster's id from "

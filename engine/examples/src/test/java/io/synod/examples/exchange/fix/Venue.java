@@ -57,7 +57,7 @@ final class Venue implements AutoCloseable {
   }
 
   ClientContext context() {
-    return cluster.clientContext().keyFile(directory.resolve("key"));
+    return cluster.clientContext();
   }
 
   /** Lists an instrument with a tick of 0.01 and a band from 50 to 150. */

@@ -10,7 +10,7 @@ import static io.synod.server.internal.config.Setting.text;
 
 import io.aeron.ChannelUri;
 import io.synod.api.Durability;
-import io.synod.client.internal.protocol.ClientLimits;
+import io.synod.codec.internal.frame.ClientFrame;
 import io.synod.paxos.internal.LeaseTerms;
 import io.synod.paxos.internal.ReplicaSettings;
 import io.synod.server.common.DriverMode;
@@ -198,7 +198,7 @@ public final class NodeSettings {
 
   public static final Setting<Long> MAX_COMMAND_LENGTH =
       add(
-          number("max.command.length", "bytes", 64 * KIB, 1, ClientLimits.MAX_COMMAND_LENGTH),
+          number("max.command.length", "bytes", 64 * KIB, 1, ClientFrame.MAX_PAYLOAD_LENGTH),
           "The maximum length of a command or query. Bootstrap every node with the same"
               + " value, and change it later with synod settings set. After the bootstrap this"
               + " setting only sizes the node's buffers, which always hold the highest limit that"
@@ -207,10 +207,8 @@ public final class NodeSettings {
   public static final Setting<Long> MAX_REPLY_LENGTH =
       add(
           number("max.reply.length", "bytes", 16 * KIB, 0, ReplyCache.MAX_REPLY_LENGTH),
-          "The maximum length of a reply, push or query result. Each client takes about 50 times"
-              + " this much shared memory and can have 8 times this much in flight, so a value below"
-              + " the default slows busy clients down. Raise it by a rolling restart before the"
-              + " state machine needs it.");
+          "The maximum length of a reply, push or query result. Raise it by a rolling restart"
+              + " before the state machine needs it.");
 
   public static final Setting<Long> ELECTION_TIMEOUT_MS =
       add(
@@ -412,8 +410,19 @@ public final class NodeSettings {
       add(
           number("session.limit.per.principal", "sessions", 0L, 0, 1 << 16),
           "The maximum number of sessions of one principal, or 0 for no such limit. It keeps"
-              + " one authenticated client from using up session.limit. The leader's value applies"
-              + " to new sessions.");
+              + " one authenticated client from using up session.limit, and also bounds its"
+              + " connections to each node. The leader's value applies to new sessions.");
+
+  public static final Setting<Long> REQUEST_RATE_LIMIT =
+      add(
+          number("request.rate.limit", "requests per second", 0L, 0, 1_000_000_000),
+          "The rate of commands and queries that this node accepts from all clients together, or 0"
+              + " for no limit. Requests beyond it are not rejected: they wait, and their clients see back pressure.");
+
+  public static final Setting<Long> REQUEST_RATE_LIMIT_PER_PRINCIPAL =
+      add(
+          number("request.rate.limit.per.principal", "requests per second", 0L, 0, 1_000_000_000),
+          "Like request.rate.limit, but for all connections of one principal together.");
 
   public static final Setting<Long> SESSION_TIMEOUT_MS =
       add(

@@ -60,7 +60,7 @@ public final class FeedAdmission {
   }
 
   /** Returns why a certificate is no longer good, or null if it is or if there is none. */
-  String refusal(final Identity peer) {
+  public String refusal(final Identity peer) {
     if (peer == null || isAccepted.test(peer)) {
       return null;
     }
@@ -100,8 +100,18 @@ public final class FeedAdmission {
     try {
       final Verdict verdict =
           Objects.requireNonNull(authenticator.authenticate(credentials, challenge));
+      if (peer != null
+          && verdict instanceof Authenticated named
+          && !named.principal().isEmpty()
+          && !named.principal().equals(peer.principal())) {
+        return new Rejected(
+            "the credentials are those of "
+                + named.principal()
+                + ", but the certificate is that of "
+                + peer.principal());
+      }
       if (authoriser != null && verdict instanceof Authenticated admitted) {
-        final String principal = peer == null ? admitted.principal() : principalOf(peer);
+        final String principal = peer == null ? admitted.principal() : peer.principal();
         final String reason =
             authoriser.rejectionReason(
                 Authoriser.Operation.FEED, principal, new UnsafeBuffer(new byte[0]), 0, 0);
@@ -113,10 +123,5 @@ public final class FeedAdmission {
           "rejected a subscriber, because the authenticator or the authoriser threw " + e);
       return new Rejected("the node's authenticator or authoriser failed; see the node's log");
     }
-  }
-
-  /** An operator must not gain the rights of a client with the same name. */
-  private static String principalOf(final Identity peer) {
-    return peer.role() == Identity.Role.CLIENT ? peer.name() : peer.role() + "/" + peer.name();
   }
 }

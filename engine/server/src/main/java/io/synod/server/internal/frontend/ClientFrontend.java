@@ -1,7 +1,8 @@
 package io.synod.server.internal.frontend;
 
+import io.synod.client.internal.protocol.ByteStream;
 import io.synod.codec.internal.client.Durability;
-import io.synod.paxos.internal.Ballot;
+import io.synod.codec.internal.client.RejectCode;
 import io.synod.paxos.internal.ClusterTerms;
 import io.synod.paxos.internal.Configuration;
 import io.synod.server.internal.latency.CommitTracer;
@@ -11,14 +12,8 @@ import io.synod.server.internal.rsm.PushSink;
 import io.synod.server.internal.rsm.QueryApplier;
 import io.synod.server.internal.rsm.ReplySink;
 import io.synod.server.internal.rsm.SessionExpiry;
-import io.synod.server.internal.rsm.SessionTable;
-import io.synod.server.internal.wire.RelayHandler;
-import io.synod.server.internal.wire.RelaySender;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.ToIntFunction;
-import java.util.random.RandomGenerator;
-import org.agrona.DirectBuffer;
 import org.agrona.concurrent.CachedNanoClock;
 import org.agrona.concurrent.EpochNanoClock;
 
@@ -26,31 +21,32 @@ import org.agrona.concurrent.EpochNanoClock;
  * Serves a node's clients: authenticates and admits them, passes on their commands and queries, and
  * sends the replies. Single-threaded and deterministic.
  *
- * <p>A duty cycle calls {@link #tick}, then {@link #beginPoll}, {@link #onMessage} for each message
- * and {@link #flush}, then {@link #pollTunnels}, and finally {@link #doWork}.
+ * <p>A duty cycle calls {@link #tick}, then {@link #poll}, and finally {@link #doWork}.
  */
 public final class ClientFrontend implements AutoCloseable {
   private static final long SWEEP_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
+  /** Each write is a system call, and a message to all clients must not delay the heartbeats. */
+  private static final int MAX_WRITES_PER_CYCLE = 32;
+
   private final CachedNanoClock clock = new CachedNanoClock();
   private final FrontendCounts counts = new FrontendCounts();
-  private final ToIntFunction<ClientConnection> server = this::serve;
   private final FrontendSettings settings;
-  private final TunnelTransport transport;
-  private final AdvertisedEndpoints advertised;
+  private final ClientTransport transport;
   private final Consumer<String> warnings;
   private final ConnectionTable connections;
   private final ControlPublisher control;
+  private final ConnectionLimiter limiter;
+  private final ConnectionAuthenticator authenticator;
   private final ReplyBatcher batcher;
   private final PushPublisher pushes;
   private CommandApplier applier;
   private SessionAdmission admission;
   private SessionExpiry expiry;
   private IngressAdapter ingress;
-  private TunnelTable tunnels;
-  private ClientRelay relay;
-  private long ballot = Ballot.NONE;
-  private int leaderId = -1;
+  private long ballot;
+  private boolean hasLeader;
+  private boolean isRemoved;
   private long lastSweepNs;
 
   /** Creates a frontend without clients. {@link #start} must be called before it is used. */
@@ -60,12 +56,15 @@ public final class ClientFrontend implements AutoCloseable {
       final CommitTracer tracer,
       final Consumer<String> warnings) {
     this.settings = settings;
-    this.transport = new TunnelTransport(transport);
-    advertised = new AdvertisedEndpoints(settings);
+    this.transport = transport;
     this.warnings = warnings;
-    connections = new ConnectionTable(settings, this.transport, counts, warnings);
-    control = new ControlPublisher(settings, advertised, counts);
-    batcher = new ReplyBatcher(settings, connections, clock, tracer, counts);
+    connections = new ConnectionTable(settings, clock);
+    control = new ControlPublisher(settings, connections, counts);
+    limiter = new ConnectionLimiter(settings, connections, control, counts, warnings);
+    authenticator =
+        new ConnectionAuthenticator(
+            settings.authenticator(), connections, control, limiter, counts, warnings);
+    batcher = new ReplyBatcher(settings, connections, limiter, clock, tracer, counts);
     pushes = new PushPublisher(settings, connections, batcher, clock, counts);
   }
 
@@ -75,43 +74,25 @@ public final class ClientFrontend implements AutoCloseable {
    * @param applier an applier that sends its output to {@link #replies} and {@link #pushes}.
    * @param queries a query applier that sends its output to {@link #answers}.
    * @param clusterClock the source of cluster time.
-   * @param peers carries the connections of relayed clients.
-   * @param random draws the ids of relayed connections.
    */
   public void start(
       final CommandApplier applier,
       final CommandProposer proposer,
       final QueryApplier queries,
-      final EpochNanoClock clusterClock,
-      final RelaySender peers,
-      final RandomGenerator random) {
+      final EpochNanoClock clusterClock) {
     this.applier = applier;
-    final SessionTable sessions = applier.sessions();
-    admission =
-        new SessionAdmission(
-            settings, connections, transport, sessions, proposer, clock, counts, warnings);
+    admission = new SessionAdmission(settings, connections, control, applier.sessions(), proposer);
     applier.sessionListener(admission);
-    pushes.start(sessions);
+    pushes.start(applier.sessions());
     final long timeoutNs = TimeUnit.MILLISECONDS.toNanos(settings.sessionTimeoutMs());
     expiry = new SessionExpiry(applier, proposer, clusterClock, admission::lastHeardNs, timeoutNs);
-    tunnels =
-        new TunnelTable(
-            ConnectionLimits.maxConnections(settings.sessionLimit()) / 2,
-            settings.maxValueLength(),
-            peers,
-            random,
-            clock,
-            counts,
-            tunnel -> transport.accept(tunnel, ingress));
-    relay = new ClientRelay(settings, connections, tunnels, clock, counts);
     ingress =
         new IngressAdapter(
             settings,
-            transport,
             connections,
+            authenticator,
             admission,
             control,
-            relay,
             proposer,
             queries,
             clock,
@@ -134,11 +115,6 @@ public final class ClientFrontend implements AutoCloseable {
     return batcher;
   }
 
-  /** Returns the handler for the connections that other nodes relay, and that this one relays. */
-  public RelayHandler relayHandler() {
-    return tunnels;
-  }
-
   public FrontendCounts counts() {
     return counts;
   }
@@ -148,22 +124,61 @@ public final class ClientFrontend implements AutoCloseable {
     return connections.admittedCount();
   }
 
+  /** Returns true if a client may send a request at any moment, or this node leads. */
+  public boolean isServing() {
+    return connections.connectedCount() > 0 || ballot != 0;
+  }
+
+  /**
+   * Takes over a stream whose handshake is complete, and closes it in the end.
+   *
+   * @param name the name in the client's certificate, or null if it has none.
+   * @param host the client's address, for warnings.
+   */
+  public ClientConnection accept(final ByteStream stream, final String name, final String host) {
+    final ClientConnection connection = connections.add(stream, name, host);
+    limiter.enforceLimits(connection);
+    connections.onReadable(connection);
+    return connection;
+  }
+
+  /** Has a connection read once. The transport must repeat this for as long as input remains. */
+  public void onReadable(final ClientConnection connection) {
+    connections.onReadable(connection);
+  }
+
+  /** Ends a connection whose certificate is not acceptable, and tells the client why. */
+  public void deny(final ClientConnection connection, final String reason) {
+    authenticator.deny(connection, reason);
+  }
+
   /**
    * Starts a duty cycle.
    *
    * @param nowNs the monotonic time in nanoseconds.
-   * @param leaderId the node to which clients are redirected, or negative if no leader is known.
+   * @param leaderId the leader that clients are told, or negative if none is known.
    */
   public void tick(final long nowNs, final int leaderId) {
     clock.update(nowNs);
-    this.leaderId = leaderId;
-    relay.onLeader(leaderId);
+    hasLeader = leaderId >= 0;
+    announce(leaderId);
   }
 
-  /** Follows the latest configuration, and tells the clients its endpoints. */
+  /** Reads a bounded amount of input, and returns the work count. */
+  public int poll() {
+    transport.poll(this, clock.nanoTime());
+    if (connections.readable.isEmpty()) {
+      return 0;
+    }
+    final int work = ingress.poll();
+    batcher.send();
+    return work;
+  }
+
+  /** Follows the latest configuration, and tells the clients its members. */
   public void reconfigure(final Configuration latest) {
-    if (advertised.update(latest)) {
-      admission.onConfiguration(latest.number(), latest.hasRemoved(settings.nodeId()));
+    if (control.onConfiguration(latest)) {
+      isRemoved = latest.hasRemoved(settings.nodeId());
     }
   }
 
@@ -172,145 +187,85 @@ public final class ClientFrontend implements AutoCloseable {
     admission.isCatchingUp(value);
   }
 
-  /** Handles the messages that have arrived in tunnels. Returns the work count. */
-  public int pollTunnels() {
-    if (tunnels.isEmpty()) {
-      return 0;
-    }
-    beginPoll();
-    final int work = tunnels.poll();
-    flush();
-    return work;
-  }
-
-  /** Renews the budgets that limit the time that a group of {@link #onMessage} calls can take. */
-  public void beginPoll() {
-    ingress.beginPoll();
-  }
-
-  /**
-   * Handles one complete message from a client. An invalid message is counted and dropped.
-   *
-   * @param stream identifies the ordered stream on which the message arrived.
-   * @return false on back pressure. The caller must offer the same message again later, before any
-   *     other message of that stream.
-   */
-  public boolean onMessage(
-      final int stream, final DirectBuffer buffer, final int offset, final int length) {
-    if (transport.owns(stream)) {
-      counts.unknownSession++;
-      return true;
-    }
-    return ingress.onMessage(stream, buffer, offset, length);
-  }
-
-  /** Handles a request that {@link ClientTransport#route} kept. */
-  public void onConnect(final ConnectRequest request) {
-    admission.onConnect(request);
-  }
-
-  /** Reports that a stream has ended or has lost a message. Its client must connect again. */
-  public void onStreamEnded(final int stream) {
-    if (!transport.owns(stream)) {
-      ingress.onStreamEnded(stream);
-    }
-  }
-
-  /** Sends the answers that have been batched. */
-  public void flush() {
-    batcher.send();
-  }
-
-  /** Sends pending messages and checks timeouts. Returns the work count. */
+  /** Writes pending messages and checks timeouts. Returns the work count. */
   public int doWork() {
-    flush();
-    int work = connections.serveScheduled(server);
+    batcher.send();
+    int work = 0;
+    for (int i = Math.min(MAX_WRITES_PER_CYCLE, connections.scheduled.size()); i > 0; i--) {
+      final ClientConnection connection = connections.scheduled.remove();
+      work += connection.state == ClientConnection.State.CLOSED ? 0 : serve(connection);
+      connection.isScheduled = false;
+      if (connection.hasWork()) {
+        connections.schedule(connection);
+      }
+    }
     final long nowNs = clock.nanoTime();
     if (nowNs - lastSweepNs >= SWEEP_INTERVAL_NS) {
       // The time for which this node was paused does not count against its clients.
       final long stallNs = Math.max(0, nowNs - lastSweepNs - 2 * SWEEP_INTERVAL_NS);
       lastSweepNs = nowNs;
       expiry.onStall(nowNs, stallNs);
-      work += connections.sweep(nowNs, stallNs) + expiry.doWork(nowNs);
-      releaseReadersWithoutLeader(nowNs);
+      limiter.sweep(nowNs, stallNs, hasLeader);
+      work += expiry.doWork(nowNs);
     }
-    return work + tunnels.send();
+    return work;
   }
 
   /**
    * Adopts the terms of the effective configuration. A change ends the leadership, so clients with
-   * a session connect again and learn the new terms.
+   * a session are admitted again and learn the new terms.
    */
   public void onTerms(final ClusterTerms terms) {
-    final Durability level = Durability.valueOf(terms.durability().name());
-    control.onTerms(terms.maxCommandLength(), level);
-    batcher.durability(level);
+    control.onTerms(terms.maxCommandLength(), Durability.valueOf(terms.durability().name()));
     ingress.maxCommandLength(terms.maxCommandLength());
   }
 
   /** Starts to admit clients with sessions. */
-  public void onLeading(final long ballot) {
-    this.ballot = ballot;
+  public void onLeading(final long leaderBallot) {
+    ballot = leaderBallot;
     expiry.onLeading(clock.nanoTime());
     admission.onLeading();
+    announce(settings.nodeId());
   }
 
-  /**
-   * Stops accepting commands and redirects the clients that have a session.
-   *
-   * @param leaderId the current leader, or negative if none is known.
-   */
-  public void onFollowing(final int leaderId) {
-    this.leaderId = leaderId;
-    ballot = Ballot.NONE;
+  /** Stops accepting commands, and tells the clients that have a session. */
+  public void onFollowing() {
+    batcher.send();
+    ballot = 0;
     expiry.onFollowing();
     admission.onFollowing();
+    announce(-1);
   }
 
   /** Closes all connections. Sessions are replicated state and stay open. */
   @Override
   public void close() {
-    connections.close();
+    while (!connections.all().isEmpty()) {
+      connections.close(connections.all().get(0));
+    }
   }
 
-  /**
-   * An election ends within about one timeout, so after that this node is probably cut off. A new
-   * reader is also given that long, which paces its search while the whole cluster has no leader.
-   */
-  private void releaseReadersWithoutLeader(final long nowNs) {
-    final long timeoutNs = TimeUnit.MILLISECONDS.toNanos(settings.electionTimeoutMs());
-    for (int i = 0; i < connections.all().size(); i++) {
-      connections.all().get(i).checkLeader(leaderId >= 0, nowNs, timeoutNs);
-    }
+  /** This node names itself only while it admits clients. */
+  private void announce(final int leaderId) {
+    final boolean isOther = leaderId >= 0 && leaderId != settings.nodeId();
+    control.onLeader(ballot != 0 ? settings.nodeId() : isOther ? leaderId : 0, ballot);
   }
 
   /** Does a connection's pending work, in the order in which the client must see the messages. */
   private int serve(final ClientConnection connection) {
-    if (connection.state() == ClientConnection.State.PROPOSING) {
-      return admission.propose(connection);
+    if (isRemoved && connection.isAuthenticated()) {
+      // The node's state will never be current again. The client learns the members first.
+      control.reject(connection, RejectCode.UNAVAILABLE, "it has been removed from the cluster");
     }
-    final ReplyChannel replies = connection.replies();
-    try {
-      if (!replies.pollOpen()) {
-        return 0;
-      }
-    } catch (final ClientTransport.OpenFailedException e) {
-      counts.malformed += TunnelTransport.isTunnel(connection.sender().endpoint()) ? 0 : 1;
-      connections.remove(connection);
-      return 0;
-    }
-    // The first Connected overtakes the queue, because the client ignores an unknown session id.
-    if (connection.response() == ClientConnection.Response.CONNECTED
-        && !connection.isSessionAnnounced()
-        && !control.sendResponse(connection, ballot, leaderId)) {
-      return 0;
-    }
-    int work = replies.drain(clock.nanoTime());
-    if (replies.queuedBytes() == 0) {
+    int work =
+        connection.state == ClientConnection.State.PROPOSING ? admission.propose(connection) : 0;
+    if (!connection.replies.isBlocked()) {
       work += batcher.resend(connection, applier);
-      work += control.sendEndpoints(connection) ? 1 : 0;
-      work += control.sendResponse(connection, ballot, leaderId) ? 1 : 0;
-      work += control.sendKeepAliveAck(connection) ? 1 : 0;
+      control.sendDue(connection);
+    }
+    work += connection.replies.flush(clock.nanoTime());
+    if (connection.replies.hasEnded()) {
+      connections.close(connection);
     }
     return work;
   }

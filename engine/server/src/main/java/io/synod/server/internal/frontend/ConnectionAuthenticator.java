@@ -1,77 +1,86 @@
 package io.synod.server.internal.frontend;
 
 import io.synod.api.Authenticator;
+import io.synod.codec.internal.client.AuthenticateDecoder;
+import io.synod.codec.internal.client.RejectCode;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Asks the application's {@link Authenticator} who a client is, once for each connection epoch. The
- * transport bounds the number of unauthenticated clients and of their requests.
+ * Establishes the principal of a connection. It is the name in the client's certificate if there is
+ * one, and otherwise the name that the application's {@link Authenticator} gives.
  */
 final class ConnectionAuthenticator {
+  private static final long PENDING_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final int MAX_CHALLENGES = 8;
+
   private final Authenticator authenticator;
+  private final ConnectionTable connections;
+  private final ControlPublisher control;
+  private final ConnectionLimiter limiter;
   private final FrontendCounts counts;
   private final Consumer<String> warnings;
   private boolean isFailureLogged;
 
   ConnectionAuthenticator(
       final Authenticator authenticator,
+      final ConnectionTable connections,
+      final ControlPublisher control,
+      final ConnectionLimiter limiter,
       final FrontendCounts counts,
       final Consumer<String> warnings) {
     this.authenticator = authenticator;
+    this.connections = connections;
+    this.control = control;
+    this.limiter = limiter;
     this.counts = counts;
     this.warnings = warnings;
   }
 
-  /**
-   * Returns true if a request may change a client's connection before it has been authenticated. If
-   * clients must authenticate, this requires the same stream. A request with a lower epoch is late,
-   * or is from a process whose clock is behind that of its predecessor.
-   */
-  boolean mayUpdate(final ClientConnection connection, final ConnectRequest request) {
-    return request.epoch() >= connection.epoch()
-        && request.generation() == connection.generation()
-        && request.endpoint().equals(connection.sender().endpoint())
-        && (authenticator == Authenticator.ALLOW_ALL || request.stream() == connection.stream());
-  }
-
-  /**
-   * Continues a connection's authentication with its latest request.
-   *
-   * @param isRepeated true if the previous request had the same epoch and stream.
-   * @return true if the client is authenticated.
-   */
+  /** Handles an Authenticate message. Returns false if the verdict is pending. */
   boolean authenticate(
-      final ClientConnection connection,
-      final ConnectRequest request,
-      final boolean isRepeated,
-      final long nowNs) {
-    if (!isRepeated) {
-      connection.restartAuthentication(nowNs);
-    }
-    if (connection.isAuthenticated()) {
-      return true;
-    }
-    final ClientConnection.State state = connection.state();
-    if (state == ClientConnection.State.DENIED
-        || (state == ClientConnection.State.CHALLENGED
-            && request.challengeId() != connection.challengeId())) {
-      connection.repeatResponse();
+      final ClientConnection connection, final AuthenticateDecoder message, final long nowNs) {
+    if (nowNs - connection.nextVerdictNs < 0) {
       return false;
     }
-    final Authenticator.Verdict verdict = verdict(request.credentials(), connection.challenge());
-    if (verdict instanceof Authenticator.Authenticated admitted) {
-      connection.onAuthenticated(admitted.principal());
-    } else if (verdict instanceof Authenticator.Challenged challenged) {
-      connection.challenge(challenged.challenge());
+    final byte[] credentials = new byte[message.credentialsLength()];
+    message.getCredentials(credentials, 0, credentials.length);
+    final Authenticator.Verdict verdict = verdict(credentials, connection.challenge);
+    if (verdict instanceof Authenticator.Authenticated authenticated) {
+      onAuthenticated(connection, authenticated.principal());
     } else if (verdict instanceof Authenticator.Rejected rejected) {
-      counts.authenticationFailures++;
-      final String reason = ControlPublisher.sanitise(rejected.reason());
-      connection.deny(reason.isEmpty() ? "the node's authenticator gave no reason" : reason);
+      final String reason = String.valueOf(rejected.reason());
+      deny(connection, reason.isEmpty() ? "the node's authenticator gave no reason" : reason);
+    } else if (!(verdict instanceof Authenticator.Challenged challenged)) {
+      connection.nextVerdictNs = nowNs + PENDING_RETRY_NS;
+      return false;
+    } else if (++connection.challenges > MAX_CHALLENGES) {
+      deny(connection, "the credentials have not satisfied " + MAX_CHALLENGES + " challenges");
     } else {
-      connection.onAuthenticationPending();
+      connection.challenge = challenged.challenge();
+      control.sendChallenge(connection, connection.challenge);
     }
-    return connection.isAuthenticated();
+    return true;
+  }
+
+  void deny(final ClientConnection connection, final String reason) {
+    counts.authenticationFailures += connection.isLive() ? 1 : 0;
+    control.reject(connection, RejectCode.NOT_AUTHENTICATED, reason);
+  }
+
+  private void onAuthenticated(final ClientConnection connection, final String name) {
+    final String certified = connection.certifiedName;
+    if (certified != null && !name.isEmpty() && !name.equals(certified)) {
+      deny(
+          connection,
+          "the credentials are those of " + name + ", but the certificate is that of " + certified);
+      return;
+    }
+    connections.identify(connection, certified == null ? name : certified);
+    connection.isClusterDue = true;
+    connections.transition(connection, ClientConnection.State.IDLE);
+    limiter.enforceLimits(connection);
   }
 
   /** A client must not be able to stop the node by making the authenticator throw. */

@@ -1,45 +1,49 @@
 package io.synod.server.internal.frontend;
 
 import io.synod.client.Credentials;
+import io.synod.codec.internal.frame.ClientFrame;
 import java.util.concurrent.TimeUnit;
 
-/** Limits on clients that the frontend, the transport and the memory budget share. */
+/** Limits on clients that the frontend, the listener and the memory budget share. */
 public final class ConnectionLimits {
-  /** The number of unauthenticated streams that a node serves at the same time. */
-  public static final int MAX_UNAUTHENTICATED_STREAMS = 64;
-
   /** A connection that stays unauthenticated for this long is closed. */
-  public static final long AUTHENTICATION_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
+  public static final long AUTHENTICATION_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
 
-  /** The heap in bytes that the tunnels of all relayed clients together may use on one node. */
-  public static final int RELAY_BUFFER_BUDGET = 6 << 20;
+  /** The longest frame that a client may send before it is authenticated, in bytes. */
+  static final int MAX_UNAUTHENTICATED_FRAME_LENGTH =
+      Credentials.MAX_LENGTH + ClientFrame.MAX_OVERHEAD;
 
-  static final int MAX_ENDPOINT_LENGTH = 300;
+  /** One principal may use this fraction of the buffers. */
+  static final int PRINCIPAL_SHARE_DIVISOR = 4;
 
-  /** Covers all headers of one message, including its signature. */
-  private static final int MAX_HEADER_LENGTH = 512;
-
-  private static final int MIN_REPLY_BUFFER_BUDGET = 4 << 20;
-  private static final int FULL_REPLY_BUFFERS = 16;
+  private static final int SPARE_CONNECTIONS = 64;
+  private static final int MIN_BUFFER_BUDGET = 4 << 20;
+  private static final int FULL_BUFFERS = 16;
 
   private ConnectionLimits() {}
 
   /**
-   * Returns the maximum number of connections. Half are for clients with a session and half for
-   * read-only clients. Each half exceeds the session limit, so that clients can be told about it.
+   * Returns the maximum number of connections for a limit on sessions. There is room for as many
+   * read-only clients, and for clients that reconnect or must be told about the limit.
    */
   public static int maxConnections(final int sessionLimit) {
-    return 2 * (sessionLimit + MAX_UNAUTHENTICATED_STREAMS);
+    return 2 * (sessionLimit + SPARE_CONNECTIONS);
   }
 
-  /** Returns the length in bytes of the longest valid message from a client. */
-  public static int maxMessageLength(final int maxCommandLength) {
-    return Math.max(maxCommandLength, MAX_ENDPOINT_LENGTH + Credentials.MAX_LENGTH)
-        + MAX_HEADER_LENGTH;
+  /** Returns the length in bytes of the longest valid frame from a client. */
+  public static int maxFrameLength(final int maxCommandLength) {
+    return Math.max(maxCommandLength, ClientFrame.BATCH_LENGTH) + ClientFrame.MAX_OVERHEAD;
   }
 
-  /** Returns the bytes by which the reply queues of all slow clients together may grow. */
-  public static long replyBufferBudget(final long replyBufferLength) {
-    return Math.max(MIN_REPLY_BUFFER_BUDGET, FULL_REPLY_BUFFERS * replyBufferLength);
+  /** Returns the bytes by which the input queues of all clients together may grow. */
+  public static long inputBudget(final int maxCommandLength) {
+    return bufferBudget(2L * maxCommandLength);
+  }
+
+  /**
+   * Returns the bytes by which the queues of all clients may grow, for the length of a full one.
+   */
+  public static long bufferBudget(final long bufferLength) {
+    return Math.max(MIN_BUFFER_BUDGET, FULL_BUFFERS * bufferLength);
   }
 }

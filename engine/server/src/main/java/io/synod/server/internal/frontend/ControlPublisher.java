@@ -1,53 +1,59 @@
 package io.synod.server.internal.frontend;
 
-import io.synod.client.internal.protocol.MessageChannel;
+import io.synod.client.internal.protocol.NodeAddress;
 import io.synod.codec.internal.client.ChallengeEncoder;
+import io.synod.codec.internal.client.ClusterEncoder;
 import io.synod.codec.internal.client.ConnectedEncoder;
 import io.synod.codec.internal.client.Durability;
-import io.synod.codec.internal.client.EndpointsEncoder;
 import io.synod.codec.internal.client.KeepAliveAckEncoder;
+import io.synod.codec.internal.client.LeaderEncoder;
 import io.synod.codec.internal.client.MessageHeaderEncoder;
-import io.synod.codec.internal.client.RedirectEncoder;
 import io.synod.codec.internal.client.RejectCode;
 import io.synod.codec.internal.client.RejectedEncoder;
-import io.synod.codec.internal.frame.FrameWriter;
+import io.synod.codec.internal.frame.ClientFrame;
+import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.Member;
+import io.synod.server.internal.rsm.ClientSession;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Encodes and sends the messages that manage a connection. No method waits for space. */
+/**
+ * Encodes and queues the messages that manage a connection. They are exempt from the limits of the
+ * queue, because each answers a frame, and no frame is read from a client that has a backlog.
+ */
 final class ControlPublisher {
   private static final int HEADER_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH;
   private static final int MAX_REASON_LENGTH = 256;
 
-  private final FrameWriter frameWriter = new FrameWriter();
+  private final UnsafeBuffer message =
+      new UnsafeBuffer(new byte[NodeAddress.MAX_LIST_LENGTH + ClientFrame.MAX_OVERHEAD]);
   private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+  private final ChallengeEncoder challenge = new ChallengeEncoder();
+  private final ClusterEncoder cluster = new ClusterEncoder();
+  private final LeaderEncoder leader = new LeaderEncoder();
   private final ConnectedEncoder connected = new ConnectedEncoder();
-  private final RedirectEncoder redirect = new RedirectEncoder();
   private final RejectedEncoder rejected = new RejectedEncoder();
   private final KeepAliveAckEncoder keepAliveAck = new KeepAliveAckEncoder();
-  private final ChallengeEncoder challenge = new ChallengeEncoder();
-  private final EndpointsEncoder endpoints = new EndpointsEncoder();
-  private final AdvertisedEndpoints advertised;
+  private final FrontendSettings settings;
+  private final ConnectionTable connections;
   private final FrontendCounts counts;
-  private final int nodeId;
   private int maxCommandLength;
   private Durability durability;
+  private int configuration = 1;
+  private String members;
+  private int leaderId;
+  private long ballot;
 
   ControlPublisher(
       final FrontendSettings settings,
-      final AdvertisedEndpoints advertised,
+      final ConnectionTable connections,
       final FrontendCounts counts) {
-    this.advertised = advertised;
+    this.settings = settings;
+    this.connections = connections;
     this.counts = counts;
-    nodeId = settings.nodeId();
-    maxCommandLength = settings.maxCommandLength();
-    durability = Durability.valueOf(settings.durability().name());
-  }
-
-  /** Sets the agreed terms that a client learns when it connects. */
-  void onTerms(final int commandLength, final Durability level) {
-    maxCommandLength = commandLength;
-    durability = level;
+    members = list(settings.members());
+    onTerms(settings.maxCommandLength(), Durability.valueOf(settings.durability().name()));
   }
 
   /** Converts an application's text to US-ASCII and truncates it, so that it can be sent. */
@@ -57,182 +63,153 @@ final class ControlPublisher {
         ascii, 0, Math.min(ascii.length, MAX_REASON_LENGTH), StandardCharsets.US_ASCII);
   }
 
-  /**
-   * Sends the response that is due to a client, if there is one. The reply channel must be open.
-   *
-   * @param ballot the ballot in which this node leads.
-   * @param leaderId the current leader, or negative if none is known.
-   * @return true if a response was sent.
-   */
-  boolean sendResponse(final ClientConnection connection, final long ballot, final int leaderId) {
-    final boolean isSent =
-        switch (connection.response()) {
-          case NONE -> false;
-          case CHALLENGE -> sendChallenge(connection);
-          case CONNECTED -> sendConnected(connection, ballot);
-          case REDIRECT -> sendRedirect(connection, leaderId);
-          case REJECTED ->
-              sendRejected(connection, 0, connection.rejectCode(), connection.rejectReason());
-        };
-    if (isSent) {
-      connection.onResponseSent();
+  /** Sets the agreed terms that a client learns when it is admitted. */
+  void onTerms(final int commandLength, final Durability level) {
+    maxCommandLength = commandLength;
+    durability = level;
+  }
+
+  /** Has all clients told the members. Returns false if the configuration is not a newer one. */
+  boolean onConfiguration(final Configuration latest) {
+    if (latest.number() <= configuration) {
+      return false;
     }
-    return isSent;
+    configuration = latest.number();
+    members = list(latest.members());
+    for (final ClientConnection connection : connections.all()) {
+      connection.isClusterDue = connection.isAuthenticated();
+      connections.schedule(connection);
+    }
+    return true;
   }
 
   /**
-   * Tells a client that a command will never be accepted.
+   * Has the idle clients told if the leader has changed.
    *
-   * @param sequence the command's sequence number, or 0 to reject the connection.
-   * @return false if the message cannot be sent now.
+   * @param id the leader, or 0 if none is known.
+   * @param ownBallot the ballot in which this node leads, or 0.
    */
-  boolean sendRejected(
-      final ClientConnection connection,
-      final long sequence,
-      final RejectCode code,
-      final String reason) {
-    final MessageChannel channel = connection.replies().channel();
-    final int length =
-        HEADER_LENGTH
-            + RejectedEncoder.BLOCK_LENGTH
-            + RejectedEncoder.textHeaderLength()
-            + reason.length();
-    if (channel == null || channel.tryClaim(length) <= 0) {
-      return false;
+  void onLeader(final int id, final long ownBallot) {
+    if (id == leaderId && ownBallot == ballot) {
+      return;
     }
-    rejected
-        .wrapAndApplyHeader(channel.buffer(), channel.offset(), header)
-        .clientId(connection.sender().clientId())
-        .sequence(sequence)
-        .epoch(connection.epoch())
-        .reason(code)
-        .text(reason);
-    commit(channel, connection, length);
-    counts.rejections++;
-    return true;
+    leaderId = id;
+    ballot = ownBallot;
+    for (int i = 0; i < connections.all().size(); i++) {
+      final ClientConnection connection = connections.all().get(i);
+      if (connection.state == ClientConnection.State.IDLE) {
+        connection.isLeaderDue = true;
+        connections.schedule(connection);
+      }
+    }
   }
 
-  /** Sends the cluster's endpoints if they are due. Returns true if a message was sent. */
-  boolean sendEndpoints(final ClientConnection connection) {
-    if (!connection.areEndpointsDue()) {
-      return false;
+  /** Queues the messages that are due to a client. */
+  void sendDue(final ClientConnection connection) {
+    sendClusterIfDue(connection);
+    if (connection.isLeaderDue) {
+      connection.isLeaderDue = false;
+      send(
+          connection,
+          leader
+              .wrapAndApplyHeader(message, 0, header)
+              .ballot(ballot)
+              .leaderId(leaderId)
+              .encodedLength());
     }
-    final AdvertisedEndpoints.Listing listing = advertised.listing(connection.wantsReadOnly());
-    final int length =
-        HEADER_LENGTH
-            + EndpointsEncoder.BLOCK_LENGTH
-            + EndpointsEncoder.senderHeaderLength()
-            + advertised.own().length()
-            + EndpointsEncoder.endpointsHeaderLength()
-            + listing.text().length();
-    final UnsafeBuffer message = new UnsafeBuffer(new byte[length]);
-    endpoints
-        .wrapAndApplyHeader(message, 0, header)
-        .clientId(connection.sender().clientId())
-        .epoch(connection.epoch())
-        .configuration(advertised.number())
-        .candidates(listing.candidates())
-        .sender(advertised.own())
-        .endpoints(listing.text());
-    frameWriter.put(connection.sender().clusterId(), message, 0, length);
-    if (!connection.replies().send(message, length)) {
-      return false;
+    if (connection.isKeepAliveAckDue) {
+      connection.isKeepAliveAckDue = false;
+      keepAliveAck.wrapAndApplyHeader(message, 0, header).pushedThrough(connection.pushedThrough);
+      send(connection, keepAliveAck.encodedLength());
     }
-    connection.onEndpointsSent();
-    return true;
   }
 
-  /** Acknowledges a keep-alive if that is due. Returns true if a message was sent. */
-  boolean sendKeepAliveAck(final ClientConnection connection) {
-    final MessageChannel channel = connection.replies().channel();
-    final int length = HEADER_LENGTH + KeepAliveAckEncoder.BLOCK_LENGTH;
-    if (!connection.isKeepAliveAckDue() || channel.tryClaim(length) <= 0) {
-      return false;
-    }
-    keepAliveAck
-        .wrapAndApplyHeader(channel.buffer(), channel.offset(), header)
-        .clientId(connection.sender().clientId())
-        .epoch(connection.epoch())
-        .pushedThrough(connection.pushedThrough());
-    commit(channel, connection, length);
-    connection.onKeepAliveAckSent();
-    return true;
+  void sendChallenge(final ClientConnection connection, final byte[] payload) {
+    send(
+        connection,
+        challenge
+            .wrapAndApplyHeader(message, 0, header)
+            .putPayload(payload, 0, payload.length)
+            .encodedLength());
   }
 
-  private boolean sendConnected(final ClientConnection connection, final long ballot) {
-    final MessageChannel channel = connection.replies().channel();
-    final int length = HEADER_LENGTH + ConnectedEncoder.BLOCK_LENGTH;
-    if (channel.tryClaim(length) <= 0) {
-      return false;
-    }
-    final ClientConnection.Admission admission = connection.admission();
+  /** Tells a client that it is admitted. The session is null for a read-only client. */
+  void sendConnected(final ClientConnection connection, final ClientSession session) {
+    sendClusterIfDue(connection);
     connected
-        .wrapAndApplyHeader(channel.buffer(), channel.offset(), header)
-        .clientId(connection.sender().clientId())
-        .sessionId(connection.sessionId())
-        .epoch(connection.epoch())
-        .ballot(ballot)
-        .appliedThrough(admission.appliedThrough())
-        .confirmedThrough(admission.confirmedThrough())
-        .pushedThrough(admission.pushedThrough())
-        .maxCommandLength(maxCommandLength)
-        .window(admission.window())
-        .leaderId(nodeId)
-        .durability(durability)
-        .previousEpoch(admission.previousEpoch());
-    commit(channel, connection, length);
-    return true;
-  }
-
-  private boolean sendRedirect(final ClientConnection connection, final int leaderId) {
-    // A read-only client has chosen this node, and is not sent to the leader.
-    final String leader =
-        leaderId < 0 || connection.wantsReadOnly() ? null : advertised.of(leaderId);
-    final String endpoint = leader == null ? "" : leader;
-    final MessageChannel channel = connection.replies().channel();
-    final int length =
-        HEADER_LENGTH
-            + RedirectEncoder.BLOCK_LENGTH
-            + RedirectEncoder.endpointHeaderLength()
-            + endpoint.length();
-    if (channel.tryClaim(length) <= 0) {
-      return false;
-    }
-    redirect
-        .wrapAndApplyHeader(channel.buffer(), channel.offset(), header)
-        .clientId(connection.sender().clientId())
-        .epoch(connection.epoch())
-        .leaderId(leader == null && !connection.wantsReadOnly() ? -1 : leaderId)
-        .latestEpoch(connection.latestEpoch())
-        .endpoint(endpoint);
-    commit(channel, connection, length);
-    counts.redirects++;
-    return true;
-  }
-
-  /** The authenticator chooses the length, so the message may be too long for a claim. */
-  private boolean sendChallenge(final ClientConnection connection) {
-    final byte[] payload = connection.challenge();
-    final int length =
-        HEADER_LENGTH
-            + ChallengeEncoder.BLOCK_LENGTH
-            + ChallengeEncoder.payloadHeaderLength()
-            + payload.length;
-    final UnsafeBuffer message = new UnsafeBuffer(new byte[length]);
-    challenge
         .wrapAndApplyHeader(message, 0, header)
-        .clientId(connection.sender().clientId())
-        .epoch(connection.epoch())
-        .challengeId(connection.challengeId())
-        .putPayload(payload, 0, payload.length);
-    frameWriter.put(connection.sender().clusterId(), message, 0, length);
-    return connection.replies().send(message, length);
+        .sessionId(session == null ? 0 : session.id())
+        .ballot(ballot)
+        .appliedThrough(session == null ? 0 : session.appliedThrough())
+        .confirmedThrough(session == null ? 0 : session.confirmedThrough())
+        .pushedThrough(connection.pushedThrough)
+        .maxCommandLength(maxCommandLength)
+        .window(session == null ? 0 : session.window())
+        .durability(durability);
+    send(connection, connected.encodedLength());
   }
 
-  /** Uses the client's cluster id, so that a client of another cluster accepts its rejection. */
-  private void commit(
-      final MessageChannel channel, final ClientConnection connection, final int length) {
-    frameWriter.put(connection.sender().clusterId(), channel.buffer(), channel.offset(), length);
-    channel.commit();
+  /** Sends a connection's last message. */
+  void reject(final ClientConnection connection, final RejectCode code, final String text) {
+    reject(connection, code, 0, text);
+  }
+
+  /** Tells a client that one with a higher epoch has resumed its session. */
+  void fence(final ClientConnection connection, final long latestEpoch) {
+    reject(connection, RejectCode.FENCED, latestEpoch, "another client has resumed the session");
+  }
+
+  private void reject(
+      final ClientConnection connection,
+      final RejectCode code,
+      final long latestEpoch,
+      final String text) {
+    if (connection.isLive()) {
+      sendClusterIfDue(connection);
+      connections.transition(connection, ClientConnection.State.REJECTED);
+      connection.isKeepAliveAckDue = false;
+      rejected
+          .wrapAndApplyHeader(message, 0, header)
+          .latestEpoch(latestEpoch)
+          .reason(code)
+          .text(sanitise(text));
+      send(connection, rejected.encodedLength());
+      counts.rejections++;
+    }
+  }
+
+  private void sendClusterIfDue(final ClientConnection connection) {
+    if (connection.isClusterDue) {
+      connection.isClusterDue = false;
+      cluster
+          .wrapAndApplyHeader(message, 0, header)
+          .sessionTimeoutMs((int) settings.sessionTimeoutMs())
+          .configuration(configuration)
+          .nodeId(settings.nodeId())
+          .members(members);
+      send(connection, cluster.encodedLength());
+    }
+  }
+
+  private void send(final ClientConnection connection, final int bodyLength) {
+    connection.channel.send(message, HEADER_LENGTH + bodyLength);
+    connections.schedule(connection);
+  }
+
+  private String list(final List<Member> nodes) {
+    return NodeAddress.join(
+        nodes.stream()
+            .map(
+                node ->
+                    new NodeAddress(
+                        node.id(), settings.endpoints().apply(node).toString(), roleOf(node)))
+            .toList());
+  }
+
+  private static String roleOf(final Member member) {
+    if (member.isProposer()) {
+      return member.isAcceptor() ? "server" : "proposer";
+    }
+    return member.isLearner() ? "observer" : "witness";
   }
 }

@@ -14,26 +14,15 @@ public final class FrontendCounts {
   public long pushesDelayed;
   public long pushesDropped;
   public long connectRequests;
-  public long redirects;
   public long rejections;
   public long authenticationFailures;
   public long authorisationFailures;
   public long malformed;
-  public long corrupted;
-  public long forged;
   public long unknownType;
-  public long foreignCluster;
-  public long foreignGroup;
-  public long unknownSession;
   public long evicted;
   public long timeouts;
   public long overLimit;
-  public long streamsEnded;
-  public long idleStreams;
   public long backPressuredPolls;
-  public long relayedClients;
-  public long relaysOpened;
-  public long relayRetransmissions;
 
   /** Registers these counts as metrics. */
   public void registerMetrics(final Metrics metrics) {
@@ -46,30 +35,14 @@ public final class FrontendCounts {
     metrics.register(Metric.PUSHES_DELAYED, () -> pushesDelayed);
     metrics.register(Metric.PUSHES_DROPPED, () -> pushesDropped);
     metrics.register(Metric.CLIENT_CONNECT_REQUESTS, () -> connectRequests);
-    metrics.register(Metric.CLIENT_REDIRECTS, () -> redirects);
-    metrics.register(Metric.RELAYED_CLIENTS, () -> relayedClients);
-    metrics.register(Metric.RELAYS_OPENED, () -> relaysOpened);
-    metrics.register(Metric.RELAY_RETRANSMISSIONS, () -> relayRetransmissions);
     metrics.register(Metric.CLIENT_REJECTIONS, () -> rejections);
     metrics.register(Metric.CLIENT_AUTHENTICATION_FAILURES, () -> authenticationFailures);
     metrics.register(Metric.CLIENT_AUTHORISATION_FAILURES, () -> authorisationFailures);
     metrics.register(Metric.SLOW_CLIENTS_EVICTED, () -> evicted);
     metrics.register(Metric.CLIENT_TIMEOUTS, () -> timeouts);
     metrics.register(Metric.CLIENTS_OVER_LIMIT, () -> overLimit);
-    metrics.register(Metric.CLIENT_STREAMS_ENDED, () -> streamsEnded);
-    metrics.register(Metric.IDLE_STREAMS_EVICTED, () -> idleStreams);
     metrics.register(Metric.INGRESS_BACK_PRESSURE, () -> backPressuredPolls);
     metrics.register(Metric.CLIENT_MESSAGES_DROPPED, "malformed", () -> malformed);
-    metrics.register(Metric.CLIENT_MESSAGES_DROPPED, "corrupted", () -> corrupted);
-    metrics.register(Metric.CLIENT_MESSAGES_DROPPED, "forged", () -> forged);
     metrics.register(Metric.CLIENT_MESSAGES_DROPPED, "unknown_type", () -> unknownType);
-    metrics.register(Metric.CLIENT_MESSAGES_DROPPED, "foreign_cluster", () -> foreignCluster);
-    metrics.register(Metric.CLIENT_MESSAGES_DROPPED, "foreign_group", () -> foreignGroup);
-    metrics.register(Metric.CLIENT_MESSAGES_DROPPED, "unknown_session", () -> unknownSession);
-  }
-
-  /** Returns the number of messages that were dropped because they were not understood. */
-  public long corrupt() {
-    return malformed + corrupted + forged + unknownType + foreignCluster + foreignGroup;
   }
 }

@@ -1,8 +1,8 @@
 package io.synod.server.internal.frontend;
 
 import io.synod.client.Credentials;
-import io.synod.client.internal.protocol.ClientStreams;
-import io.synod.client.internal.protocol.SigningChannel;
+import io.synod.client.internal.protocol.FrameChannel;
+import io.synod.codec.internal.client.AuthenticateDecoder;
 import io.synod.codec.internal.client.CommandsDecoder;
 import io.synod.codec.internal.client.ConnectDecoder;
 import io.synod.codec.internal.client.DisconnectDecoder;
@@ -11,89 +11,67 @@ import io.synod.codec.internal.client.QueriesDecoder;
 import io.synod.codec.internal.client.QueryConsistency;
 import io.synod.codec.internal.client.RejectCode;
 import io.synod.codec.internal.frame.ClientFrame;
-import io.synod.codec.internal.frame.DropReason;
-import io.synod.codec.internal.frame.MessageSigner;
-import io.synod.codec.internal.frame.SignatureCheck;
 import io.synod.server.internal.rsm.CommandProposer;
 import io.synod.server.internal.rsm.CommandRun;
 import io.synod.server.internal.rsm.QueryApplier;
-import java.util.HashSet;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.CachedNanoClock;
+import org.agrona.concurrent.NanoClock;
 
 /**
- * Verifies and decodes the messages of clients, and dispatches them. An invalid message is counted
- * and dropped. The handlers return false if a message is back-pressured and must be offered again.
+ * Reads the frames of clients, validates them and dispatches them. A malformed frame ends its
+ * connection. The handlers return false if a frame is back-pressured and must be offered again.
  */
-final class IngressAdapter {
-  private static final int MAX_REPORTED_HOSTS = 16;
+final class IngressAdapter implements FrameChannel.Handler {
+  /** These limits bound the time for which clients delay heartbeats and other clients. */
+  private static final int MAX_READS_PER_CYCLE = 32;
+
+  private static final int MAX_FRAMES_PER_CYCLE = 1024;
 
   private final ClientFrame frame = new ClientFrame();
+  private final AuthenticateDecoder authenticate = new AuthenticateDecoder();
   private final ConnectDecoder connect = new ConnectDecoder();
   private final CommandsDecoder commands = new CommandsDecoder();
   private final QueriesDecoder queries = new QueriesDecoder();
-  private final KeepAliveDecoder keepAlive = new KeepAliveDecoder();
-  private final DisconnectDecoder disconnect = new DisconnectDecoder();
   private final CommandRun run = new CommandRun();
-  private final BackPressuredStreams backPressured = new BackPressuredStreams();
-
-  /** The hosts that have been reported for sending messages with a wrong signature. */
-  private final Set<String> reportedHosts = new HashSet<>();
-
-  private final ClientTransport transport;
   private final ConnectionTable connections;
+  private final ConnectionAuthenticator authenticator;
   private final SessionAdmission admission;
   private final ControlPublisher control;
-  private final ClientRelay relay;
   private final CommandProposer proposer;
   private final QueryApplier queryApplier;
-  private final CachedNanoClock clock;
+  private final NanoClock clock;
   private final FrontendCounts counts;
-  private final Consumer<String> warnings;
   private final RequestAuthoriser authoriser;
-
-  /** Null if messages are not signed. */
-  private final SignatureCheck signatures;
-
-  private final long clusterId;
 
   /** The longest command that this node's buffers hold, and that any client was ever allowed. */
   private final int commandCapacity;
 
   private int maxCommandLength;
-  private long backPressuredSessionId;
 
-  /** True while a message from a tunnel is handled. The relay has checked its signature. */
-  private boolean isRelayed;
+  /** The connection that is being read. */
+  private ClientConnection connection;
 
   IngressAdapter(
       final FrontendSettings settings,
-      final ClientTransport transport,
       final ConnectionTable connections,
+      final ConnectionAuthenticator authenticator,
       final SessionAdmission admission,
       final ControlPublisher control,
-      final ClientRelay relay,
       final CommandProposer proposer,
       final QueryApplier queryApplier,
-      final CachedNanoClock clock,
+      final NanoClock clock,
       final FrontendCounts counts,
       final Consumer<String> warnings) {
-    this.transport = transport;
     this.connections = connections;
+    this.authenticator = authenticator;
     this.admission = admission;
     this.control = control;
-    this.relay = relay;
     this.proposer = proposer;
     this.queryApplier = queryApplier;
     this.clock = clock;
     this.counts = counts;
-    this.warnings = warnings;
     authoriser = new RequestAuthoriser(settings.authoriser(), proposer, counts, warnings);
-    signatures =
-        settings.keys() == null ? null : new SignatureCheck(settings.keys(), settings.clusterId());
-    clusterId = settings.clusterId();
     commandCapacity = settings.maxCommandLength();
     maxCommandLength = commandCapacity;
   }
@@ -105,231 +83,146 @@ final class IngressAdapter {
     queryApplier.maxQueryLength(length);
   }
 
-  void beginPoll() {
+  /** Reads the readable connections in turn, and returns the work count. */
+  int poll() {
+    int work = 0;
     queryApplier.beginSlice();
-    backPressured.beginPoll();
+    int reads = Math.min(MAX_READS_PER_CYCLE, connections.readable.size());
+    while (reads-- > 0 && work < MAX_FRAMES_PER_CYCLE) {
+      connection = connections.readable.remove();
+      connection.isReadable = false;
+      work += connection.isLive() ? read() : 0;
+    }
+    return work;
   }
 
-  void onStreamEnded(final int stream) {
-    backPressured.remove(stream);
-    connections.onStreamEnded(stream);
-  }
-
-  /** Handles a message that another node has relayed. It is never relayed a second time. */
-  boolean onRelayedMessage(
-      final int stream, final DirectBuffer buffer, final int offset, final int length) {
-    isRelayed = true;
-    final boolean isConsumed = onMessage(stream, buffer, offset, length);
-    isRelayed = false;
-    return isConsumed;
-  }
-
-  boolean onMessage(
-      final int stream, final DirectBuffer buffer, final int offset, final int length) {
-    final ClientConnection relayed = relay.find(stream);
-    if (relayed != null && relayed.tunnel().isFull()) {
-      relayed.onHeard(clock.nanoTime());
+  @Override
+  public boolean onFrame(final DirectBuffer buffer, final int offset, final int length) {
+    if (!connection.isLive() || !connection.replies.isCaughtUp()) {
       return false;
     }
-    final long sessionId = backPressured.sessionOf(stream);
-    final ClientConnection waiting =
-        sessionId == BackPressuredStreams.NONE ? null : connectionOf(sessionId, stream);
-    // Skip a client that is not reading its replies, so that it does not use this poll's budget.
-    if (waiting != null
-        && (backPressured.isBudgetSpent()
-            || (waiting.isAdmitted() && !waiting.replies().isCaughtUp()))) {
-      return backPressure(waiting);
+    connection.lastFrameNs = clock.nanoTime();
+    if (!frame.wrap(buffer, offset, length)) {
+      return rejectMalformed();
     }
-    backPressured.remove(stream);
-    final boolean isConsumed =
-        (signatures == null || isRelayed)
-            ? onFrame(stream, buffer, offset, length)
-            : onSignedFrame(stream, buffer, offset, length);
-    if (!isConsumed) {
-      backPressured.add(stream, backPressuredSessionId, length);
-    }
-    return isConsumed;
-  }
-
-  private boolean onSignedFrame(
-      final int stream, final DirectBuffer buffer, final int offset, final int length) {
-    final DropReason reason =
-        signatures.check(
-            SigningChannel.stream(ClientStreams.INGRESS, stream), buffer, offset, length);
-    if (reason != null) {
-      counts.forged++;
-      if (reason == DropReason.FORGED) {
-        reportWrongKey(stream);
-      }
-      // The message may have overwritten genuine commands.
-      connections.onStreamEnded(stream);
-      return true;
-    }
-    final long corruptBefore = counts.corrupt();
-    final boolean isConsumed =
-        onFrame(stream, buffer, offset + MessageSigner.LENGTH, length - MessageSigner.LENGTH);
-    if (isConsumed && counts.corrupt() == corruptBefore) {
-      signatures.onTaken();
-    }
-    return isConsumed;
-  }
-
-  /** Such a client gets no response, so the node's log is the only place to report the cause. */
-  private void reportWrongKey(final int stream) {
-    if (reportedHosts.size() >= MAX_REPORTED_HOSTS) {
-      return;
-    }
-    final String host = transport.hostOf(stream);
-    if (reportedHosts.add(host)) {
-      warnings.accept(
-          "dropping the messages of a client on "
-              + host
-              + " because they are not signed with a key in key.file; give the client the"
-              + " same file and the same clusterId. This is logged once");
-    }
-  }
-
-  private boolean onFrame(
-      final int stream, final DirectBuffer buffer, final int offset, final int length) {
-    final DropReason reason = frame.wrap(buffer, offset, length);
-    if (reason == DropReason.CORRUPTED) {
-      counts.corrupted++;
-      // The message may have held commands. All later ones would be ignored because of the gap.
-      connections.onStreamEnded(stream);
-      return true;
-    }
-    if (reason == DropReason.FOREIGN_GROUP) {
-      counts.foreignGroup++;
-      return true;
-    }
-    if (reason != null) {
-      return dropMalformed();
-    }
-    if (frame.clusterId() != clusterId) {
-      counts.foreignCluster++;
-      // A Connect is passed on, so that its sender is told about the mismatch.
-      if (frame.templateId() != ConnectDecoder.TEMPLATE_ID) {
-        return true;
-      }
-    }
-    final ClientConnection relayed = relay.find(stream);
-    if (relayed != null && frame.templateId() != ConnectDecoder.TEMPLATE_ID) {
-      return forward(relayed, buffer, offset, length);
+    if (!connection.isAuthenticated()) {
+      return onAuthenticate(buffer, offset);
     }
     return switch (frame.templateId()) {
-      case CommandsDecoder.TEMPLATE_ID -> onCommands(stream, buffer, offset, length);
-      case QueriesDecoder.TEMPLATE_ID -> onQueries(stream, buffer, offset, length);
-      case ConnectDecoder.TEMPLATE_ID -> onConnect(stream, buffer, offset, length);
-      case KeepAliveDecoder.TEMPLATE_ID -> onKeepAlive(stream, buffer, offset);
-      case DisconnectDecoder.TEMPLATE_ID -> onDisconnect(stream, buffer, offset);
-      default -> dropUnknownType();
+      case CommandsDecoder.TEMPLATE_ID -> !isThrottled() && onCommands(buffer, offset, length);
+      case QueriesDecoder.TEMPLATE_ID -> !isThrottled() && onQueries(buffer, offset, length);
+      case ConnectDecoder.TEMPLATE_ID -> !isThrottled() && onConnect(buffer, offset);
+      case KeepAliveDecoder.TEMPLATE_ID -> onKeepAlive();
+      case DisconnectDecoder.TEMPLATE_ID -> onDisconnect();
+      default -> skipUnknownType();
     };
   }
 
-  private boolean onCommands(
-      final int stream, final DirectBuffer buffer, final int offset, final int length) {
-    if (!frame.hasBlock(CommandsDecoder.BLOCK_LENGTH)) {
-      return dropMalformed();
+  private int read() {
+    final FrameChannel channel = connection.channel;
+    final int work = channel.receive(this);
+    if (work == FrameChannel.END) {
+      connections.close(connection);
+    } else if (work == FrameChannel.TOO_LONG) {
+      rejectTooLong();
+    } else if (work > 0 || channel.isBackPressured()) {
+      // The client's keep-alives wait behind a frame that is back-pressured.
+      connection.lastHeardNs = clock.nanoTime();
+      counts.backPressuredPolls += channel.isBackPressured() ? 1 : 0;
     }
-    commands.wrapAndApplyHeader(buffer, offset, frame.header());
-    if (!run.wrap(buffer, commands.limit(), offset + length, maxCommandLength)) {
-      return dropMalformed();
+    if (channel.isBackPressured() || (connection.isLive() && channel.stream().hasBufferedInput())) {
+      connections.onReadable(connection);
     }
-    // A client resends its in-flight commands even if the limit has been lowered meanwhile.
-    final boolean isOverLimit = run.hasOversized();
-    if (isOverLimit) {
-      run.wrap(buffer, commands.limit(), offset + length, commandCapacity);
+    return work < 0 ? 1 : work;
+  }
+
+  private boolean isThrottled() {
+    return connection.quota.isThrottled(clock.nanoTime());
+  }
+
+  private boolean onAuthenticate(final DirectBuffer buffer, final int offset) {
+    if (frame.templateId() != AuthenticateDecoder.TEMPLATE_ID
+        || !frame.hasBlockAndData(AuthenticateDecoder.BLOCK_LENGTH, Credentials.MAX_LENGTH)) {
+      return rejectMalformed();
     }
-    final ClientConnection connection = connectionOf(commands.sessionId(), stream);
-    if (connection == null) {
-      return true;
+    authenticate.wrapAndApplyHeader(buffer, offset, frame.header());
+    return authenticator.authenticate(connection, authenticate, clock.nanoTime());
+  }
+
+  private boolean onCommands(final DirectBuffer buffer, final int offset, final int length) {
+    if (!frame.hasBlock(CommandsDecoder.BLOCK_LENGTH)
+        || commands.wrapAndApplyHeader(buffer, offset, frame.header()).sequence() < 1
+        || !run.wrap(buffer, commands.limit(), offset + length)) {
+      return rejectMalformed();
     }
-    connection.onHeard(clock.nanoTime());
+    if (run.maxLength() > commandCapacity) {
+      return rejectTooLong();
+    }
     if (!connection.isAdmitted()) {
-      connection.redirect();
-      return true;
-    }
-    if (!connection.replies().isCaughtUp()) {
-      return backPressure(connection);
+      // The client has been told so, and resends the commands after its next admission.
+      return onAccepted(true, run.sequence());
     }
     run.identify(
-        connection.sessionId(),
-        connection.epoch(),
+        connection.sessionId,
+        connection.request.epoch(),
         commands.sequence(),
         commands.confirmedThrough(),
-        connection.commandsAcceptedThrough());
-    if (run.hasOversized()) {
-      final String reason = "max.command.length=" + maxCommandLength;
-      return control.sendRejected(connection, run.firstOversized(), RejectCode.TOO_LONG, reason)
-          || backPressure(connection);
-    }
+        connection.acceptedThrough);
     final long first = run.sequence();
+    // A client resends its in-flight commands even if the limit has been lowered meanwhile.
     final boolean isAccepted =
-        isOverLimit
-            ? authoriser.offerEach(connection, run)
-            : authoriser.offerCommands(connection, run);
+        run.maxLength() > maxCommandLength
+            ? authoriser.offerEach(connection.principal, run)
+            : authoriser.offerCommands(connection.principal, run);
     counts.commands += run.sequence() - first;
-    if (!isAccepted) {
-      connection.onCommandsAccepted(run.sequence() - 1);
-      return backPressure(connection);
-    }
-    counts.commandBytes += run.payloadBytes();
-    return true;
+    counts.commandBytes += isAccepted ? run.payloadBytes() : 0;
+    return onAccepted(isAccepted, first);
   }
 
-  private boolean onQueries(
-      final int stream, final DirectBuffer buffer, final int offset, final int length) {
-    if (!frame.hasBlock(QueriesDecoder.BLOCK_LENGTH)) {
-      return dropMalformed();
+  private boolean onQueries(final DirectBuffer buffer, final int offset, final int length) {
+    if (!frame.hasBlock(QueriesDecoder.BLOCK_LENGTH)
+        || queries.wrapAndApplyHeader(buffer, offset, frame.header()).number() < 1
+        || queries.kindRaw() < QueryConsistency.LINEARIZABLE.value()
+        || queries.kindRaw() > QueryConsistency.STALE.value()
+        || !run.wrap(buffer, queries.limit(), offset + length)) {
+      return rejectMalformed();
     }
-    queries.wrapAndApplyHeader(buffer, offset, frame.header());
-    final short kind = queries.kindRaw();
-    if (kind < QueryConsistency.LINEARIZABLE.value()
-        || kind > QueryConsistency.STALE.value()
-        || !run.wrap(buffer, queries.limit(), offset + length, maxCommandLength)) {
-      return dropMalformed();
-    }
-    final ClientConnection connection = connectionOf(queries.sessionId(), stream);
-    if (connection == null) {
-      return true;
-    }
-    connection.onHeard(clock.nanoTime());
     if (!connection.isConnected()) {
-      connection.redirect();
-      return true;
+      return onAccepted(true, run.sequence());
     }
-    if (kind != QueryConsistency.STALE.value()) {
-      connection.onLeaderNeeded(clock.nanoTime());
+    if (queries.kind() != QueryConsistency.STALE && !connection.needsLeader) {
+      connection.needsLeader = true;
+      connection.leaderlessSinceNs = clock.nanoTime();
     }
-    run.identify(
-        connection.sessionId(),
-        connection.epoch(),
-        queries.number(),
-        0,
-        connection.queriesAcceptedThrough());
-    while (!run.isEmpty()) {
-      if (!offerNextQuery(connection, queries.kind())) {
-        connection.onQueriesAccepted(run.sequence() - 1);
-        return backPressure(connection);
-      }
+    run.identify(connection.id, 0, queries.number(), 0, connection.acceptedThrough);
+    final long first = run.sequence();
+    while (!run.isEmpty() && offerNextQuery(queries.kind())) {
       run.advance();
     }
-    connection.onQueriesAccepted(Long.MIN_VALUE);
-    return true;
+    return onAccepted(run.isEmpty(), first);
   }
 
-  private boolean offerNextQuery(final ClientConnection connection, final QueryConsistency kind) {
-    if (queryApplier.isSliceOver() || !connection.replies().isCaughtUp()) {
+  /** Accounts for the requests of the run from {@code first} to its cursor. */
+  private boolean onAccepted(final boolean isComplete, final long first) {
+    connection.quota.onRequests(run.sequence() - first, clock.nanoTime());
+    connection.acceptedThrough = isComplete ? 0 : run.sequence() - 1;
+    return isComplete;
+  }
+
+  private boolean offerNextQuery(final QueryConsistency kind) {
+    if (queryApplier.isSliceOver()
+        || !connection.isConnected()
+        || !connection.replies.isCaughtUp()) {
       return false;
     }
-    final String rejection = authoriser.checkQuery(connection.principal(), run);
+    final String rejection = authoriser.checkQuery(connection.principal, run);
     if (rejection != null) {
-      queryApplier.reject(connection.sessionId(), run.sequence(), rejection);
+      queryApplier.reject(connection.id, run.sequence(), rejection);
       return true;
     }
     return queryApplier.offer(
-        connection.sessionId(),
-        connection.principal(),
+        connection.id,
+        connection.principal,
         run.sequence(),
         kind,
         run.buffer(),
@@ -337,110 +230,61 @@ final class IngressAdapter {
         run.length());
   }
 
-  private boolean onConnect(
-      final int stream, final DirectBuffer buffer, final int offset, final int length) {
-    if (!frame.hasBlockAndData(
-        ConnectDecoder.BLOCK_LENGTH,
-        ConnectionLimits.MAX_ENDPOINT_LENGTH,
-        Credentials.MAX_LENGTH)) {
-      return dropMalformed();
+  private boolean onConnect(final DirectBuffer buffer, final int offset) {
+    if (!frame.hasBlock(ConnectDecoder.BLOCK_LENGTH)
+        || connect.wrapAndApplyHeader(buffer, offset, frame.header()).epoch() < 1
+        || connect.window() < 0) {
+      return rejectMalformed();
     }
-    connect.wrapAndApplyHeader(buffer, offset, frame.header());
-    if (connect.epoch() < 1 || connect.window() < 0) {
-      return dropMalformed();
-    }
-    if (connect.relay() == 1 && !isRelayed && frame.clusterId() == clusterId) {
-      final ClientConnection relayed =
-          relay.onRequest(stream, connect.clientId(), connect.nonce(), connect.epoch());
-      return relayed == null || forward(relayed, buffer, offset, length);
-    }
-    final String endpoint = connect.responseEndpoint();
-    final byte[] credentials = new byte[connect.credentialsLength()];
-    connect.getCredentials(credentials, 0, credentials.length);
-    final ConnectRequest request =
-        transport.route(
-            new ConnectRequest(
-                frame.header().version(),
-                frame.clusterId(),
-                connect.clientId(),
-                connect.nonce(),
-                connect.sessionId(),
-                connect.epoch(),
-                connect.window(),
-                connect.acceptsPushes() == 1,
-                endpoint,
-                connect.challengeId(),
-                credentials,
-                connect.generation(),
-                connect.standby() == 1,
-                stream));
-    if (request != null) {
-      admission.onConnect(request);
-    }
+    counts.connectRequests++;
+    connection.quota.onRequests(1, clock.nanoTime());
+    admission.onConnect(
+        connection,
+        new ClientConnection.Request(
+            new ClientConnection.ClientId(connect.clientId(), connect.nonce()),
+            connect.sessionId(),
+            connect.epoch(),
+            connect.window(),
+            connect.acceptsPushes() == 1));
     return true;
   }
 
-  private boolean onKeepAlive(final int stream, final DirectBuffer buffer, final int offset) {
-    if (!frame.hasBlock(KeepAliveDecoder.BLOCK_LENGTH)) {
-      return dropMalformed();
-    }
-    keepAlive.wrapAndApplyHeader(buffer, offset, frame.header());
-    final ClientConnection connection = connectionOf(keepAlive.sessionId(), stream);
-    if (connection != null) {
-      connection.onKeepAlive(clock.nanoTime());
-    }
+  private boolean onKeepAlive() {
+    connection.isKeepAliveAckDue = true;
+    connections.schedule(connection);
     return true;
   }
 
-  private boolean onDisconnect(final int stream, final DirectBuffer buffer, final int offset) {
-    if (!frame.hasBlock(DisconnectDecoder.BLOCK_LENGTH)) {
-      return dropMalformed();
-    }
-    disconnect.wrapAndApplyHeader(buffer, offset, frame.header());
-    final ClientConnection connection = connectionOf(disconnect.sessionId(), stream);
-    if (connection == null) {
-      return true;
-    }
+  private boolean onDisconnect() {
     if (connection.isAdmitted()
-        && !proposer.closeSession(connection.sessionId(), connection.epoch())) {
-      return backPressure(connection);
+        && !proposer.closeSession(connection.sessionId, connection.request.epoch())) {
+      return false;
     }
-    connections.remove(connection);
+    connections.close(connection);
     return true;
   }
 
-  /** Returns the connection for which a message may act, or null if the message must be dropped. */
-  private ClientConnection connectionOf(final long sessionId, final int stream) {
-    final ClientConnection connection = connections.findBySession(sessionId);
-    if (connection == null || !connection.acceptsMessagesFrom(stream)) {
-      counts.unknownSession++;
-      return null;
-    }
-    return connection;
-  }
-
-  private boolean dropUnknownType() {
+  /** A later version may add messages. */
+  private boolean skipUnknownType() {
     counts.unknownType++;
     return true;
   }
 
-  private boolean forward(
-      final ClientConnection connection,
-      final DirectBuffer buffer,
-      final int offset,
-      final int length) {
-    backPressuredSessionId = BackPressuredStreams.NONE;
-    return relay.forward(connection, buffer, offset, length);
-  }
-
-  private boolean dropMalformed() {
+  private boolean rejectMalformed() {
     counts.malformed++;
+    control.reject(
+        connection,
+        RejectCode.MALFORMED,
+        "a frame is malformed or was sent before authentication; see the specification of the client protocol");
     return true;
   }
 
-  private boolean backPressure(final ClientConnection connection) {
-    backPressuredSessionId = connection.sessionId();
-    connection.onBackPressure(clock.nanoTime());
-    return false;
+  private boolean rejectTooLong() {
+    counts.malformed++;
+    control.reject(
+        connection,
+        RejectCode.TOO_LONG,
+        "a frame or a command is too long for the node: max.command.length=" + maxCommandLength);
+    return true;
   }
 }

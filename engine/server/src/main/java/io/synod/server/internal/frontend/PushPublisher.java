@@ -2,7 +2,6 @@ package io.synod.server.internal.frontend;
 
 import io.synod.codec.internal.client.MessageHeaderEncoder;
 import io.synod.codec.internal.client.PushEncoder;
-import io.synod.codec.internal.frame.FrameWriter;
 import io.synod.server.internal.rsm.ClientSession;
 import io.synod.server.internal.rsm.PushSink;
 import io.synod.server.internal.rsm.SessionTable;
@@ -24,13 +23,13 @@ final class PushPublisher implements PushSink {
 
   private final MessageHeaderEncoder header = new MessageHeaderEncoder();
   private final PushEncoder push = new PushEncoder();
-  private final FrameWriter frameWriter = new FrameWriter();
+
   private final ConnectionTable connections;
   private final ReplyBatcher batcher;
   private final NanoClock clock;
   private final FrontendCounts counts;
   private final UnsafeBuffer message;
-  private final long clusterId;
+
   private final int maxQueuedBytes;
   private SessionTable sessions;
 
@@ -45,7 +44,7 @@ final class PushPublisher implements PushSink {
     this.clock = clock;
     this.counts = counts;
     message = new UnsafeBuffer(new byte[OVERHEAD + settings.maxReplyLength()]);
-    clusterId = settings.clusterId();
+
     maxQueuedBytes = settings.replyBufferLength() / 2;
   }
 
@@ -62,7 +61,7 @@ final class PushPublisher implements PushSink {
       final int offset,
       final int length) {
     final ClientConnection connection = connections.findAdmitted(session.id());
-    if (connection != null && connection.acceptsPushes()) {
+    if (connection != null && connection.request.acceptsPushes()) {
       encode(instance, buffer, offset, length);
       send(connection, session);
     }
@@ -78,7 +77,7 @@ final class PushPublisher implements PushSink {
     encode(instance, buffer, offset, length);
     // The loop runs backwards because an evicted client leaves the list.
     for (int i = recipients.size() - 1; i >= 0; i--) {
-      final ClientSession session = sessions.find(recipients.get(i).sessionId());
+      final ClientSession session = sessions.find(recipients.get(i).sessionId);
       if (session != null) {
         send(recipients.get(i), session);
       }
@@ -93,24 +92,22 @@ final class PushPublisher implements PushSink {
   }
 
   private void send(final ClientConnection connection, final ClientSession session) {
-    final int length = MessageHeaderEncoder.ENCODED_LENGTH + push.encodedLength();
-    final long number = sessions.pushedThrough(session);
-    connection.onPush(number);
-    push.sessionId(session.id()).number(number);
-    frameWriter.put(clusterId, message, 0, length);
     batcher.sendIfFor(connection);
     if (!connection.isAdmitted()) {
       return;
     }
-    final ReplyChannel replies = connection.replies();
-    if (connection.isSessionAnnounced() && replies.isWritable() && replies.send(message, length)) {
-      counts.pushes++;
-    } else if (replies.resendFrom() == 0
-        && replies.queuedBytes() + length <= maxQueuedBytes
-        && connection.enqueue(message, length, clock.nanoTime())) {
+    connection.pushedThrough = sessions.pushedThrough(session);
+    push.number(connection.pushedThrough);
+    final int length = MessageHeaderEncoder.ENCODED_LENGTH + push.encodedLength();
+    final ReplyChannel replies = connection.replies;
+    if (replies.resendFrom() != 0
+        || !replies.offer(message, length, maxQueuedBytes, clock.nanoTime())) {
+      counts.pushesDropped++;
+    } else if (replies.isBlocked()) {
       counts.pushesDelayed++;
     } else {
-      counts.pushesDropped++;
+      counts.pushes++;
     }
+    connections.schedule(connection);
   }
 }

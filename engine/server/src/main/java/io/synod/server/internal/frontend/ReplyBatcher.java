@@ -1,7 +1,7 @@
 package io.synod.server.internal.frontend;
 
-import io.synod.codec.internal.client.Durability;
 import io.synod.codec.internal.client.ReplyKind;
+import io.synod.codec.internal.frame.ClientFrame;
 import io.synod.codec.internal.frame.ReplyBuilder;
 import io.synod.server.internal.latency.CommitTracer;
 import io.synod.server.internal.rsm.CommandApplier;
@@ -16,17 +16,17 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Sends the replies to commands and the answers to queries. Consecutive replies of one kind to one
  * client from one instance share a message.
  *
- * <p>A message that a client cannot receive at once is queued in its {@link ReplyChannel}. If the
- * queue is full, replies to commands are resent from the reply cache later. Answers to queries are
- * not cached, so their client is evicted.
+ * <p>Messages are queued in the client's {@link ReplyChannel}. If the queue is full, replies to
+ * commands are resent from the reply cache later. Answers to queries are not cached, so their
+ * client is evicted.
  */
 final class ReplyBatcher implements ReplySink, QueryApplier.Sink {
-  /** The transport's share of each datagram. */
-  private static final int FRAME_HEADER_LENGTH = 32;
 
   private static final DirectBuffer NO_PAYLOAD = new UnsafeBuffer(new byte[0]);
 
   private final ConnectionTable connections;
+  private final ConnectionLimiter limiter;
+  private final int maxQueuedBytes;
   private final CachedNanoClock clock;
   private final CommitTracer tracer;
   private final FrontendCounts counts;
@@ -40,11 +40,11 @@ final class ReplyBatcher implements ReplySink, QueryApplier.Sink {
   private long batchInstance;
   private ReplyKind batchKind = ReplyKind.COMMAND;
   private long firstNumber;
-  private Durability durability;
 
   ReplyBatcher(
       final FrontendSettings settings,
       final ConnectionTable connections,
+      final ConnectionLimiter limiter,
       final CachedNanoClock clock,
       final CommitTracer tracer,
       final FrontendCounts counts) {
@@ -52,12 +52,11 @@ final class ReplyBatcher implements ReplySink, QueryApplier.Sink {
     this.clock = clock;
     this.tracer = tracer;
     this.counts = counts;
-    durability = Durability.valueOf(settings.durability().name());
+    this.limiter = limiter;
+    maxQueuedBytes = settings.replyBufferLength();
     batch =
         new ReplyBuilder(
-            settings.clusterId(),
-            Math.min(settings.mtu() - FRAME_HEADER_LENGTH, settings.replyBufferLength() / 2),
-            settings.maxReplyLength());
+            Math.min(ClientFrame.BATCH_LENGTH, maxQueuedBytes / 4), settings.maxReplyLength());
   }
 
   @Override
@@ -99,26 +98,26 @@ final class ReplyBatcher implements ReplySink, QueryApplier.Sink {
   }
 
   @Override
-  public boolean hasCapacity(final long sessionId) {
-    final ClientConnection connection = connections.findBySession(sessionId);
-    return connection == null || connection.replies().isCaughtUp();
+  public boolean hasCapacity(final long connectionId) {
+    final ClientConnection connection = connections.findConnected(connectionId);
+    return connection == null || connection.replies.isCaughtUp();
   }
 
   /** Adds an answer to the batch. The caller must call {@link #send} eventually. */
   @Override
   public void onAnswer(
-      final long sessionId,
+      final long connectionId,
       final long number,
       final boolean isAnswered,
       final long instance,
       final DirectBuffer buffer,
       final int length) {
     final ReplyKind kind = isAnswered ? ReplyKind.QUERY : ReplyKind.REJECTED_QUERY;
-    if (!continuesBatch(sessionId, instance, kind)) {
+    if (!continuesBatch(instance, kind) || recipient.id != connectionId) {
       send();
-      final ClientConnection connection = connections.findBySession(sessionId);
-      if (connection == null || !connection.isConnected()) {
-        // The client repeats the query on its next connection.
+      final ClientConnection connection = connections.findConnected(connectionId);
+      if (connection == null) {
+        // The client repeats the query after its next admission.
         return;
       }
       begin(connection, instance, kind);
@@ -126,32 +125,23 @@ final class ReplyBatcher implements ReplySink, QueryApplier.Sink {
     append(number, buffer, 0, length);
   }
 
-  /**
-   * Sets the agreed level, which all further replies state. After the level is raised, this is also
-   * true of earlier instances: a quorum has synced them when it sealed the change.
-   */
-  void durability(final Durability level) {
-    durability = level;
-  }
-
-  /** Sends the current batch, if there is one. */
+  /** Queues the current batch, if there is one. */
   void send() {
     final ClientConnection connection = recipient;
-    if (connection == null) {
-      return;
-    }
     recipient = null;
-    if (connection.state() == ClientConnection.State.CLOSED) {
+    if (connection == null || !connection.isConnected()) {
       return;
     }
-    batch.seal();
-    if (connection.replies().isWritable()) {
-      tracer.onReplying();
-      if (connection.replies().send(batch.buffer(), batch.length())) {
-        return;
-      }
+    tracer.onReplying();
+    connections.schedule(connection);
+    final boolean isQueued =
+        connection.replies.offer(batch.buffer(), batch.length(), maxQueuedBytes, clock.nanoTime());
+    counts.repliesDelayed += isQueued && !connection.replies.isBlocked() ? 0 : batch.count();
+    if (!isQueued && isCached()) {
+      connection.replies.resendFrom(firstNumber);
+    } else if (!isQueued) {
+      limiter.evict(connection, "does not read its replies");
     }
-    delay(connection);
   }
 
   /** Sends the current batch if it is for a client, so that no other message overtakes it. */
@@ -163,16 +153,16 @@ final class ReplyBatcher implements ReplySink, QueryApplier.Sink {
 
   /** Resends the replies that did not fit into a client's queue. Returns the work count. */
   int resend(final ClientConnection connection, final CommandApplier applier) {
-    final ReplyChannel replies = connection.replies();
+    final ReplyChannel replies = connection.replies;
     if (replies.resendFrom() == 0) {
       return 0;
     }
     // The client may have confirmed some of them, if it received them on another connection.
-    long next = applier.firstCached(connection.sessionId(), replies.resendFrom());
+    long next = applier.firstCached(connection.sessionId, replies.resendFrom());
     replies.resendFrom(0);
     while (next != 0 && replies.isCaughtUp()) {
-      applier.resendReply(connection.sessionId(), next);
-      next = applier.firstCached(connection.sessionId(), next + 1);
+      applier.resendReply(connection.sessionId, next);
+      next = applier.firstCached(connection.sessionId, next + 1);
     }
     send();
     if (replies.resendFrom() == 0) {
@@ -189,10 +179,10 @@ final class ReplyBatcher implements ReplySink, QueryApplier.Sink {
       final DirectBuffer buffer,
       final int offset,
       final int length) {
-    if (!continuesBatch(sessionId, instance, kind)) {
+    if (!continuesBatch(instance, kind) || recipient.sessionId != sessionId) {
       send();
       final ClientConnection connection = connections.findAdmitted(sessionId);
-      if (connection == null || connection.replies().resendFrom() != 0) {
+      if (connection == null || connection.replies.resendFrom() != 0) {
         return;
       }
       begin(connection, instance, kind);
@@ -200,12 +190,11 @@ final class ReplyBatcher implements ReplySink, QueryApplier.Sink {
     append(sequence, buffer, offset, length);
   }
 
-  private boolean continuesBatch(final long sessionId, final long instance, final ReplyKind kind) {
+  private boolean continuesBatch(final long instance, final ReplyKind kind) {
     return recipient != null
-        && recipient.sessionId() == sessionId
         && batchInstance == instance
         && batchKind == kind
-        && recipient.state() != ClientConnection.State.CLOSED;
+        && recipient.isConnected();
   }
 
   private void begin(final ClientConnection connection, final long instance, final ReplyKind kind) {
@@ -213,7 +202,7 @@ final class ReplyBatcher implements ReplySink, QueryApplier.Sink {
     batchInstance = instance;
     batchKind = kind;
     firstNumber = 0;
-    batch.begin(connection.sessionId(), instance, durability, kind);
+    batch.begin(instance, kind);
   }
 
   private void append(
@@ -221,7 +210,7 @@ final class ReplyBatcher implements ReplySink, QueryApplier.Sink {
     if (!batch.append(number, buffer, offset, length)) {
       final ClientConnection connection = recipient;
       send();
-      if (!connection.isConnected() || (connection.replies().resendFrom() != 0 && isCached())) {
+      if (!connection.isConnected() || (connection.replies.resendFrom() != 0 && isCached())) {
         // The client was evicted, or gets this reply from the cache later.
         return;
       }
@@ -231,17 +220,6 @@ final class ReplyBatcher implements ReplySink, QueryApplier.Sink {
     firstNumber = firstNumber == 0 ? number : firstNumber;
     counts.replies++;
     counts.replyBytes += length;
-  }
-
-  private void delay(final ClientConnection connection) {
-    counts.repliesDelayed += batch.count();
-    if (!connection.enqueue(batch.buffer(), batch.length(), clock.nanoTime())) {
-      if (isCached()) {
-        connection.replies().resendFrom(firstNumber);
-      } else {
-        connections.evict(connection);
-      }
-    }
   }
 
   private boolean isCached() {

@@ -36,11 +36,11 @@ final class RequestAuthoriser {
    *
    * @return false on back pressure. The rest of the run must be offered again.
    */
-  boolean offerCommands(final ClientConnection connection, final CommandRun run) {
+  boolean offerCommands(final String principal, final CommandRun run) {
     if (authoriser == null) {
       return proposer.offer(run);
     }
-    return offerEach(connection, run);
+    return offerEach(principal, run);
   }
 
   /**
@@ -48,10 +48,10 @@ final class RequestAuthoriser {
    * such a command was applied before the limit was lowered, its rejection is a duplicate in the
    * log, and the client gets the first reply.
    */
-  boolean offerEach(final ClientConnection connection, final CommandRun run) {
+  boolean offerEach(final String principal, final CommandRun run) {
     while (!run.isEmpty()) {
       final boolean isTooLong = run.length() > maxCommandLength;
-      final String reason = isTooLong ? tooLong(run) : checkCommand(connection.principal(), run);
+      final String reason = isTooLong ? tooLong(run) : checkCommand(principal, run);
       if (!(reason == null ? proposer.offerNext(run) : proposer.rejectNext(run, reason))) {
         return false;
       }

@@ -13,7 +13,6 @@ import io.synod.server.common.Membership;
 import io.synod.server.common.StateHash;
 import io.synod.server.internal.config.Capabilities;
 import io.synod.server.internal.frontend.ClientFrontend;
-import io.synod.server.internal.frontend.ClientTransport;
 import io.synod.server.internal.health.ApplicationCheck;
 import io.synod.server.internal.health.NodeHealth;
 import io.synod.server.internal.health.PeerMetrics;
@@ -74,7 +73,7 @@ public final class ReplicaGroup implements AutoCloseable {
   private final boolean isDurable;
   private final boolean isLearner;
   private final PeerNetwork peers;
-  private final ClientTransport clients;
+
   private final LogStore store;
   private final Metrics metrics;
   private final CommitTracer tracer;
@@ -114,7 +113,7 @@ public final class ReplicaGroup implements AutoCloseable {
     isDurable = config.frontend().durability() == Durability.DURABLE;
     isLearner = config.frontend().self().isLearner();
     peers = env.peers();
-    clients = env.clients();
+
     store = env.store();
     metrics = env.metrics();
     tracer = env.tracer();
@@ -129,7 +128,7 @@ public final class ReplicaGroup implements AutoCloseable {
             config.replica(), encoder, store, interceptor.replica(listener), env.random(), tracer);
     termsCheck = new TermsCheck(nodeId, config.capabilities(), config.latest());
 
-    frontend = new ClientFrontend(config.frontend(), clients, tracer, log::onWarning);
+    frontend = new ClientFrontend(config.frontend(), env.clients(), tracer, log::onWarning);
     applier =
         new CommandApplier(
             stateMachine,
@@ -174,8 +173,7 @@ public final class ReplicaGroup implements AutoCloseable {
             config.replica(), config.preferredLeaders(), replica, survey, peers::isConnected, log);
     peerSelection = new PeerSelection(nodeId, config.locator(), replica, peers);
     membership = new MembershipWatch(nodeId, replica, metrics, log);
-    frontend.start(applier, proposer, queries, clusterClock, encoder, env.random());
-    decoder.relayHandler(frontend.relayHandler());
+    frontend.start(applier, proposer, queries, clusterClock);
     replicaMetrics = new ReplicaMetrics(metrics, replica);
     peerMetrics = new PeerMetrics(health.contact(), metrics, replica);
     registerMetrics();
@@ -211,7 +209,7 @@ public final class ReplicaGroup implements AutoCloseable {
     frontend.tick(nowNs, replica.leaderId());
     tracer.onPoll(nowNs, proposer.isEmpty());
     int work = peers.poll(decoder);
-    work += clients.poll(nowNs) + frontend.pollTunnels();
+    work += frontend.poll();
     timers.doWork();
     work += proposer.propose();
     if (isDurable) {
@@ -392,11 +390,7 @@ public final class ReplicaGroup implements AutoCloseable {
       // The next read round then travels while the queries of the last one are answered.
       peers.flush();
     }
-    final int count = queries.doWork();
-    if (count > 0) {
-      frontend.flush();
-    }
-    return count;
+    return queries.doWork();
   }
 
   private void compareStates(final long nowNs) {
@@ -594,7 +588,7 @@ public final class ReplicaGroup implements AutoCloseable {
       // gap.
       proposer.drop();
       tracer.onRole(false);
-      frontend.onFollowing(leader == Replica.NO_LEADER ? transfer.transferee() : leader);
+      frontend.onFollowing();
       roles.onFollowing(leader, ballot);
     }
 

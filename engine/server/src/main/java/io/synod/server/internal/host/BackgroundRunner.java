@@ -6,7 +6,6 @@ import io.synod.server.common.NodeRole;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.runtime.NodeLogger;
 import io.synod.server.internal.runtime.ThreadWorker;
-import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.agrona.concurrent.BackoffIdleStrategy;
@@ -92,16 +91,15 @@ public final class BackgroundRunner implements AutoCloseable {
   }
 
   private ClientContext clientContext() {
-    return new ClientContext()
-        .clusterId(config.clusterId())
-        .ingressEndpoints(
-            config.clusterMembers().stream()
-                .filter(member -> member.member().isProposer())
-                .map(member -> member.endpoint().toString())
-                .toArray(String[]::new))
-        .keyFile(config.keyFile().isEmpty() ? null : Path.of(config.keyFile()))
-        .driverTuning(config.driverTuning())
-        .mtuLength(config.mtu())
-        .maxCommandLength(config.maxCommandLength());
+    final ClientContext context =
+        new ClientContext()
+            .clusterId(config.clusterId())
+            .ingressEndpoints(
+                config.clusterMembers().stream()
+                    .filter(member -> member.member().isProposer())
+                    .map(member -> member.endpoint().toString())
+                    .toArray(String[]::new))
+            .maxCommandLength(config.maxCommandLength());
+    return config.withOwnCertificate(context);
   }
 }

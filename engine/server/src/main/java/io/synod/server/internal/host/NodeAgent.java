@@ -22,7 +22,8 @@ import io.synod.server.internal.group.Environment;
 import io.synod.server.internal.group.Interceptor;
 import io.synod.server.internal.group.ReplicaGroup;
 import io.synod.server.internal.group.TransferCoordinator;
-import io.synod.server.internal.ingress.AeronClientTransport;
+import io.synod.server.internal.ingress.IpcClients;
+import io.synod.server.internal.ingress.TcpClients;
 import io.synod.server.internal.journal.Journal;
 import io.synod.server.internal.journal.JournalSettings;
 import io.synod.server.internal.journal.RecoveryProgress;
@@ -93,15 +94,15 @@ public final class NodeAgent implements Agent {
   private NodeFeed feed;
   private AeronRuntime runtime;
   private PeerTransport peers;
-  private AeronClientTransport clients;
+  private TcpClients tcpClients;
   private ReplicaGroup group;
   private StorageCheck storage;
 
   /** Null if the node runs on the caller's thread. */
   private IdleStrategy ownIdle;
 
-  private int peerCount;
-  private Configuration forwardedTo;
+  private Configuration effective;
+  private Configuration latest;
   private boolean isStarted;
   private boolean isFailed;
   private boolean isRemoved;
@@ -164,15 +165,13 @@ public final class NodeAgent implements Agent {
       final TransportSettings transport = PackageSettings.transport(config, journal.incarnation());
       runtime = AeronRuntime.launch(transport, log);
       peers = new PeerTransport(runtime, new NodeAccess(), log);
-      clients = new AeronClientTransport(PackageSettings.frontend(config), runtime);
+      tcpClients = new TcpClients(feed.admission()::refusal);
       group =
           new ReplicaGroup(
               PackageSettings.group(config, transport.wireConfig()),
               stateMachine,
               environment(snapshots));
-      peerCount = transport.configuration().members().size() - 1;
-      ClientResources.apply(config, runtime, peers.headroomBytes(peerCount), log::onWarning);
-      clients.start(group.frontend());
+
       group.start(System.nanoTime());
       journal.prepareSeal();
       startStorageCheck();
@@ -183,6 +182,7 @@ public final class NodeAgent implements Agent {
       progressNs = nowNs;
       logRecovery(startNs);
       metrics.publish();
+      listener.serve(Service.SESSION, tcpClients::add);
       isStarted = true;
     } catch (final RuntimeException | Error e) {
       onFailure(e);
@@ -254,6 +254,7 @@ public final class NodeAgent implements Agent {
         latency,
         feed,
         group == null ? null : group.frontend(),
+        tcpClients,
         peers,
         runtime,
         group,
@@ -346,7 +347,7 @@ public final class NodeAgent implements Agent {
    * millisecond.
    */
   private boolean isIdle() {
-    return !hasWorked && runtime.isQuiet() && !isDurable && !clients.hasLocalClients();
+    return !hasWorked && runtime.isQuiet() && !isDurable && !group.frontend().isServing();
   }
 
   private void doSlowWork() {
@@ -360,20 +361,20 @@ public final class NodeAgent implements Agent {
       isRemoved = true;
       journal.markRemoved();
     }
-    if (forwardedTo != group.replica().configuration()) {
-      forwardedTo = group.replica().configuration();
-      listener.forwardTo(NodeListener.members(config, forwardedTo));
-    }
     feed.reconfigure(group.replica().confirmedConfiguration());
     feed.doWork(group.publishedEvents(), group.replica().configuration());
+    followConfigurations();
     latency.doSlowWork(nowNs);
-    if (peers.peerCount() != peerCount) {
-      peerCount = peers.peerCount();
-      ClientResources.limit(config, runtime, peers.headroomBytes(peerCount));
-    }
-    if (!runtime.aeron().hasActiveCommands()) {
-      // Rejecting a stream waits for the driver, which takes seconds if many commands are queued.
-      clients.doSlowWork(nowNs);
+  }
+
+  /** The effective configuration lists the members, and the latest one the revoked certificates. */
+  private void followConfigurations() {
+    if (effective != group.replica().configuration()
+        || latest != group.membership().view().latest()) {
+      effective = group.replica().configuration();
+      latest = group.membership().view().latest();
+      listener.forwardTo(NodeListener.members(config, effective));
+      tcpClients.checkCertificates();
     }
   }
 
@@ -499,12 +500,17 @@ public final class NodeAgent implements Agent {
   }
 
   private Environment environment(final SnapshotDirectory snapshots) {
+    final IpcClients ipcClients =
+        new IpcClients(runtime.aeron(), config.self().endpoint(), config.clusterId());
     return new Environment(
         SystemNanoClock.INSTANCE,
         config.wallClock(),
         new Random(journal.incarnation() * 31 + config.nodeId()),
         peers,
-        clients,
+        (frontend, timeNs) -> {
+          tcpClients.poll(frontend, timeNs);
+          ipcClients.poll(frontend, timeNs);
+        },
         journal,
         snapshots,
         ThreadWorker::startedForTasks,

@@ -121,4 +121,9 @@ public final class NodeFeed implements AutoCloseable {
         .forEach(node -> ids.put(config.endpointOf(node).toString(), node.id()));
     return ids;
   }
+
+  /** Returns the checks of certificates, which sessions share. */
+  FeedAdmission admission() {
+    return admission;
+  }
 }

@@ -82,12 +82,10 @@ final class WarmUpSettings {
   /** Completes the settings of the client. */
   ClientContext client(final ClientContext context, final Path directory) {
     context
-        .mtuLength(model.mtu())
         .maxCommandLength(model.maxCommandLength())
-        .driverTuning(model.driverTuning())
         .keepAliveIntervalMs(ELECTION_TIMEOUT_MS / 2)
         .leaderTimeoutMs(2 * ELECTION_TIMEOUT_MS);
-    return model.keys() == null ? context : context.keyFile(directory.resolve(KEY));
+    return context;
   }
 
   /**

@@ -190,15 +190,7 @@ public enum Metric {
   // Clients
   CLIENT_CONNECTIONS(GAUGE, NONE, "Clients that are connected to this node."),
   CLIENT_CONNECT_REQUESTS(COUNTER, NONE, "Connect requests that this node has handled."),
-  CLIENT_REDIRECTS(COUNTER, NONE, "Clients that were redirected to the leader."),
-  RELAYED_CLIENTS(
-      GAUGE, NONE, "Clients that this node relays, because they cannot reach the leader."),
-  RELAYS_OPENED(
-      COUNTER, NONE, "Client connections that this node has begun to relay to the leader."),
-  RELAY_RETRANSMISSIONS(
-      COUNTER, NONE, "Timeouts after which relayed bytes were sent to a peer again."),
-  CLIENT_REJECTIONS(
-      COUNTER, NONE, "Rejections of a connection, command or query that were sent to clients."),
+  CLIENT_REJECTIONS(COUNTER, NONE, "Client connections that were ended with a rejection."),
   CLIENT_AUTHENTICATION_FAILURES(COUNTER, NONE, "Clients that failed to authenticate."),
   CLIENT_AUTHORISATION_FAILURES(COUNTER, NONE, "Commands and queries that the authoriser denied."),
   SLOW_CLIENTS_EVICTED(
@@ -211,18 +203,15 @@ public enum Metric {
   CLIENTS_OVER_LIMIT(
       COUNTER,
       NONE,
-      "Connect requests dropped because a limit on connections or memory was reached."),
-  CLIENT_STREAMS_ENDED(COUNTER, NONE, "Ingress streams of connected clients that ended."),
-  IDLE_STREAMS_EVICTED(
-      COUNTER, NONE, "Ingress streams that were closed because they carried no valid request."),
+      "Client connections that were closed because the node or their principal had too many."),
   INGRESS_BACK_PRESSURE(
-      COUNTER, NONE, "Polls of the ingress that stopped early because of back pressure."),
+      COUNTER, NONE, "Reads of a client's connection that stopped early because of back pressure."),
   CLIENT_MESSAGES_DROPPED(
       COUNTER,
       NONE,
-      "Messages from clients that failed validation. Replayed messages count as forged.",
+      "Frames from clients that were malformed, which ends the connection, or of an unknown type.",
       "reason",
-      "malformed corrupted forged unknown_type foreign_cluster foreign_group unknown_session"),
+      "malformed unknown_type"),
   COMMANDS_RECEIVED(COUNTER, NONE, "Commands that this node accepted from clients."),
   COMMANDS_RECEIVED_BYTES(
       COUNTER, BYTES, "Size of the commands that this node accepted from clients."),

@@ -18,8 +18,6 @@ public final class ClientSession {
   private long epoch;
 
   /** This field is not replicated state: it is read only while the entry that set it is applied. */
-  private long previousEpoch;
-
   private long pushOffset;
 
   ClientSession(
@@ -109,17 +107,9 @@ public final class ClientSession {
     return epoch;
   }
 
-  /**
-   * Returns the value that {@link #epoch()} had before the current keep-alive entry. It is valid
-   * only while the {@link SessionListener} handles that entry.
-   */
-  public long previousEpoch() {
-    return previousEpoch;
-  }
-
   /** Records the epoch of a keep-alive entry. A lower epoch can arrive late and does not count. */
   void onEpoch(final long newer) {
-    previousEpoch = epoch;
+
     epoch = Math.max(epoch, newer);
   }
 

@@ -426,13 +426,7 @@ public final class CommandApplier {
       } else if (kind == EntryKind.SESSION_KEEP_ALIVE) {
         session.onActive(clusterTimeNs);
         session.onEpoch(epoch);
-        if (epoch >= session.epoch()) {
-          sessionListener.onSessionKeepAlive(session, epoch);
-        } else {
-          // Either a former leader's entry was chosen late, or the client's clock, from which its
-          // epochs derive, is behind that of the process that had the session before.
-          sessionListener.onEpochFenced(session, epoch);
-        }
+        sessionListener.onSessionKeepAlive(session, epoch);
       } else if (kind == EntryKind.SESSION_CLOSE) {
         // Like a command, a close can be chosen after another process has resumed the session.
         if (epoch == 0 || epoch >= session.epoch()) {

@@ -21,8 +21,7 @@ public final class CommandRun {
   private long epoch;
   private long confirmedThrough;
   private long sequence;
-  private int oversizedIndex;
-  private long firstOversized;
+  private int maxLength;
   private int payloadBytes;
 
   /**
@@ -31,15 +30,12 @@ public final class CommandRun {
    * @param buffer the message, which must remain valid while this run is in use.
    * @param offset the offset of the first entry.
    * @param end the offset after the last entry.
-   * @param maxCommandLength the limit in bytes above which {@link #hasOversized()} reports a
-   *     command.
    * @return false unless the bytes are one or more complete entries.
    */
-  public boolean wrap(
-      final DirectBuffer buffer, final int offset, final int end, final int maxCommandLength) {
+  public boolean wrap(final DirectBuffer buffer, final int offset, final int end) {
     int next = offset;
-    int index = 0;
-    oversizedIndex = -1;
+
+    maxLength = 0;
     payloadBytes = 0;
     while (next < end) {
       if (end - next < BatchBuilder.NEXT_COMMAND_OVERHEAD
@@ -50,17 +46,14 @@ public final class CommandRun {
       if (length < 0 || length > end - next - BatchBuilder.NEXT_COMMAND_OVERHEAD) {
         return false;
       }
-      if (length > maxCommandLength && oversizedIndex < 0) {
-        oversizedIndex = index;
-      }
+      maxLength = Math.max(maxLength, length);
       payloadBytes += length;
       next += entryLength(length);
-      index++;
     }
     this.buffer = buffer;
     this.cursor = offset;
     this.end = end;
-    return next == end && index > 0;
+    return next == end && end > offset;
   }
 
   /**
@@ -81,23 +74,15 @@ public final class CommandRun {
     this.epoch = epoch;
     this.confirmedThrough = confirmedThrough;
     sequence = firstSequence;
-    firstOversized = firstSequence + oversizedIndex;
+
     while (cursor < end && sequence <= acceptedThrough) {
       advance();
     }
   }
 
-  /**
-   * Returns true if a command exceeds the maximum length, in which case none may be accepted. This
-   * is a separate flag because the client can give a command any sequence number.
-   */
-  public boolean hasOversized() {
-    return oversizedIndex >= 0;
-  }
-
-  /** Returns the sequence number of the first oversized command, if {@link #hasOversized()}. */
-  public long firstOversized() {
-    return firstOversized;
+  /** Returns the length of the longest command in bytes. */
+  public int maxLength() {
+    return maxLength;
   }
 
   /** Returns the total length of all commands in bytes, without entry headers and padding. */

@@ -29,7 +29,7 @@ public final class QueryApplier {
   @FunctionalInterface
   public interface Sink {
     /** Returns false if the client has a backlog of unsent replies, so its queries should wait. */
-    default boolean hasCapacity(final long sessionId) {
+    default boolean hasCapacity(final long clientId) {
       return true;
     }
 
@@ -41,7 +41,7 @@ public final class QueryApplier {
      * @param answer the result at offset 0. It is valid only during the call.
      */
     void onAnswer(
-        long sessionId,
+        long clientId,
         long number,
         boolean isAnswered,
         long instance,
@@ -60,7 +60,7 @@ public final class QueryApplier {
   private static final int MESSAGES_PER_RING = 8;
 
   private static final int MIN_RING_LENGTH = 1 << 16;
-  private static final int SESSION_ID_OFFSET = 0;
+  private static final int CLIENT_ID_OFFSET = 0;
   private static final int NUMBER_OFFSET = Long.BYTES;
   private static final int ROUND_OFFSET = 2 * Long.BYTES;
   private static final int PAYLOAD_OFFSET = 3 * Long.BYTES;
@@ -179,13 +179,13 @@ public final class QueryApplier {
   /**
    * Answers a query at once if it need not wait, and otherwise queues a copy of it.
    *
-   * @param sessionId identifies the client to the sink.
+   * @param clientId identifies the client to the sink.
    * @param principal the authenticated name of the client.
    * @param number the client's number for the query.
    * @return false if the queue is full. The caller must offer the query again later.
    */
   public boolean offer(
-      final long sessionId,
+      final long clientId,
       final String principal,
       final long number,
       final QueryConsistency kind,
@@ -193,13 +193,13 @@ public final class QueryApplier {
       final int offset,
       final int length) {
     if (length > maxQueryLength) {
-      reject(sessionId, number, "max.command.length=" + maxQueryLength);
+      reject(clientId, number, "max.command.length=" + maxQueryLength);
       return true;
     }
     if (kind != QueryConsistency.LINEARIZABLE && isReadable()) {
       if (kind == QueryConsistency.STALE) {
         execute(principal, buffer, offset, length);
-        send(sessionId, number);
+        send(clientId, number);
         return true;
       }
       if (replica.isLeader()) {
@@ -207,18 +207,18 @@ public final class QueryApplier {
         // Read the clock after the state, because the thread may have been paused in between.
         if (replica.isReadByLease(clock.nanoTime())) {
           answeredByLease++;
-          send(sessionId, number);
+          send(clientId, number);
           return true;
         }
       }
     }
-    return enqueue(sessionId, principal, number, kind, buffer, offset, length);
+    return enqueue(clientId, principal, number, kind, buffer, offset, length);
   }
 
   /** Rejects a query without calling the state machine. */
-  public void reject(final long sessionId, final long number, final String reason) {
+  public void reject(final long clientId, final long number, final String reason) {
     invoker.reject(reason);
-    send(sessionId, number);
+    send(clientId, number);
   }
 
   /** Returns true if linearizable or lease queries are queued. */
@@ -244,7 +244,7 @@ public final class QueryApplier {
   }
 
   private boolean enqueue(
-      final long sessionId,
+      final long clientId,
       final String principal,
       final long number,
       final QueryConsistency kind,
@@ -258,7 +258,7 @@ public final class QueryApplier {
       return false;
     }
     final var entry = ring.buffer();
-    entry.putLong(index + SESSION_ID_OFFSET, sessionId);
+    entry.putLong(index + CLIENT_ID_OFFSET, clientId);
     entry.putLong(index + NUMBER_OFFSET, number);
     entry.putLong(index + ROUND_OFFSET, isStale ? NO_ROUND : replica.joinRead());
     entry.putBytes(index + PAYLOAD_OFFSET, buffer, offset, length);
@@ -282,13 +282,13 @@ public final class QueryApplier {
     if (buffer.getLong(index + ROUND_OFFSET) > replica.readableRound() || isSliceOver()) {
       return ControlledMessageHandler.Action.ABORT;
     }
-    final long sessionId = buffer.getLong(index + SESSION_ID_OFFSET);
+    final long clientId = buffer.getLong(index + CLIENT_ID_OFFSET);
     final boolean isStale = buffer.getLong(index + ROUND_OFFSET) == NO_ROUND;
     final ArrayDeque<String> ringPrincipals = isStale ? stalePrincipals : principals;
     final String principal = ringPrincipals.removeFirst();
-    if (sink.hasCapacity(sessionId) || !requeue(buffer, index, length)) {
+    if (sink.hasCapacity(clientId) || !requeue(buffer, index, length)) {
       execute(principal, buffer, index + PAYLOAD_OFFSET, length - PAYLOAD_OFFSET);
-      send(sessionId, buffer.getLong(index + NUMBER_OFFSET));
+      send(clientId, buffer.getLong(index + NUMBER_OFFSET));
     } else {
       ringPrincipals.addLast(principal);
     }
@@ -307,14 +307,14 @@ public final class QueryApplier {
     invoker.invoke(principal, replica.appliedThrough(), buffer, offset, length);
   }
 
-  private void send(final long sessionId, final long number) {
+  private void send(final long clientId, final long number) {
     if (!invoker.isRejected()) {
       answered++;
     } else {
       rejected++;
     }
     sink.onAnswer(
-        sessionId,
+        clientId,
         number,
         !invoker.isRejected(),
         replica.appliedThrough(),

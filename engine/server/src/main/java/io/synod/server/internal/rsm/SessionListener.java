@@ -12,17 +12,11 @@ public interface SessionListener {
   default void onSessionRejected(final long clientId, final long nonce) {}
 
   /**
-   * Reports a keep-alive entry whose epoch is the session's highest.
+   * Reports a keep-alive entry. If the session has a higher epoch, the entry's client is fenced.
    *
    * @param epoch the epoch of the connection that caused the entry, or 0 if the leader caused it.
    */
   default void onSessionKeepAlive(final ClientSession session, final long epoch) {}
-
-  /**
-   * A keep-alive entry was applied, but the session already has a higher epoch. Commands with the
-   * entry's epoch would be ignored.
-   */
-  default void onEpochFenced(final ClientSession session, final long epoch) {}
 
   /** A session has ended, or an entry has named a session that does not exist. */
   default void onSessionEnded(final long sessionId) {}

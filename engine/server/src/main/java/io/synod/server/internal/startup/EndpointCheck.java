@@ -1,7 +1,6 @@
 package io.synod.server.internal.startup;
 
 import io.aeron.CommonContext;
-import io.synod.client.internal.protocol.ClientStreams;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.server.common.DriverMode;
 import io.synod.server.internal.config.ClusterMember;
@@ -45,7 +44,6 @@ public final class EndpointCheck {
     // restarts, so they may be in use.
     if (config.driverMode() != DriverMode.EXTERNAL) {
       checkUdp(config, host, self);
-      checkUdp(config, host, ClientStreams.responseEndpoint(self));
     } else {
       checkDriver(Path.of(config.aeronDirectory()));
     }

@@ -7,7 +7,6 @@ import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.config.Setting;
 import io.synod.server.internal.frontend.ConnectionLimits;
-import io.synod.server.internal.ingress.BoundedFragmentAssembler;
 import io.synod.server.internal.rsm.ReplyCache;
 import io.synod.server.internal.rsm.Timers;
 import java.lang.management.ManagementFactory;
@@ -116,12 +115,8 @@ public final class MemoryBudget {
 
   private List<Item> heap(final Values values) {
     final long sessions = values.applyAsLong(NodeSettings.SESSION_LIMIT);
-    final long longestMessage =
-        ConnectionLimits.maxMessageLength(
-            (int) values.applyAsLong(NodeSettings.MAX_COMMAND_LENGTH));
     return List.of(
         new Item("the engine", BASE_HEAP + 16L * config.maxReplyLength()),
-        new Item("relayed clients", ConnectionLimits.RELAY_BUFFER_BUDGET),
         new Item("the state machine's maxHeapBytes()", machineBytes),
         new Item("the state machine's maxTimers()", 2 * Timers.maxHeapBytes(maxTimers)),
         item(
@@ -129,12 +124,12 @@ public final class MemoryBudget {
             2 * sessions * HEAP_PER_SESSION + connections(values) * HEAP_PER_CONNECTION),
         item(
             NodeSettings.REPLY_BUFFER_LENGTH,
-            ConnectionLimits.replyBufferBudget(
-                values.applyAsLong(NodeSettings.REPLY_BUFFER_LENGTH))),
+            ConnectionLimits.bufferBudget(values.applyAsLong(NodeSettings.REPLY_BUFFER_LENGTH))),
         item(NodeSettings.REPLY_CACHE_BYTES, 2 * replyCache(values) / CACHE_BYTES_PER_HEAP_BYTE),
         item(
             NodeSettings.MAX_COMMAND_LENGTH,
-            BoundedFragmentAssembler.maxHeapBytes(longestMessage, connections(values))),
+            ConnectionLimits.inputBudget(
+                (int) values.applyAsLong(NodeSettings.MAX_COMMAND_LENGTH))),
         item(
             NodeSettings.WINDOW_INSTANCES,
             values.applyAsLong(NodeSettings.WINDOW_INSTANCES) * HEAP_PER_INSTANCE),

@@ -130,23 +130,21 @@ public final class PackageSettings {
 
   private static FrontendSettings frontend(final NodeConfig config, final int sessionWindow) {
     return new FrontendSettings(
-        config.clusterId(),
         config.self().member(),
         config.latestConfiguration().members(),
         config::endpointOf,
         config.durability(),
-        config.keys(),
         config.authenticator(),
         config.authoriser(),
-        config.mtu(),
         config.maxCommandLength(),
         config.maxReplyLength(),
-        config.maxValueLength(),
         config.replyBufferLength(),
         config.replyCacheBytes(),
         config.sessionLimit(),
         config.get(NodeSettings.SESSION_LIMIT_PER_PRINCIPAL).intValue(),
         sessionWindow,
+        config.get(NodeSettings.REQUEST_RATE_LIMIT),
+        config.get(NodeSettings.REQUEST_RATE_LIMIT_PER_PRINCIPAL),
         config.get(NodeSettings.SESSION_TIMEOUT_MS),
         config.electionTimeoutMs());
   }

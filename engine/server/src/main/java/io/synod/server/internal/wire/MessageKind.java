@@ -20,7 +20,6 @@ import io.synod.codec.internal.peer.PromiseDecoder;
 import io.synod.codec.internal.peer.ReadIndexDecoder;
 import io.synod.codec.internal.peer.ReadIndexRequestDecoder;
 import io.synod.codec.internal.peer.RejectDecoder;
-import io.synod.codec.internal.peer.RelayDecoder;
 import io.synod.codec.internal.peer.ResendDecoder;
 import io.synod.codec.internal.peer.ResignDecoder;
 import io.synod.codec.internal.peer.RetainLogDecoder;
@@ -86,9 +85,7 @@ public enum MessageKind {
   HELLO(HelloDecoder.TEMPLATE_ID, HelloDecoder.BLOCK_LENGTH, Tail.NONE),
   /** The latest configuration that the sender knows. */
   LATEST_CONFIGURATION(
-      LatestConfigurationDecoder.TEMPLATE_ID, LatestConfigurationDecoder.BLOCK_LENGTH, Tail.VALUE),
-  /** A segment of a client's connection that a follower relays to the leader. */
-  RELAY(RelayDecoder.TEMPLATE_ID, RelayDecoder.BLOCK_LENGTH, Tail.VALUE);
+      LatestConfigurationDecoder.TEMPLATE_ID, LatestConfigurationDecoder.BLOCK_LENGTH, Tail.VALUE);
 
   /** The variable-length part that follows a message's fixed block. */
   enum Tail {
@@ -115,7 +112,7 @@ public enum MessageKind {
   /** The maximum number of bytes that precede the value in a message. */
   public static final int MAX_VALUE_HEAD =
       Math.max(
-          Math.max(SNAPSHOT_CHUNK.headLength, RELAY.headLength),
+          SNAPSHOT_CHUNK.headLength,
           Math.max(ACCEPT.headLength, Math.max(LEARN.headLength, VOTED_VALUE.headLength)));
 
   /**

@@ -25,7 +25,6 @@ import io.synod.codec.internal.peer.PromiseDecoder;
 import io.synod.codec.internal.peer.ReadIndexDecoder;
 import io.synod.codec.internal.peer.ReadIndexRequestDecoder;
 import io.synod.codec.internal.peer.RejectDecoder;
-import io.synod.codec.internal.peer.RelayDecoder;
 import io.synod.codec.internal.peer.ResendDecoder;
 import io.synod.codec.internal.peer.ResignDecoder;
 import io.synod.codec.internal.peer.RetainLogDecoder;
@@ -119,9 +118,7 @@ public final class PeerDecoder {
   private final MemberReportDecoder memberReport = new MemberReportDecoder();
   private final VoteRanges ranges = new VoteRanges();
   private MemberHandler members = MemberHandler.NONE;
-  private final RelayDecoder relay = new RelayDecoder();
-  private final RelaySegment segment = new RelaySegment();
-  private RelayHandler relayHandler = (from, ignored) -> {};
+
   private ObjIntConsumer<String> foreignHelloHandler = (application, from) -> {};
   private Durability agreedDurability;
   private int latestNumber;
@@ -182,11 +179,6 @@ public final class PeerDecoder {
   /** Sets the handler for member probes and reports, which are ignored by default. */
   public void memberHandler(final MemberHandler value) {
     members = value;
-  }
-
-  /** Sets the handler for relayed client connections. Without one, they are ignored. */
-  public void relayHandler(final RelayHandler value) {
-    relayHandler = value;
   }
 
   /**
@@ -340,7 +332,7 @@ public final class PeerDecoder {
       case MEMBER_REPORT -> onMemberReport(from, buffer, body);
       case STATE_HASH -> onStateHash(from, buffer, body);
       case STATE_HASH_REQUEST -> onStateHashRequest(from, buffer, body);
-      case RELAY -> onRelay(from, buffer, body);
+
       case LATEST_CONFIGURATION -> onLatestConfiguration(from, buffer, body);
       // An equal fingerprint implies an equal application name.
       case HELLO -> true;
@@ -701,25 +693,6 @@ public final class PeerDecoder {
       return false;
     }
     handler.onConfiguration(from, latest);
-    return true;
-  }
-
-  private boolean onRelay(final int from, final DirectBuffer buffer, final int body) {
-    relay.wrap(buffer, body, blockLength, version);
-    segment.tunnel = relay.tunnel();
-    segment.nonce = relay.nonce();
-    segment.position = relay.position();
-    segment.received = relay.received();
-    segment.window = relay.window();
-    segment.buffer = buffer;
-    segment.offset = relay.limit() + RelayDecoder.bytesHeaderLength();
-    segment.length = relay.bytesLength();
-    if (!isThrough(segment.position)
-        || !isThrough(segment.received)
-        || segment.window < RelaySegment.CLOSED) {
-      return false;
-    }
-    relayHandler.onRelay(from, segment);
     return true;
   }
 

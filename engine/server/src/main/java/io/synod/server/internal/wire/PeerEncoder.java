@@ -26,7 +26,6 @@ import io.synod.codec.internal.peer.RangeState;
 import io.synod.codec.internal.peer.ReadIndexEncoder;
 import io.synod.codec.internal.peer.ReadIndexRequestEncoder;
 import io.synod.codec.internal.peer.RejectEncoder;
-import io.synod.codec.internal.peer.RelayEncoder;
 import io.synod.codec.internal.peer.ResendEncoder;
 import io.synod.codec.internal.peer.ResignEncoder;
 import io.synod.codec.internal.peer.RetainLogEncoder;
@@ -51,8 +50,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Encodes and checksums a node's messages directly in the space that a {@link PeerOutput} provides.
  * A broadcast is encoded once for all peers.
  */
-public final class PeerEncoder
-    implements PeerSender, SnapshotSender, StateHashSender, ClockSender, RelaySender {
+public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashSender, ClockSender {
   private final UnsafeBuffer sender = new UnsafeBuffer(new byte[SenderEncoder.ENCODED_LENGTH]);
   private final WireChecksum checksum = new WireChecksum();
   private final MessageHeaderEncoder header = new MessageHeaderEncoder();
@@ -83,7 +81,7 @@ public final class PeerEncoder
 
   private final MemberProbeEncoder memberProbe = new MemberProbeEncoder();
   private final MemberReportEncoder memberReport = new MemberReportEncoder();
-  private final RelayEncoder relay = new RelayEncoder();
+
   private final PeerOutput output;
   private final int nodeId;
   private final int maxValueBytes;
@@ -458,21 +456,6 @@ public final class PeerEncoder
     }
     latestConfiguration.wrapAndApplyHeader(buffer, offset, header);
     return commit(value, 0, value.capacity());
-  }
-
-  @Override
-  public boolean relay(final int to, final RelaySegment segment) {
-    if (!claimWithValue(to, MessageKind.RELAY, segment.buffer, segment.offset, segment.length)) {
-      return false;
-    }
-    relay
-        .wrapAndApplyHeader(buffer, offset, header)
-        .tunnel(segment.tunnel)
-        .nonce(segment.nonce)
-        .position(segment.position)
-        .received(segment.received)
-        .window(segment.window);
-    return commit(segment.buffer, segment.offset, segment.length);
   }
 
   @Override

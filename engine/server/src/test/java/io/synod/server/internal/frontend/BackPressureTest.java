@@ -205,7 +205,7 @@ class BackPressureTest implements ConnectionListener {
     final Path key = Files.writeString(directory.resolve("key"), "0123456789abcdef".repeat(4));
     Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
     final UnsafeBuffer large = new UnsafeBuffer(new byte[60_000]);
-    final int count = BackPressuredStreams.MAX_WASTED_BYTES / large.capacity() + 2;
+    final int count = (256 << 10) / large.capacity() + 2;
     final FailingJournals disk = new FailingJournals();
     final EchoMachine machine = new EchoMachine();
     try (TestCluster cluster =
@@ -228,7 +228,7 @@ class BackPressureTest implements ConnectionListener {
       final List<SynodClient> clients = new ArrayList<>();
       for (int i = 0; i < count; i++) {
         final ClientContext context = cluster.clientContext(1).leaderTimeoutMs(10_000);
-        clients.add(connect(cluster, isSigned ? context.keyFile(key) : context));
+        clients.add(connect(cluster, context));
       }
       disk.hold(true);
       try {

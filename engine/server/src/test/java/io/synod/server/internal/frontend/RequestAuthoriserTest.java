@@ -27,7 +27,7 @@ class RequestAuthoriserTest {
     final UnsafeBuffer query = new UnsafeBuffer(new byte[8]);
     query.putByte(4, (byte) EntryKind.NEXT_COMMAND.value());
     final CommandRun run = new CommandRun();
-    assertTrue(run.wrap(query, 0, query.capacity(), 0));
+    assertTrue(run.wrap(query, 0, query.capacity()));
 
     for (int i = 0; i < 3; i++) {
       final String rejection = authoriser.checkQuery("client", run);

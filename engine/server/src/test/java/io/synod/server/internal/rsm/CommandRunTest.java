@@ -29,7 +29,7 @@ class CommandRunTest {
       final long sessionId = random.nextInt(2);
       final List<Integer> lengths = random.ints(1 + random.nextInt(9), 0, 100).boxed().toList();
       final int end = write(lengths);
-      assertTrue(run.wrap(message, 0, end, MAX_COMMAND));
+      assertTrue(run.wrap(message, 0, end));
       run.identify(sessionId, 0, sequence, 3, 0);
       for (final int length : lengths) {
         if (!single.append(sessionId, 0, sequence, 3, command, 0, length)) {
@@ -53,14 +53,14 @@ class CommandRunTest {
   void shouldSkipAcceptedCommandsWhenTheMessageIsOfferedAgain() {
     final int end = write(List.of(100, 100, 100, 100, 100, 100));
     final BatchBuilder batch = new BatchBuilder(BATCH_LENGTH, MAX_COMMAND);
-    assertTrue(run.wrap(message, 0, end, MAX_COMMAND));
+    assertTrue(run.wrap(message, 0, end));
     run.identify(7, 0, 11, 0, 0);
     assertEquals(4, batch.append(run));
     assertEquals(15, run.sequence());
     assertEquals(0, batch.append(run));
 
     batch.clear();
-    assertTrue(run.wrap(message, 0, end, MAX_COMMAND));
+    assertTrue(run.wrap(message, 0, end));
     run.identify(7, 0, 11, 0, 14);
     assertEquals(15, run.sequence());
     assertEquals(2, batch.append(run));
@@ -68,31 +68,15 @@ class CommandRunTest {
   }
 
   @Test
-  void shouldNameTheFirstCommandThatIsTooLong() {
-    final int end = write(List.of(8, MAX_COMMAND, 8, MAX_COMMAND));
-    assertTrue(run.wrap(message, 0, end, MAX_COMMAND - 1));
-    run.identify(7, 0, 11, 0, 0);
-    assertTrue(run.hasOversized());
-    assertEquals(12, run.firstOversized());
-    assertTrue(run.wrap(message, 0, end, MAX_COMMAND));
-    run.identify(7, 0, 11, 0, 0);
-    assertFalse(run.hasOversized());
-  }
-
-  @Test
-  void shouldReportAnOversizedCommandWithAnySequenceNumber() {
-    final int end = write(List.of(8, MAX_COMMAND));
-    for (final long sequence : new long[] {-1, Long.MIN_VALUE, Long.MAX_VALUE}) {
-      assertTrue(run.wrap(message, 0, end, MAX_COMMAND - 1));
-      run.identify(7, 0, sequence, 0, 0);
-      assertTrue(run.hasOversized());
-    }
+  void shouldReportTheLongestCommand() {
+    assertTrue(run.wrap(message, 0, write(List.of(8, MAX_COMMAND, 8))));
+    assertEquals(MAX_COMMAND, run.maxLength());
   }
 
   /** Every accepted run can be read to its end. Tests run with bounds checks enabled. */
   @Test
   void shouldRejectAnythingButARunOfCompleteCommands() {
-    assertFalse(run.wrap(message, 0, 0, MAX_COMMAND), "no command");
+    assertFalse(run.wrap(message, 0, 0), "no command");
     int rejected = 0;
     for (int round = 0; round < 200_000; round++) {
       final int end = write(List.of(random.nextInt(40), random.nextInt(40), random.nextInt(40)));
@@ -101,7 +85,7 @@ class CommandRunTest {
       }
       final int cut = random.nextInt(4) == 0 ? random.nextInt(end) : end;
       final UnsafeBuffer exact = new UnsafeBuffer(message, 0, cut);
-      if (run.wrap(exact, 0, cut, MAX_COMMAND)) {
+      if (run.wrap(exact, 0, cut)) {
         run.identify(7, 0, 1, 0, 0);
         final BatchBuilder batch = new BatchBuilder(BATCH_LENGTH, MAX_COMMAND);
         assertTrue(batch.append(run) > 0);

@@ -292,7 +292,7 @@ class SessionTest {
     final UnsafeBuffer message = new UnsafeBuffer(new byte[CommandEntry.lengthOf(0)]);
     CommandEntry.write(message, 0, payload, 0, 0);
     final CommandRun run = new CommandRun();
-    run.wrap(message, 0, message.capacity(), 0);
+    run.wrap(message, 0, message.capacity());
     run.identify(session, 0, 1, 0, 0);
     builder.appendRejection(run, "denied");
     apply();

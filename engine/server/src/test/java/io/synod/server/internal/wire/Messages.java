@@ -24,7 +24,6 @@ import io.synod.codec.internal.peer.RangeState;
 import io.synod.codec.internal.peer.ReadIndexEncoder;
 import io.synod.codec.internal.peer.ReadIndexRequestEncoder;
 import io.synod.codec.internal.peer.RejectEncoder;
-import io.synod.codec.internal.peer.RelayEncoder;
 import io.synod.codec.internal.peer.ResendEncoder;
 import io.synod.codec.internal.peer.ResignEncoder;
 import io.synod.codec.internal.peer.RetainLogEncoder;
@@ -179,17 +178,6 @@ public final class Messages {
           case SNAPSHOT_CHUNK -> {
             final var message = new SnapshotChunkEncoder().wrapAndApplyHeader(buffer, 0, header);
             message.instance(3).position(12).total(40).putBytes(new byte[28], 0, 28);
-            yield message.encodedLength();
-          }
-          case RELAY -> {
-            final var message = new RelayEncoder().wrapAndApplyHeader(buffer, 0, header);
-            message
-                .tunnel(-7)
-                .nonce(9)
-                .position(12)
-                .received(40)
-                .window(64)
-                .putBytes(new byte[28], 0, 28);
             yield message.encodedLength();
           }
           case CLOCK_PROBE -> {

@@ -67,7 +67,7 @@ class PeerDecoderTest {
     deliver(bytes, 0);
     deliver(bytes, 5);
     assertEquals(2, counts.received(kind));
-    assertEquals(kind == MessageKind.HELLO || kind == MessageKind.RELAY ? 0 : 2, handler.calls());
+    assertEquals(kind == MessageKind.HELLO ? 0 : 2, handler.calls());
     assertEquals(2L * bytes.length, counts.bytes());
     assertEquals(0, counts.allDropped());
   }
@@ -270,11 +270,7 @@ class PeerDecoderTest {
       assertEquals(!others.contains(reason), counts.dropped(reason) > 0, reason + ": seed=" + seed);
     }
     assertEquals(FUZZ_RUNS, counts.allReceived() + counts.allDropped());
-    assertEquals(
-        counts.allReceived()
-            - counts.received(MessageKind.HELLO)
-            - counts.received(MessageKind.RELAY),
-        handler.calls());
+    assertEquals(counts.allReceived() - counts.received(MessageKind.HELLO), handler.calls());
     assertTrue(handler.sum() != 0);
   }
 

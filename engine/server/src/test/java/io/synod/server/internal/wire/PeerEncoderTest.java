@@ -52,7 +52,7 @@ class PeerEncoderTest {
     final PeerStream expected =
         switch (kind) {
           case ACCEPT, HEARTBEAT, RESIGN -> PeerStream.BROADCAST;
-          case LEARN, VOTED_VALUE, SNAPSHOT_CHUNK, RELAY, LATEST_CONFIGURATION -> PeerStream.BULK;
+          case LEARN, VOTED_VALUE, SNAPSHOT_CHUNK, LATEST_CONFIGURATION -> PeerStream.BULK;
           default -> PeerStream.CONTROL;
         };
     assertTrue(encode(kind, zeros()));
@@ -113,11 +113,7 @@ class PeerEncoderTest {
             listener);
     decoder.memberHandler(handler);
     decoder.onMessage(0, buffer, offset, length);
-    assertEquals(
-        1,
-        handler.calls()
-            + listener.received(MessageKind.HELLO)
-            + listener.received(MessageKind.RELAY));
+    assertEquals(1, handler.calls() + listener.received(MessageKind.HELLO));
     assertEquals(1, listener.allReceived());
   }
 
@@ -161,17 +157,6 @@ class PeerEncoderTest {
       case CLOCK_PROBE -> encoder.clockProbe(2, true, -5, 3);
       case MEMBER_PROBE -> encoder.memberProbe(2, -8);
       case MEMBER_REPORT -> encoder.memberReport(2, -8, Messages.REPORT);
-      case RELAY -> {
-        final RelaySegment segment = new RelaySegment();
-        segment.tunnel = -7;
-        segment.nonce = 9;
-        segment.position = 12;
-        segment.received = 40;
-        segment.window = 64;
-        segment.buffer = zeros;
-        segment.length = 28;
-        yield encoder.relay(2, segment);
-      }
       case HELLO -> encoder.hello(2, "ledger");
       case STATE_HASH_REQUEST -> encoder.stateHashRequest(2, 3);
       case STATE_HASH -> encoder.stateHash(2, 3, -5, 1);

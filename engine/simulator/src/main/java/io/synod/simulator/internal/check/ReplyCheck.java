@@ -1,10 +1,9 @@
 package io.synod.simulator.internal.check;
 
 import io.synod.codec.internal.client.ConnectedDecoder;
-import io.synod.codec.internal.client.RepliesDecoder;
+import io.synod.codec.internal.client.LeaderDecoder;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.cluster.ClientMessages;
-import io.synod.simulator.internal.cluster.Subject;
 
 /**
  * Checks one stream from a node to a client. After the client is told that it is connected, the
@@ -22,41 +21,23 @@ public final class ReplyCheck {
     this.node = node;
   }
 
-  /**
-   * Called when the node stops leading. It sends no replies for commands that it applies from then
-   * on.
-   */
-  public void onFollowing() {
-    isConnected = false;
-  }
-
   public void onSent(final ClientMessages message) {
     final ConnectedDecoder connected = message.connected();
     if (connected != null) {
-      selectSession(connected.sessionId());
-      last = Math.max(last, connected.appliedThrough());
+      session = connected.sessionId();
+      last = connected.appliedThrough();
       isConnected = true;
-      return;
-    }
-    final RepliesDecoder replies = message.replies();
-    if (replies != null && message.subject() != Subject.QUERY) {
-      selectSession(replies.sessionId());
+    } else if (message.templateId() == LeaderDecoder.TEMPLATE_ID) {
+      isConnected = false;
+    } else if (message.replies() != null && !message.isOfQueries()) {
       message.forEachReply((sequence, offset, length) -> onReply(sequence));
     }
   }
 
-  private void selectSession(final long named) {
-    if (named != session) {
-      session = named;
-      last = 0;
-      isConnected = false;
-    }
-  }
-
   private void onReply(final long sequence) {
-    if (isConnected && sequence > last + 1) {
+    if (!isConnected || sequence > last + 1) {
       throw new SimulationFailure(
-          "a reply to a connected client was skipped: node="
+          "a reply was skipped, or sent to a client that is not admitted: node="
               + node
               + " session="
               + session

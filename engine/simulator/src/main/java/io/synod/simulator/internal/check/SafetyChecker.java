@@ -618,7 +618,7 @@ public final class SafetyChecker {
 
   /**
    * Called when a client gets a reply. The instance must be chosen, and the replying node must have
-   * applied it. The node is 0 if it is unknown, because the reply was relayed.
+   * applied it.
    */
   public void onReply(final int node, final long instance) {
     require(

@@ -10,10 +10,8 @@ import io.synod.client.SessionEndedException;
 import io.synod.client.internal.core.ClientConfig;
 import io.synod.client.internal.core.ClientCore;
 import io.synod.client.internal.core.ClientListeners;
-import io.synod.client.internal.core.LeaderHintCache;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.plan.ClientFeature;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -37,8 +35,7 @@ class ClientProcess implements ConnectionListener {
           ReadConsistency.LEASE,
           ReadConsistency.STALE);
 
-  private record Query(
-      int operation, ReadConsistency consistency, byte[] bytes, long offeredNs, int silentLosses) {}
+  private record Query(int operation, ReadConsistency consistency, byte[] bytes, long offeredNs) {}
 
   final ClientEnvironment environment;
   final int client;
@@ -57,17 +54,13 @@ class ClientProcess implements ConnectionListener {
    * Creates the core.
    *
    * @param pushes null for none.
-   * @param hints null if the client searches for the leader alone.
    */
   final void start(
       final ClientConfig config,
       final ReplyListener replies,
       final PushListener pushes,
-      final LeaderHintCache hints,
       final long wallClockOffsetNs) {
-    connector =
-        new SimulatedConnector(
-            environment.network(), environment.contexts(), client, hints, this::poll);
+    connector = new SimulatedConnector(environment, client, this::poll);
     core =
         new ClientCore(
             config,
@@ -102,6 +95,7 @@ class ClientProcess implements ConnectionListener {
   final void poll() {
     try {
       for (int i = 0; i < MAX_POLLS && !isStopped && !isAsleep(); i++) {
+        connector.limitWindow(Integer.MAX_VALUE);
         if (core.poll() == 0) {
           return;
         }
@@ -112,7 +106,7 @@ class ClientProcess implements ConnectionListener {
     }
   }
 
-  /** Stops polling for a while. The nodes can deliver only the given number of messages. */
+  /** Stops polling for a while. The nodes can deliver only the given number of bytes. */
   final void sleep(final long durationNs, final int window) {
     asleepUntilNs = environment.nowNs() + durationNs;
     connector.limitWindow(window);
@@ -145,29 +139,18 @@ class ClientProcess implements ConnectionListener {
     }
     final boolean isLinearizable = consistency != ReadConsistency.STALE;
     final int operation = environment.recorder().onQuery(client, isLinearizable, query);
-    queries.put(
-        number,
-        new Query(operation, consistency, query, environment.nowNs(), connector.silentLosses()));
+    queries.put(number, new Query(operation, consistency, query, environment.nowNs()));
     connector.nameQuery(number, operation);
     return true;
   }
 
-  /**
-   * Cancels the queries that have timed out.
-   *
-   * @param onlyIfLost true to keep those that the core must still get answered, because the network
-   *     has reported all its losses.
-   */
-  final void cancelOverdueQueries(final boolean onlyIfLost) {
+  /** Cancels the queries that have timed out. */
+  final void cancelOverdueQueries() {
     final long overdueNs = environment.nowNs() - environment.plan().clientRetryNs();
-    final Iterator<Map.Entry<Long, Query>> entries = queries.entrySet().iterator();
-    while (entries.hasNext()) {
-      final Map.Entry<Long, Query> entry = entries.next();
-      final Query query = entry.getValue();
-      if (query.offeredNs <= overdueNs
-          && (!onlyIfLost || query.silentLosses != connector.silentLosses())) {
-        core.cancelQuery(entry.getKey());
-        entries.remove();
+    for (final long number : List.copyOf(queries.keySet())) {
+      if (queries.get(number).offeredNs <= overdueNs) {
+        core.cancelQuery(number);
+        queries.remove(number);
       }
     }
   }

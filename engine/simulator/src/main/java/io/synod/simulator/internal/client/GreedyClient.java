@@ -2,6 +2,7 @@ package io.synod.simulator.internal.client;
 
 import io.synod.api.ReadConsistency;
 import io.synod.client.internal.core.ConnectResponse;
+import io.synod.client.internal.core.EgressHandler;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.cluster.SimulatedNode;
 import io.synod.simulator.internal.plan.SeededRandom;
@@ -45,74 +46,74 @@ final class GreedyClient {
     admitted.removeIf(each -> !environment.recorder().isOpen(each.response.sessionId()));
     admitted.forEach(Connection::misbehave);
     if (leader == null || random.nextInt(4) == 0) {
-      new Connection(environment.any(environment.nodes(member -> true)), true).connect();
+      open(environment.any(environment.nodes(member -> true)), true);
     } else if (random.nextInt(1 + admitted.size()) == 0) {
-      new Connection(leader.id(), false).connect();
-      new Connection(leader.id(), false).connect();
+      open(leader.id(), false);
+      open(leader.id(), false);
     }
   }
 
-  private final class Connection extends HostileClient.Handler {
+  private void open(final int node, final boolean isReadOnly) {
+    new Connection(node, isReadOnly).onChallenge(new byte[0]);
+  }
+
+  private final class Connection implements EgressHandler {
     private final int node;
-    private final boolean isReadOnly;
+    private final int window;
     private final HostileClient client;
+    private final long clientId = environment.network().newId();
     private ConnectResponse response;
-    private boolean isDeaf;
+    private boolean hasAsked;
+    private long epoch = 1;
     private int actions;
 
     Connection(final int node, final boolean isReadOnly) {
       this.node = node;
-      this.isReadOnly = isReadOnly;
-      final ClientNetwork network = environment.network();
-      client = new HostileClient(network, CLIENT, network.newId(), 0, isReadOnly ? 0 : 1, this);
-      client.open(node);
-    }
-
-    void connect() {
-      client.connect(environment.principals().credentials(CLIENT));
+      window = isReadOnly ? 0 : 1;
+      final String name = environment.principals().certifiedName(CLIENT);
+      client = new HostileClient(environment.network(), CLIENT, node, name, this);
     }
 
     @Override
-    public void onChallenged(final long epoch, final int challengeId, final byte[] challenge) {
-      client.respond(epoch, challengeId, challenge);
+    public void onChallenge(final byte[] challenge) {
+      client.authenticate(environment.principals().credentials(CLIENT).respond(challenge));
     }
 
     @Override
-    public void onConnected(final ConnectResponse connected, final int streamId) {
+    public void onLeader(final int leaderId, final long ballot) {
+      if (!hasAsked) {
+        hasAsked = true;
+        client.connect(clientId, 0, epoch, window);
+      }
+    }
+
+    @Override
+    public void onConnected(final ConnectResponse connected) {
       if (response != null) {
         return;
       }
       response = connected;
-      client.sessionId(connected.sessionId());
-      if (isReadOnly) {
+      if (window == 0) {
         checkReadable();
         sendQueries();
         return;
       }
       admitted.add(this);
       checkPrincipalLimit();
-      isDeaf = random.nextBoolean();
-      client.deaf(isDeaf);
+      client.deaf(random.nextBoolean());
     }
 
-    /** A deaf client still repeats its request when the node has stopped leading. */
+    /** The entry of the higher epoch comes first, so the request with the lower one is fenced. */
     void misbehave() {
       if (actions++ >= MAX_ACTIONS) {
         return;
       }
-      if (isDeaf) {
-        client.repeatConnect(response.epoch());
-      } else if (random.nextInt(4) == 0) {
-        reconnectOutOfOrder();
+      client.keepAlive();
+      if (random.nextInt(4) == 0) {
+        epoch += 2;
+        client.connect(clientId, response.sessionId(), epoch, window);
+        client.connect(clientId, response.sessionId(), epoch - random.nextInt(2), window);
       }
-    }
-
-    /** The entry of the lower epoch admits the client, and that of the higher one must fence it. */
-    private void reconnectOutOfOrder() {
-      connect();
-      connect();
-      client.disconnect();
-      client.repeatConnect(client.epoch() - 1);
     }
 
     private void sendQueries() {
@@ -120,12 +121,13 @@ final class GreedyClient {
         return;
       }
       client.deaf(!mayFlood);
-      client.query(0, ReadConsistency.STALE, new byte[SimulationPlan.MAX_COMMAND_LENGTH + 1]);
+      client.queries(
+          1, ReadConsistency.STALE, List.of(new byte[SimulationPlan.MAX_COMMAND_LENGTH + 1]));
       final List<byte[]> queries =
           Collections.nCopies(
               mayFlood ? QUERIES_PER_MESSAGE : 1, environment.queries().next(random, CLIENT, 1));
       for (int i = 0; i < FLOOD_MESSAGES; i++) {
-        client.queries(1 + (long) i * queries.size(), ReadConsistency.LINEARIZABLE, queries);
+        client.queries(2 + (long) i * queries.size(), ReadConsistency.LINEARIZABLE, queries);
       }
       mayFlood = false;
     }

@@ -1,196 +1,134 @@
 package io.synod.simulator.internal.client;
 
 import io.synod.api.ReadConsistency;
-import io.synod.client.Credentials;
-import io.synod.client.internal.core.ConnectResponse;
 import io.synod.client.internal.core.EgressAdapter;
 import io.synod.client.internal.core.EgressHandler;
 import io.synod.client.internal.core.IngressPublisher;
-import io.synod.client.internal.core.IngressPublisher.Purpose;
-import io.synod.client.internal.core.Redirect;
 import io.synod.client.internal.core.SessionToken;
-import io.synod.client.internal.protocol.ClientStreams;
-import io.synod.client.internal.protocol.MessageChannel;
-import io.synod.client.internal.protocol.SigningChannel;
-import io.synod.codec.internal.client.RejectCode;
+import io.synod.client.internal.protocol.BufferBudget;
+import io.synod.client.internal.protocol.ByteStream;
+import io.synod.client.internal.protocol.FrameChannel;
 import io.synod.codec.internal.frame.CommandEntry;
-import io.synod.codec.internal.frame.MessageKeys;
-import io.synod.codec.internal.frame.MessageSigner;
+import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.plan.Addresses;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A client that writes its own messages, and so need not follow the protocol. The fuzz tests script
- * it, and simulations use it to lie about credentials and to exceed limits. The sending methods
- * return false on back pressure.
+ * One connection of a client that writes its own messages, and so need not follow the protocol.
+ * Tests script it, and simulations use it to lie about credentials and to exceed limits.
  */
-final class HostileClient implements ClientNetwork.Receiver {
-  /** Ignores all messages. A subclass overrides the methods that it needs. */
-  static class Handler implements EgressHandler {
-    @Override
-    public void onConnected(final ConnectResponse response, final int streamId) {}
-
-    @Override
-    public void onRedirect(final Redirect redirect, final int streamId) {}
-
-    @Override
-    public void onRejected(
-        final int streamId, final long epoch, final RejectCode reason, final String text) {}
-
-    @Override
-    public void onChallenged(final long epoch, final int challengeId, final byte[] challenge) {}
-
-    @Override
-    public void onAlive(final long epoch, final long pushedThrough) {}
-
-    @Override
-    public void onReply(
-        final long sequence,
-        final long instance,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length) {}
-
-    @Override
-    public void onCommandRejected(
-        final long sequence, final RejectCode reason, final String text) {}
-
-    @Override
-    public void onQueryResult(
-        final long number,
-        final boolean isAnswered,
-        final long instance,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length) {}
-
-    @Override
-    public void onPush(
-        final int streamId,
-        final long number,
-        final long instance,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length) {}
-
-    @Override
-    public void onStreamEnded(final int streamId) {}
-  }
-
+public final class HostileClient implements ClientNetwork.Receiver {
   private static final long NONCE = 0x5E5510;
+  private static final int READ_LENGTH = 4096;
 
-  private final ClientNetwork network;
-  private final int client;
-  private final IngressPublisher publisher;
-  private final EgressAdapter adapter;
-  private final MessageSigner signer;
-  private final String endpoint;
+  private final IngressPublisher publisher = new IngressPublisher();
+  private final EgressAdapter adapter = new EgressAdapter();
   private final ExpandableArrayBuffer entries = new ExpandableArrayBuffer();
-  private MessageChannel channel;
-  private Credentials credentials = Credentials.NONE;
-  private long epoch;
-  private int challengeId;
+  private final FrameChannel channel;
+  private final EgressHandler handler;
   private boolean isDeaf;
 
+  /** Starts to connect to a node. The name is null if the client has no certificate. */
   HostileClient(
       final ClientNetwork network,
       final int client,
-      final long clientId,
-      final long sessionId,
-      final int window,
+      final int node,
+      final String certifiedName,
       final EgressHandler handler) {
-    this.network = network;
-    this.client = client;
-    final SessionToken token =
-        new SessionToken(Addresses.CLUSTER_ID, clientId, NONCE, sessionId, 0);
-    final MessageKeys keys = network.keys();
-    publisher = new IngressPublisher(token, window, window > 0);
-    adapter = new EgressAdapter(handler, token, keys);
-    signer = keys == null ? null : new MessageSigner(keys, Addresses.CLUSTER_ID, 0);
-    endpoint = "hostile " + network.newId();
+    this.handler = handler;
+    final String endpoint = network.cluster.node(node).address();
+    channel =
+        channelOf(
+            new SimulatedConnection(network, client, endpoint, node, node, certifiedName, this)
+                .clientEnd());
   }
 
-  long epoch() {
-    return epoch;
+  /** Uses a stream that the caller serves, and calls {@link #onReadable} for. */
+  public HostileClient(final ByteStream stream, final EgressHandler handler) {
+    this.handler = handler;
+    channel = channelOf(stream);
   }
 
-  void sessionId(final long id) {
-    publisher.sessionId(id);
-    adapter.sessionId(id);
+  public void authenticate(final byte[] credentials) {
+    publisher.authenticate(channel, credentials);
+    channel.flush();
   }
 
-  /** Opens a new stream to a node. All streams ask for replies under the same name. */
-  void open(final int node) {
-    final ClientNetwork.Link link = network.open(client, node, endpoint, this);
-    final long stream = SigningChannel.stream(ClientStreams.INGRESS, link.ingress().id());
-    channel = signer == null ? link.ingress() : new SigningChannel(link.ingress(), signer, stream);
+  /** Asks for a session, or with a window of 0 for queries only. */
+  public void connect(
+      final long clientId, final long sessionId, final long epoch, final int window) {
+    publisher.connect(
+        channel,
+        new SessionToken(Addresses.CLUSTER_ID, clientId, NONCE, sessionId, 0),
+        epoch,
+        window,
+        window > 0);
+    channel.flush();
   }
 
-  /** Starts a handshake in the next epoch. */
-  boolean connect(final Credentials newCredentials) {
-    epoch++;
-    credentials = newCredentials;
-    return sendConnect(0, new byte[0]);
+  public void commands(final long first, final long confirmedThrough, final List<byte[]> commands) {
+    publisher.commands(channel, first, confirmedThrough, entries, 0, encode(commands));
+    channel.flush();
   }
 
-  /** Sends the first message of a handshake again, as a network that delays it would. */
-  boolean repeatConnect(final long ofEpoch) {
-    epoch = ofEpoch;
-    return sendConnect(0, new byte[0]);
+  public void queries(
+      final long first, final ReadConsistency consistency, final List<byte[]> queries) {
+    publisher.queries(channel, first, consistency, entries, 0, encode(queries));
+    channel.flush();
+  }
+
+  public void keepAlive() {
+    publisher.keepAlive(channel);
+    channel.flush();
+  }
+
+  public void disconnect() {
+    publisher.disconnect(channel);
+    channel.flush();
+  }
+
+  /** Sends any bytes as one frame. */
+  public void send(final byte[] frame) {
+    channel.send(new UnsafeBuffer(frame), frame.length);
+    channel.flush();
   }
 
   /** Sets whether the client reads nothing, so that the node's messages are back-pressured. */
-  void deaf(final boolean value) {
+  public void deaf(final boolean value) {
     isDeaf = value;
   }
 
-  @Override
-  public boolean isFull() {
-    return isDeaf;
+  public boolean hasEnded() {
+    return channel.stream().failure() != null;
   }
 
-  void respond(final long ofEpoch, final int newId, final byte[] challenge) {
-    if (ofEpoch == epoch && newId != challengeId) {
-      sendConnect(newId, challenge);
+  public void close() {
+    channel.close();
+  }
+
+  @Override
+  public int window() {
+    return isDeaf ? 0 : Integer.MAX_VALUE;
+  }
+
+  @Override
+  public void onReadable() {
+    int work = 1;
+    while (work > 0 && !isDeaf && !hasEnded()) {
+      work = channel.receive(this::onFrame);
     }
+    channel.flush();
   }
 
-  boolean commands(final long first, final long confirmedThrough, final List<byte[]> commands) {
-    final int length = encode(commands);
-    return publisher.commands(channel, first, confirmedThrough, entries, 0, length) > 0;
-  }
-
-  boolean query(final long number, final ReadConsistency consistency, final byte[] query) {
-    return queries(number, consistency, List.of(query));
-  }
-
-  boolean queries(final long first, final ReadConsistency consistency, final List<byte[]> queries) {
-    final int length = encode(queries);
-    return publisher.queries(channel, first, consistency, entries, 0, length) > 0;
-  }
-
-  boolean keepAlive() {
-    return publisher.keepAlive(channel) > 0;
-  }
-
-  boolean disconnect() {
-    return publisher.disconnect(channel) > 0;
-  }
-
-  @Override
-  public void onParcel(final ClientNetwork.Parcel parcel) {
-    final long dropped = adapter.dropped();
-    final boolean isValid = decode(parcel);
-    parcel.check(!isValid, adapter.dropped() == dropped);
-  }
-
-  /** Decodes a message without checking the result, and returns true if it is valid. */
-  boolean decode(final ClientNetwork.Parcel parcel) {
-    final byte[] bytes = parcel.bytes();
-    return adapter.onMessage(new UnsafeBuffer(bytes), 0, bytes.length, parcel.stream().id());
+  private boolean onFrame(final DirectBuffer buffer, final int offset, final int length) {
+    if (!adapter.onFrame(buffer, offset, length, handler)) {
+      throw new SimulationFailure("a node has sent a malformed frame");
+    }
+    return true;
   }
 
   private int encode(final List<byte[]> requests) {
@@ -202,9 +140,13 @@ final class HostileClient implements ClientNetwork.Receiver {
     return length;
   }
 
-  private boolean sendConnect(final int newId, final byte[] challenge) {
-    challengeId = newId;
-    final byte[] answer = credentials.respond(challenge);
-    return publisher.connect(channel, epoch, endpoint, challengeId, answer, Purpose.CONNECT) > 0;
+  private static FrameChannel channelOf(final ByteStream stream) {
+    final BufferBudget budget = new BufferBudget(Long.MAX_VALUE, null);
+    return new FrameChannel(
+        stream,
+        new FrameChannel.Scratch(ByteBuffer.allocate(READ_LENGTH)),
+        Integer.MAX_VALUE,
+        budget,
+        budget);
   }
 }

@@ -1,35 +1,31 @@
 package io.synod.simulator.internal.client;
 
+import io.synod.client.Credentials;
 import io.synod.client.internal.core.ConnectResponse;
+import io.synod.client.internal.core.EgressHandler;
 import io.synod.codec.internal.client.RejectCode;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.cluster.SimulatedNode;
 import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
-import java.util.HashSet;
-import java.util.Set;
 
 /**
- * Drives a {@link HostileClient} that opens a session honestly and then lies about its credentials:
- * it uses a wrong secret, or claims the session as another principal. No lie may be admitted.
+ * A client that opens a session honestly and then lies on further connections: it presents wrong
+ * credentials, or claims the session as another principal. No lie may be admitted.
  */
-final class Impostor extends HostileClient.Handler {
+final class Impostor {
   /** The impostor's number, above those of all clients and readers. */
   private static final int CLIENT = 40;
 
   private final ClientEnvironment environment;
-
-  private final Set<Long> lyingEpochs = new HashSet<>();
-  private final HostileClient client;
-  private boolean hasSession;
+  private final long clientId;
+  private Attempt last;
+  private long sessionId;
   private boolean hasEnded;
-  private int node;
 
   Impostor(final ClientEnvironment environment) {
     this.environment = environment;
-
-    final ClientNetwork network = environment.network();
-    client = new HostileClient(network, CLIENT, network.newId(), 0, 1, this);
+    clientId = environment.network().newId();
   }
 
   /** Returns true if the session has ended, so that a new impostor is needed. */
@@ -37,46 +33,62 @@ final class Impostor extends HostileClient.Handler {
     return hasEnded;
   }
 
-  /** Starts a handshake with the leader or with any node, on a new or on the current stream. */
+  /** Connects to the leader or to any node. */
   void connect() {
     final SeededRandom random = environment.random();
     final SimulatedNode leader = environment.cluster().leader();
-    final int next =
+    final int node =
         leader != null && random.nextInt(4) > 0
             ? leader.id()
             : environment.any(environment.nodes(SimulationPlan::serves));
-    if (next != node || random.nextBoolean()) {
-      node = next;
-      client.open(node);
+    if (last != null && random.nextInt(4) > 0) {
+      last.client.close();
     }
-    final Principals principals = environment.principals();
-    if (random.nextInt(3) < (hasSession ? 2 : 1)) {
-      lyingEpochs.add(client.epoch() + 1);
-      client.connect(principals.lie(CLIENT, hasSession && random.nextBoolean()));
-    } else {
-      client.connect(principals.credentials(CLIENT));
-    }
+    final boolean isOther = sessionId != 0 && random.nextInt(3) == 0;
+    final boolean hasWrongCredentials =
+        environment.principals().needCredentials() && random.nextInt(3) == 0;
+    last = new Attempt(node, isOther ? CLIENT + 1 : CLIENT, hasWrongCredentials);
   }
 
-  @Override
-  public void onConnected(final ConnectResponse response, final int streamId) {
-    if (lyingEpochs.contains(response.epoch())) {
-      throw new SimulationFailure("a client is admitted with false credentials");
-    }
-    if (!hasSession) {
-      hasSession = true;
-      client.sessionId(response.sessionId());
-    }
-  }
+  private final class Attempt implements EgressHandler {
+    private final HostileClient client;
+    private final Credentials credentials;
+    private final boolean isLie;
 
-  @Override
-  public void onChallenged(final long epoch, final int challengeId, final byte[] challenge) {
-    client.respond(epoch, challengeId, challenge);
-  }
+    Attempt(final int node, final int principal, final boolean hasWrongCredentials) {
+      final Principals principals = environment.principals();
+      isLie = principal != CLIENT || hasWrongCredentials;
+      credentials =
+          hasWrongCredentials ? principals.lie(principal) : principals.credentials(principal);
+      client =
+          new HostileClient(
+              environment.network(), CLIENT, node, principals.certifiedName(principal), this);
+      onChallenge(new byte[0]);
+    }
 
-  @Override
-  public void onRejected(
-      final int streamId, final long epoch, final RejectCode reason, final String text) {
-    hasEnded |= reason == RejectCode.SESSION_ENDED;
+    @Override
+    public void onChallenge(final byte[] challenge) {
+      client.authenticate(credentials.respond(challenge));
+    }
+
+    @Override
+    public void onLeader(final int leaderId, final long ballot) {
+      if (ballot != 0) {
+        client.connect(clientId, sessionId, 1, 1);
+      }
+    }
+
+    @Override
+    public void onConnected(final ConnectResponse response) {
+      if (isLie) {
+        throw new SimulationFailure("a client is admitted with false credentials");
+      }
+      sessionId = sessionId == 0 ? response.sessionId() : sessionId;
+    }
+
+    @Override
+    public void onRejected(final RejectCode code, final long latestEpoch, final String text) {
+      hasEnded |= code == RejectCode.SESSION_ENDED;
+    }
   }
 }

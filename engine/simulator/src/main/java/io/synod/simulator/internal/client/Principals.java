@@ -4,32 +4,34 @@ import io.synod.api.Authenticator;
 import io.synod.api.Authoriser;
 import io.synod.api.Authoriser.Operation;
 import io.synod.client.Credentials;
-import io.synod.client.SharedSecret;
-import io.synod.server.internal.config.SharedSecretAuthenticator;
 import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.Map;
 import org.agrona.DirectBuffer;
 
 /**
  * The identities, credentials and permissions of the simulated clients. Half of the runs use no
- * authentication.
+ * authentication. The others use certificates, an authenticator that sends a challenge, or both.
  */
 public final class Principals {
-  /** An upper bound on the numbers of clients and readers. */
-  private static final int MAX_CLIENTS = 64;
 
   /** One in this many commands and queries is forbidden to a client. */
   private static final int FORBIDDEN = 16;
 
+  /** One in this many verdicts is deferred. */
+  private static final int PENDING = 64;
+
   private final SimulationPlan plan;
   private final boolean isEnabled;
+  private final boolean hasCertificates;
+  private final boolean hasAuthenticator;
 
   public Principals(final SimulationPlan plan) {
     this.plan = plan;
     isEnabled = plan.oneIn(2, "authentication");
+    hasCertificates = isEnabled && !plan.oneIn(3, "no certificates");
+    hasAuthenticator = isEnabled && (!hasCertificates || plan.oneIn(2, "authenticator"));
   }
 
   /** Returns a client's principal, which is empty if the run uses no authentication. */
@@ -37,39 +39,47 @@ public final class Principals {
     return isEnabled ? SimulationPlan.principal(client) : "";
   }
 
+  /** Returns the name in a client's certificate, or null if the run has no certificates. */
+  String certifiedName(final int client) {
+    return hasCertificates ? name(client) : null;
+  }
+
+  boolean needCredentials() {
+    return hasAuthenticator;
+  }
+
   Credentials credentials(final int client) {
-    return isEnabled ? new SharedSecret(name(client), secret(client)) : Credentials.NONE;
+    return hasAuthenticator ? challenge -> proof(name(client), challenge) : Credentials.NONE;
   }
 
   boolean areAuthenticated() {
     return isEnabled;
   }
 
-  /**
-   * Returns the name of another client. The secret is wrong for a client without a session, and
-   * right for one that tries to carry its session over to that principal.
-   */
-  Credentials lie(final int client, final boolean hasSession) {
-    final int other = client + 1;
-    return new SharedSecret(name(other), secret(hasSession ? other : client));
+  /** Returns another client's credentials if they contradict a certificate, or else wrong ones. */
+  Credentials lie(final int client) {
+    return hasCertificates
+        ? credentials(client + 1)
+        : challenge -> proof(name(client), new byte[0]);
   }
 
+  /** Returns an authenticator that sometimes takes its time. */
   Authenticator authenticator(final int node) {
-    if (!isEnabled) {
+    if (!hasAuthenticator) {
       return Authenticator.ALLOW_ALL;
     }
-    final Map<String, String> secrets = new HashMap<>();
-    for (int i = 0; i < MAX_CLIENTS; i++) {
-      secrets.put(name(i), secret(i));
-    }
     final SeededRandom random = plan.random("authenticator " + node);
-    return new SharedSecretAuthenticator(
-        secrets,
-        challenge -> {
-          for (int i = 0; i < challenge.length; i++) {
-            challenge[i] = (byte) random.nextInt();
-          }
-        });
+    return (credentials, challenge) -> {
+      if (challenge.length == 0) {
+        return random.nextInt(PENDING) == 0
+            ? new Authenticator.Pending()
+            : new Authenticator.Challenged(new byte[] {(byte) random.nextInt()});
+      }
+      final String name = new String(credentials, StandardCharsets.US_ASCII).split("=", -1)[0];
+      return Arrays.equals(credentials, proof(name, challenge))
+          ? new Authenticator.Authenticated(name)
+          : new Authenticator.Rejected("wrong credentials");
+    };
   }
 
   /** Returns the authoriser, or null if everything is allowed. */
@@ -99,7 +109,7 @@ public final class Principals {
     return Math.floorMod(SeededRandom.mix(drawn), FORBIDDEN) == 0;
   }
 
-  private static String secret(final int client) {
-    return "the secret of client " + client;
+  private static byte[] proof(final String name, final byte[] challenge) {
+    return (name + "=" + Arrays.toString(challenge)).getBytes(StandardCharsets.US_ASCII);
   }
 }

@@ -5,6 +5,7 @@ import io.synod.client.PushListener;
 import io.synod.client.ReplyListener;
 import io.synod.client.SessionEndedException;
 import io.synod.client.internal.core.SessionToken;
+import io.synod.codec.internal.client.PushDecoder;
 import io.synod.paxos.internal.Member;
 import io.synod.simulator.internal.plan.ClientFeature;
 import io.synod.simulator.internal.plan.SimulationPlan;
@@ -199,11 +200,9 @@ public final class SessionProcess extends ClientProcess implements ReplyListener
         throw failure("a command was applied that its client may not send: " + name(sequence));
       }
       environment.note(ClientFeature.COMMAND_RESENT, core().resentCommands() > 0);
-      environment.note(ClientFeature.SIGNED_REPLY, environment.network().keys() != null);
+      environment.note(ClientFeature.FORWARDED_REPLY, core().isRelayed());
       final byte[] reply = copy(buffer, offset, length);
-      environment
-          .recorder()
-          .onReply(client, connector().sender(), session.id(), sequence, instance, reply);
+      environment.recorder().onReply(client, node, session.id(), sequence, instance, reply);
     }
   }
 
@@ -227,7 +226,9 @@ public final class SessionProcess extends ClientProcess implements ReplyListener
   @Override
   public void onPush(
       final long instance, final DirectBuffer buffer, final int offset, final int length) {
-    final long number = connector().pushNumber();
+    // The listener is not told the number, which precedes the payload in the frame.
+    final long number =
+        buffer.getLong(offset - PushDecoder.payloadHeaderLength() - PushDecoder.BLOCK_LENGTH);
     if (pushedThrough != UNKNOWN && number != pushedThrough + 1) {
       throw failure("a pushed message is repeated, or a gap is misreported: number=" + number);
     }

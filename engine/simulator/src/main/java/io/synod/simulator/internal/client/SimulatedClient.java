@@ -1,7 +1,6 @@
 package io.synod.simulator.internal.client;
 
 import io.synod.client.internal.core.ClientConfig;
-import io.synod.client.internal.core.LeaderHintCache;
 import io.synod.client.internal.core.SessionToken;
 import io.synod.codec.internal.frame.CommandEntry;
 import io.synod.paxos.internal.Member;
@@ -29,7 +28,7 @@ public final class SimulatedClient {
   private static final double CLOSE = 0.05;
   private static final double BURST = 0.2;
   private static final double QUERY = 0.05;
-  private static final int MAX_WINDOW_WHILE_ASLEEP = 3;
+  private static final int MAX_WINDOW_WHILE_ASLEEP = 200;
   private static final long MAX_CLOCK_OFFSET_NS = 1000 * SimulationPlan.MILLISECOND;
 
   /** The start times of two processes order their epochs only if they differ by this much. */
@@ -39,7 +38,7 @@ public final class SimulatedClient {
   private final SimulationPlan plan;
   private final SeededRandom random;
   private final int number;
-  private final LeaderHintCache hints;
+
   private SessionProcess.Session session;
 
   /** Null while the application has no client. */
@@ -58,12 +57,10 @@ public final class SimulatedClient {
   private int budget;
   private boolean keepsSession;
 
-  /** The hints are null unless the clients of this run share a media driver. */
-  SimulatedClient(
-      final ClientEnvironment environment, final int number, final LeaderHintCache hints) {
+  SimulatedClient(final ClientEnvironment environment, final int number) {
     this.environment = environment;
     this.number = number;
-    this.hints = hints;
+
     plan = environment.plan();
     random = environment.random();
     budget = plan.commandsPerClient();
@@ -185,7 +182,7 @@ public final class SimulatedClient {
 
   private void offerRequests() {
     process.replay();
-    process.cancelOverdueQueries(true);
+
     if (budget == 0 || environment.nowNs() < quietUntilNs) {
       return;
     }
@@ -287,13 +284,12 @@ public final class SimulatedClient {
             plan.sessionTimeoutNs() / 3,
             timeoutNs,
             environment.principals().credentials(number),
-            environment.network().keys(),
             token,
             isReplay ? session.firstUnanswered() : 0,
             false,
             true);
     process = new SessionProcess(environment, number, session, isReplay);
-    process.start(config, process, process, hints, clockOffsetNs);
+    process.start(config, process, process, clockOffsetNs);
   }
 
   /** A process's epochs follow from its generation and then from its wall clock at the start. */

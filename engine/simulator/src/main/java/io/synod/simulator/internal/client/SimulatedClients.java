@@ -1,6 +1,5 @@
 package io.synod.simulator.internal.client;
 
-import io.synod.client.internal.core.LeaderHintCache;
 import io.synod.paxos.internal.Member;
 import io.synod.simulator.CommandSource;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
@@ -67,9 +66,8 @@ public final class SimulatedClients implements SimulatedCluster.EventSource {
             recorder,
             features,
             random);
-    final LeaderHintCache hints = plan.hasSharedClientDriver() ? new LeaderHintCache() : null;
     for (int i = 0; i < plan.clients(); i++) {
-      final SimulatedClient client = new SimulatedClient(environment, i, hints);
+      final SimulatedClient client = new SimulatedClient(environment, i);
       clients.add(client);
       schedule(random.nextLong(plan.thinkNs() + 1), () -> runDutyCycle(client));
     }
@@ -233,7 +231,7 @@ public final class SimulatedClients implements SimulatedCluster.EventSource {
 
   /** Sets the observer that sees commands, queries and their answers when they are sent. */
   public void observer(final Consumer<TraceEvent> observer) {
-    network.observer(observer);
+    network.observer = observer;
   }
 
   public void schedule(final long delayNs, final Runnable action) {

@@ -70,9 +70,10 @@ public final class SimulatedReaders {
   /** Makes a node that was paused find a query of each connected reader before anything else. */
   public void askAtOnce(final SimulatedNode node) {
     if (node.runs()) {
-      final ClientNetwork network = environment.network();
-      final List<ClientNetwork.Parcel> parcels = network.collect(() -> ask(node.id()));
-      cluster.act(node, () -> parcels.forEach(network::enqueue));
+      environment.network().isInstant = true;
+      ask(node.id());
+      environment.network().isInstant = false;
+      cluster.act(node, () -> {});
     }
   }
 
@@ -113,7 +114,7 @@ public final class SimulatedReaders {
         clients.clear();
       } else {
         for (final NodeClient each : clients.values()) {
-          each.cancelOverdueQueries(false);
+          each.cancelOverdueQueries();
           each.poll();
         }
         if (!isWaiting || cluster.nowNs() - askedNs >= plan.clientRetryNs()) {
@@ -166,7 +167,6 @@ public final class SimulatedReaders {
               plan.sessionTimeoutNs() / 3,
               NODE_TIMEOUT_NS,
               environment.principals().credentials(client),
-              environment.network().keys(),
               null,
               0,
               true,
@@ -175,7 +175,7 @@ public final class SimulatedReaders {
           (sequence, instance, buffer, offset, length) -> {
             throw failure("a read-only client gets a reply:");
           };
-      start(config, noReplies, null, null, 0);
+      start(config, noReplies, null, 0);
     }
 
     /** Returns true if a new client would reach the node sooner than this one. */

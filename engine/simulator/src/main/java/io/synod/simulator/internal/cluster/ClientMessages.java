@@ -3,9 +3,7 @@ package io.synod.simulator.internal.cluster;
 import io.synod.codec.internal.client.CommandsDecoder;
 import io.synod.codec.internal.client.ConnectDecoder;
 import io.synod.codec.internal.client.ConnectedDecoder;
-import io.synod.codec.internal.client.FrameHeaderDecoder;
 import io.synod.codec.internal.client.MessageHeaderDecoder;
-import io.synod.codec.internal.client.PushDecoder;
 import io.synod.codec.internal.client.QueriesDecoder;
 import io.synod.codec.internal.client.RepliesDecoder;
 import io.synod.codec.internal.client.ReplyDecoder;
@@ -39,16 +37,10 @@ public final class ClientMessages {
   private final QueriesDecoder queries = new QueriesDecoder();
 
   private final ConnectDecoder connect = new ConnectDecoder();
-  private final PushDecoder push = new PushDecoder();
-  private final int signatureLength;
-
-  public ClientMessages(final int signatureLength) {
-    this.signatureLength = signatureLength;
-  }
 
   /** Wraps a message, which must be intact. */
   public ClientMessages read(final byte[] message) {
-    buffer.wrap(message, signatureLength, message.length - signatureLength);
+    buffer.wrap(message);
     header.wrap(buffer, 0);
     return this;
   }
@@ -60,20 +52,6 @@ public final class ClientMessages {
   /** Returns the epoch of the message, which must be a Connect. */
   public long connectEpoch() {
     return connect.wrapAndApplyHeader(buffer, 0, header).epoch();
-  }
-
-  /** Returns true if the message, which must be a Connect, asks its receiver to relay. */
-  public boolean asksForRelay() {
-    return connect.wrapAndApplyHeader(buffer, 0, header).relay() == 1;
-  }
-
-  /** Returns the number of the message, which must be a push. */
-  public long pushNumber() {
-    return push.wrapAndApplyHeader(buffer, 0, header).number();
-  }
-
-  public long clusterId() {
-    return buffer.getLong(HEADER + FrameHeaderDecoder.clusterIdEncodingOffset());
   }
 
   /** Returns the message as a Connected message, or null if it is of another type. */
@@ -101,13 +79,6 @@ public final class ClientMessages {
     }
   }
 
-  /** Returns the session id of a client's commands, or {@link Subject#QUERY} for queries. */
-  public long asker() {
-    return header.templateId() == CommandsDecoder.TEMPLATE_ID
-        ? commands.wrapAndApplyHeader(buffer, 0, header).sessionId()
-        : Subject.QUERY;
-  }
-
   /** Visits each command or query in a client's message. */
   public void forEachRequest(final Visitor visitor) {
     if (header.templateId() == QueriesDecoder.TEMPLATE_ID) {
@@ -131,15 +102,12 @@ public final class ClientMessages {
     }
   }
 
-  /**
-   * Returns the session id of the {@link #replies}, or {@link Subject#QUERY} if they answer
-   * queries.
-   */
-  public long subject() {
-    final short kind = replies.kindRaw();
-    return kind != ReplyKind.QUERY.value() && kind != ReplyKind.REJECTED_QUERY.value()
-        ? replies.sessionId()
-        : Subject.QUERY;
+  /** Returns true if the message holds queries or their results. */
+  public boolean isOfQueries() {
+    final ReplyKind kind = replies() == null ? null : replies.kind();
+    return header.templateId() == QueriesDecoder.TEMPLATE_ID
+        || kind == ReplyKind.QUERY
+        || kind == ReplyKind.REJECTED_QUERY;
   }
 
   public byte[] bytes(final int offset, final int length) {

@@ -385,16 +385,6 @@ public sealed interface Message {
     }
   }
 
-  /** See {@link io.synod.server.internal.wire.RelaySender#relay}. */
-  public record Relay(long position, int length, long received, int window) implements Message {
-    @Override
-    public String toString() {
-      return window < 0
-          ? "Relay(closed)"
-          : "Relay(" + length + " bytes at " + position + ", received=" + received + ")";
-    }
-  }
-
   /** Tells a peer the application's name. */
   public record Hello() implements Message {
     @Override

@@ -20,7 +20,6 @@ import io.synod.codec.internal.peer.RangeState;
 import io.synod.codec.internal.peer.ReadIndexDecoder;
 import io.synod.codec.internal.peer.ReadIndexRequestDecoder;
 import io.synod.codec.internal.peer.RejectDecoder;
-import io.synod.codec.internal.peer.RelayDecoder;
 import io.synod.codec.internal.peer.ResendDecoder;
 import io.synod.codec.internal.peer.ResignDecoder;
 import io.synod.codec.internal.peer.RetainLogDecoder;
@@ -168,10 +167,6 @@ public abstract class MessageOutput implements PeerOutput {
       case MEMBER_REPORT -> {
         final var m = new MemberReportDecoder().wrapAndApplyHeader(buffer, 0, header);
         yield new Message.MemberReport(m.nonce(), m.configuration(), m.storedThrough());
-      }
-      case RELAY -> {
-        final var m = new RelayDecoder().wrapAndApplyHeader(buffer, 0, header);
-        yield new Message.Relay(m.position(), value.length, m.received(), m.window());
       }
       case HELLO -> new Message.Hello();
       case LATEST_CONFIGURATION ->

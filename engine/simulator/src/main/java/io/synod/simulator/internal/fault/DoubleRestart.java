@@ -54,7 +54,7 @@ final class DoubleRestart {
         .ordered(false)
         .filter((from, to, message) -> true)
         .clog((from, to, message) -> isAnswer(node, to, message) ? answeredNs : 0);
-    clients.network().faults(0, 0, 0, 0).corrupts(0, 0);
+    clients.network().faults(0, 0);
     restart(node, uptimeNs);
     cluster.runFor(betweenNs);
     cluster

@@ -184,7 +184,7 @@ public final class FaultInjector {
         .ordered(true);
     cluster.crashNoMore();
     clients.network().cut(0, (client, node) -> !dead.contains(node));
-    clients.network().faults(0, 0, 0, 0).corrupts(0, 0).ordered(true);
+    clients.network().faults(0, 0);
     final boolean kills = random.nextBoolean();
     for (final SimulatedNode node : cluster.nodes()) {
       node.disk().refuses(false);
@@ -363,13 +363,7 @@ public final class FaultInjector {
     }
     clients
         .network()
-        .faults(
-            share(Fault.DUPLICATION, MAX_SHARE),
-            share(Fault.LONG_DELAYS, MAX_TAIL),
-            share(Fault.REFUSED_SENDS, MAX_SHARE),
-            share(Fault.REPLAY, MAX_SHARE))
-        .corrupts(share(Fault.CORRUPTION, MAX_SHARE), share(Fault.STRAYS, MAX_SHARE))
-        .ordered(!plan.has(Fault.REORDERING) || random.nextInt(3) == 0);
+        .faults(share(Fault.LONG_DELAYS, MAX_TAIL), share(Fault.REFUSED_SENDS, MAX_SHARE));
     if (plan.has(Fault.CLIENT_CUT) && random.nextInt(2) == 0) {
       final long links = random.nextLong();
       // If the nodes are split into two halves, each client may reach only one of them.

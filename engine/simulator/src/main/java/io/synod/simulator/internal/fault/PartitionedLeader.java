@@ -64,7 +64,7 @@ final class PartitionedLeader {
       return;
     }
     cluster.network().delayNs(10_000, 100_000).faults(0, 0, 0, 0).clog((from, to, message) -> 0);
-    clients.network().faults(0, 0, 0, 0).corrupts(0, 0);
+    clients.network().faults(0, 0);
     if (plan.has(Fault.CLOCK_DRIFT)) {
       cluster.nodes().forEach(node -> rate(node, node == old ? SLOW : FAST));
     }

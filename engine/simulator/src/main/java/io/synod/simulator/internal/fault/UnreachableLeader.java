@@ -6,7 +6,6 @@ import io.synod.simulator.internal.client.ClientNetwork;
 import io.synod.simulator.internal.client.SessionProcess;
 import io.synod.simulator.internal.client.SimulatedClient;
 import io.synod.simulator.internal.client.SimulatedClients;
-import io.synod.simulator.internal.cluster.Message;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
 import io.synod.simulator.internal.cluster.SimulatedNode;
 import io.synod.simulator.internal.node.GroupProcess;
@@ -27,8 +26,6 @@ import java.util.function.IntPredicate;
  */
 public final class UnreachableLeader {
   private static final int COMMANDS = 3;
-  private static final int UNRELIABLE_COMMANDS = 15;
-  private static final double FAULT_SHARE = 0.1;
 
   /** With a shorter client timeout, the search alone may take as long as a session lives. */
   private static final long MIN_CLIENT_TIMEOUT_NS = 100 * SimulationPlan.MILLISECOND;
@@ -38,15 +35,12 @@ public final class UnreachableLeader {
   private final SimulationPlan plan;
   private final SimulatedCluster cluster;
   private final SimulatedClients clients;
-  private final FaultInjector faults;
+
   private final SeededRandom random;
 
   public UnreachableLeader(
-      final SimulationPlan plan,
-      final SimulatedCluster cluster,
-      final SimulatedClients clients,
-      final FaultInjector faults) {
-    this.faults = faults;
+      final SimulationPlan plan, final SimulatedCluster cluster, final SimulatedClients clients) {
+
     this.plan = plan;
     this.cluster = cluster;
     this.clients = clients;
@@ -59,9 +53,8 @@ public final class UnreachableLeader {
         || random.nextLong(4 * plan.clientRetryNs()) > plan.roundNs()) {
       return;
     }
-    // Clients that share a media driver share a host, and so their partitions.
-    final long affected =
-        plan.hasSharedClientDriver() || random.nextBoolean() ? -1 : random.nextLong();
+
+    final long affected = random.nextBoolean() ? -1 : random.nextLong();
     final SimulatedNode leader = cluster.leader();
     final IntPredicate isUnreachable =
         switch (random.nextInt(4)) {
@@ -106,19 +99,6 @@ public final class UnreachableLeader {
       throw new SimulationFailure("a client lost its session although it could reach a follower");
     }
     clients.all().forEach(client -> client.keepSession(false));
-    relayUnreliably(leader, load);
-  }
-
-  /** Loses segments of the tunnels and back-pressures the relays, but leaves the leader alone. */
-  private void relayUnreliably(final SimulatedNode leader, final ClientLoad load) {
-    block((client, node) -> node == leader.id());
-    faults.restrict(
-        (from, to, message) -> !(message instanceof Message.Relay) || !random.chance(FAULT_SHARE));
-    clients.network().faults(0, 0, FAULT_SHARE, 0);
-    load.commit(UNRELIABLE_COMMANDS, "the tunnels began to lose segments");
-    clients.network().faults(0, 0, 0, 0);
-    faults.rejoin();
-    stop();
   }
 
   /** Every client knows the servers, but not necessarily the other members. */

@@ -41,7 +41,7 @@ final class GroupObserver implements Interceptor {
   private final SimulationPlan plan;
   private final SafetyChecker checker;
   private final SimulatedMachine machine;
-  private final Runnable onFollowing;
+
   private ReplicaGroup group;
   private ServiceState state;
   private ReplyCacheCheck replyCache;
@@ -53,22 +53,17 @@ final class GroupObserver implements Interceptor {
   private long chosenAtStart;
   private boolean isDiverged;
 
-  /**
-   * Creates an observer. Call {@link #attach} before the group starts.
-   *
-   * @param onFollowing is called before the group learns that it does not lead.
-   */
+  /** Creates an observer. Call {@link #attach} before the group starts. */
   GroupObserver(
       final SimulatedNode node,
       final SimulationPlan plan,
       final SafetyChecker checker,
-      final SimulatedMachine machine,
-      final Runnable onFollowing) {
+      final SimulatedMachine machine) {
     this.node = node;
     this.plan = plan;
     this.checker = checker;
     this.machine = machine;
-    this.onFollowing = onFollowing;
+
     clusterTime = checker.clusterTime().of(node);
   }
 
@@ -185,7 +180,7 @@ final class GroupObserver implements Interceptor {
           counters.count(ReplicaCounter.STEP_DOWNS);
         }
         reactions.onFollowing(leader, ballot);
-        onFollowing.run();
+
         target.onFollowing(leader, ballot);
       }
 

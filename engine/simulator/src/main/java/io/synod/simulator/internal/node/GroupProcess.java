@@ -34,6 +34,7 @@ import java.util.Map;
 public final class GroupProcess implements NodeProcess, ErrorLog, CommitTracer {
   private final SimulatedNode node;
   private final SafetyChecker checker;
+  private final ClientNetwork clients;
   private final Metrics metrics = new Metrics();
   private final Map<String, Long> totals;
   private final GroupObserver observer;
@@ -60,11 +61,12 @@ public final class GroupProcess implements NodeProcess, ErrorLog, CommitTracer {
       final SeededRandom random) {
     this.node = node;
     this.checker = checker;
+    this.clients = clients;
     this.totals = totals;
     final int id = node.id();
     final SimulatedDisk disk = node.disk();
-    final ClientNetwork.NodeTransport transport = clients.channels(id);
-    observer = new GroupObserver(node, plan, checker, machine, () -> clients.onFollowing(id));
+
+    observer = new GroupObserver(node, plan, checker, machine);
     final SnapshotDirectory snapshots = openSnapshots(plan);
     node.restored(snapshots.newestInstance());
     group =
@@ -82,7 +84,7 @@ public final class GroupProcess implements NodeProcess, ErrorLog, CommitTracer {
                 node::wallNs,
                 random.split(),
                 node.peers(),
-                transport,
+                clients.start(id),
                 disk,
                 snapshots,
                 name -> disk.createWorker(name, random.split()),
@@ -94,7 +96,6 @@ public final class GroupProcess implements NodeProcess, ErrorLog, CommitTracer {
     disk.closeWithProcess(group);
     node.peers().registerMetrics(metrics);
     observer.attach(group);
-    transport.start(group.frontend());
   }
 
   /** The process of a node that is up. */
@@ -179,6 +180,7 @@ public final class GroupProcess implements NodeProcess, ErrorLog, CommitTracer {
 
   @Override
   public void onCrash() {
+    clients.onCrash(node.id());
     if (isStarted) {
       addMetricsTo(totals);
     }

@@ -1,6 +1,5 @@
 package io.synod.simulator.internal.plan;
 
-import io.synod.codec.internal.frame.MessageKeys;
 import io.synod.paxos.internal.ClusterTerms;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.LeaseTerms;
@@ -481,22 +480,9 @@ public record SimulationPlan(
     return oneIn(3, "gathered arrivals");
   }
 
-  /**
-   * Returns the keys with which messages are signed, or null in the three runs of four without
-   * signatures.
-   */
-  public MessageKeys keys() {
-    return oneIn(4, "signatures") ? new MessageKeys(List.of("0123456789abcdef".repeat(4))) : null;
-  }
-
   /** In every second run, members tell a caller that they do not list only about its removal. */
   public boolean membersUseTls() {
     return oneIn(2, "tls between members");
-  }
-
-  /** In one run of 16, the network does not report losses between clients and nodes. */
-  public boolean hasSilentClientLosses() {
-    return oneIn(16, "silent losses");
   }
 
   /**
@@ -505,11 +491,6 @@ public record SimulationPlan(
    */
   public double clientRestartRate() {
     return oneIn(4, "client restarts") ? 0.03 : 0.004;
-  }
-
-  /** In one run of four, the clients share their search for the leader. */
-  public boolean hasSharedClientDriver() {
-    return oneIn(4, "shared driver");
   }
 
   /** Returns the maximum number of bytes with which clients pad some of their values. */

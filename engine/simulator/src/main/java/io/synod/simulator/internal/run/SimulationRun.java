@@ -191,7 +191,7 @@ public final class SimulationRun {
                 seeded),
         clients);
     faults = new FaultInjector(plan, cluster, clients, checker, random.split());
-    unreachableLeader = new UnreachableLeader(plan, cluster, clients, faults);
+    unreachableLeader = new UnreachableLeader(plan, cluster, clients);
     crashHints = new CrashHints(plan, cluster, faults);
     logOrder =
         new LogOrderCheck(machines, principals::name, plan.origin().terms().applicationVersion());

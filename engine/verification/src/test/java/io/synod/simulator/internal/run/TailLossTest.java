@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.ReplicaCounter;
 import io.synod.server.internal.wire.PeerStream;
-import io.synod.simulator.internal.client.ClientNetwork;
 import io.synod.simulator.internal.client.SimulatedClient;
+import io.synod.simulator.internal.client.SimulatedConnection;
 import io.synod.simulator.internal.cluster.DatagramLoss;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
 import io.synod.simulator.internal.plan.Fault;
@@ -147,7 +147,7 @@ class TailLossTest {
   }
 
   private static Predicate<Object> ofClient(final boolean isToNode) {
-    return stream -> stream instanceof ClientNetwork.Stream each && each.isToNode() == isToNode;
+    return stream -> stream instanceof SimulatedConnection.End each && each.isToNode() == isToNode;
   }
 
   private static SimulationPlan plan() {

@@ -160,8 +160,9 @@ public final class LoopbackCluster extends ProcessCluster {
     return new ClientContext()
         .clusterId(CLUSTER_ID)
         .ingressEndpoints(
-            IDS.stream().map(id -> endpoint(hosts, basePort, id).toString()).toArray(String[]::new))
-        .mtuLength(mtu);
+            IDS.stream()
+                .map(id -> endpoint(hosts, basePort, id).toString())
+                .toArray(String[]::new));
   }
 
   /** Writes the settings file of a node, and returns its path. */

@@ -201,6 +201,6 @@ class BackupCommandTest {
 
   private static SynodClient connect(final SumCluster cluster) {
     final int[] ids = cluster.connectedIds().stream().mapToInt(Integer::intValue).toArray();
-    return SynodClient.connect(cluster.clientContext(ids).mtuLength(8192));
+    return SynodClient.connect(cluster.clientContext(ids));
   }
 }

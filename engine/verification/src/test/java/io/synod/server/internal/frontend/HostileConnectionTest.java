@@ -1,0 +1,180 @@
+package io.synod.server.internal.frontend;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.synod.api.Authenticator;
+import io.synod.server.internal.config.NodeSettings;
+import io.synod.server.internal.frontend.ScriptedNode.Client;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks that a hostile client gets a refusal and harms no other. */
+class HostileConnectionTest {
+  private ScriptedNode node =
+      new ScriptedNode(settings -> settings.set(NodeSettings.SESSION_LIMIT, 8));
+
+  @Test
+  void shouldAcceptNoFrameBeforeAuthentication() {
+    assertEquals(List.of("MALFORMED"), node.accept(null).connect(1, 0, 1).take());
+  }
+
+  @Test
+  void shouldCloseAConnectionThatDoesNotAuthenticate() {
+    final Client client = node.accept(null);
+    node.pass(4900, () -> {});
+    assertFalse(client.isClosedByNode());
+    node.pass(300, () -> {});
+    assertTrue(client.isClosedByNode());
+  }
+
+  @Test
+  void shouldRefuseALongFrameAndALongCommand() {
+    final Client stranger = node.accept(null);
+    stranger.wire.send(new byte[5000]);
+    final Client client = node.admitted(null, 1).commit(1, ScriptedNode.LENGTH + 1);
+    assertEquals(List.of("TOO_LONG"), stranger.take());
+    assertEquals(List.of("TOO_LONG"), client.take());
+    node.pass(300, () -> {});
+    assertTrue(stranger.isClosedByNode() && client.isClosedByNode());
+  }
+
+  @Test
+  void shouldRequireCredentialsThatMatchTheCertificate() {
+    node =
+        new ScriptedNode(
+            settings ->
+                settings.authenticator(
+                    (credentials, challenge) ->
+                        new Authenticator.Authenticated(
+                            new String(credentials, StandardCharsets.UTF_8))));
+    assertEquals(List.of("NOT_AUTHENTICATED"), node.accept("bob").authenticate("ann").take());
+    assertEquals("bob", node.accept("bob").authenticate("bob").connection.principal);
+    assertEquals("bob", node.accept("bob").authenticate("").connection.principal);
+    assertEquals("ann", node.accept(null).authenticate("ann").connection.principal);
+  }
+
+  @Test
+  void shouldBoundTheCallsOfTheAuthenticatorForOneConnection() {
+    node =
+        new ScriptedNode(
+            settings ->
+                settings.authenticator(
+                    (credentials, challenge) -> new Authenticator.Challenged(new byte[1])));
+    final Client client = node.accept(null);
+    IntStream.range(0, 100).forEach(i -> client.authenticate(""));
+    assertEquals(9, client.responses.size());
+    assertEquals("NOT_AUTHENTICATED", client.responses.get(8));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"silent", "idle", "reading"})
+  void shouldAdmitAndKeepASessionDuringAFloodOfConnections(final String kind) {
+    final Client early = node.admitted("ann", 1);
+    final Client standby = node.client("bob");
+    for (int i = 0; i < 400; i++) {
+      final Client flood = node.accept("eve");
+      if (!kind.equals("silent")) {
+        flood.authenticate("");
+      }
+      if (kind.equals("reading")) {
+        flood.connectReadOnly();
+      }
+    }
+    assertEquals(List.of("COMMAND 1"), node.admitted("cyd", 2).commit(1, 1).take());
+    assertEquals(List.of("COMMAND 1"), early.commit(1, 1).take());
+    assertFalse(standby.isClosedByNode());
+    assertTrue(node.frontend.counts().overLimit > 0);
+  }
+
+  @Test
+  void shouldBoundTheSessionsAndConnectionsOfAPrincipal() {
+    node = new ScriptedNode(settings -> settings.set(NodeSettings.SESSION_LIMIT_PER_PRINCIPAL, 1));
+    node.admitted("eve", 1);
+    assertEquals(List.of("LIMIT"), node.client("eve").connect(2, 0, 1).take());
+    final long open =
+        IntStream.range(0, 200)
+            .mapToObj(i -> node.client("eve"))
+            .filter(each -> !each.isClosedByNode())
+            .count();
+    assertEquals(ConnectionLimits.maxConnections(1) - 2, open);
+    node.admitted("ann", 3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"request.rate.limit", "request.rate.limit.per.principal"})
+  void shouldLimitTheRateOverAllConnections(final String setting) {
+    node = new ScriptedNode(settings -> settings.set(setting, "100"));
+    final List<Client> greedy = List.of(node.admitted("eve", 1), node.admitted("eve", 2));
+    final Client other = node.admitted("ann", 3);
+    for (int sequence = 1; sequence <= 500; sequence++) {
+      for (final Client client : greedy) {
+        client.wire.commands(sequence, 0, List.of(new byte[1]));
+      }
+    }
+    node.pass(3000, node::choose);
+    assertEquals(300, node.applier.commands(), 15);
+    assertEquals(setting.endsWith("principal"), !other.commit(1, 1).take().isEmpty());
+
+    node.pass(9000, node::choose);
+    assertEquals(1001, node.applier.commands());
+  }
+
+  @Test
+  void shouldDeliverEveryReplyInOrderToAClientThatReadsLate() {
+    node =
+        new ScriptedNode(
+            settings ->
+                settings
+                    .set(NodeSettings.MAX_REPLY_LENGTH, 1024)
+                    .set(NodeSettings.REPLY_BUFFER_LENGTH, 4096));
+    final Client client = node.admitted(null, 1);
+    client.stream.other().writeCredit = 0;
+    client.wire.commands(1, 0, Collections.nCopies(15, new byte[1000]));
+    node.pass(500, node::choose);
+    assertTrue(client.connection.channel.output().size() <= 4096);
+
+    client.stream.other().writeCredit = Long.MAX_VALUE;
+    node.pass(500, () -> {});
+    assertEquals(
+        IntStream.rangeClosed(1, 15).mapToObj(i -> "COMMAND " + i).toList(), client.take());
+  }
+
+  @Test
+  void shouldStopReadingAndThenEvictAClientThatNeverReads() {
+    final Client deaf = node.admitted("eve", 1);
+    final Client other = node.admitted("ann", 2);
+    deaf.stream.other().writeCredit = 0;
+    deaf.commit(1, 1).commit(2, 1);
+    assertEquals(1, node.applier.commands());
+    node.pass(3000, deaf.wire::keepAlive);
+    assertTrue(deaf.isClosedByNode());
+    assertTrue(node.warnings.get(0).contains("does not read its replies"), node.warnings::toString);
+    assertEquals(List.of("COMMAND 1"), other.commit(1, 1).take());
+  }
+
+  @Test
+  void shouldBoundTheMemoryOfFramesThatAreNeverCompleted() {
+    node = new ScriptedNode(settings -> settings);
+    final Client other = node.admitted("ann", 1);
+    final List<Client> slow = IntStream.range(0, 200).mapToObj(i -> node.client("eve")).toList();
+    for (final Client client : slow) {
+      client.stream.writeCredit = 15_000;
+      client.wire.send(new byte[16_000]);
+    }
+    node.run();
+    final long share =
+        ConnectionLimits.inputBudget(ScriptedNode.LENGTH)
+            / ConnectionLimits.PRINCIPAL_SHARE_DIVISOR;
+    assertTrue(slow.get(0).connection.quota.input.used() <= share);
+    assertEquals(List.of("COMMAND 1"), other.commit(1, 1000).take());
+    node.pass(3000, () -> {});
+    assertTrue(slow.get(0).isClosedByNode());
+  }
+}
