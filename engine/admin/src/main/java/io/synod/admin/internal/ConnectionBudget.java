@@ -1,12 +1,9 @@
 package io.synod.admin.internal;
 
-import java.net.InetAddress;
+import io.synod.server.internal.runtime.FairShare;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.EndPoint;
 
@@ -24,12 +21,7 @@ final class ConnectionBudget implements Connection.Listener {
   private static final long BYTES_PER_CONNECTION = 64 * 1024;
   private static final long MAX_BYTES = MAX_CONNECTIONS * BYTES_PER_CONNECTION;
 
-  private record Charge(InetAddress address, long bytes) {}
-
-  /** Ordered from the least to the most recently used socket. */
-  private final Map<EndPoint, Charge> charges = new LinkedHashMap<>();
-
-  private long totalBytes;
+  private final FairShare<EndPoint> charges = new FairShare<>();
 
   @Override
   public void onOpened(final Connection connection) {
@@ -59,38 +51,21 @@ final class ConnectionBudget implements Connection.Listener {
   }
 
   private synchronized void release(final EndPoint socket) {
-    final Charge charge = charges.remove(socket);
-    totalBytes -= charge == null ? 0 : charge.bytes();
+    charges.remove(socket);
   }
 
   private synchronized List<EndPoint> update(final EndPoint socket, final long unsentBytes) {
     release(socket);
     if (socket.isOpen() && socket.getRemoteSocketAddress() instanceof InetSocketAddress remote) {
-      final Charge charge = new Charge(remote.getAddress(), BYTES_PER_CONNECTION + unsentBytes);
-      charges.put(socket, charge);
-      totalBytes += charge.bytes();
+      charges.put(
+          socket, FairShare.partyOf(remote.getAddress()), BYTES_PER_CONNECTION + unsentBytes);
     }
     final List<EndPoint> evicted = new ArrayList<>();
-    while (totalBytes > MAX_BYTES && charges.size() > 1) {
-      final EndPoint victim = victim();
+    while (charges.total() > MAX_BYTES && charges.items().size() > 1) {
+      final EndPoint victim = charges.victim();
       release(victim);
       evicted.add(victim);
     }
     return evicted;
-  }
-
-  private EndPoint victim() {
-    final Map<InetAddress, Long> bytesByAddress = new HashMap<>();
-    charges.values().forEach(c -> bytesByAddress.merge(c.address(), c.bytes(), Long::sum));
-    EndPoint victim = null;
-    long maxBytes = 0;
-    for (final Map.Entry<EndPoint, Charge> entry : charges.entrySet()) {
-      final long bytes = bytesByAddress.get(entry.getValue().address());
-      if (bytes > maxBytes) {
-        maxBytes = bytes;
-        victim = entry.getKey();
-      }
-    }
-    return victim;
   }
 }

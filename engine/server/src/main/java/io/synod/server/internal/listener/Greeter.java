@@ -14,10 +14,12 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Accepts connections and takes them through the greeting and the TLS handshake.
@@ -59,7 +61,11 @@ final class Greeter extends SelectorLoop {
   private final ServerSocketChannel server;
   private final SelectionKey serverKey;
   private final Forwarder forwarder;
-  private final FairShare<Caller> callers = new FairShare<>();
+
+  /** The callers that have not sent their hello yet, or have been refused. */
+  private final FairShare<Caller> greetings = new FairShare<>();
+
+  private final FairShare<Caller> handshakes = new FairShare<>();
   private final ByteBuffer scratch = ByteBuffer.allocate(MAX_DISCARDED);
 
   /** The handshakes that wait for this thread. The first party has the next turn. */
@@ -98,7 +104,7 @@ final class Greeter extends SelectorLoop {
       }
       handshake(caller);
     }
-    unfinished = callers.total();
+    unfinished = greetings.total() + handshakes.total();
   }
 
   @Override
@@ -107,7 +113,7 @@ final class Greeter extends SelectorLoop {
     if (port.certificates != null) {
       port.certificates.onTick(nowNs);
     }
-    for (final Caller caller : callers.items()) {
+    for (final Caller caller : callers()) {
       if (caller.ageMs() >= port.limits.handshakeTimeoutMs()) {
         evict(caller, "it took more than " + port.limits.handshakeTimeoutMs() + " ms");
       }
@@ -116,7 +122,11 @@ final class Greeter extends SelectorLoop {
 
   @Override
   protected void onClose() {
-    callers.items().forEach(this::drop);
+    callers().forEach(this::drop);
+  }
+
+  private List<Caller> callers() {
+    return Stream.concat(greetings.items().stream(), handshakes.items().stream()).toList();
   }
 
   private void onReady(final SelectionKey key) {
@@ -142,8 +152,8 @@ final class Greeter extends SelectorLoop {
             "cannot accept connections for now: "
                 + e.getMessage()
                 + "; if the process has too many open files, raise its limit (ulimit -n)");
-        if (callers.total() > 0) {
-          evict(callers.victim(), "the process has no descriptor left");
+        if (greetings.total() > 0) {
+          evict(greetings.victim(), "the process has no descriptor left");
         }
         return;
       }
@@ -163,9 +173,6 @@ final class Greeter extends SelectorLoop {
       serve(caller);
     } catch (final IOException e) {
       drop(caller);
-    }
-    if (callers.total() > port.limits.unfinished()) {
-      evict(callers.victim(), "its address has the most of too many unfinished connections");
     }
   }
 
@@ -254,7 +261,8 @@ final class Greeter extends SelectorLoop {
       return false;
     }
     // In a storm of honest callers, a newcomer must not displace a handshake that will finish.
-    final Caller victim = callers.total() >= port.limits.unfinished() ? callers.victim() : null;
+    final Caller victim =
+        handshakes.total() >= port.limits.unfinished() ? handshakes.victim() : null;
     if (victim != null
         && victim.party.equals(new Party(caller.party.address(), service))
         && (runnable.containsKey(victim.party)
@@ -324,9 +332,6 @@ final class Greeter extends SelectorLoop {
   private void refuse(final Caller caller, final Status status) throws IOException {
     caller.channel.write(port.welcome(status));
     linger(caller);
-    if (callers.total() > port.limits.unfinished()) {
-      drop(caller);
-    }
   }
 
   /** Closing a socket with unread input sends a reset, which can destroy the refusal. */
@@ -344,7 +349,12 @@ final class Greeter extends SelectorLoop {
 
   private void join(final Caller caller, final Service service) {
     caller.party = new Party(FairShare.partyOf(caller.channel.socket().getInetAddress()), service);
-    callers.put(caller, caller.party, 1);
+    final FairShare<Caller> stage = service == null ? greetings : handshakes;
+    (service == null ? handshakes : greetings).remove(caller);
+    stage.put(caller, caller.party, 1);
+    if (stage.total() > port.limits.unfinished()) {
+      evict(stage.victim(), "its address has the most of too many unfinished connections");
+    }
   }
 
   private void evict(final Caller caller, final String reason) {
@@ -360,7 +370,8 @@ final class Greeter extends SelectorLoop {
   }
 
   private void forget(final Caller caller) {
-    callers.remove(caller);
+    greetings.remove(caller);
+    handshakes.remove(caller);
     runnable.computeIfPresent(
         caller.party, (party, queue) -> queue.remove(caller) && queue.isEmpty() ? null : queue);
     if (caller.key != null) {

@@ -6,7 +6,7 @@ import java.lang.management.ManagementFactory;
 /**
  * The limits of a node's TCP port.
  *
- * @param unfinished the most connections in the greeting or the TLS handshake.
+ * @param unfinished the most connections in the greeting, and again in the TLS handshake.
  * @param connections the most connections that the services hold. Members have room beyond that.
  * @param forwarded the most forwarded connections. Each takes two descriptors.
  * @param handshakeTimeoutMs the time for the greeting and the handshake together.
@@ -48,9 +48,9 @@ public record ListenerLimits(
       final int wanted, final long silenceTimeoutMs, final long descriptors, final long heapBytes) {
     final long spare = Math.max(descriptors / 4, descriptors - RESERVED_DESCRIPTORS - MEMBER_ROOM);
     final long fitHeap = heapBytes / 8 / BYTES_PER_CONNECTION;
-    final long unfinished = Math.min(Math.min(MAX_UNFINISHED, fitHeap), spare / 6);
+    final long unfinished = Math.min(Math.min(MAX_UNFINISHED, fitHeap), spare / 12);
     final long forwarded = Math.min(Math.min(wanted, 2 * fitHeap), spare / 6);
-    final long connections = Math.min(wanted, spare - unfinished - 2 * forwarded);
+    final long connections = Math.min(wanted, spare - 2 * unfinished - 2 * forwarded);
     return new ListenerLimits(
         (int) unfinished,
         (int) connections,

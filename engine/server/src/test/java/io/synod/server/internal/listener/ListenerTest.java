@@ -1,0 +1,295 @@
+package io.synod.server.internal.listener;
+
+import static io.synod.client.internal.protocol.Service.MEMBER;
+import static io.synod.client.internal.protocol.Service.SESSION;
+import static io.synod.server.internal.listener.TestPort.CLUSTER;
+import static io.synod.server.internal.listener.TestPort.ROOMY;
+import static io.synod.server.internal.listener.TestPort.await;
+import static io.synod.server.internal.listener.TestPort.awaitFailure;
+import static io.synod.server.internal.listener.TestPort.greet;
+import static io.synod.server.internal.listener.TestPort.transfer;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.synod.client.internal.net.SocketStream;
+import io.synod.client.internal.protocol.Greeting;
+import io.synod.client.internal.protocol.Greeting.Status;
+import io.synod.client.internal.tls.Identity.Role;
+import io.synod.client.internal.tls.TestAuthority;
+import io.synod.client.internal.tls.TlsContext;
+import io.synod.server.internal.metrics.Metric;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import javax.net.ssl.SSLSocket;
+import org.agrona.CloseHelper;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Attacks the listener through real sockets. */
+@Timeout(120)
+class ListenerTest {
+  private static final Greeting HELLO = Greeting.hello(SESSION, 0, CLUSTER);
+  private static final long NEVER = 600_000;
+
+  @TempDir private Path directory;
+  private TestAuthority authority;
+  private TlsContext client;
+  private TestPort port;
+
+  @AfterEach
+  void closePort() {
+    CloseHelper.close(port);
+  }
+
+  private void listen(final ListenerLimits limits) throws IOException {
+    authority = new TestAuthority(directory, CLUSTER);
+    client = authority.context(Role.CLIENT, "app");
+    port = new TestPort(1, authority.context(Role.MEMBER, "a:1"), limits);
+  }
+
+  @Test
+  void shouldEndASilentOrTricklingCallerAtTheDeadline() throws Exception {
+    listen(new ListenerLimits(16, 16, 16, 500, NEVER));
+    final Socket silent = port.socket(1);
+    final Socket trickling = port.socket(1);
+    assertEquals(Status.TLS, greet(trickling, HELLO).status());
+    trickling.getOutputStream().write(new byte[] {22, 3, 3, 0x40, 0});
+    assertThrows(
+        IOException.class,
+        () -> {
+          for (int i = 0; i < 0x3000; i++) {
+            trickling.getOutputStream().write(1);
+            Thread.sleep(10);
+          }
+        });
+    assertEquals(-1, silent.getInputStream().read());
+    await(() -> port.metric(Metric.CONNECTIONS_REFUSED) == 2);
+    port.awaitWarning("took more than 500 ms");
+  }
+
+  /** The flood comes from the honest callers' own address, and never sends a byte. */
+  @Test
+  void shouldAdmitHonestCallersDuringAFloodOfSilentOnes() throws Exception {
+    listen(new ListenerLimits(16, 16, 16, NEVER, NEVER));
+    final Socket slow = port.socket(1);
+    greet(slow, HELLO);
+    for (int i = 0; i < 300; i++) {
+      port.socket(1);
+    }
+    transfer(port.open(SESSION, 0, client), port.take(), 1000);
+    secure(slow).startHandshake();
+    port.take();
+    assertTrue(port.metric(Metric.CONNECTIONS_UNFINISHED) <= 2 * 16);
+  }
+
+  @Test
+  void shouldAdmitMembersAndOtherAddressesWhileStalledHandshakesFillTheLimit() throws Exception {
+    listen(new ListenerLimits(16, 16, 16, NEVER, NEVER));
+    for (int i = 0; i < 100; i++) {
+      assertEquals(i < 16 ? Status.TLS : Status.BUSY, greet(port.socket(1), HELLO).status());
+    }
+
+    transfer(port.open(MEMBER, 0, authority.context(Role.MEMBER, "b:1")), port.take(), 1000);
+    final Socket other = port.socket(2);
+    assertEquals(Status.TLS, greet(other, HELLO).status());
+    secure(other).startHandshake();
+    assertEquals("127.0.0.2", port.take().remoteHost());
+  }
+
+  /** The parties take turns, so a member does not wait for all handshakes that came before it. */
+  @Test
+  void shouldLetAMemberOvertakeAStormOfHandshakes() throws Exception {
+    listen(ROOMY);
+    final TlsContext member = authority.context(Role.MEMBER, "b:1");
+    port.open(MEMBER, 0, member);
+    final byte[] clientHello = clientHello();
+    final List<Socket> storm = new ArrayList<>();
+    for (int i = 0; i < 1000; i++) {
+      storm.add(port.socket(1));
+      greet(storm.get(i), HELLO);
+    }
+    for (final Socket socket : storm) {
+      socket.getOutputStream().write(clientHello);
+    }
+    port.open(MEMBER, 0, member);
+    int unanswered = 0;
+    for (final Socket socket : storm) {
+      unanswered += socket.getInputStream().available() == 0 ? 1 : 0;
+    }
+    assertTrue(unanswered > 0);
+  }
+
+  @Test
+  void shouldKeepRoomForMembersAtTheLimitOfConnections() throws Exception {
+    port = new TestPort(1, null, new ListenerLimits(16, 2, 16, NEVER, NEVER));
+    port.open(SESSION, 0, null);
+    port.open(SESSION, 0, null);
+    final SocketStream first = port.take();
+    final SocketStream surplus = port.connect(SESSION, 0, null);
+    assertTrue(awaitFailure(surplus).contains("too many connections"));
+    assertFalse(surplus.isRefused());
+    port.take();
+    port.open(MEMBER, 0, null);
+    port.take().close();
+    first.close();
+    port.open(SESSION, 0, null);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {256, 1024, 4096, 20_000, 1 << 20})
+  void shouldLeaveDescriptorsForTheJournal(final long descriptors) {
+    final ListenerLimits limits = ListenerLimits.of(30_000, NEVER, descriptors, 1L << 30);
+    final long used = 2L * limits.unfinished() + limits.connections() + 2L * limits.forwarded();
+    assertTrue(descriptors - used >= Math.min(512, descriptors * 3 / 4), limits::toString);
+    assertTrue(limits.connections() >= used / 2 && limits.unfinished() > 0, limits::toString);
+    assertTrue(descriptors < 20_000 || limits.connections() >= 10_000, limits::toString);
+  }
+
+  @Test
+  void shouldSendHttpAndBareTlsToTheAdminApi() throws Exception {
+    listen(ROOMY);
+    final Socket http = port.socket(1);
+    http.getOutputStream()
+        .write("GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(US_ASCII));
+    final String answer = new String(http.getInputStream().readAllBytes(), US_ASCII);
+    assertTrue(
+        answer.startsWith("HTTP/1.1 400") && answer.endsWith("the admin API is at port 9001\n"),
+        answer);
+
+    assertThrows(IOException.class, secure(port.socket(1))::startHandshake);
+    port.awaitWarning("refused TLS without a greeting from 127.0.0.1");
+  }
+
+  @Test
+  void shouldAnswerAnotherVersionWithItsOwn() throws Exception {
+    listen(ROOMY);
+    assertEquals(
+        Greeting.welcome(Status.WRONG_VERSION, 1, CLUSTER),
+        greet(port.socket(1), new Greeting(2, 1, 0, CLUSTER)));
+    assertEquals(
+        Status.NOT_OFFERED, greet(port.socket(1), new Greeting(1, 9, 0, CLUSTER)).status());
+  }
+
+  /**
+   * Each side trusts both authorities, so only the name in the certificate tells the clusters
+   * apart.
+   */
+  @Test
+  void shouldRefuseACertificateOfAnotherCluster() throws Exception {
+    final TestAuthority other = new TestAuthority(directory.resolve("other"), CLUSTER + 1);
+    authority = new TestAuthority(directory, CLUSTER);
+    final Path node = authority.issue(Role.MEMBER, "a:1");
+    final Path stranger = other.issue(Role.CLIENT, "app");
+    for (final Path party : List.of(node, stranger)) {
+      TestAuthority.write(
+          party, TlsContext.AUTHORITIES_FILE, authority.certificate() + other.certificate());
+    }
+    port = new TestPort(1, TlsContext.of(node), ROOMY);
+    final SocketStream stream = port.connect(SESSION, 0, TlsContext.of(stranger));
+    assertTrue(awaitFailure(stream).contains("cluster 7"), stream.failure());
+    assertTrue(stream.isRefused());
+    assertNull(port.accepted.poll());
+  }
+
+  @Test
+  void shouldSurviveDamagedGreetingsAndHandshakes() throws Exception {
+    listen(ROOMY);
+    final byte[] clientHello = clientHello();
+    final byte[] valid =
+        ByteBuffer.allocate(Greeting.LENGTH + clientHello.length)
+            .put(HELLO.encode())
+            .put(clientHello)
+            .array();
+    final Random random = new Random(1);
+    for (int i = 0; i < 500; i++) {
+      final byte[] bytes = Arrays.copyOf(valid, 1 + random.nextInt(2 * valid.length));
+      for (int k = random.nextInt(3); k >= 0; k--) {
+        bytes[random.nextInt(Math.min(bytes.length, 8 << random.nextInt(7)))] =
+            (byte) random.nextInt();
+      }
+      try (Socket socket = port.socket(1)) {
+        socket.getOutputStream().write(bytes);
+        socket.shutdownOutput();
+        socket.getInputStream().readAllBytes();
+      }
+    }
+    await(() -> port.metric(Metric.CONNECTIONS_UNFINISHED) == 0);
+    assertEquals(0, port.listener.connections());
+    transfer(port.open(SESSION, 0, client), port.take(), 1000);
+  }
+
+  @Test
+  void shouldAcceptAgainAfterTheProcessHadNoDescriptorLeft() throws Exception {
+    final Path log = directory.resolve("log");
+    final String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    final Process child =
+        new ProcessBuilder(
+                "sh",
+                "-c",
+                "ulimit -n 600 && exec \"$0\" -cp \"$1\" \"$2\"",
+                java,
+                System.getProperty("java.class.path"),
+                WithoutDescriptors.class.getName())
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile())
+            .start();
+    try {
+      assertEquals(0, child.waitFor(), Files.readString(log));
+    } finally {
+      child.destroyForcibly();
+    }
+  }
+
+  /** Uses up the descriptors of its own process while a caller waits in the backlog. */
+  static final class WithoutDescriptors {
+    private WithoutDescriptors() {}
+
+    public static void main(final String[] arguments) throws Exception {
+      try (TestPort port = new TestPort(1, null, ROOMY)) {
+        // No class can be loaded from a directory later.
+        transfer(port.open(SESSION, 0, null), port.take(), 1);
+        port.onWarning("ready");
+        port.awaitWarning("ready");
+        final List<SocketChannel> hoard = new ArrayList<>();
+        try {
+          while (true) {
+            hoard.add(SocketChannel.open());
+          }
+        } catch (final IOException full) {
+          hoard.remove(0).close();
+        }
+        final SocketStream caller = port.connect(SESSION, 0, null);
+        port.awaitWarning("ulimit -n");
+        CloseHelper.closeAll(hoard);
+        await(caller::advance);
+        transfer(caller, port.take(), 1000);
+      }
+    }
+  }
+
+  private SSLSocket secure(final Socket socket) throws IOException {
+    return (SSLSocket) client.sslContext().getSocketFactory().createSocket(socket, "a", 1, true);
+  }
+
+  private byte[] clientHello() throws IOException {
+    final ByteBuffer record = ByteBuffer.allocate(1 << 15);
+    client.newClientEngine().wrap(ByteBuffer.allocate(0), record);
+    return Arrays.copyOf(record.array(), record.position());
+  }
+}
