@@ -36,6 +36,9 @@ public final class SocketStream implements ByteStream {
       return false;
     }
 
+    /** Reports that a peer's certificate has been banned for an attack. */
+    default void onBanned(final Identity peer) {}
+
     /** Closes the connected channel of a stream that has been closed. */
     default void release(final SocketChannel channel) {
       CloseHelper.quietClose(channel);
@@ -183,6 +186,9 @@ public final class SocketStream implements ByteStream {
 
   @Override
   public int read(final ByteBuffer target) {
+    if (peer != null && tlsContext.revocations().isBanned(peer)) {
+      end("the certificate of " + peer + " is banned", true);
+    }
     if (isReady()) {
       try {
         final int length = tls == null ? channel.read(target) : tls.read(target);
@@ -344,6 +350,10 @@ public final class SocketStream implements ByteStream {
 
   private void onFault(final Exception cause) {
     if (cause instanceof SSLException fault) {
+      if (tls.isAbused()) {
+        tlsContext.revocations().ban(peer);
+        owner.onBanned(peer);
+      }
       tls.sendAlert();
       end(explain(fault), fault instanceof SSLHandshakeException);
     } else if (cause instanceof EOFException) {

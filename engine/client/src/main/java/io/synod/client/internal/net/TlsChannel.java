@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ByteChannel;
 import java.util.concurrent.TimeUnit;
+import javax.crypto.BadPaddingException;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLException;
@@ -16,6 +17,11 @@ import javax.net.ssl.SSLException;
 /** TLS 1.3 on a non-blocking channel. Every call does a bounded amount of work. */
 final class TlsChannel {
   private static final int HEADER_LENGTH = 5;
+  private static final int MAX_VALID_LENGTH = HEADER_LENGTH + (1 << 14) + 256;
+
+  /** The type and the version with which every encrypted record begins. */
+  private static final int ENCRYPTED_PREFIX = 0x170303;
+
   private static final int MAX_RECORDS_PER_READ = 64;
 
   /**
@@ -26,7 +32,10 @@ final class TlsChannel {
 
   private static final int CONTROL_BURST = 16;
 
-  /** A node expects one key update in a record, with a little padding. */
+  /**
+   * A node expects one key update in a record, with a little padding. The JDK performs all that a
+   * record holds in one call, and a record's type is not known before that call.
+   */
   private static final int MAX_CONTROL_LENGTH = 512;
 
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
@@ -39,6 +48,7 @@ final class TlsChannel {
   private ByteBuffer unread;
   private ByteBuffer unsent;
 
+  private boolean isAbused;
   private long controlDueNs = System.nanoTime();
 
   TlsChannel(final ByteChannel channel, final SSLEngine engine) throws SSLException {
@@ -49,6 +59,11 @@ final class TlsChannel {
 
   SSLEngine engine() {
     return engine;
+  }
+
+  /** Returns true if the verified peer has sent a record that can only be meant to stall a node. */
+  boolean isAbused() {
+    return isAbused;
   }
 
   /** Advances the handshake, and returns true if it is complete. */
@@ -138,8 +153,23 @@ final class TlsChannel {
       throws IOException {
     final int length = recordLength(in);
     final boolean fits = length <= target.remaining();
-    if (unwrap(in, fits ? target : buffers.decrypted.clear()) == 0) {
-      limitControlRecords(length);
+    if (length > MAX_VALID_LENGTH
+        || length == HEADER_LENGTH
+        || in.getInt(in.position()) >>> Byte.SIZE != ENCRYPTED_PREFIX) {
+      throw new SSLException("a record has an invalid header");
+    }
+    final boolean mustHoldData = length > MAX_CONTROL_LENGTH && !engine.getUseClientMode();
+    final int produced;
+    try {
+      produced = unwrap(in, fits ? target : buffers.decrypted.clear());
+    } catch (final SSLException e) {
+      // Anybody on the path can cause a wrong tag, so that is not held against the peer.
+      isAbused = mustHoldData && !(e.getCause() instanceof BadPaddingException);
+      throw e;
+    }
+    if (produced == 0) {
+      isAbused = mustHoldData;
+      limitControlRecords();
       respond(buffers);
       return false;
     }
@@ -158,11 +188,10 @@ final class TlsChannel {
     return result.bytesProduced();
   }
 
-  private void limitControlRecords(final int length) throws SSLException {
+  private void limitControlRecords() throws SSLException {
     final long nowNs = System.nanoTime();
     controlDueNs = (controlDueNs - nowNs < 0 ? nowNs : controlDueNs) + CONTROL_INTERVAL_NS;
-    if (controlDueNs - nowNs > CONTROL_BURST * CONTROL_INTERVAL_NS
-        || (length > MAX_CONTROL_LENGTH && !engine.getUseClientMode())) {
+    if (isAbused || controlDueNs - nowNs > CONTROL_BURST * CONTROL_INTERVAL_NS) {
       throw new SSLException("the peer sends too many key updates or empty records");
     }
   }

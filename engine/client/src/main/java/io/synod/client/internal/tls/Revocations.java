@@ -1,6 +1,8 @@
 package io.synod.client.internal.tls;
 
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
@@ -9,6 +11,7 @@ import java.util.function.Supplier;
  */
 public final class Revocations {
   private volatile Supplier<List<Long>> source = List::of;
+  private final Set<Identity> banned = ConcurrentHashMap.newKeySet();
 
   /** Sets where the ids of the revoked certificates come from. Any thread may call the source. */
   public void follow(final Supplier<List<Long>> ids) {
@@ -23,6 +26,15 @@ public final class Revocations {
   /** Returns true if a party's certificate is revoked. This allocates unless none is. */
   public boolean isRevoked(final Identity party) {
     final List<Long> ids = ids();
-    return !ids.isEmpty() && ids.contains(party.certificateId());
+    return isBanned(party) || (!ids.isEmpty() && ids.contains(party.certificateId()));
+  }
+
+  /** Treats a certificate that was used in an attack as revoked, until this node restarts. */
+  public void ban(final Identity party) {
+    banned.add(party);
+  }
+
+  public boolean isBanned(final Identity party) {
+    return !banned.isEmpty() && banned.contains(party);
   }
 }

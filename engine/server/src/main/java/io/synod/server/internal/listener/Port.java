@@ -3,6 +3,7 @@ package io.synod.server.internal.listener;
 import io.synod.client.internal.net.SocketStream;
 import io.synod.client.internal.protocol.Greeting;
 import io.synod.client.internal.protocol.Service;
+import io.synod.client.internal.tls.Identity;
 import io.synod.client.internal.tls.TlsContext;
 import io.synod.server.internal.runtime.ErrorLog;
 import java.nio.ByteBuffer;
@@ -51,6 +52,14 @@ final class Port {
     @Override
     public boolean isIsolated() {
       return isIsolated;
+    }
+
+    @Override
+    public void onBanned(final Identity peer) {
+      log.onWarning(
+          "refuses the certificate of "
+              + peer
+              + " until it restarts, because its holder tried to stall the node with TLS key updates; revoke it with synod cert revoke");
     }
 
     @Override

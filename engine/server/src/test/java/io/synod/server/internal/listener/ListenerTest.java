@@ -23,6 +23,9 @@ import io.synod.client.internal.tls.TestAuthority;
 import io.synod.client.internal.tls.TlsContext;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
+import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
@@ -236,23 +239,107 @@ class ListenerTest {
 
   @Test
   void shouldAcceptAgainAfterTheProcessHadNoDescriptorLeft() throws Exception {
+    runChild(WithoutDescriptors.class);
+  }
+
+  @Test
+  void shouldBanACertificateThatPacksKeyUpdatesIntoOneRecord() throws Exception {
+    runChild(PackedKeyUpdates.class);
+  }
+
+  @Test
+  void shouldNotBanACertificateForARecordThatWasDamagedOnTheWay() throws Exception {
+    listen(ROOMY);
+    for (final int type : new int[] {20, 22, 23}) {
+      final SocketStream caller = port.open(SESSION, 0, client);
+      caller
+          .channel()
+          .write(ByteBuffer.allocate(5 + 1024).put(0, new byte[] {(byte) type, 3, 3, 4, 0}));
+      assertTrue(awaitFailure(port.take()).startsWith("TLS failed"));
+    }
+    transfer(port.open(SESSION, 0, client), port.take(), 1000);
+  }
+
+  private void runChild(final Class<?> main) throws Exception {
     final Path log = directory.resolve("log");
-    final String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     final Process child =
         new ProcessBuilder(
                 "sh",
                 "-c",
-                "ulimit -n 600 && exec \"$0\" -cp \"$1\" \"$2\"",
-                java,
+                "ulimit -n 600 && exec \"$@\"",
+                "sh",
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "--add-opens=java.base/sun.security.ssl=ALL-UNNAMED",
+                "-cp",
                 System.getProperty("java.class.path"),
-                WithoutDescriptors.class.getName())
+                main.getName(),
+                directory.toString())
             .redirectErrorStream(true)
             .redirectOutput(log.toFile())
             .start();
     try {
       assertEquals(0, child.waitFor(), Files.readString(log));
+      System.out.print(Files.readString(log));
     } finally {
       child.destroyForcibly();
+    }
+  }
+
+  /** No TLS library sends such a record, so this attacker reaches into the JDK. */
+  static final class PackedKeyUpdates {
+    private PackedKeyUpdates() {}
+
+    public static void main(final String[] arguments) throws Exception {
+      final ListenerTest test = new ListenerTest();
+      test.directory = Path.of(arguments[0]);
+      test.listen(ROOMY);
+      try (TestPort port = test.port) {
+        // The second record ends with a message that makes the engine throw.
+        for (final byte lastType : new byte[] {24, 99}) {
+          test.client = test.authority.context(Role.CLIENT, "attacker-" + lastType);
+          port.open(SESSION, 0, test.client);
+          final SocketStream sibling = port.take();
+          final Socket plain = port.socket(1);
+          greet(plain, HELLO);
+          final SSLSocket socket = test.secure(plain);
+          socket.startHandshake();
+          final SocketStream served = port.take();
+          send(socket, lastType);
+          final long startNs = System.nanoTime();
+          awaitFailure(served);
+          System.out.println(
+              "packed key updates took " + (System.nanoTime() - startNs) / 1_000_000 + " ms");
+          port.awaitWarning("certificate of client attacker-" + lastType);
+          assertTrue(awaitFailure(sibling).contains("banned"));
+          final SocketStream again = port.connect(SESSION, 0, test.client);
+          assertTrue(awaitFailure(again).contains("rejects"), again.failure());
+        }
+        transfer(
+            port.open(SESSION, 0, test.authority.context(Role.CLIENT, "app")), port.take(), 1000);
+      }
+    }
+
+    private static void send(final SSLSocket socket, final byte lastType) throws Exception {
+      final byte[] updates = new byte[5 * 3200];
+      for (int i = 0; i < updates.length; i += 5) {
+        updates[i] = i + 5 < updates.length ? 24 : lastType;
+        updates[i + 3] = 1;
+      }
+      final Object output = field(field(socket, "conContext"), "outputRecord");
+      final Method encode =
+          output
+              .getClass()
+              .getDeclaredMethod("encodeHandshake", byte[].class, int.class, int.class);
+      final Method flush = output.getClass().getDeclaredMethod("flush");
+      AccessibleObject.setAccessible(new Method[] {encode, flush}, true);
+      encode.invoke(output, updates, 0, updates.length);
+      flush.invoke(output);
+    }
+
+    private static Object field(final Object owner, final String name) throws Exception {
+      final Field field = owner.getClass().getDeclaredField(name);
+      field.setAccessible(true);
+      return field.get(owner);
     }
   }
 
