@@ -190,7 +190,8 @@ final class FailoverTrial extends SituationTrial {
         return 0;
       }
       try {
-        AdminClient.PLAIN.transferLeadership(system.cluster().endpoint(leader), successor);
+        AdminClient.PLAIN.transferLeadership(
+            system.cluster().endpoint(leader).adminApi(), successor);
         return awaitNewLeader(leader);
       } catch (final IOException e) {
         if (attempt == MAX_TRANSFER_ATTEMPTS) {
@@ -250,7 +251,7 @@ final class FailoverTrial extends SituationTrial {
 
   private NodeStatus status(final int id) {
     try {
-      return NodeStatus.of(AdminClient.PLAIN, system.cluster().endpoint(id));
+      return NodeStatus.of(AdminClient.PLAIN, system.cluster().endpoint(id).adminApi());
     } catch (final InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new UserException("interrupted", e);

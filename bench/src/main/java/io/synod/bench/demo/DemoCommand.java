@@ -242,7 +242,7 @@ public final class DemoCommand implements Callable<Integer> {
       final LoopbackCluster cluster, final Map<String, Object> results, final PrintWriter out)
       throws InterruptedException {
     final List<AdminClient.Hash> hashes =
-        StateHashes.await(cluster.endpoints(), cluster::checkAlive, out::println);
+        StateHashes.await(cluster.adminApis(), cluster::checkAlive, out::println);
     final boolean isEqual = StateHashes.areEqual(hashes);
     out.println(
         "State hashes are %s on all nodes at instance %,d:"

@@ -88,7 +88,7 @@ final class LiveDemo {
         final Failover failover =
             new Failover(cluster, flow.connection(), load.generator(), out::println);
         final List<String> nodes =
-            cluster.endpoints().stream().map(node -> "http://" + node + "/").toList();
+            cluster.endpoints().stream().map(node -> "http://" + node.adminApi() + "/").toList();
         server.start(
             () -> Map.of("nodes", nodes, "book", book.view(), "failover", failover.view()),
             failover::request);

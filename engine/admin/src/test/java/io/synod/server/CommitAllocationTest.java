@@ -211,7 +211,7 @@ class CommitAllocationTest {
         for (final String path : SCRAPED_PATHS) {
           final HttpURLConnection connection =
               (HttpURLConnection)
-                  URI.create("http://127.0.0.1:" + port + path).toURL().openConnection();
+                  URI.create("http://127.0.0.1:" + (port + 1) + path).toURL().openConnection();
           // A node on a busy host may briefly not be ready.
           final boolean isNotReady = path.equals("/ready") && connection.getResponseCode() == 503;
           try (InputStream body =
@@ -237,7 +237,7 @@ class CommitAllocationTest {
       final NodeContext context =
           new NodeContext()
               .bootstrap(true)
-              .set("http.port", feedBytes > 0 || scraper != null ? "auto" : "off")
+              .set("http.port", scraper != null ? "auto" : "off")
               .set("session.timeout.ms", Long.toString(TIMEOUT_MS))
               .feedMaxBytes(feedBytes)
               // Nine driver threads that spin would starve the measured thread.

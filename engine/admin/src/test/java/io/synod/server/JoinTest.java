@@ -63,11 +63,10 @@ class JoinTest {
       cluster.await(
           "the reason for waiting",
           () ->
-              get(cluster.endpoint(3), "/ready")
+              get(cluster.adminApi(3), "/ready")
                   .startsWith(
                       "503 {\"ready\":false,\"reason\":\"waits, because its address belongs to node 3"));
-      assertTrue(get(cluster.endpoint(3), "/health").startsWith("200 {\"live\":true"));
-      assertTrue(get(cluster.endpoint(3), "/feed?from=1").startsWith("503 "));
+      assertTrue(get(cluster.adminApi(3), "/health").startsWith("200 {\"live\":true"));
       final MembershipChange replace = new MembershipChange().replace(3, cluster.endpoint(3));
       cluster.await("the node to join", () -> joining.isDone() || tryChange(cluster, replace));
       try (SynodNode replacement = joining.get()) {
@@ -77,8 +76,8 @@ class JoinTest {
       cluster.change(replace);
       commit(cluster, 1, 2, 4);
       assertEquals(3, cluster.metric(4, Metric.CONFIGURATION));
-      cluster.await("readiness", () -> get(cluster.endpoint(3), "/ready").startsWith("200 "));
-      final String events = get(cluster.endpoint(1), "/v1/events?after=1");
+      cluster.await("readiness", () -> get(cluster.adminApi(3), "/ready").startsWith("200 "));
+      final String events = get(cluster.adminApi(1), "/v1/events?after=1");
       assertTrue(
           events.contains(
               "\"kind\":\"membership\",\"message\":\"applied membership configuration 2"),

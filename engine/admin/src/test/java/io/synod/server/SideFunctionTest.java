@@ -68,14 +68,13 @@ class SideFunctionTest {
   void shouldVoteWhileItsPortsAreTakenAndOpenThemLater() throws Exception {
     final List<AutoCloseable> taken =
         List.of(
-            new ServerSocket(port, 1, HOST),
             new ServerSocket(port + 1, 1, HOST),
             new DatagramSocket(port + 3, HOST),
             new DatagramSocket(port + 4, HOST));
     try {
       cluster.start(2, false, new EchoMachine());
       commit();
-      awaitWarnings("its HTTP server", "crash hints", "feed.channel", "messages from node 3");
+      awaitWarnings("its HTTP server", "messages from node 3");
     } finally {
       CloseHelper.closeAll(taken);
     }
@@ -83,7 +82,7 @@ class SideFunctionTest {
     cluster.start(3, false, new EchoMachine());
     cluster.await("no warning", () -> cluster.runner(2).warnings().isEmpty());
     final HttpRequest status =
-        HttpRequest.newBuilder(URI.create("http://" + cluster.endpoint(2) + "/v1/status")).build();
+        HttpRequest.newBuilder(URI.create("http://" + cluster.adminApi(2) + "/v1/status")).build();
     assertEquals(
         200,
         HttpClient.newHttpClient()

@@ -259,7 +259,7 @@ class StatusTest {
 
   private HttpResponse<String> get(final String path) throws Exception {
     return http.send(
-        HttpRequest.newBuilder(URI.create("http://" + ENDPOINT + path))
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:22401" + path))
             .timeout(Duration.ofSeconds(30))
             .build(),
         HttpResponse.BodyHandlers.ofString());

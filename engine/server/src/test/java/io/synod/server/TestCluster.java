@@ -1,6 +1,7 @@
 package io.synod.server;
 
 import io.synod.api.StateMachine;
+import io.synod.client.internal.protocol.Endpoint;
 import io.synod.server.common.Membership;
 import io.synod.server.common.StateHash;
 import io.synod.server.internal.host.InProcessCluster;
@@ -195,5 +196,10 @@ public final class TestCluster extends InProcessCluster {
           return hashes.stream().allMatch(hash -> hash.appliedThrough() == first);
         });
     return hashes;
+  }
+
+  /** Returns the default address of a node's admin API. */
+  public String adminApi(final int id) {
+    return Endpoint.parse(endpoint(id)).adminApi().toString();
   }
 }

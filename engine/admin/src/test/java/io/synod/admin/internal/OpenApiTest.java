@@ -154,7 +154,7 @@ class OpenApiTest {
   private JsonNode call(final int node, final int status, final String request, final String body)
       throws IOException {
     final String[] parts = request.split(" ", 2);
-    final URI uri = URI.create("http://" + cluster.endpoint(node) + parts[1]);
+    final URI uri = URI.create("http://" + cluster.adminApi(node) + parts[1]);
     final CompletableFuture<HttpResponse<String>> pending =
         http.sendAsync(
             HttpRequest.newBuilder(uri)

@@ -207,7 +207,7 @@ final class MembershipScenario {
   private static boolean isIn(final int host, final int configuration) throws InterruptedException {
     try {
       return AdminClient.PLAIN
-              .get(Testbed.endpoint(host), "/v1/members?probe=false")
+              .get(Testbed.endpoint(host).adminApi(), "/v1/members?probe=false")
               .get("number")
               .getAsInt()
           <= configuration;

@@ -124,7 +124,7 @@ final class Monitor {
           hashes.clear();
           for (final int id : testbed.nodes().stream().filter(topology::isLearner).toList()) {
             try {
-              hashes.add(client.stateHash(Testbed.endpoint(id)));
+              hashes.add(client.stateHash(Testbed.endpoint(id).adminApi()));
             } catch (final IOException e) {
               return "node " + id + " gives no state hash: " + AdminClient.describe(e);
             }
@@ -218,7 +218,7 @@ final class Monitor {
   }
 
   private static NodeStatus status(final int id) throws InterruptedException {
-    final NodeStatus status = NodeStatus.of(AdminClient.PLAIN, Testbed.endpoint(id));
+    final NodeStatus status = NodeStatus.of(AdminClient.PLAIN, Testbed.endpoint(id).adminApi());
     if (!status.isUp() && !status.settings().isEmpty()) {
       throw new UserException("node " + id + " " + status.problem());
     }

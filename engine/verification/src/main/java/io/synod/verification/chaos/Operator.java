@@ -53,7 +53,8 @@ final class Operator {
   /** Returns the newest configuration that a running member knows. */
   Membership membership() throws InterruptedException {
     return new ClusterFinder(
-            AdminClient.PLAIN, testbed.nodes().stream().map(Testbed::endpoint).toList())
+            AdminClient.PLAIN,
+            testbed.nodes().stream().map(host -> Testbed.endpoint(host).adminApi()).toList())
         .find()
         .membership();
   }

@@ -12,6 +12,7 @@ import com.google.gson.JsonParser;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.synod.admin.SynodCollector;
 import io.synod.client.SynodClient;
+import io.synod.client.internal.protocol.Endpoint;
 import io.synod.examples.exchange.Venue;
 import io.synod.examples.exchange.client.ExchangeCommands;
 import io.synod.examples.exchange.codec.Side;
@@ -147,9 +148,13 @@ class PrometheusTest {
     }
   }
 
+  private static String adminApi(final LocalCluster cluster, final int id) {
+    return Endpoint.parse(cluster.endpoint(id)).adminApi().toString();
+  }
+
   private void checkExports(final LocalCluster cluster) throws Exception {
     final int leader = cluster.awaitLeader();
-    promtool(get("http://" + cluster.endpoint(leader) + "/metrics").body(), "check", "metrics");
+    promtool(get("http://" + adminApi(cluster, leader) + "/metrics").body(), "check", "metrics");
 
     final SynodNode node = cluster.node(leader);
     final PrometheusRegistry registry = new PrometheusRegistry();
@@ -202,7 +207,9 @@ class PrometheusTest {
   private Process startPrometheus(final String program, final LocalCluster cluster)
       throws Exception {
     final String targets =
-        cluster.nodeIds().stream().map(cluster::endpoint).collect(joining("\", \"", "[\"", "\"]"));
+        cluster.nodeIds().stream()
+            .map(id -> adminApi(cluster, id))
+            .collect(joining("\", \"", "[\"", "\"]"));
     Files.writeString(
         directory.resolve("prometheus.yml"),
         Files.readString(MONITORING.resolve("prometheus.yml"))

@@ -1,19 +1,29 @@
 package io.synod.cli.internal;
 
+import io.synod.client.internal.protocol.Endpoint;
 import io.synod.client.internal.tls.TlsContext;
 import io.synod.codec.internal.frame.PrivateFile;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /**
  * The options of every command that calls the admin API. If an option is not given, it is derived
  * from the node's settings, so a command on a node's host needs none to read the status.
  */
 public final class AdminOptions {
+  static final String HTTP_PORT = "--http-port";
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec;
+
   @Mixin private IdentityOption identity;
 
   @Option(
@@ -24,6 +34,25 @@ public final class AdminOptions {
           "File with the admin token or read token of a cluster without TLS (default:"
               + " SYNOD_TOKEN_FILE, or else the token files in the settings).")
   private Path token;
+
+  @Option(
+      names = HTTP_PORT,
+      paramLabel = "PORT",
+      description = "The http.port of the nodes in --nodes (default: each node's port plus 1).")
+  private Integer httpPort;
+
+  /** Returns the admin APIs of the nodes at the addresses that the user has given. */
+  public List<Endpoint> adminApis(final List<String> nodes) {
+    try {
+      return nodes.stream()
+          .map(Endpoint::parse)
+          .map(node -> httpPort == null ? node.adminApi() : new Endpoint(node.host(), httpPort))
+          .distinct()
+          .toList();
+    } catch (final IllegalArgumentException e) {
+      throw new ParameterException(spec.commandLine(), "--nodes: " + e.getMessage(), e);
+    }
+  }
 
   public IdentityOption identity() {
     return identity;

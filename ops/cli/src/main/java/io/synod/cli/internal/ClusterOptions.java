@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -110,13 +111,17 @@ public final class ClusterOptions {
   }
 
   /**
-   * Returns the addresses of the nodes' HTTP servers: those of {@code --nodes}, or each member's
-   * host with the {@code http.port} of the settings file.
+   * Returns the addresses of the nodes' HTTP servers: each node's host with {@code --http-port} or
+   * the {@code http.port} of the settings file.
    *
    * @throws UserException if the settings file disables the admin API.
    */
-  public List<Endpoint> httpEndpoints() {
-    final String port = !hasSettings() ? NodeSettings.AUTO : setting(NodeSettings.HTTP_PORT);
+  private List<Endpoint> httpEndpoints() {
+    final String port =
+        hasSettings()
+            ? setting(NodeSettings.HTTP_PORT)
+            : Objects.toString(
+                spec.findOption(AdminOptions.HTTP_PORT).getValue(), NodeSettings.AUTO);
     if (port.equals(NodeSettings.OFF)) {
       throw new UserException(
           "the admin API is disabled: http.port=off in " + origin() + "; set it to auto or a port");

@@ -44,7 +44,7 @@ class ChangeInDoubtTest {
     leader.createContext("/v1/members", this::answer);
     leader.start();
     try {
-      final String nodes = "--nodes=127.0.0.1:" + leader.getAddress().getPort();
+      final String nodes = "--nodes=127.0.0.1:" + (leader.getAddress().getPort() - 1);
       return CommandRun.of("members", "remove", "2", "--expect=4", nodes);
     } finally {
       leader.stop(0);

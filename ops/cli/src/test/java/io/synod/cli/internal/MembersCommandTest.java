@@ -128,7 +128,8 @@ class MembersCommandTest {
     do {
       answer =
           new AdminClient(null, null, PrivateFile.token(token))
-              .changeMembers(Endpoint.parse(address(id)), ChangeRequest.of(0, new Edit.Demote(1)));
+              .changeMembers(
+                  Endpoint.parse(address(id)).adminApi(), ChangeRequest.of(0, new Edit.Demote(1)));
       assertEquals("not-leader", answer.get("reason").getAsString());
     } while (!answer.has("leader"));
     return answer;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.StateMachine;
+import io.synod.client.internal.protocol.Endpoint;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.host.NodeRunner;
 import io.synod.server.internal.metrics.Metric;
@@ -94,7 +95,7 @@ class StuckLeaderTest {
   }
 
   private static CompletableFuture<String> get(final SumCluster cluster, final String path) {
-    final URI uri = URI.create("http://" + cluster.endpoint(1) + path);
+    final URI uri = URI.create("http://" + Endpoint.parse(cluster.endpoint(1)).adminApi() + path);
     return HttpClient.newHttpClient()
         .sendAsync(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString())
         .thenApply(HttpResponse::body);

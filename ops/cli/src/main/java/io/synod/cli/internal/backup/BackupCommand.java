@@ -62,7 +62,7 @@ public final class BackupCommand implements Callable<Integer> {
       names = "--nodes",
       paramLabel = "HOST:PORT",
       split = ",",
-      description = "The admin API addresses of any members, separated by commas.")
+      description = "The addresses of any members, separated by commas.")
   private List<String> nodes = List.of();
 
   @Option(
@@ -83,7 +83,7 @@ public final class BackupCommand implements Callable<Integer> {
           "specify the destination and the cluster: backup DIR --nodes HOST:PORT,…");
     }
     Arguments.checkPositive(spec, "--rate", rate);
-    final List<Endpoint> endpoints = endpoints();
+    final List<Endpoint> endpoints = admin.adminApis(nodes);
     checkEmpty();
     final AdminClient client = admin.client(null);
     final Backup backup =
@@ -98,14 +98,6 @@ public final class BackupCommand implements Callable<Integer> {
                     .run());
     print(spec, backup, json, "backup in ");
     return 0;
-  }
-
-  private List<Endpoint> endpoints() {
-    try {
-      return nodes.stream().map(Endpoint::parse).toList();
-    } catch (final IllegalArgumentException e) {
-      throw new ParameterException(spec.commandLine(), "--nodes: " + e.getMessage(), e);
-    }
   }
 
   private void checkEmpty() {

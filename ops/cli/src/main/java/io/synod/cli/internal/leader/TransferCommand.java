@@ -39,7 +39,7 @@ final class TransferCommand implements Callable<Integer> {
       paramLabel = "HOST:PORT",
       arity = "0..*",
       split = ",",
-      description = "The admin API addresses of any members, or the settings file of one node.")
+      description = "The addresses of any members, or the settings file of one node.")
   private List<String> nodes = new ArrayList<>();
 
   @Option(
@@ -61,17 +61,14 @@ final class TransferCommand implements Callable<Integer> {
     final boolean isUnnamed = nodes.isEmpty() && named.isEmpty();
     final Path implied = isUnnamed ? IdentityOption.settingsOf(spec) : null;
     final Path config = isFile ? Path.of(nodes.remove(0)) : implied;
-    if (config != null || (isUnnamed && SettingsSources.isClusterInEnvironment())) {
-      ClusterOptions.of(config).adminEndpoints().forEach(each -> nodes.add(each.toString()));
-    }
     nodes.addAll(named);
-    Arguments.check(spec, !nodes.isEmpty(), "specify the nodes as HOST:PORT, or a settings file");
+    final List<Endpoint> seeds = new ArrayList<>(admin.adminApis(nodes));
+    if (config != null || (isUnnamed && SettingsSources.isClusterInEnvironment())) {
+      seeds.addAll(ClusterOptions.of(config).adminEndpoints());
+    }
+    Arguments.check(spec, !seeds.isEmpty(), "specify the nodes as HOST:PORT, or a settings file");
     final AdminClient client = admin.client(config);
-    final NodeStatus leader =
-        leader(
-            NodeStatus.of(
-                client,
-                ClusterFinder.adminApis(client, nodes.stream().map(Endpoint::parse).toList())));
+    final NodeStatus leader = leader(NodeStatus.of(client, ClusterFinder.adminApis(client, seeds)));
     if (leader.settings().get("node.id").equals(Integer.toString(transferee))) {
       spec.commandLine().getOut().println("node " + transferee + " leads already");
       return 0;

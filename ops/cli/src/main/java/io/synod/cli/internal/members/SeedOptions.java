@@ -1,12 +1,10 @@
 package io.synod.cli.internal.members;
 
-import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.AdminOptions;
 import io.synod.cli.internal.ClusterOptions;
 import io.synod.cli.internal.IdentityOption;
 import io.synod.cli.internal.SettingsSources;
 import io.synod.cli.internal.status.ClusterFinder;
-import io.synod.client.internal.protocol.Endpoint;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.ArgGroup;
@@ -35,7 +33,7 @@ public final class SeedOptions {
         names = "--nodes",
         paramLabel = "HOST:PORT",
         split = ",",
-        description = "The admin APIs of any members. One of them must be running.")
+        description = "The addresses of any members. One of them must be running.")
     private List<String> nodes;
 
     @Option(
@@ -71,11 +69,6 @@ public final class SeedOptions {
       final Path config = source == null ? IdentityOption.settingsOf(spec) : source.config;
       return new ClusterFinder(admin.client(config), ClusterOptions.of(config).adminEndpoints());
     }
-    final AdminClient client = admin.client(null);
-    try {
-      return new ClusterFinder(client, source.nodes.stream().map(Endpoint::parse).toList());
-    } catch (final IllegalArgumentException e) {
-      throw new ParameterException(spec.commandLine(), "--nodes: " + e.getMessage(), e);
-    }
+    return new ClusterFinder(admin.client(null), admin.adminApis(source.nodes));
   }
 }

@@ -141,6 +141,10 @@ public final class LoopbackCluster extends ProcessCluster {
     return endpoint(hosts, basePort, id);
   }
 
+  public List<Endpoint> adminApis() {
+    return endpoints().stream().map(Endpoint::adminApi).toList();
+  }
+
   private static Endpoint endpoint(final Hosts hosts, final int basePort, final int id) {
     return new Endpoint(hosts.node(id - 1), basePort + (id - 1) * PORT_STRIDE);
   }

@@ -5,7 +5,6 @@ import io.synod.cli.internal.Arguments;
 import io.synod.cli.internal.DurationConverter;
 import io.synod.cli.internal.UserException;
 import io.synod.cli.internal.recover.SurvivingSite.Decision;
-import io.synod.client.internal.protocol.Endpoint;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -16,7 +15,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
@@ -49,7 +47,7 @@ public final class UnsafePromoteCommand implements Callable<Integer> {
       paramLabel = "HOST:PORT",
       split = ",",
       required = true,
-      description = "The admin APIs of all observers that will form the new cluster.")
+      description = "The addresses of all observers that will form the new cluster.")
   private List<String> nodes;
 
   @Option(
@@ -75,7 +73,7 @@ public final class UnsafePromoteCommand implements Callable<Integer> {
     if (clusterId != null) {
       Arguments.checkPositive(spec, "--cluster-id", clusterId);
     }
-    final SurvivingSite site = new SurvivingSite(endpoints(), admin.client(null), out);
+    final SurvivingSite site = new SurvivingSite(admin.adminApis(nodes), admin.client(null), out);
     Decision decision = site.earlierDecision();
     if (decision == null) {
       site.checkClusterIsDead();
@@ -117,13 +115,5 @@ public final class UnsafePromoteCommand implements Callable<Integer> {
     }
     site.checkClusterIsDead();
     return true;
-  }
-
-  private List<Endpoint> endpoints() {
-    try {
-      return nodes.stream().map(Endpoint::parse).distinct().toList();
-    } catch (final IllegalArgumentException e) {
-      throw new ParameterException(spec.commandLine(), "--nodes: " + e.getMessage(), e);
-    }
   }
 }

@@ -10,6 +10,7 @@ import io.synod.cli.internal.CommandRun;
 import io.synod.cli.internal.SumMachine;
 import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
+import io.synod.client.internal.protocol.Endpoint;
 import io.synod.server.NodeContext;
 import io.synod.server.SynodNode;
 import java.io.IOException;
@@ -69,7 +70,8 @@ class EarlierSnapshotTest {
           CommandRun.of(
               "backup",
               temp.resolve("backup").toString(),
-              "--nodes=127.0.0.1:" + between.getAddress().getPort(),
+              "--nodes=127.0.0.1:1",
+              "--http-port=" + between.getAddress().getPort(),
               "--json");
       assertEquals(0, run.exitCode(), run.err());
       assertEquals(null, earlier.get(), "the earlier snapshot was not offered");
@@ -97,7 +99,7 @@ class EarlierSnapshotTest {
   private HttpResponse<byte[]> ask(final String method, final String path) throws IOException {
     try {
       return http.send(
-          HttpRequest.newBuilder(URI.create("http://" + endpoint + path))
+          HttpRequest.newBuilder(URI.create("http://" + Endpoint.parse(endpoint).adminApi() + path))
               .method(method, HttpRequest.BodyPublishers.noBody())
               .build(),
           HttpResponse.BodyHandlers.ofByteArray());

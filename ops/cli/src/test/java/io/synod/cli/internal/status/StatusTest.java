@@ -33,7 +33,7 @@ class StatusTest {
   @Test
   void shouldTellWhyWhenANodeHasFailed() {
     try (AdminServer server = serve(source(REASON, List.of()))) {
-      final String endpoint = "127.0.0.1:" + server.port();
+      final String endpoint = "127.0.0.1:" + (server.port() - 1);
       final CommandRun text = CommandRun.of("status", "--nodes", endpoint);
       assertEquals(4, text.exitCode(), text.out());
       assertTrue(
@@ -52,7 +52,7 @@ class StatusTest {
   void shouldShowItsWarningsWhenANodeRuns() {
     final String warning = "other users have access to data.dir";
     try (AdminServer server = serve(source("", List.of(warning)))) {
-      final String endpoint = "127.0.0.1:" + server.port();
+      final String endpoint = "127.0.0.1:" + (server.port() - 1);
       final CommandRun text = CommandRun.of("status", "--nodes", endpoint);
       assertEquals(0, text.exitCode(), text.out());
       assertTrue(text.out().contains(warning), text.out());
@@ -75,7 +75,8 @@ class StatusTest {
     try (AdminServer server = serve(source("", List.of()))) {
       assertEquals(
           0,
-          Synod.run(out, out, "status", "--watch", "--json", "--nodes=127.0.0.1:" + server.port()));
+          Synod.run(
+              out, out, "status", "--watch", "--json", "--nodes=127.0.0.1:" + (server.port() - 1)));
     }
     text.toString()
         .lines()
@@ -107,7 +108,8 @@ class StatusTest {
     final Map<String, Long> counters =
         Map.of(Metric.LEADER_ID.key(), -1L, Metric.PEER_MESSAGES_DROPPED.key("forged"), 12L);
     try (AdminServer server = serve(source("", List.of(), counters))) {
-      final CommandRun text = CommandRun.of("status", "--nodes", "127.0.0.1:" + server.port());
+      final CommandRun text =
+          CommandRun.of("status", "--nodes", "127.0.0.1:" + (server.port() - 1));
       assertTrue(text.out().contains("dropped 12 messages from nodes"), text.out());
       assertTrue(text.out().contains("different key.file"), text.out());
     }
@@ -125,7 +127,9 @@ class StatusTest {
         AdminServer second = serve(source(Map.of(), Map.of("max.command.length", "65536")))) {
       final CommandRun text =
           CommandRun.of(
-              "status", "--nodes", "127.0.0.1:" + first.port() + ",127.0.0.1:" + second.port());
+              "status",
+              "--nodes",
+              "127.0.0.1:" + (first.port() - 1) + ",127.0.0.1:" + (second.port() - 1));
       assertTrue(text.out().contains("different max.command.length"), text.out());
     }
   }
@@ -134,7 +138,7 @@ class StatusTest {
   @Tag("slow")
   void shouldWaitForTheSnapshotAndSaySoWhenTheNodeTakesLong() {
     try (AdminServer server = serve(source("", List.of()))) {
-      final CommandRun run = CommandRun.of("snapshot", "take", "127.0.0.1:" + server.port());
+      final CommandRun run = CommandRun.of("snapshot", "take", "127.0.0.1:" + (server.port() - 1));
       assertEquals(0, run.exitCode(), run.err());
       assertTrue(run.err().contains("is writing a snapshot"), run.err());
       assertEquals("snapshot of instance 7 is on disk\n", run.out());
