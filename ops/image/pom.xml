@@ -92,7 +92,7 @@
             </environment>
             <ports>
               <port>9000-9001/tcp</port>
-              <port>9000-9033/udp</port>
+              <port>9000/udp</port>
             </ports>
           </container>
           <extraDirectories>

@@ -1,20 +1,11 @@
-# Three nodes of the example exchange on one host, with the small profile.
-# See engine/doc/operations/containers.md, which also creates the files in ./secrets.
+# Three nodes of the example exchange on one host, with TLS and the small profile.
+# See engine/doc/operations/containers.md.
 #
+#   sudo install -d -o 10001 -m 700 secrets
+#   docker compose run --rm init                   # once
 #   docker compose up -d
-#   docker compose run --rm bootstrap     # once
+#   docker compose run --rm operator bootstrap     # once
 name: synod
-
-x-settings: &settings
-  SYNOD_CLUSTER_ID: "1"
-  SYNOD_MEMBERS: 1=node1:9000,2=node2:9000,3=node3:9000
-  SYNOD_PROFILE: small
-  SYNOD_BIND_ADDRESS: 0.0.0.0
-  SYNOD_KEY_FILE: /run/secrets/keys
-  SYNOD_ADMIN_TOKEN_FILE: /run/secrets/admin-token
-  # Delete these two lines if your image has its own state machine.
-  SYNOD_CLASS_PATH: /opt/synod/examples/synod-examples.jar
-  SYNOD_APPLICATION_NAME: exchange
 
 x-container: &container
   image: ${IMAGE:-synod:0.1.0-SNAPSHOT}
@@ -23,10 +14,13 @@ x-container: &container
   security_opt: ["no-new-privileges:true"]
   # Native libraries are unpacked to /tmp, and Docker mounts a tmpfs with noexec by default.
   tmpfs: ["/tmp:exec,size=16m,mode=1777"]
-  secrets: [keys, admin-token]
 
 x-node: &node
   <<: *container
+  command: [node, /etc/synod/node.properties, --supervised, --stay-if-removed]
+  environment:
+    # Delete this, and --example below, if your image has its own state machine.
+    SYNOD_CLASS_PATH: /opt/synod/examples/synod-examples.jar
   restart: unless-stopped
   shm_size: 64m
   mem_limit: 512m
@@ -36,39 +30,34 @@ x-node: &node
 services:
   node1:
     <<: *node
-    environment:
-      <<: *settings
-      SYNOD_ADDRESS: node1:9000
-    ports: ["127.0.0.1:9001:9000"]
-    volumes: ["node1:/var/lib/synod"]
+    ports: ["127.0.0.1:9000-9001:9000-9001"]
+    volumes: ["node1:/var/lib/synod", "./secrets/cluster/node-1:/etc/synod:ro"]
   node2:
     <<: *node
-    environment:
-      <<: *settings
-      SYNOD_ADDRESS: node2:9000
-    ports: ["127.0.0.1:9002:9000"]
-    volumes: ["node2:/var/lib/synod"]
+    ports: ["127.0.0.1:9100-9101:9000-9001"]
+    volumes: ["node2:/var/lib/synod", "./secrets/cluster/node-2:/etc/synod:ro"]
   node3:
     <<: *node
-    environment:
-      <<: *settings
-      SYNOD_ADDRESS: node3:9000
-    ports: ["127.0.0.1:9003:9000"]
-    volumes: ["node3:/var/lib/synod"]
-  bootstrap:
+    ports: ["127.0.0.1:9200-9201:9000-9001"]
+    volumes: ["node3:/var/lib/synod", "./secrets/cluster/node-3:/etc/synod:ro"]
+
+  # The profile keeps "docker compose up" from running the last two services.
+  init:
     <<: *container
-    # The profile keeps "docker compose up" from running this service.
-    profiles: [bootstrap]
-    command: [bootstrap]
-    environment: *settings
+    profiles: [tools]
+    command: [init, /secrets/cluster, "--hosts=node1,node2,node3", --example,
+              --set=profile=small, --set=bind.address=0.0.0.0]
+    volumes: ["./secrets:/secrets"]
+  operator:
+    <<: *container
+    profiles: [tools]
+    command: [status]
+    working_dir: /secrets/cluster
+    environment:
+      SYNOD_IDENTITY: /secrets/cluster/operator
+    volumes: ["./secrets:/secrets"]
 
 volumes:
   node1:
   node2:
   node3:
-
-secrets:
-  keys:
-    file: secrets/keys
-  admin-token:
-    file: secrets/admin-token

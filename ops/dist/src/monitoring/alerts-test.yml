@@ -283,3 +283,19 @@ tests:
           - {labels: '{alertname="SynodPeerMessagesDropped",cluster="a",instance="2"}', value: 1}
           - {labels: '{alertname="SynodAuthenticationFailures",cluster="a",instance="2"}', value: 1}
           - {labels: '{alertname="SynodSessionsNearLimit",cluster="a"}', value: 1}
+
+  - name: One certificate and one authority expire soon
+    interval: 1m
+    input_series:
+      - {series: 'up{job="synod",cluster="a",instance="1"}', values: 1x30}
+      - {series: 'synod_is_leader{job="synod",cluster="a",instance="1"}', values: 1x30}
+      - {series: 'synod_certificate_expiry_timestamp_seconds{job="synod",cluster="a",instance="1"}', values: 1100000x30}
+      - {series: 'synod_certificate_expiry_timestamp_seconds{job="synod",cluster="a",instance="2"}', values: 1300000x30}
+      - {series: 'synod_authority_expiry_timestamp_seconds{job="synod",cluster="a",instance="1"}', values: 7900000x30}
+      - {series: 'synod_authority_expiry_timestamp_seconds{job="synod",cluster="a",instance="2"}', values: 7700000x30}
+    promql_expr_test:
+      - expr: count by (alertname, cluster, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="SynodCertificateExpiring",cluster="a",instance="1"}', value: 1}
+          - {labels: '{alertname="SynodAuthorityExpiring",cluster="a",instance="2"}', value: 1}

@@ -158,6 +158,26 @@ groups:
           description: "{{ $labels.instance }} has less than 1 GiB free, or its disk will be full within four hours."
           runbook_url: https://example.org/synod/blob/main/engine/doc/operations/alerts.md#synoddiskspacelow
 
+      - alert: SynodCertificateExpiring
+        expr: |
+          synod_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        labels:
+          severity: warning
+        annotations:
+          summary: A node's certificate expires soon.
+          description: "{{ $labels.instance }} has a certificate that expires within 14 days."
+          runbook_url: https://example.org/synod/blob/main/engine/doc/operations/alerts.md#synodcertificateexpiring
+
+      - alert: SynodAuthorityExpiring
+        expr: |
+          synod_authority_expiry_timestamp_seconds - time() < 90 * 86400
+        labels:
+          severity: warning
+        annotations:
+          summary: A certificate authority expires soon.
+          description: "{{ $labels.instance }} trusts an authority that expires within 90 days."
+          runbook_url: https://example.org/synod/blob/main/engine/doc/operations/alerts.md#synodauthorityexpiring
+
       - alert: SynodSnapshotsFailing
         expr: |
           increase(synod_snapshots_failed_total[30m]) > 2.5

@@ -10,16 +10,13 @@ rule_files:
 scrape_configs:
   - job_name: synod
     static_configs:
-      - targets: ["10.0.0.1:9000", "10.0.0.2:9000", "10.0.0.3:9000"]
+      - targets: ["10.0.0.1:9001", "10.0.0.2:9001", "10.0.0.3:9001"]
         labels:
           cluster: main
 
-    # A cluster from synod init needs both options below. Their files are in its directory operator.
-    # If the nodes have admin.read.token.file:
-    # authorization:
-    #   credentials_file: /etc/prometheus/synod/read.token
-
-    # If the nodes have admin.tls.certificate.file:
+    # A cluster from synod init needs these options. Their files are in its directory operator.
     # scheme: https
     # tls_config:
     #   ca_file: /etc/prometheus/synod/ca.crt
+    # authorization:
+    #   credentials_file: /etc/prometheus/synod/read.token

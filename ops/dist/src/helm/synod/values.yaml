@@ -10,7 +10,7 @@ imagePullSecrets: []
 # The number of pods. After the first install, it does not change the members: use synod members.
 replicas: 3
 
-# Identifies the cluster to its nodes and clients. It never changes.
+# Identifies the cluster to its nodes and clients. It must be the id in the certificates.
 clusterId: 1
 
 # Whether the first install creates the cluster, with a Job that runs synod bootstrap. If a tool
@@ -40,7 +40,7 @@ resources:
   limits:
     memory: 2560Mi
 
-# The size of /dev/shm, which holds Aeron's buffers for peers and clients.
+# The size of /dev/shm, which holds Aeron's buffers for the peers.
 sharedMemory: 1Gi
 
 # The volume of each pod. Kubernetes does not let an upgrade change these.
@@ -48,15 +48,19 @@ storage:
   size: 10Gi
   className: ""
 
-# A Secret with the entries keys, admin-token and read-token, each from openssl rand -hex 32. If
-# empty, the chart generates one and keeps it, but helm template would generate new keys every time.
-existingSecret: ""
+# The Secret that secret.sh prints. It has a certificate for each pod and the operator's files.
+# If empty, it has the name of the StatefulSet.
+secret: ""
 
-# A Secret whose entry "clients" is the clients.file. If empty, no such file is used.
-clientsSecret: ""
-
-# A Secret of type kubernetes.io/tls for the admin API. If empty, the API uses plain HTTP.
-tlsSecret: ""
+# The peers of a NetworkPolicy that may connect besides the nodes themselves. Clients and
+# subscribers use TCP port 9000, and admins and Prometheus use TCP port 9001. By default, both are
+# all pods in the same namespace.
+networkPolicy:
+  enabled: true
+  clients:
+    - podSelector: {}
+  admins:
+    - podSelector: {}
 
 # "required" never puts two pods into one topologyKey domain, and "preferred" avoids it.
 antiAffinity: required

@@ -138,13 +138,12 @@ class Pod(Sandbox):
             return self.data
         directory = self.directory / volume["name"]
         (directory / "..data").mkdir(parents=True)
-        for source in volume["projected"]["sources"]:
-            for name, value in self.cluster.api("secrets/" + source["secret"]["name"])["data"].items():
-                file = directory / "..data" / name
-                file.write_bytes(base64.b64decode(value))
-                os.chown(file, 0, self.group)
-                file.chmod(volume["projected"]["defaultMode"] | 0o440)
-                (directory / name).symlink_to(f"..data/{name}")
+        for name, value in self.cluster.api("secrets/" + volume["secret"]["secretName"])["data"].items():
+            file = directory / "..data" / name
+            file.write_bytes(base64.b64decode(value))
+            os.chown(file, 0, self.group)
+            file.chmod(volume["secret"]["defaultMode"] | 0o440)
+            (directory / name).symlink_to(f"..data/{name}")
         return directory
 
     def probe(self, kind):

@@ -25,16 +25,8 @@ app.kubernetes.io/component: node
   "cluster.id" .Values.clusterId
   "bind.address" "0.0.0.0"
   "data.dir" "/var/lib/synod/data"
-  "key.file" "/etc/synod/keys"
-  "admin.token.file" "/etc/synod/admin-token"
-  "admin.read.token.file" "/etc/synod/read-token" }}
-{{- if .Values.clientsSecret }}
-{{- $_ := set $settings "clients.file" "/etc/synod/clients" }}
-{{- end }}
-{{- if .Values.tlsSecret }}
-{{- $_ := set $settings "admin.tls.certificate.file" "/etc/synod/tls.crt" }}
-{{- $_ := set $settings "admin.tls.key.file" "/etc/synod/tls.key" }}
-{{- end }}
+  "admin.read.token.file" "/etc/synod/read.token" }}
+SYNOD_IDENTITY: /etc/synod
 {{- range $name, $value := mergeOverwrite $settings .Values.settings }}
 {{- /* Helm reads every number as a float, and would print a large one with an exponent. */}}
 SYNOD_{{ $name | upper | replace "." "_" }}: {{ kindIs "float64" $value | ternary (int64 $value) $value | quote }}
@@ -72,14 +64,10 @@ securityContext:
 - name: tmp
   emptyDir: {}
 - name: secrets
-  projected:
+  secret:
+    secretName: {{ .Values.secret | default (include "synod.name" .) | quote }}
     # The files belong to root and fsGroup. The node refuses them if others can read them.
     defaultMode: 0440
-    sources:
-      {{- range compact (list (.Values.existingSecret | default (include "synod.name" .)) .Values.clientsSecret .Values.tlsSecret) | uniq }}
-      - secret:
-          name: {{ . | quote }}
-      {{- end }}
 {{- end }}
 
 {{- define "synod.volumeMounts" -}}

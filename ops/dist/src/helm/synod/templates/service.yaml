@@ -1,5 +1,4 @@
-# Gives each pod a stable name. Peers and clients send UDP directly to the pods, on ports 9000-9033.
-# Peers also connect to TCP port 9001 for crash hints.
+# Gives each pod a stable name, under which peers and clients reach it directly.
 apiVersion: v1
 kind: Service
 metadata:
@@ -11,5 +10,5 @@ spec:
   publishNotReadyAddresses: true
   selector: {{- include "synod.nodeLabels" . | nindent 4 }}
   ports:
-    - name: http
-      port: 9000
+    - {name: synod, port: 9000}
+    - {name: http, port: 9001}

@@ -47,14 +47,21 @@ spec:
                   fieldPath: metadata.name
             - name: SYNOD_ADDRESS
               value: $(POD_NAME){{ include "synod.addressSuffix" . }}
+            - name: SYNOD_TLS_CERTIFICATE_FILE
+              value: /etc/synod/$(POD_NAME).crt
+            - name: SYNOD_TLS_KEY_FILE
+              value: /etc/synod/$(POD_NAME).key
+            - name: SYNOD_TLS_CA_FILE
+              value: /etc/synod/ca.crt
             - name: SYNOD_JAVA_OPTS
               value: {{ .Values.javaOptions | quote }}
             {{- with .Values.env }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
           ports:
-            - name: http
-              containerPort: 9000
+            - {name: synod, containerPort: 9000}
+            - {name: replication, containerPort: 9000, protocol: UDP}
+            - {name: http, containerPort: 9001}
           # A node is alive while it recovers its journal or waits to be added, however long that takes.
           startupProbe:
             httpGet: {path: /health, port: http}

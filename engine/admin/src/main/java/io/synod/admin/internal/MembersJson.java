@@ -107,9 +107,7 @@ final class MembersJson {
   private static String adminApi(
       final Map<String, String> settings, final Membership.Member member) {
     final String port = settings.getOrDefault(NodeSettings.HTTP_PORT.name(), NodeSettings.AUTO);
-    return port.equals(NodeSettings.AUTO)
-        ? member.address()
-        : adminApi(port, Endpoint.parse(member.address())).toString();
+    return adminApi(port, Endpoint.parse(member.address())).toString();
   }
 
   private static void health(final JsonWriter json, final ClusterHealth health) throws IOException {

@@ -66,7 +66,7 @@ public final class AdminOptions {
    */
   public AdminClient client(final Path config) {
     try {
-      final NodeConfig.Builder settings = SettingsSources.read(config);
+      final NodeConfig.Builder settings = identity.secure(SettingsSources.read(config));
       final TlsContext tls = tls(settings);
       if (tls != null && !tls.refusal().isEmpty()) {
         throw new UserException(tls.refusal());
@@ -86,10 +86,7 @@ public final class AdminOptions {
     }
   }
 
-  private TlsContext tls(final NodeConfig.Builder settings) {
-    if (identity.directory() != null) {
-      return TlsContext.of(identity.directory());
-    }
+  private static TlsContext tls(final NodeConfig.Builder settings) {
     final String certificate = settings.parse(NodeSettings.TLS_CERTIFICATE_FILE);
     return certificate.isEmpty()
         ? null

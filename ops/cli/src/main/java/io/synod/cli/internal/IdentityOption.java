@@ -1,6 +1,9 @@
 package io.synod.cli.internal;
 
 import io.synod.client.ClientContext;
+import io.synod.client.internal.tls.TlsContext;
+import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.config.NodeSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.Model.CommandSpec;
@@ -23,14 +26,39 @@ public final class IdentityOption {
               + " SYNOD_IDENTITY). It also names the cluster if nothing else does.")
   private Path directory;
 
-  /** Returns the directory, or null. A variable that is set but empty arrives as the empty path. */
-  public Path directory() {
+  /** A variable that is set but empty arrives as the empty path. */
+  private Path directory() {
     return directory == null || directory.toString().isEmpty() ? null : directory;
   }
 
-  /** Gives a client the directory's certificate, if there is a directory. */
-  public ClientContext secure(final ClientContext client) {
-    return directory() == null ? client : client.tls(directory);
+  /**
+   * Gives a client the directory's certificate, if there is a directory.
+   *
+   * @param config may be null. The settings file in a party's directory stands for that directory.
+   */
+  public ClientContext secure(final ClientContext client, final Path config) {
+    if (directory() != null) {
+      return client.tls(directory);
+    }
+    return config != null
+            && config.endsWith(SETTINGS_FILE)
+            && Files.exists(config.resolveSibling(TlsContext.CERTIFICATE_FILE))
+        ? client.tls(config.toAbsolutePath().getParent())
+        : client;
+  }
+
+  /** Replaces the TLS files of some settings with the directory's, if there is a directory. */
+  public NodeConfig.Builder secure(final NodeConfig.Builder settings) {
+    return directory() == null
+        ? settings
+        : settings
+            .set(
+                NodeSettings.TLS_CERTIFICATE_FILE,
+                directory.resolve(TlsContext.CERTIFICATE_FILE).toString())
+            .set(NodeSettings.TLS_KEY_FILE, directory.resolve(TlsContext.KEY_FILE).toString())
+            .set(
+                NodeSettings.TLS_CA_FILE,
+                directory.resolve(TlsContext.AUTHORITIES_FILE).toString());
   }
 
   /**

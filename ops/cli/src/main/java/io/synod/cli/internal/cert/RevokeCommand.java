@@ -8,17 +8,18 @@ import io.synod.cli.internal.status.ClusterFinder;
 import io.synod.cli.internal.status.ClusterView;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.client.internal.tls.Identity;
+import io.synod.server.common.Membership;
 import io.synod.server.internal.membership.ChangeRequest;
 import io.synod.server.internal.membership.Edit;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import picocli.CommandLine.Command;
@@ -62,17 +63,24 @@ final class RevokeCommand extends CertCommand.Subcommand {
   @Override
   int run(final PrintWriter out) throws IOException, InterruptedException {
     final Set<String> ids = new TreeSet<>();
+    boolean mayBeMember = false;
     for (final String what : selection) {
       if (what.matches(Identity.CERTIFICATE_ID)) {
         ids.add(what);
+        mayBeMember = true;
       } else {
-        select(what).forEach(certificate -> ids.add(CertCommand.idOf(certificate)));
+        final List<X509Certificate> certificates = select(what);
+        certificates.forEach(certificate -> ids.add(CertCommand.idOf(certificate)));
+        mayBeMember |= Identity.of(certificates.get(0)).role() == Identity.Role.MEMBER;
       }
     }
     final ClusterFinder finder = seeds.finder();
     final ClusterView view = finder.find();
     if (!undo) {
-      checkNobodyIsLockedOut(finder.client(), view, ids);
+      checkOwn(finder.client().identity(), ids);
+    }
+    if (!undo && mayBeMember) {
+      checkMembers(finder, ids);
     }
     final List<Edit> edits = new ArrayList<>();
     expired().stream()
@@ -99,31 +107,48 @@ final class RevokeCommand extends CertCommand.Subcommand {
             .toList();
   }
 
-  /** Revoking the certificates of a quorum could not be undone, because it needs a quorum too. */
-  private static void checkNobodyIsLockedOut(
-      final AdminClient client, final ClusterView view, final Set<String> ids)
-      throws InterruptedException {
-    if (client.identity() == null) {
+  private static void checkOwn(final Identity own, final Set<String> ids) {
+    if (own == null) {
       throw new UserException("this cluster does not use TLS, so it has no certificates");
     }
-    if (isAmong(client.identity(), ids)) {
+    if (isAmong(own, ids)) {
       throw new UserException(
           "this command uses one of these certificates: run synod cert renew, and then revoke the"
               + " former one by its id");
     }
-    for (final Map.Entry<Integer, Endpoint> member : view.adminApis().entrySet()) {
-      final Endpoint api = member.getKey() == view.nodeId() ? view.endpoint() : member.getValue();
+  }
+
+  /**
+   * Revoking the certificates of a quorum could not be undone, because that needs a quorum too. So
+   * every member that is running must show that it uses another certificate.
+   */
+  private static void checkMembers(final ClusterFinder finder, final Set<String> ids)
+      throws IOException, InterruptedException {
+    final AdminClient client = finder.client();
+    final Membership membership =
+        ClusterView.probe(client, finder.newest().endpoint()).membership();
+    final Set<Integer> unchecked = new TreeSet<>(membership.statuses().keySet());
+    for (final Endpoint api : finder.adminApis()) {
       try {
-        if (isAmong(client.identityOf(api), ids)) {
+        final int id = client.get(api, "/v1/members?probe=false").get("nodeId").getAsInt();
+        if (membership.member(id).isPresent() && isAmong(client.identityOf(api), ids)) {
           throw new UserException(
               "node "
-                  + member.getKey()
+                  + id
                   + " uses one of these certificates: remove the member first, or give it a new"
                   + " certificate and then revoke the former one by its id");
         }
+        unchecked.remove(id);
       } catch (final IOException ignored) {
-        // The cluster already runs without a member that is down.
+        // The node stays unchecked, which matters only if it is running.
       }
+    }
+    if (!unchecked.isEmpty()) {
+      throw new UserException(
+          "the nodes "
+              + unchecked
+              + " are running and may use one of these certificates, but their admin APIs do not"
+              + " answer: list them with --nodes, or remove those members first");
     }
   }
 

@@ -6,6 +6,7 @@ import io.synod.cli.internal.ApplicationLoader;
 import io.synod.cli.internal.ApplicationOptions;
 import io.synod.cli.internal.Arguments;
 import io.synod.cli.internal.ClusterOptions;
+import io.synod.cli.internal.SettingsSources;
 import io.synod.cli.internal.Termination;
 import io.synod.cli.internal.UserException;
 import io.synod.cli.internal.status.NodeStatus;
@@ -13,6 +14,7 @@ import io.synod.client.ClientContext;
 import io.synod.client.FeedListener;
 import io.synod.client.FeedSubscriber;
 import io.synod.client.internal.protocol.Endpoint;
+import io.synod.server.internal.config.NodeSettings;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -67,7 +69,9 @@ public final class FeedCommand implements Callable<Integer> {
     Arguments.checkPositive(spec, "--limit", limit);
     Arguments.checkPositive(spec, "--from", from);
     final ClientContext context =
-        new ClientContext()
+        admin
+            .identity()
+            .secure(new ClientContext(), cluster.config())
             .ingressEndpoints(
                 cluster.endpoints().stream().map(Endpoint::toString).toArray(String[]::new))
             .clusterId(cluster.clusterId(clusterId));
@@ -79,6 +83,10 @@ public final class FeedCommand implements Callable<Integer> {
   /** Asks the nodes for their application. Returns an empty name if none answers. */
   private String applicationName() {
     final AdminClient client = admin.client(cluster.config());
+    if (client.identity() != null) {
+      // A client's certificate does not open the admin API.
+      return SettingsSources.read(cluster.config()).parse(NodeSettings.APPLICATION_NAME);
+    }
     try {
       for (final Endpoint node : cluster.adminEndpoints()) {
         final String name = NodeStatus.of(client, node).settings().get("application.name");

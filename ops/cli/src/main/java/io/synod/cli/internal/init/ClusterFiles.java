@@ -2,6 +2,7 @@ package io.synod.cli.internal.init;
 
 import static io.synod.server.internal.config.NodeSettings.ADMIN_READ_TOKEN_FILE;
 import static io.synod.server.internal.config.NodeSettings.ADMIN_TOKEN_FILE;
+import static io.synod.server.internal.config.NodeSettings.APPLICATION_NAME;
 import static io.synod.server.internal.config.NodeSettings.CLUSTER_ID;
 import static io.synod.server.internal.config.NodeSettings.DATA_DIR;
 import static io.synod.server.internal.config.NodeSettings.HTTP_PORT;
@@ -85,6 +86,7 @@ final class ClusterFiles {
                 CLUSTER_ID.name(),
                 MEMBERS.name(),
                 HTTP_PORT.name(),
+                APPLICATION_NAME.name(),
                 TLS_CERTIFICATE_FILE.name(),
                 TLS_KEY_FILE.name(),
                 TLS_CA_FILE.name()));

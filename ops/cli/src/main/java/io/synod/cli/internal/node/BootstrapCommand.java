@@ -1,6 +1,7 @@
 package io.synod.cli.internal.node;
 
 import io.synod.cli.internal.DurationConverter;
+import io.synod.cli.internal.IdentityOption;
 import io.synod.cli.internal.UserException;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.startup.ClusterBootstrap;
@@ -17,7 +18,7 @@ import picocli.CommandLine.Spec;
     name = "bootstrap",
     description = {
       "Creates a new cluster from members that wait in synod node --supervised.",
-      "Run it once, on any host, with the settings of any member. It acts only if every member is"
+      "Run it once, on any host, with --identity or with the settings of any member. It acts only if every member is"
           + " waiting with an empty data directory, and does nothing if the cluster is running."
     })
 public final class BootstrapCommand implements Callable<Integer> {
@@ -26,6 +27,7 @@ public final class BootstrapCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
   @Mixin private SettingsOptions settings;
+  @Mixin private IdentityOption identity;
 
   @Option(
       names = "--timeout",
@@ -37,7 +39,7 @@ public final class BootstrapCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    final NodeConfig config = SupervisedSettings.ofFirstMember(settings.builder());
+    final NodeConfig config = SupervisedSettings.ofFirstMember(identity.secure(settings.builder()));
     final ClusterBootstrap bootstrap = new ClusterBootstrap(config);
     final long startNs = System.nanoTime();
     long reports = 0;

@@ -1,5 +1,6 @@
 package io.synod.cli.internal.node;
 
+import io.synod.cli.internal.IdentityOption;
 import io.synod.cli.internal.SettingsSources;
 import io.synod.cli.internal.UserException;
 import io.synod.server.internal.config.NodeConfig;
@@ -43,7 +44,7 @@ public final class SettingsOptions {
 
   /** Like {@link #builder()}, with the settings for which a command has options of its own. */
   public NodeConfig.Builder builder(final Map<String, String> options) {
-    if (config == null
+    if (file() == null
         && options.isEmpty()
         && overrides.isEmpty()
         && !SettingsSources.isClusterInEnvironment()) {
@@ -78,9 +79,13 @@ public final class SettingsOptions {
     }
   }
 
+  private Path file() {
+    return config == null ? IdentityOption.settingsOf(spec) : config;
+  }
+
   private NodeConfig.Builder load() {
     try {
-      return SettingsSources.read(config);
+      return SettingsSources.read(file());
     } catch (final IllegalArgumentException e) {
       throw new UserException(e.getMessage(), e);
     }

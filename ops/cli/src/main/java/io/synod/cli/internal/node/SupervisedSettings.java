@@ -56,10 +56,8 @@ final class SupervisedSettings {
   /** Returns the settings with which the first member would bootstrap, to validate them. */
   static NodeConfig ofFirstMember(final NodeConfig.Builder builder) {
     if (builder.get(DATA_DIR.name()) == null) {
-      throw new UserException(
-          "these are not the settings of a node, because data.dir is missing. The bootstrap needs"
-              + " the cluster's key, which operator/cluster.properties does not have: give it the"
-              + " file of any member, such as node-1/node.properties or /etc/synod/node.properties");
+      // An operator's settings have no data directory, and the command uses none.
+      builder.set(DATA_DIR, ".");
     }
     try {
       return founding(builder.unset(ADDRESS), builder.parseMembers().get(0));

@@ -6,12 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.cli.internal.CommandRun;
 import io.synod.cli.internal.SumMachine;
+import io.synod.client.internal.tls.Identity;
+import io.synod.client.internal.tls.TestAuthority;
 import io.synod.server.internal.datadir.StoredMembership;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,11 +32,14 @@ class SupervisedNodeTest {
 
   @TempDir private Path directory;
 
+  private String operator;
+  private String client;
+
   @BeforeEach
   void writeSettings() throws IOException {
-    final Path keys = Files.writeString(directory.resolve("keys"), "a".repeat(64));
-    Files.setPosixFilePermissions(keys, PosixFilePermissions.fromString("rw-------"));
+    final TestAuthority authority = new TestAuthority(directory, 7);
     for (int id = 1; id <= 3; id++) {
+      final Path files = authority.issue(Identity.Role.MEMBER, address(id));
       Files.write(
           Path.of(settings(id)),
           List.of(
@@ -43,10 +47,14 @@ class SupervisedNodeTest {
               "node.id=" + id,
               "members=1=" + address(1) + ",2=" + address(2) + ",3=" + address(3),
               "data.dir=" + data(id),
-              "key.file=" + keys,
+              "tls.certificate.file=" + files.resolve("tls.crt"),
+              "tls.key.file=" + files.resolve("tls.key"),
+              "tls.ca.file=" + files.resolve("ca.crt"),
               "profile=small",
               "driver.tuning=false"));
     }
+    operator = "--identity=" + party(authority, Identity.Role.OPERATOR);
+    client = "--identity=" + party(authority, Identity.Role.CLIENT);
   }
 
   @AfterEach
@@ -73,8 +81,9 @@ class SupervisedNodeTest {
     assertFalse(Files.exists(data(1)));
     Files.writeString(Path.of(settings(3)), third);
     start(3);
-    assertRun(0, "created cluster 7", "bootstrap", settings(2));
-    assertRun(0, "caught up", "members", "wait", "--nodes", address(1));
+    assertRun(1, "that of client ann", "bootstrap", client, "--timeout=1s");
+    assertRun(0, "created cluster 7", "bootstrap", operator);
+    assertRun(0, "caught up", "members", "wait", operator);
 
     // No node that is running knows that node 3 has ever voted.
     stopAll();
@@ -87,11 +96,10 @@ class SupervisedNodeTest {
     assertRun(0, address(3) + "]. Run synod members replace", "bootstrap", settings(3));
     assertFalse(Files.exists(data(3)));
 
-    assertRun(
-        0, "configuration 3:", "members", "replace", "3", "--nodes", address(1) + "," + address(2));
+    assertRun(0, "configuration 3:", "members", "replace", "3", operator);
     stop(3);
     start(3);
-    assertRun(0, "caught up", "members", "wait", "--nodes", address(3));
+    assertRun(0, "caught up", "members", "wait", operator);
     assertEquals(4, StoredMembership.read(data(3)).nodeId());
 
     stopAll();
@@ -101,7 +109,6 @@ class SupervisedNodeTest {
   @Test
   void shouldRejectSettingsThatCannotBeSupervised() {
     assertNodeFails("run synod bootstrap once", "--set=bootstrap=true");
-    assertNodeFails("set http.port to auto", "--set=http.port=off");
     assertNodeFails("needs address, or a node.id", "--set=node.id=9");
     assertRun(1, "need not intersect", "bootstrap", settings(1), "--set=quorum.phase2=1");
   }
@@ -124,11 +131,11 @@ class SupervisedNodeTest {
     assertFalse(Files.exists(data(2)));
   }
 
-  @Test
-  void shouldNameTheFileThatABootstrapNeeds() throws IOException {
-    final Path operator =
-        Files.write(directory.resolve("operator"), List.of("cluster.id=7", "members=1=a:9000"));
-    assertRun(1, "such as node-1/node.properties", "bootstrap", operator.toString());
+  private Path party(final TestAuthority authority, final Identity.Role role) {
+    final Path files = authority.issue(role, "ann");
+    final String members = "1=" + address(1) + ",2=" + address(2) + ",3=" + address(3);
+    TestAuthority.write(files, "cluster.properties", "cluster.id=7\nmembers=" + members);
+    return files;
   }
 
   private void assertNodeFails(final String text, final String option) {
