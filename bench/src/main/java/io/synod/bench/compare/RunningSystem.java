@@ -108,9 +108,7 @@ final class RunningSystem implements AutoCloseable {
   private Connection connect(final int window) {
     return switch (deployment.system()) {
       case SYNOD, ORDER_BOOK -> {
-        final ClientContext client =
-            LoopbackCluster.client(
-                deployment.hosts(), deployment.port(), deployment.tuning().mtu());
+        final ClientContext client = LoopbackCluster.client(deployment.hosts(), deployment.port());
         yield new SynodConnection(
             client.maxInFlightCommands(
                 Math.max(

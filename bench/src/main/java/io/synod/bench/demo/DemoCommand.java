@@ -97,7 +97,7 @@ public final class DemoCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "9000",
       description =
-          "First port. The nodes use five ports each, from N, N + 100 and N + 200 (default: ${DEFAULT-VALUE}).")
+          "First port. The nodes use two ports each, from N, N + 100 and N + 200 (default: ${DEFAULT-VALUE}).")
   private int port;
 
   @Override
@@ -146,19 +146,19 @@ public final class DemoCommand implements Callable<Integer> {
       new LiveDemo(options, settings, fix, out).run(source, directory, port);
       return 0;
     }
-    final DemoAccounts accounts = new DemoAccounts(directory);
+
     try (LoopbackCluster cluster =
-            LoopbackCluster.processes(
-                directory, port, accounts.nodeSettings(), options.nodeOptions());
-        FlowRun flow = accounts.connect(cluster, options, out)) {
-      out.println("Starting three node processes on loopback; data and logs in " + directory);
+            LoopbackCluster.processesWithTls(directory, port, Map.of(), options.nodeOptions());
+        FlowRun flow = DemoAccounts.connect(cluster, options, out)) {
+      out.println(
+          "Starting three node processes on loopback, with TLS; data and logs in " + directory);
       if (cluster.isRestarted()) {
         out.println("The nodes continue from an earlier run, whose plot will be replaced.");
       }
       out.println(
           "Node " + flow.awaitLeader(cluster::checkAlive) + " leads; " + options.describeFlow());
       if (options.hasBooks()) {
-        accounts.define(cluster, options.flow(), Map.of());
+        DemoAccounts.define(cluster, options.flow(), Map.of());
         flow.clearAccounts();
         out.println(
             "Limits of the maker and the taker: " + DemoAccounts.describe(options.flow().limits()));
@@ -242,7 +242,7 @@ public final class DemoCommand implements Callable<Integer> {
       final LoopbackCluster cluster, final Map<String, Object> results, final PrintWriter out)
       throws InterruptedException {
     final List<AdminClient.Hash> hashes =
-        StateHashes.await(cluster.adminApis(), cluster::checkAlive, out::println);
+        StateHashes.await(cluster.admin(), cluster.adminApis(), cluster::checkAlive, out::println);
     final boolean isEqual = StateHashes.areEqual(hashes);
     out.println(
         "State hashes are %s on all nodes at instance %,d:"

@@ -3,6 +3,7 @@ package io.synod.bench.demo;
 import io.synod.bench.run.Market;
 import io.synod.cli.internal.UserException;
 import io.synod.cli.internal.process.LoopbackCluster;
+import io.synod.client.internal.tls.Identity.Role;
 import io.synod.examples.exchange.fix.FixGateway;
 import io.synod.examples.exchange.fix.GatewaySettings;
 import io.synod.examples.exchange.protocol.AccountLimits;
@@ -26,27 +27,21 @@ final class DemoGateway implements AutoCloseable {
   private static final String COMP_ID = "TRADER";
 
   private final String password = DemoAccounts.newSecret();
-  private final Path secret;
+  private final Path identity;
   private final FixGateway gateway;
 
   /** Starts the gateway, which keeps its files in a directory. */
-  DemoGateway(
-      final LoopbackCluster cluster,
-      final DemoAccounts accounts,
-      final Path directory,
-      final int port)
+  DemoGateway(final LoopbackCluster cluster, final Path directory, final int port)
       throws IOException {
-    secret = directory.resolve("trader.secret");
-    DemoAccounts.createPrivate(
-        secret, DemoAccounts.TRADER + "=" + accounts.secret(DemoAccounts.TRADER) + "\n");
+    identity = cluster.identity(Role.CLIENT, DemoAccounts.TRADER);
     final GatewaySettings settings =
         new GatewaySettings()
             .set(GatewaySettings.PORT, port)
             .session(
                 COMP_ID,
                 Map.of(
-                    GatewaySettings.SECRET_FILE,
-                    secret.toString(),
+                    GatewaySettings.IDENTITY,
+                    identity.toString(),
                     GatewaySettings.PASSWORD,
                     password));
     try {
@@ -82,17 +77,14 @@ final class DemoGateway implements AutoCloseable {
   }
 
   /** Prints commands that show the market, in a form that can be pasted into a shell. */
-  void describeCommands(final LoopbackCluster cluster, final long symbol, final PrintWriter out) {
+  void describeCommands(final long symbol, final PrintWriter out) {
     final String command =
         (System.getProperty("synod.project") == null ? "synod" : "./ops/synod") + " exchange";
-    final String nodes =
-        cluster.endpoints().stream()
-            .map(Object::toString)
-            .collect(Collectors.joining(",", "--nodes=", ""));
+
     out.println("Your positions, a book, and the ITCH market data:");
-    out.printf("  %s positions %s --secret=%s%n", command, nodes, secret);
-    out.printf("  %s depth %s %s --secret=%s%n", command, Symbols.unpack(symbol), nodes, secret);
-    out.printf("  %s market-data %s --to=127.0.0.1:31000%n", command, nodes);
+    out.printf("  %s positions --identity=%s%n", command, identity);
+    out.printf("  %s depth %s --identity=%s%n", command, Symbols.unpack(symbol), identity);
+    out.printf("  %s market-data --identity=%s --to=127.0.0.1:31000%n", command, identity);
   }
 
   @Override

@@ -2,39 +2,48 @@ package io.synod.bench.demo;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.Json;
 import io.synod.cli.internal.UserException;
+import io.synod.client.internal.protocol.Endpoint;
 import io.synod.console.internal.ConsoleFiles;
 import io.synod.server.internal.admin.AdminResponse;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Serves the page of a {@link LiveDemo} on loopback: the nodes' console with another entry script,
- * and the operations under {@code /demo/} that this script uses.
+ * and the operations under {@code /demo/} that this script uses. It forwards the console's requests
+ * to the nodes, because the browser does not trust their certificates.
  *
- * <p>The page gets the admin token from this server and needs it to kill the leader. Another web
- * site cannot read the token, because no response allows cross-origin access, and because a request
- * must name a loopback host, which defeats DNS rebinding.
+ * <p>The page gets a token from this server and needs it to reach a node or to kill the leader.
+ * Another web site cannot read the token, because no response allows cross-origin access, and
+ * because a request must name a loopback host, which defeats DNS rebinding.
  */
 final class DemoServer implements AutoCloseable {
   private static final String HOST = "127.0.0.1";
   private static final Pattern OWN_HOST = Pattern.compile("(127\\.0\\.0\\.1|localhost)(:[0-9]+)?");
+  private static final Pattern NODE_PATH = Pattern.compile("/demo/node/([1-9])(/v1/.*)");
   private static final Set<String> OWN_FILES = Set.of("main.js", "demo.css");
 
   private final HttpServer server;
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final String token;
+  private AdminClient admin;
+  private List<Endpoint> nodes = List.of();
 
   /**
    * Binds the port, and answers nothing until {@link #start}.
@@ -53,6 +62,12 @@ final class DemoServer implements AutoCloseable {
           e);
     }
     server.setExecutor(threads);
+  }
+
+  /** Names the nodes' admin APIs in the order of their ids. Call this before {@link #start}. */
+  void forward(final AdminClient client, final List<Endpoint> adminApis) {
+    admin = client;
+    nodes = adminApis;
   }
 
   /**
@@ -94,11 +109,17 @@ final class DemoServer implements AutoCloseable {
     if (!OWN_HOST.matcher(header(exchange, "Host")).matches()) {
       return error(HttpURLConnection.HTTP_FORBIDDEN, "open the demo at " + address());
     }
+    final Matcher node = NODE_PATH.matcher(exchange.getRequestURI().toString());
+    if (node.matches() && Integer.parseInt(node.group(1)) <= nodes.size()) {
+      return hasToken(exchange)
+          ? askNode(exchange, nodes.get(Integer.parseInt(node.group(1)) - 1), node.group(2))
+          : unauthorised();
+    }
     final String request = exchange.getRequestMethod() + " " + exchange.getRequestURI().getPath();
     return switch (request) {
       case "GET /demo/token" -> json(HttpURLConnection.HTTP_OK, Map.of("token", token));
       case "GET /demo/state" -> json(HttpURLConnection.HTTP_OK, state.get());
-      case "POST /demo/kill-leader" -> kill(header(exchange, "Authorization"), killLeader);
+      case "POST /demo/kill-leader" -> hasToken(exchange) ? kill(killLeader) : unauthorised();
       default ->
           request.startsWith("GET /")
               ? file(request.substring("GET /".length()))
@@ -106,13 +127,32 @@ final class DemoServer implements AutoCloseable {
     };
   }
 
-  private AdminResponse kill(final String authorization, final BooleanSupplier killLeader) {
-    if (!MessageDigest.isEqual(
-        authorization.getBytes(StandardCharsets.UTF_8),
-        ("Bearer " + token).getBytes(StandardCharsets.UTF_8))) {
-      return error(
-          HttpURLConnection.HTTP_UNAUTHORIZED, "the token is missing or wrong; reload the page");
+  /** If the node is down, the exception closes the browser's connection, as the console expects. */
+  private AdminResponse askNode(final HttpExchange exchange, final Endpoint node, final String path)
+      throws IOException {
+    try {
+      final HttpResponse<String> response =
+          admin.forward(
+              node, exchange.getRequestMethod(), path, exchange.getRequestBody().readAllBytes());
+      return AdminResponse.json(response.statusCode(), response.body());
+    } catch (final InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("the demo is stopping", e);
     }
+  }
+
+  private boolean hasToken(final HttpExchange exchange) {
+    return MessageDigest.isEqual(
+        header(exchange, "Authorization").getBytes(StandardCharsets.UTF_8),
+        ("Bearer " + token).getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static AdminResponse unauthorised() {
+    return error(
+        HttpURLConnection.HTTP_UNAUTHORIZED, "the token is missing or wrong; reload the page");
+  }
+
+  private static AdminResponse kill(final BooleanSupplier killLeader) {
     return killLeader.getAsBoolean()
         ? json(HttpURLConnection.HTTP_ACCEPTED, Map.of())
         : error(HttpURLConnection.HTTP_CONFLICT, "wait until the last killed node has caught up");

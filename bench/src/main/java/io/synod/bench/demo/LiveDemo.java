@@ -7,9 +7,10 @@ import io.synod.bench.run.FlowRun;
 import io.synod.bench.run.LoadOptions;
 import io.synod.cli.internal.Termination;
 import io.synod.cli.internal.process.LoopbackCluster;
+import io.synod.client.internal.protocol.Endpoint;
+import io.synod.client.internal.tls.Identity.Role;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -57,49 +58,47 @@ final class LiveDemo {
   /** Returns after a signal has stopped the demo. */
   void run(final CommandSource source, final Path directory, final int port)
       throws IOException, InterruptedException {
-    final Path tokenFile = directory.resolve("admin-token");
-    DemoAccounts.createPrivate(
-        tokenFile, DemoAccounts.newSecret() + DemoAccounts.newSecret() + "\n");
-    final DemoAccounts accounts = new DemoAccounts(directory);
-    final Map<String, String> settings = new HashMap<>(accounts.nodeSettings());
-    settings.put("admin.token.file", tokenFile.toString());
+    final Map<String, String> settings = new HashMap<>();
     settings.put("snapshot.interval.ms", SNAPSHOT_INTERVAL_MS);
     if (hasFix) {
       settings.put("feed.max.bytes", FEED_BYTES);
     }
     final int consolePort = port + LoopbackCluster.NODES * LoopbackCluster.PORT_STRIDE;
-    out.println("Starting three node processes on loopback; data and logs in " + directory);
-    try (DemoServer server = new DemoServer(consolePort, Files.readString(tokenFile).strip());
+    out.println(
+        "Starting three node processes on loopback, with TLS; data and logs in " + directory);
+    try (DemoServer server = new DemoServer(consolePort, DemoAccounts.newSecret());
         LoopbackCluster cluster =
-            LoopbackCluster.processes(directory, port, settings, nodeOptions);
-        FlowRun flow = accounts.connect(cluster, options, out)) {
+            LoopbackCluster.processesWithTls(directory, port, settings, nodeOptions);
+        FlowRun flow = DemoAccounts.connect(cluster, options, out)) {
       out.println(
           "Node " + flow.awaitLeader(cluster::checkAlive) + " leads; " + options.describe());
-      accounts.define(
+      DemoAccounts.define(
           cluster,
           options.flow(),
           hasFix ? Map.of(DemoAccounts.TRADER, DemoGateway.LIMITS) : Map.of());
       flow.clearAccounts();
       final long symbol = options.flow().instruments().get(0).symbol();
-      try (BookView book = new BookView(accounts.client(cluster, DemoAccounts.TAKER), symbol);
+      try (BookView book = new BookView(cluster.client(DemoAccounts.TAKER), symbol);
           DemoGateway gateway =
-              hasFix ? new DemoGateway(cluster, accounts, directory, consolePort + 1) : null;
+              hasFix ? new DemoGateway(cluster, directory, consolePort + 1) : null;
           LoadRun load = flow.start(source, Idle.BACK_OFF)) {
         final Failover failover =
             new Failover(cluster, flow.connection(), load.generator(), out::println);
-        final List<String> nodes =
-            cluster.endpoints().stream().map(node -> "http://" + node.adminApi() + "/").toList();
+        server.forward(
+            cluster.admin(), cluster.endpoints().stream().map(Endpoint::adminApi).toList());
         server.start(
-            () -> Map.of("nodes", nodes, "book", book.view(), "failover", failover.view()),
-            failover::request);
+            () -> Map.of("book", book.view(), "failover", failover.view()), failover::request);
         if (gateway != null) {
           load.await(
               "the opening orders",
               OPENING_TIMEOUT_S,
               () -> load.generator().replied() >= OPENING_COMMANDS);
           gateway.describe(options.flow().instruments(), out);
-          gateway.describeCommands(cluster, symbol, out);
+          gateway.describeCommands(symbol, out);
         }
+        out.printf(
+            "%nFor other commands, such as synod status: --identity=%s%n",
+            cluster.identity(Role.OPERATOR, "admin"));
         out.printf("%nConsole: %s%n%nPress Ctrl-C to stop.%n", server.address());
         out.flush();
         while (!Termination.isInProgress()) {

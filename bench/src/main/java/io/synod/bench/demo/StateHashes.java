@@ -28,12 +28,16 @@ final class StateHashes {
    * @throws UserException if a node does not catch up in time.
    */
   static List<AdminClient.Hash> await(
-      final List<Endpoint> nodes, final Runnable check, final Consumer<String> print)
+      final AdminClient admin,
+      final List<Endpoint> nodes,
+      final Runnable check,
+      final Consumer<String> print)
       throws InterruptedException {
-    return await(nodes, check, print, TIMEOUT_S);
+    return await(admin, nodes, check, print, TIMEOUT_S);
   }
 
   static List<AdminClient.Hash> await(
+      final AdminClient admin,
       final List<Endpoint> nodes,
       final Runnable check,
       final Consumer<String> print,
@@ -47,7 +51,7 @@ final class StateHashes {
       final List<String> late = new ArrayList<>();
       for (int i = 0; i < nodes.size(); i++) {
         try {
-          hashes.add(AdminClient.PLAIN.stateHash(nodes.get(i)));
+          hashes.add(admin.stateHash(nodes.get(i)));
         } catch (final IOException e) {
           hashes.add(null);
           late.add("node " + (i + 1) + " does not report its state: " + AdminClient.describe(e));

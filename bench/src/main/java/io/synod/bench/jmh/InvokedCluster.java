@@ -1,7 +1,7 @@
 package io.synod.bench.jmh;
 
 import io.synod.api.ReadConsistency;
-import io.synod.cli.internal.ClusterOptions;
+import io.synod.cli.internal.process.LoopbackCluster;
 import io.synod.client.SynodClient;
 import io.synod.examples.echo.EchoMachine;
 import io.synod.server.internal.config.NodeConfig;
@@ -19,7 +19,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class InvokedCluster implements AutoCloseable {
   private static final int NODES = 3;
-  private static final int MTU = ClusterOptions.DEFAULT_MTU;
+  private static final int MTU = LoopbackCluster.MTU;
   private static final int LOWEST_PORT = 10_000;
   private static final int COMMAND_LENGTH = 64;
 

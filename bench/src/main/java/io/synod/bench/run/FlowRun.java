@@ -135,7 +135,7 @@ public final class FlowRun implements AutoCloseable {
       }
       if (client.isPermanentlyRejected()) {
         throw new UserException(
-            "the nodes reject this client; check --cluster and --secret: "
+            "the nodes reject this client; check --cluster and --identity: "
                 + client.connectionProblem());
       }
       final long waitedS = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNs);

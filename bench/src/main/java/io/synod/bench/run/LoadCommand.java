@@ -8,14 +8,13 @@ import io.synod.cli.internal.Arguments;
 import io.synod.cli.internal.ClusterOptions;
 import io.synod.cli.internal.CompilerThreads;
 import io.synod.cli.internal.FileProblem;
+import io.synod.cli.internal.IdentityOption;
 import io.synod.cli.internal.Termination;
 import io.synod.cli.internal.UserException;
 import io.synod.client.ClientContext;
-import io.synod.client.SharedSecret;
 import io.synod.client.SynodClient;
 import io.synod.client.internal.protocol.Endpoint;
-import io.synod.codec.internal.frame.MessageKeys;
-import io.synod.codec.internal.frame.PrivateFile;
+import io.synod.client.internal.tls.TlsContext;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -39,7 +38,7 @@ import picocli.CommandLine.Spec;
     name = "load",
     description = {
       "Sends an order flow to a running cluster and shows its latency.",
-      "It lists its instruments and defines the client's account, if the client is the exchange's operator. Without authentication, every client is. It cancels the account's orders in these instruments, and discards the account's reports."
+      "It lists its instruments and defines the client's account, if the client is the exchange's operator. Without TLS, every client is. It cancels the account's orders in these instruments, and discards the account's reports."
     })
 public final class LoadCommand implements Callable<Integer> {
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
@@ -48,6 +47,7 @@ public final class LoadCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Mixin private ClusterOptions cluster;
+  @Mixin private IdentityOption identity;
 
   @Mixin private LoadOptions options;
 
@@ -56,12 +56,6 @@ public final class LoadCommand implements Callable<Integer> {
       paramLabel = "ID",
       description = "The cluster's id (default: the settings file's, or the demo's).")
   private Long clusterId;
-
-  @Option(
-      names = "--mtu",
-      paramLabel = "BYTES",
-      description = "The nodes' MTU (default: from the settings file, or the demo's).")
-  private Integer mtu;
 
   @Option(
       names = "--ramp",
@@ -83,18 +77,6 @@ public final class LoadCommand implements Callable<Integer> {
       description =
           "Plot the latencies to a .png or .svg file; with --ramp, plot them against the load.")
   private Path plot;
-
-  @Option(
-      names = "--secret",
-      paramLabel = "FILE",
-      description = "File with a line name=secret that authenticates this client.")
-  private Path secret;
-
-  @Option(
-      names = "--key",
-      paramLabel = "FILE",
-      description = "File with the keys that sign every message: the nodes' key.file.")
-  private Path key;
 
   @Option(
       names = "--shared-memory",
@@ -120,6 +102,11 @@ public final class LoadCommand implements Callable<Integer> {
           "--plot=" + plot + " must end in .png or .svg");
       FileProblem.checkWritable("--plot", plot);
     }
+    try {
+      client().conclude();
+    } catch (final IllegalArgumentException e) {
+      throw new UserException(e.getMessage(), e);
+    }
     final CommandSource source = options.source();
     CompilerThreads.lowerPriority();
     return Termination.guard(() -> run(source));
@@ -134,14 +121,7 @@ public final class LoadCommand implements Callable<Integer> {
     if (useSharedMemory) {
       cluster.byMemory(client);
     }
-    try {
-      if (key != null) {
-        MessageKeys.load(key);
-      }
-      return secret == null ? client : client.credentials(SharedSecret.load(secret));
-    } catch (final IllegalArgumentException e) {
-      throw new UserException(e.getMessage(), e);
-    }
+    return identity.secure(client, cluster.config());
   }
 
   private int run(final CommandSource source) throws InterruptedException, IOException {
@@ -158,8 +138,8 @@ public final class LoadCommand implements Callable<Integer> {
               + (run.connection().client().isLocal() ? " and is reached by shared memory; " : "; ")
               + description);
       if (options.hasBooks()) {
-        final String account =
-            secret == null ? "" : PrivateFile.pairs(secret).keySet().iterator().next();
+        final Path party = identity.directory(cluster.config());
+        final String account = party == null ? "" : TlsContext.of(party).own().name();
         new Market(options.flow())
             .define(run.connection().client(), Map.of(account, options.flow().limits()));
         run.clearAccounts();

@@ -99,7 +99,7 @@ async function poll() {
 const style = Object.assign(element('link'), {rel: 'stylesheet', href: 'demo.css'});
 const styled = new Promise((resolve) => (style.onload = resolve));
 document.head.append(style);
-const [{token}, {nodes}] = await Promise.all([get('token'), get('state'), styled]);
+const [{token}] = await Promise.all([get('token'), styled]);
 
 kill.id = 'kill';
 kill.addEventListener('click', async () => {
@@ -117,4 +117,5 @@ byId('summary').after(side);
 setToken('read', token);
 setToken('admin', token);
 poll();
-start(nodes);
+const route = (id) => new URL(`demo/node/${id}/`, location.href).href;
+start([1, 2, 3].map(route), route);

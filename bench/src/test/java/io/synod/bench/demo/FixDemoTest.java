@@ -79,7 +79,7 @@ class FixDemoTest {
       final CommandRun positions = CommandRun.of(find("exchange positions .*", log).split(" ", -1));
       assertTrue(positions.out().contains("SYN0"), positions.out() + positions.err());
       final CommandRun feed =
-          CommandRun.of("feed", find("--nodes=\\S+", log), "--from=1", "--limit=1");
+          CommandRun.of("feed", find("--identity=\\S+", log), "--from=1", "--limit=1");
       assertEquals(0, feed.exitCode(), feed.err());
     }
   }

@@ -90,14 +90,14 @@ class KilledNodesTest {
       }
       awaitReplies(client, offered);
       final List<AdminClient.Hash> hashes =
-          StateHashes.await(cluster.adminApis(), cluster::checkAlive, text -> {});
+          StateHashes.await(cluster.admin(), cluster.adminApis(), cluster::checkAlive, text -> {});
       assertTrue(StateHashes.areEqual(hashes), hashes::toString);
       assertTrue(hashes.get(0).appliedThrough() >= lastInstance, hashes::toString);
       assertEquals(offered, replied);
       cluster.kill(1);
       cluster.start(1);
       // The restarted node has no snapshot, so it replays the whole log.
-      StateHashes.await(cluster.adminApis(), cluster::checkAlive, text -> {});
+      StateHashes.await(cluster.admin(), cluster.adminApis(), cluster::checkAlive, text -> {});
       final Endpoint first = cluster.endpoints().get(0);
       assertEquals(
           offered, NodeStatus.of(AdminClient.PLAIN, first).metric(Metric.COMMANDS_APPLIED));

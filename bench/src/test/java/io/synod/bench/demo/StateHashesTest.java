@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.sun.net.httpserver.HttpServer;
+import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.UserException;
 import io.synod.client.internal.protocol.Endpoint;
 import java.io.IOException;
@@ -29,7 +30,9 @@ class StateHashesTest {
     servers.get(0).stop(0);
     final List<Endpoint> nodes = List.of(node(9), down, node(7));
     final UserException late =
-        assertThrows(UserException.class, () -> StateHashes.await(nodes, () -> {}, text -> {}, 0));
+        assertThrows(
+            UserException.class,
+            () -> StateHashes.await(AdminClient.PLAIN, nodes, () -> {}, text -> {}, 0));
     assertEquals(
         "not all nodes caught up within 0 s: node 2 does not report its state: down;"
             + " node 3 has applied through instance 7 of 9",

@@ -16,7 +16,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -196,15 +195,12 @@ class JoinTest {
     return false;
   }
 
-  private TestCluster start(final String... roles) throws IOException {
-    final Path keys = Files.writeString(directory.resolve("keys"), "ab".repeat(32));
-    Files.setPosixFilePermissions(keys, PosixFilePermissions.fromString("rw-------"));
+  private TestCluster start(final String... roles) {
     final TestCluster cluster =
         new TestCluster(
             directory,
             BASE_PORT,
-            context ->
-                context.keyFile(keys).set("http.port", "auto").set("idle.strategy", "back-off"),
+            context -> context.set("http.port", "auto").set("idle.strategy", "back-off"),
             roles);
     cluster.startAll(roles.length);
     return cluster;

@@ -193,7 +193,7 @@ public final class ClientContext {
     return leaderTimeoutMs;
   }
 
-  /** Sets how the client authenticates, such as by a {@link SharedSecret}. The default is none. */
+  /** Sets what the client presents to the nodes' own authenticator. The default is nothing. */
   public ClientContext credentials(final Credentials value) {
     credentials = Objects.requireNonNull(value, "credentials");
     return this;

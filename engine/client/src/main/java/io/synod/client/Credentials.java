@@ -1,8 +1,8 @@
 package io.synod.client;
 
 /**
- * Authenticates a client to the nodes by challenge and response. The thread that polls the client
- * calls this interface, which must not block. {@link SharedSecret} is the built-in implementation.
+ * Authenticates a client by challenge and response, if the nodes have an {@code Authenticator}. The
+ * thread that polls the client calls this interface, which must not block.
  */
 @FunctionalInterface
 public interface Credentials {

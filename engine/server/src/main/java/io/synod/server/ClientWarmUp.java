@@ -24,6 +24,15 @@ public final class ClientWarmUp {
    * @throws IllegalStateException if the JVM lacks flags that a node needs; the message lists them.
    */
   public static void run(final Duration timeout) {
+    run(timeout, false);
+  }
+
+  /** Like {@link #run}, for clients that use TLS. */
+  public static void runWithTls(final Duration timeout) {
+    run(timeout, true);
+  }
+
+  private static void run(final Duration timeout, final boolean hasTls) {
     RequiredJvmFlags.check();
     // No node starts with these settings. They only select the defaults for the temporary cluster.
     final NodeConfig config =
@@ -36,7 +45,7 @@ public final class ClientWarmUp {
             .set(NodeSettings.WARM_UP_TIMEOUT_MS, timeout.toMillis())
             .build();
     try (NodeLogger log = new NodeLogger()) {
-      WarmUp.run(config, log, () -> false, progress -> {});
+      WarmUp.runForClients(config, hasTls, log);
     }
   }
 }

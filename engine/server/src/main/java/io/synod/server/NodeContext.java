@@ -4,6 +4,7 @@ import io.synod.api.Authenticator;
 import io.synod.api.Authoriser;
 import io.synod.api.Durability;
 import io.synod.api.WarmUpWorkload;
+import io.synod.client.internal.tls.TlsContext;
 import io.synod.server.common.DriverMode;
 import io.synod.server.common.IdleStrategyType;
 import io.synod.server.internal.config.NodeConfig;
@@ -262,16 +263,21 @@ public final class NodeContext {
   }
 
   /**
-   * Sets {@code key.file}, the file with the keys that sign every message. Only its owner may have
-   * access to it. By default messages are not signed.
+   * Turns on mutual TLS with a member's directory from {@code synod init} or {@code synod cert
+   * issue}. This sets {@code tls.certificate.file}, {@code tls.key.file} and {@code tls.ca.file}.
+   * By default nothing is authenticated or encrypted.
    */
-  public NodeContext keyFile(final Path value) {
-    return with(NodeSettings.KEY_FILE, value.toString());
+  public NodeContext tls(final Path directory) {
+    return with(
+            NodeSettings.TLS_CERTIFICATE_FILE,
+            directory.resolve(TlsContext.CERTIFICATE_FILE).toString())
+        .with(NodeSettings.TLS_KEY_FILE, directory.resolve(TlsContext.KEY_FILE).toString())
+        .with(NodeSettings.TLS_CA_FILE, directory.resolve(TlsContext.AUTHORITIES_FILE).toString());
   }
 
   /**
-   * Sets the authenticator, which cannot be combined with {@code clients.file}. With neither, every
-   * client is admitted.
+   * Sets a check of the clients' credentials, such as a password. With TLS, a client needs its
+   * certificate as well. By default no credentials are needed.
    */
   public NodeContext authenticator(final Authenticator value) {
     builder().authenticator(value);
@@ -294,8 +300,8 @@ public final class NodeContext {
   }
 
   /**
-   * Validates the settings, reads the key, clients and token files that they name, and freezes
-   * them. Further calls have no effect.
+   * Validates the settings, reads the TLS and token files that they name, and freezes them. Further
+   * calls have no effect.
    *
    * @throws IllegalArgumentException with one line for each problem.
    */

@@ -22,15 +22,12 @@ import io.synod.client.ConnectionListener;
 import io.synod.client.Credentials;
 import io.synod.client.NotSentException;
 import io.synod.client.ReplyListener;
-import io.synod.client.SharedSecret;
 import io.synod.client.SynodClient;
+import io.synod.client.internal.tls.Identity.Role;
 import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.metrics.Metric;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.IdleStrategy;
@@ -47,30 +45,33 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests authentication, authorisation and message signing with real nodes and clients. */
+/** Tests authentication and authorisation with real nodes and clients. */
 @Timeout(120)
 @Tag("slow")
 @Tag("essential")
 class AuthenticationTest {
   private static final int BASE_PORT = TestPorts.reserve();
-  private static final String KEY = "0123456789abcdef".repeat(4);
-  private static final String OTHER_KEY = "123456789abcdef0".repeat(4);
-  private static final String ANN = "the secret of Ann, long";
-  private static final String BOB = "the secret of Bob, long";
+
+  /** Challenges a client, and believes the name with which it responds. */
+  private static final Authenticator BY_NAME =
+      (credentials, challenge) -> {
+        if (challenge.length == 0) {
+          return new Authenticator.Challenged(new byte[1]);
+        }
+        return credentials.length == 0
+            ? new Authenticator.Rejected("no name")
+            : new Authenticated(new String(credentials, StandardCharsets.UTF_8));
+      };
 
   @TempDir private Path directory;
   private final UnsafeBuffer command = new UnsafeBuffer(new byte[8]);
   private final List<PrincipalRecorder> machines = new ArrayList<>();
 
   @Test
-  void shouldGiveEveryStateMachineThePrincipalAlsoAfterARestart() throws IOException {
-    final Path clients = secrets("ann=" + ANN, "# a comment", "bob = " + BOB);
-    try (TestCluster cluster =
-        cluster(context -> context.set("clients.file", clients.toString()))) {
-      final SynodClient ann = cluster.connect(client(cluster, new SharedSecret("ann", ANN)));
-      final SynodClient bob =
-          cluster.connect(
-              client(cluster, SharedSecret.load(secrets(directory.resolve("bob"), "bob=" + BOB))));
+  void shouldGiveEveryStateMachineThePrincipalAlsoAfterARestart() {
+    try (TestCluster cluster = cluster(true, context -> {})) {
+      final SynodClient ann = cluster.connect(client(cluster, "ann"));
+      final SynodClient bob = cluster.connect(client(cluster, "bob"));
       assertEquals("ann", call(cluster, ann));
       assertEquals("bob", call(cluster, bob));
 
@@ -85,16 +86,13 @@ class AuthenticationTest {
   }
 
   @Test
-  void shouldRejectAClientThatFailsToAuthenticate() throws IOException {
-    final Path clients = secrets("ann=" + ANN, "bob=" + BOB);
-    try (TestCluster cluster =
-        cluster(context -> context.set("clients.file", clients.toString()))) {
-      final SynodClient ann = cluster.connect(client(cluster, new SharedSecret("ann", ANN)));
+  void shouldRejectAClientThatFailsToAuthenticate() {
+    try (TestCluster cluster = cluster(true, context -> context.authenticator(BY_NAME))) {
+      final SynodClient ann = cluster.connect(client(cluster, "ann"));
       call(cluster, ann);
-      for (final Credentials wrong :
-          List.of(
-              Credentials.NONE, new SharedSecret("ann", BOB), new SharedSecret("nobody", ANN))) {
-        final SynodClient client = cluster.connect(client(cluster, wrong));
+      // The certificate does not replace the credentials, and both must name the same client.
+      for (final Credentials wrong : List.of(Credentials.NONE, name("bob"))) {
+        final SynodClient client = cluster.connect(client(cluster, "ann").credentials(wrong));
         cluster.await("a refusal", client::isPermanentlyRejected);
         assertFalse(client.isConnected());
         assertTrue(
@@ -103,8 +101,7 @@ class AuthenticationTest {
         assertThrows(NotSentException.class, () -> client.call(command, 0, 8, Duration.ofDays(1)));
       }
       // Another principal that knows the session token must not resume the session.
-      final SynodClient thief =
-          cluster.connect(client(cluster, new SharedSecret("bob", BOB)).resume(ann.sessionToken()));
+      final SynodClient thief = cluster.connect(client(cluster, "bob").resume(ann.sessionToken()));
       cluster.await("a refusal", thief::isPermanentlyRejected);
       assertTrue(thief.connectionProblem().contains("another principal"), thief::connectionProblem);
       assertEquals("ann", call(cluster, ann));
@@ -112,12 +109,11 @@ class AuthenticationTest {
   }
 
   @Test
-  void shouldKnowWhyAsSoonAsARequestIsRefused() throws IOException {
-    final Path clients = secrets("ann=" + ANN);
-    try (TestCluster cluster = cluster(context -> context.set("clients.file", clients.toString()));
+  void shouldKnowWhyAsSoonAsARequestIsRefused() {
+    try (TestCluster cluster = cluster(context -> context.authenticator(BY_NAME));
         AsyncClient client =
             AsyncClient.launch(
-                client(cluster, new SharedSecret("ann", BOB))
+                client(cluster, Credentials.NONE)
                     // The client must give up in the same duty cycle in which it is rejected.
                     .idleStrategy(
                         new IdleStrategy() {
@@ -173,14 +169,12 @@ class AuthenticationTest {
 
   /** Session ids are not secret from anybody who can read a snapshot or the network. */
   @Test
-  void shouldNotEvictAClientForAnImpostorThatKnowsItsSession() throws IOException {
-    final Path clients = secrets("ann=" + ANN, "bob=" + BOB);
+  void shouldNotEvictAClientForAnImpostorThatKnowsItsSession() {
     final List<String> lost = new ArrayList<>();
-    try (TestCluster cluster =
-        cluster(context -> context.set("clients.file", clients.toString()))) {
+    try (TestCluster cluster = cluster(context -> context.authenticator(BY_NAME))) {
       final SynodClient ann =
           cluster.connect(
-              client(cluster, new SharedSecret("ann", ANN))
+              client(cluster, name("ann"))
                   .connectionListener(
                       new ConnectionListener() {
                         @Override
@@ -192,7 +186,7 @@ class AuthenticationTest {
                         }
                       }));
       call(cluster, ann);
-      for (final Credentials wrong : List.of(Credentials.NONE, new SharedSecret("bob", BOB))) {
+      for (final Credentials wrong : List.of(Credentials.NONE, name("bob"))) {
         final SynodClient thief =
             cluster.connect(client(cluster, wrong).resume(ann.sessionToken()));
         cluster.await("a refusal", thief::isPermanentlyRejected);
@@ -293,47 +287,11 @@ class AuthenticationTest {
     }
   }
 
-  /**
-   * Nodes and clients with the key work normally, also with long commands. Messages without it are
-   * dropped.
-   */
+  /** The observer's incarnation restarts at 1, while its peer remembers its earlier keys. */
   @Test
-  void shouldAcceptOnlyMessagesSignedWithAKeyOfTheCluster() throws IOException {
-    final Path old = secrets(directory.resolve("old"), KEY);
-    final Path both = secrets(directory.resolve("both"), OTHER_KEY, KEY);
-    try (TestCluster cluster =
-        cluster(
-            context ->
-                context.keyFile((context.nodeId() == 1 ? old : both)).set("clients.file", ""))) {
-      // Node 1 does not have the key with which the others sign yet.
-      cluster.stop(1);
-      final SynodClient client =
-          cluster.connect(cluster.clientContext(2, 3).maxCommandLength(1 << 16));
-      call(cluster, client);
-      final UnsafeBuffer large = new UnsafeBuffer(new byte[50_000]);
-      cluster.await("an accepted offer", () -> client.offer(large, 0, large.capacity()) > 0);
-      cluster.await("a reply", () -> !client.hasInFlightCommands());
-
-      final SynodClient unsigned = cluster.connect(cluster.clientContext(2, 3));
-      final int leader = cluster.awaitLeader();
-      cluster.await(
-          "strange messages",
-          () -> cluster.metric(leader, Metric.CLIENT_MESSAGES_DROPPED, "forged") > 3);
-      assertFalse(unsigned.isConnected());
-      call(cluster, client);
-    }
-  }
-
-  /**
-   * The observer's incarnation restarts at 1, while its peers remember the sequence numbers that it
-   * signed before.
-   */
-  @Test
-  void shouldHearAnObserverThatComesBackWithAnEmptyDirectory() throws IOException {
-    final Path key = secrets(directory.resolve("key"), KEY);
-    try (TestCluster cluster =
-        new TestCluster(
-            directory, BASE_PORT, context -> context.keyFile(key), "server", "observer")) {
+  void shouldHearAnObserverThatComesBackWithAnEmptyDirectory() {
+    try (TestCluster cluster = new TestCluster(directory, BASE_PORT, "server", "observer")) {
+      cluster.useTls();
       start(cluster, 1, true);
       final SynodClient client = cluster.connect(cluster.clientContext(1));
       for (int i = 0; i < 2; i++) {
@@ -355,39 +313,20 @@ class AuthenticationTest {
     cluster.await("all", () -> cluster.metric(2, Metric.APPLIED_INSTANCE) >= chosen);
   }
 
-  @Test
-  void shouldSayWhatIsWrongWithTheFileOfClients() throws IOException {
-    final Path shared = secrets(directory.resolve("shared"), "ann=" + ANN);
-    Files.setPosixFilePermissions(shared, PosixFilePermissions.fromString("rw-r--r--"));
-    assertProblem(shared, "chmod 600");
-    assertProblem(secrets(directory.resolve("short"), "ann=short"), "secret of ann is too short");
-    assertProblem(secrets(directory.resolve("line"), ANN), "not of the form name=secret");
-    assertProblem(directory.resolve("none"), "no such file");
+  private TestCluster cluster(final Consumer<NodeContext> settings) {
+    return cluster(false, settings);
   }
 
-  private void assertProblem(final Path file, final String problem) {
-    final String message =
-        assertThrows(
-                IllegalArgumentException.class,
-                () ->
-                    new NodeContext()
-                        .clusterId(1)
-                        .nodeId(1)
-                        .members("1=127.0.0.1:" + BASE_PORT)
-                        .dataDirectory(directory)
-                        .set("clients.file", file.toString())
-                        .conclude())
-            .getMessage();
-    assertTrue(message.contains(problem) && !message.contains(ANN), message);
-  }
-
-  private TestCluster cluster(final java.util.function.Consumer<NodeContext> settings) {
+  private TestCluster cluster(final boolean hasTls, final Consumer<NodeContext> settings) {
     final TestCluster cluster =
         new TestCluster(directory, BASE_PORT, settings, "server", "server", "server");
+    if (hasTls) {
+      cluster.useTls();
+    }
     for (int id = 1; id <= 3; id++) {
       start(cluster, id, true);
     }
-    // A node that lacks a key cannot follow the leader.
+
     cluster.await("a leader", () -> cluster.leader() != 0);
     return cluster;
   }
@@ -409,13 +348,12 @@ class AuthenticationTest {
     return ((PrincipalRecorder) cluster.stateMachine(leader)).last;
   }
 
-  private Path secrets(final String... lines) throws IOException {
-    return secrets(directory.resolve("clients"), lines);
+  private static ClientContext client(final TestCluster cluster, final String name) {
+    return client(cluster, name(name)).tls(cluster.certificate(Role.CLIENT, name));
   }
 
-  private static Path secrets(final Path file, final String... lines) throws IOException {
-    Files.write(file, List.of(lines));
-    return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+  private static Credentials name(final String name) {
+    return challenge -> challenge.length == 0 ? challenge : name.getBytes(StandardCharsets.UTF_8);
   }
 
   /**

@@ -9,9 +9,7 @@ import io.aeron.driver.ThreadingMode;
 import io.synod.api.ReadConsistency;
 import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,15 +20,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests clients that talk to a node on the same host through shared memory. */
 @Timeout(180)
 @Tag("slow")
 class LocalClientTest {
   private static final int BASE_PORT = 29_700;
-  private static final String KEY = "0123456789abcdef".repeat(4);
 
   @TempDir private Path directory;
 
@@ -38,13 +33,9 @@ class LocalClientTest {
   private int answers;
   private final UnsafeBuffer command = new UnsafeBuffer(new byte[16 * 1024]);
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void shouldKeepTheSessionWhereverTheLeaderIs(final boolean isSigned) throws Exception {
-    final Path keys = Files.writeString(directory.resolve("keys"), KEY);
-    Files.setPosixFilePermissions(keys, PosixFilePermissions.fromString("rw-------"));
-    try (TestCluster cluster =
-        cluster(context -> context.set("key.file", isSigned ? keys.toString() : ""))) {
+  @Test
+  void shouldKeepTheSessionWhereverTheLeaderIs() throws Exception {
+    try (TestCluster cluster = cluster(context -> {})) {
       final int first = cluster.awaitLeader();
       final SynodClient client = cluster.connect(context(cluster, first));
       // On a slow host another node may be elected first.

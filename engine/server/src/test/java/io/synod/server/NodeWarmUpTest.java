@@ -9,6 +9,8 @@ import io.synod.api.Durability;
 import io.synod.api.StateMachine;
 import io.synod.api.WarmUpWorkload;
 import io.synod.client.internal.driver.OwnedDirectory;
+import io.synod.client.internal.tls.Identity.Role;
+import io.synod.client.internal.tls.TestAuthority;
 import io.synod.server.common.StateHash;
 import io.synod.server.internal.host.EchoWorkload;
 import io.synod.server.internal.host.NodeInternals;
@@ -18,7 +20,6 @@ import io.synod.server.internal.runtime.NodeEvent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -45,8 +46,7 @@ class NodeWarmUpTest {
   @Test
   @Tag("slow")
   void shouldLeaveNoTraceAndStartAlthoughTheWorkloadFails() throws Exception {
-    final Path keys = Files.writeString(directory.resolve("keys"), "a".repeat(64));
-    Files.setPosixFilePermissions(keys, PosixFilePermissions.fromString("rw-------"));
+
     final Set<Path> before = temporaryDirectories();
     final NodeContext context =
         context(
@@ -55,7 +55,10 @@ class NodeWarmUpTest {
                 throw new IllegalStateException("no more commands");
               }
             });
-    context.keyFile(keys).durability(Durability.DURABLE).bootstrap(true);
+    final String address = context.get("members").substring("1=".length());
+    final long clusterId = Long.parseLong(context.get("cluster.id"));
+    context.tls(new TestAuthority(directory, clusterId).issue(Role.MEMBER, address));
+    context.durability(Durability.DURABLE).bootstrap(true);
 
     try (SynodNode node = SynodNode.launch(context, echo.createStateMachine())) {
       final long initialHash = echo.createStateMachine().stateHash();

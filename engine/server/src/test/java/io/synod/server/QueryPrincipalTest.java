@@ -9,15 +9,11 @@ import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
 import io.synod.client.AsyncClient;
-import io.synod.client.SharedSecret;
+import io.synod.client.internal.tls.Identity.Role;
 import io.synod.server.internal.host.TestPorts;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -28,38 +24,31 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class QueryPrincipalTest {
   private static final int BASE_PORT = TestPorts.reserve();
-  private static final String SECRET = "a secret that is long enough";
 
   @Test
-  void shouldNameTheSenderWhenAnyNodeAnswersAQuery(@TempDir final Path directory)
-      throws IOException {
-    final Path clients =
-        Files.write(directory.resolve("clients"), List.of("ann=" + SECRET, "bob=" + SECRET));
-    Files.setPosixFilePermissions(clients, PosixFilePermissions.fromString("rw-------"));
+  void shouldNameTheSenderWhenAnyNodeAnswersAQuery(@TempDir final Path directory) {
     try (TestCluster cluster =
         new TestCluster(
             directory,
             BASE_PORT,
-            context ->
-                context
-                    .set("clients.file", clients.toString())
-                    .set("determinism.check.interval", "1"),
+            context -> context.set("determinism.check.interval", "1"),
             "server",
             "server",
             "server")) {
+      cluster.useTls();
       for (int id = 1; id <= 3; id++) {
         cluster.start(id, true, new WhoAmI());
       }
       final int follower = cluster.awaitLeader() % 3 + 1;
       try (AsyncClient ann =
               AsyncClient.launch(
-                  cluster.clientContext(1, 2, 3).credentials(new SharedSecret("ann", SECRET)));
+                  cluster.clientContext(1, 2, 3).tls(cluster.certificate(Role.CLIENT, "ann")));
           AsyncClient bob =
               AsyncClient.launch(
                   cluster
                       .clientContext(follower)
                       .readOnly(true)
-                      .credentials(new SharedSecret("bob", SECRET)))) {
+                      .tls(cluster.certificate(Role.CLIENT, "bob")))) {
         for (final ReadConsistency consistency : ReadConsistency.values()) {
           assertEquals("ann", whoAmI(cluster, ann, consistency));
           assertEquals("bob", whoAmI(cluster, bob, consistency));

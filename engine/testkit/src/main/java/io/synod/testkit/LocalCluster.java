@@ -2,6 +2,7 @@ package io.synod.testkit;
 
 import io.synod.api.StateMachine;
 import io.synod.client.ClientContext;
+import io.synod.client.internal.tls.Identity;
 import io.synod.server.MembershipChange;
 import io.synod.server.NodeContext;
 import io.synod.server.SynodNode;
@@ -30,7 +31,7 @@ import org.agrona.CloseHelper;
 
 /**
  * A cluster of real nodes in this JVM, for integration tests. Each node has its own thread, media
- * driver and journal, and uses UDP on free loopback ports.
+ * driver and journal, and uses free loopback ports.
  *
  * <pre>{@code
  * try (LocalCluster cluster = LocalCluster.start(3, Ledger::new);
@@ -108,12 +109,34 @@ public final class LocalCluster implements AutoCloseable {
       final int size,
       final Supplier<? extends StateMachine> machines,
       final Consumer<NodeContext> settings) {
+    return start(size, machines, settings, false);
+  }
+
+  /**
+   * Like {@link #start(int, Supplier, Consumer)}, with TLS and a temporary certificate authority.
+   * Use {@link #clientContext(String)} to connect under any name.
+   */
+  public static LocalCluster startWithTls(
+      final int size,
+      final Supplier<? extends StateMachine> machines,
+      final Consumer<NodeContext> settings) {
+    return start(size, machines, settings, true);
+  }
+
+  private static LocalCluster start(
+      final int size,
+      final Supplier<? extends StateMachine> machines,
+      final Consumer<NodeContext> settings,
+      final boolean hasTls) {
     RequiredJvmFlags.check();
     if (size < 1 || size > MAX_SIZE) {
       throw new IllegalArgumentException("size=" + size + " must be from 1 to " + MAX_SIZE);
     }
     final LocalCluster cluster = new LocalCluster(size, machines, settings);
     try {
+      if (hasTls) {
+        cluster.cluster.useTls();
+      }
       for (int id = 1; id <= size; id++) {
         cluster.launch(id, true);
       }
@@ -136,10 +159,28 @@ public final class LocalCluster implements AutoCloseable {
 
   /**
    * Returns a new context with the cluster id and the endpoints of all nodes. The caller closes the
-   * clients that it creates, preferably before the cluster.
+   * clients that it creates, preferably before the cluster. With TLS, their principal is "client".
    */
   public ClientContext clientContext() {
     return cluster.clientContext(usedPlaces());
+  }
+
+  /** Returns a new context for a client with this principal. See {@link #certificate}. */
+  public ClientContext clientContext(final String principal) {
+    return clientContext().tls(certificate(principal));
+  }
+
+  /**
+   * Returns the directory with a client's certificate, for example for another process.
+   *
+   * @throws IllegalArgumentException if a certificate cannot have this name.
+   * @throws IllegalStateException unless the cluster was started by {@link #startWithTls}.
+   */
+  public Path certificate(final String principal) {
+    if (!principal.matches(Identity.NAME)) {
+      throw new IllegalArgumentException("principal=" + principal + " must match " + Identity.NAME);
+    }
+    return cluster.certificate(Identity.Role.CLIENT, principal);
   }
 
   /** Returns the id, which is unique so that a leaked client of an earlier test cannot connect. */

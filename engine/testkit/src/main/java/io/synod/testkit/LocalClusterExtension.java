@@ -47,7 +47,15 @@ public final class LocalClusterExtension
       final int size,
       final Supplier<? extends StateMachine> machines,
       final Consumer<NodeContext> settings) {
-    clusters = () -> LocalCluster.start(size, machines, settings);
+    this(() -> LocalCluster.start(size, machines, settings));
+  }
+
+  /**
+   * Creates an extension that gets each test's cluster from a supplier, such as a call of {@link
+   * LocalCluster#startWithTls}.
+   */
+  public LocalClusterExtension(final Supplier<LocalCluster> clusters) {
+    this.clusters = clusters;
   }
 
   @Override

@@ -34,6 +34,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests timers, session events, pushes and background agents on real nodes. */
 @Timeout(120)
@@ -270,10 +272,15 @@ class MachineEventsInNodesTest {
     }
   }
 
-  @Test
-  void shouldReportTheRoleToABackgroundAgentAndApplyItsCommands() throws InterruptedException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldReportTheRoleToABackgroundAgentAndApplyItsCommands(final boolean hasTls)
+      throws InterruptedException {
     final Worker worker = new Worker();
     final TestCluster settings = new TestCluster(directory, BASE_PORT, "server");
+    if (hasTls) {
+      settings.useTls();
+    }
     try (SynodNode node =
             SynodNode.launch(settings.context(1).bootstrap(true), new TickerMachine(), worker);
         SynodClient client = SynodClient.connect(settings.clientContext(1))) {

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.AsyncClient;
 import io.synod.client.ClientContext;
-import io.synod.client.SharedSecret;
 import io.synod.dist.Shell.Job;
 import java.io.Reader;
 import java.nio.file.Files;
@@ -113,7 +112,7 @@ class OperatorTest {
         new ClientContext()
             .clusterId(Long.parseLong(cluster.getProperty("cluster.id")))
             .ingressEndpoints(NODES.toArray(String[]::new))
-            .credentials(SharedSecret.load(client.resolve("client.secret")));
+            .tls(client);
     try (AsyncClient session = AsyncClient.launch(context)) {
       final UnsafeBuffer empty = new UnsafeBuffer(new byte[0]);
       assertTrue(session.call(empty, 0, 0, Duration.ofSeconds(30)).capacity() > 0);

@@ -7,10 +7,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 
 /**
@@ -88,29 +86,6 @@ public final class PrivateFile {
     } catch (final IOException e) {
       return false;
     }
-  }
-
-  /**
-   * Reads a file of {@code name=secret} lines, and returns the secrets by name in file order.
-   *
-   * @throws IllegalArgumentException as {@link #lines} does, or if a line is malformed or a name is
-   *     repeated.
-   */
-  public static Map<String, String> pairs(final Path file) {
-    final Map<String, String> pairs = new LinkedHashMap<>();
-    for (final String line : lines(file)) {
-      final int equals = line.indexOf('=');
-      final String name = line.substring(0, Math.max(0, equals)).strip();
-      // Do not include the line in the message, because it may be the secret.
-      if (name.isEmpty()) {
-        throw new IllegalArgumentException(
-            file + " has a line that is not of the form name=secret");
-      }
-      if (pairs.put(name, line.substring(equals + 1).strip()) != null) {
-        throw new IllegalArgumentException(file + " names " + name + " twice");
-      }
-    }
-    return pairs;
   }
 
   private static boolean isSharedByRoot(final Path file, final Set<PosixFilePermission> permissions)

@@ -19,7 +19,7 @@ public final class TradingExample implements ExchangeListener, AutoCloseable {
   private String awaitedId = "";
   private long filled;
 
-  /** The context has the credentials of the account. */
+  /** The context has the certificate of the account. */
   public TradingExample(ClientContext context) {
     client = ExchangeClient.connect(context, ExchangeClient.OLDEST, this);
   }

@@ -10,7 +10,6 @@ import io.synod.api.Authoriser.Operation;
 import io.synod.api.ReadConsistency;
 import io.synod.client.ClientContext;
 import io.synod.client.RejectedException;
-import io.synod.client.SharedSecret;
 import io.synod.client.SynodClient;
 import io.synod.examples.exchange.client.ExchangeClient;
 import io.synod.examples.exchange.client.ExchangeCommands;
@@ -25,9 +24,7 @@ import io.synod.examples.exchange.engine.ExchangeMachine;
 import io.synod.examples.exchange.protocol.AccountLimits;
 import io.synod.testkit.LocalCluster;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(120)
 class ExchangeClientTest {
-  private static final String SECRET = "0123456789abcdef0123456789abcdef";
+
   private static final int ORDERS = 10_000;
 
   private final ExchangeCommands commands = new ExchangeCommands();
@@ -225,20 +222,12 @@ class ExchangeClientTest {
   }
 
   private void start(final int nodes) throws IOException {
-    final Path clients = directory.resolve("clients");
-    Files.write(
-        clients,
-        Stream.of("operator", "maker", "taker", "bystander", "stranger")
-            .map(name -> name + "=" + SECRET)
-            .toList());
-    Files.setPosixFilePermissions(clients, PosixFilePermissions.fromString("rw-------"));
     cluster =
-        LocalCluster.start(
+        LocalCluster.startWithTls(
             nodes,
             () -> new ExchangeMachine(ExchangeMachine.DEFAULT_HEAP_BYTES),
             node ->
-                node.set("clients.file", clients.toString())
-                    .set("session.timeout.ms", 600_000)
+                node.set("session.timeout.ms", 600_000)
                     .set("session.limit.per.principal", sessionsPerPrincipal)
                     .set("reply.buffer.length", 256 * 1024)
                     .authoriser(
@@ -257,7 +246,7 @@ class ExchangeClientTest {
   }
 
   private ClientContext context(final String name) {
-    return cluster.clientContext().credentials(new SharedSecret(name, SECRET));
+    return cluster.clientContext(name);
   }
 
   private Account connect(final String name, final long from) {

@@ -7,15 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.api.Authoriser.Operation;
 import io.synod.client.ClientContext;
 import io.synod.client.RejectedException;
-import io.synod.client.SharedSecret;
 import io.synod.client.SynodClient;
+import io.synod.client.internal.tls.Identity.Role;
+import io.synod.client.internal.tls.TemporaryAuthority;
 import io.synod.examples.echo.EchoMachine;
 import io.synod.server.NodeContext;
 import io.synod.server.SynodNode;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -26,15 +24,15 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class SecurityExampleTest {
   private static final String ENDPOINT = "127.0.0.1:28380";
-  private static final String SECRET = "0123456789abcdef0123456789abcdef";
+
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @TempDir private Path directory;
 
   @Test
-  void shouldAcceptCommandsOnlyFromAuthorisedClients() throws IOException {
-    final Path keyFile = privateFile("key", SECRET + SECRET);
-    final Path clientsFile = privateFile("clients", "ann=" + SECRET + "\nauditor=" + SECRET);
+  void shouldAcceptCommandsOnlyFromAuthorisedClients() {
+    final TemporaryAuthority authority = new TemporaryAuthority(directory, 1);
+    final Path nodeDirectory = authority.issue(Role.MEMBER, ENDPOINT);
     final NodeContext context =
         new NodeContext()
             .clusterId(1)
@@ -42,8 +40,7 @@ class SecurityExampleTest {
             .members("1=" + ENDPOINT)
             .dataDirectory(directory.resolve("data"))
             .bootstrap(true)
-            .keyFile(keyFile)
-            .set("clients.file", clientsFile.toString())
+            .tls(nodeDirectory)
             .set("http.port", "off")
             .set("segment.length", 1 << 20);
     context.authoriser(
@@ -54,8 +51,8 @@ class SecurityExampleTest {
 
     final UnsafeBuffer command = new UnsafeBuffer(new byte[] {42});
     try (SynodNode node = SynodNode.launch(context, new EchoMachine());
-        SynodClient ann = connect("ann", SECRET, keyFile);
-        SynodClient auditor = connect("auditor", SECRET, keyFile)) {
+        SynodClient ann = connect(authority.issue(Role.CLIENT, "ann"));
+        SynodClient auditor = connect(authority.issue(Role.CLIENT, "auditor"))) {
       assertEquals(42, ann.call(command, 0, 1, TIMEOUT).getByte(0));
 
       final RejectedException rejection =
@@ -67,15 +64,10 @@ class SecurityExampleTest {
     }
   }
 
-  private static SynodClient connect(final String name, final String secret, final Path keyFile) {
+  private static SynodClient connect(final Path clientDirectory) {
     final ClientContext context = new ClientContext().clusterId(1).ingressEndpoints(ENDPOINT);
-    context.credentials(new SharedSecret(name, secret));
+    context.tls(clientDirectory);
 
     return SynodClient.connect(context);
-  }
-
-  private Path privateFile(final String name, final String content) throws IOException {
-    final Path file = Files.writeString(directory.resolve(name), content + "\n");
-    return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
   }
 }

@@ -13,7 +13,7 @@ public final class AuditLog {
         (number, clusterTimeNs, buffer, offset, length) ->
             System.out.println("event " + number + ": " + Messages.describeEvent(buffer, offset));
     IdleStrategy idle = new BackoffIdleStrategy();
-    try (FeedSubscriber feed = FeedSubscriber.connect(LedgerClient.cluster(), 1, printer)) {
+    try (FeedSubscriber feed = FeedSubscriber.connect(LedgerClient.cluster("audit"), 1, printer)) {
       while (feed.nextEventNumber() <= lastEvent) {
         idle.idle(feed.poll());
       }

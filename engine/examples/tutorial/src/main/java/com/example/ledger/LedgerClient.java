@@ -2,7 +2,6 @@ package com.example.ledger;
 
 import io.synod.api.ReadConsistency;
 import io.synod.client.ClientContext;
-import io.synod.client.SharedSecret;
 import io.synod.client.SynodClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,10 +16,11 @@ import org.agrona.concurrent.IdleStrategy;
 public final class LedgerClient {
   private static final IdleStrategy IDLE = new BackoffIdleStrategy();
 
-  static ClientContext cluster() {
+  static ClientContext cluster(String name) {
     return new ClientContext()
         .clusterId(1)
-        .ingressEndpoints("127.0.0.1:9000", "127.0.0.1:9100", "127.0.0.1:9200");
+        .ingressEndpoints("127.0.0.1:9000", "127.0.0.1:9100", "127.0.0.1:9200")
+        .tls(Path.of("cluster", "client-" + name));
   }
 
   public static void main(String[] args) throws IOException {
@@ -30,8 +30,7 @@ public final class LedgerClient {
 
     SynodClient client =
         SynodClient.connect(
-            cluster()
-                .credentials(SharedSecret.load(Path.of(args[0] + ".secret")))
+            cluster(args[0])
                 .resume(token) // an empty token opens a new session
                 .replyListener(LedgerClient::onReply));
     try {

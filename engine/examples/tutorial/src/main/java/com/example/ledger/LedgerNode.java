@@ -8,9 +8,7 @@ import java.nio.file.Path;
 public final class LedgerNode {
   public static void main(String[] args) {
     NodeContext context =
-        NodeContext.load(Path.of("ledger.properties"))
-            .nodeId(Integer.parseInt(args[0]))
-            .dataDirectory(Path.of("data", "node-" + args[0]))
+        NodeContext.load(Path.of("cluster", "node-" + args[0], "node.properties"))
             .bootstrap(args.length > 1 && args[1].equals("bootstrap"));
     try (SynodNode node = SynodNode.launch(context, new Ledger())) {
       Runtime.getRuntime().addShutdownHook(new Thread(node::close)); // transfers leadership

@@ -1,6 +1,7 @@
 package io.synod.verification.chaos;
 
 import io.synod.api.ReadConsistency;
+import io.synod.cli.internal.IdentityOption;
 import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
 import io.synod.verification.chaos.ClientLog.Event;
@@ -19,6 +20,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -48,8 +50,7 @@ public final class ChaosClientCommand implements Callable<Integer> {
   @Option(names = "--history", required = true)
   private Path historyFile;
 
-  @Option(names = "--key")
-  private Path keyFile;
+  @Mixin private IdentityOption identity;
 
   @Option(names = "--read-only")
   private boolean isReadOnly;
@@ -99,7 +100,8 @@ public final class ChaosClientCommand implements Callable<Integer> {
   }
 
   private ClientContext baseContext() {
-    return new ClientContext().clusterId(Testbed.CLUSTER_ID).ingressEndpoints(endpoints);
+    return identity.secure(
+        new ClientContext().clusterId(Testbed.CLUSTER_ID).ingressEndpoints(endpoints), null);
   }
 
   private ClientContext context() {

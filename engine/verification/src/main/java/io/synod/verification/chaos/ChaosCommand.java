@@ -104,7 +104,7 @@ public final class ChaosCommand implements Callable<Integer> {
   @Option(
       names = "--exchange",
       description =
-          "Instead of the faults: run the example exchange with FIX clients, kill leaders and"
+          "Instead of the faults: run the example exchange with TLS and FIX clients, kill leaders and"
               + " gateways, and reconcile the clients' reports with the replicated state.")
   private boolean isExchange;
 
@@ -220,7 +220,7 @@ public final class ChaosCommand implements Callable<Integer> {
       Arguments.check(
           spec,
           !topologiesFor(faults).isEmpty(),
-          "--membership starts with three servers: choose --topology three, durable-three or signed");
+          "--membership starts with three servers: choose --topology three, durable-three or tls");
     }
     if (topologiesFor(faults).isEmpty()) {
       throw new ParameterException(

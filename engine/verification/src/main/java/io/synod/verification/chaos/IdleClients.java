@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 
 /**
- * Clients that only keep their sessions alive. Each has streams to every server, so the servers
- * have enough streams to serve only the active ones. A session that ends fails the round.
+ * Clients that only keep their sessions alive. The servers watch their connections through a
+ * selector. A session that ends fails the round.
  */
 final class IdleClients implements AutoCloseable {
   private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(8);

@@ -18,14 +18,15 @@ final class Injector {
           + " add rule ip chaos in ip saddr { %s } %s drop";
 
   /**
-   * Makes a host treat its crash hint port as a dead node's. If the kernel cannot destroy sockets,
-   * the next keep-alive of each connection is reset instead.
+   * Makes a host treat the other nodes' connections to its port as a dead node does. The clients
+   * have higher addresses, and stay connected. If the kernel cannot destroy sockets, the next
+   * keep-alive of each connection is reset instead.
    */
   static final String FORGE_CRASH =
       """
       nft "add table ip hints; add chain ip hints in { type filter hook input priority 0; };
-        add rule ip hints in tcp dport $1 reject with tcp reset"
-      ss -K -t state established sport = ":$1" || true
+        add rule ip hints in ip saddr 10.29.0.0/26 tcp dport $1 reject with tcp reset"
+      ss -K -t state established sport = ":$1" and dst 10.29.0.0/26 || true
       """;
 
   /** Limits a device to a rate in kbit/s, and drops the packets that would wait for 100 ms. */
@@ -61,7 +62,7 @@ final class Injector {
       case DROP_LONG -> filter(links, "ip length > " + disruption.amount());
       case FAIL_SENDS -> route("add", links);
       case FORGE_CRASH ->
-          forEach(ids, id -> testbed.host(id).run(FORGE_CRASH, Testbed.endpoint(id).port() + 1));
+          forEach(ids, id -> testbed.host(id).run(FORGE_CRASH, Testbed.endpoint(id).port()));
       case DELAY_SYNCS -> forEach(ids, id -> testbed.syncDelay(id).set(disruption.amount()));
       case LIMIT_RATE ->
           forEach(ids, id -> Shell.run(LIMIT_RATE, Host.bridgePort(id), disruption.amount()));

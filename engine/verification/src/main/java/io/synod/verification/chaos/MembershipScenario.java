@@ -1,6 +1,5 @@
 package io.synod.verification.chaos;
 
-import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.Choice;
 import io.synod.cli.internal.UserException;
 import io.synod.verification.chaos.Operator.Interference;
@@ -204,9 +203,10 @@ final class MembershipScenario {
     };
   }
 
-  private static boolean isIn(final int host, final int configuration) throws InterruptedException {
+  private boolean isIn(final int host, final int configuration) throws InterruptedException {
     try {
-      return AdminClient.PLAIN
+      return testbed
+              .admin()
               .get(Testbed.endpoint(host).adminApi(), "/v1/members?probe=false")
               .get("number")
               .getAsInt()

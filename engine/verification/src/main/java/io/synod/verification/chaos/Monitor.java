@@ -3,7 +3,6 @@ package io.synod.verification.chaos;
 import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.UserException;
 import io.synod.cli.internal.status.NodeStatus;
-import io.synod.codec.internal.frame.PrivateFile;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
 import java.time.Duration;
@@ -116,15 +115,14 @@ final class Monitor {
 
   /** Waits until all learners have applied the same instances, and compares their states. */
   void checkStateHashes() throws IOException, InterruptedException {
-    final AdminClient client =
-        new AdminClient(null, null, PrivateFile.token(testbed.adminTokenFile()));
+
     final List<AdminClient.Hash> hashes = new ArrayList<>();
     require(
         () -> {
           hashes.clear();
           for (final int id : testbed.nodes().stream().filter(topology::isLearner).toList()) {
             try {
-              hashes.add(client.stateHash(Testbed.endpoint(id).adminApi()));
+              hashes.add(testbed.admin().stateHash(Testbed.endpoint(id).adminApi()));
             } catch (final IOException e) {
               return "node " + id + " gives no state hash: " + AdminClient.describe(e);
             }
@@ -217,8 +215,8 @@ final class Monitor {
     return leader == 0 ? "no node leads" : "";
   }
 
-  private static NodeStatus status(final int id) throws InterruptedException {
-    final NodeStatus status = NodeStatus.of(AdminClient.PLAIN, Testbed.endpoint(id).adminApi());
+  private NodeStatus status(final int id) throws InterruptedException {
+    final NodeStatus status = NodeStatus.of(testbed.admin(), Testbed.endpoint(id).adminApi());
     if (!status.isUp() && !status.settings().isEmpty()) {
       throw new UserException("node " + id + " " + status.problem());
     }

@@ -1,7 +1,6 @@
 package io.synod.verification.chaos;
 
 import io.synod.cli.Synod;
-import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.UserException;
 import io.synod.cli.internal.status.ClusterFinder;
 import io.synod.server.common.Membership;
@@ -53,7 +52,7 @@ final class Operator {
   /** Returns the newest configuration that a running member knows. */
   Membership membership() throws InterruptedException {
     return new ClusterFinder(
-            AdminClient.PLAIN,
+            testbed.admin(),
             testbed.nodes().stream().map(host -> Testbed.endpoint(host).adminApi()).toList())
         .find()
         .membership();
@@ -94,7 +93,7 @@ final class Operator {
       throws IOException, InterruptedException {
     final List<String> arguments = new ArrayList<>(List.of(command.split(" ", -1)));
     arguments.add("--nodes=" + testbed.addresses());
-    arguments.add("--token=" + testbed.adminTokenFile());
+    arguments.add(testbed.operatorOption());
     arguments.add("--timeout=" + ATTEMPT_TIMEOUT);
     final StringWriter output = new StringWriter();
     final PrintWriter out = new PrintWriter(output, true);

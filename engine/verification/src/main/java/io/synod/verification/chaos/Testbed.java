@@ -1,24 +1,27 @@
 package io.synod.verification.chaos;
 
+import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.Choice;
 import io.synod.cli.internal.process.ChildProcess;
 import io.synod.cli.internal.process.ProcessCluster;
 import io.synod.cli.internal.process.Shell;
 import io.synod.client.ClientContext;
 import io.synod.client.internal.protocol.Endpoint;
+import io.synod.client.internal.tls.Identity.Role;
+import io.synod.client.internal.tls.TemporaryAuthority;
+import io.synod.client.internal.tls.TlsContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import org.agrona.IoUtil;
 
@@ -33,7 +36,7 @@ final class Testbed extends ProcessCluster {
   private static final int PORT = 9000;
   private static final int BRIDGE_ID = 254;
 
-  /** With the two writers, each server then has more than 16 client streams. */
+  /** With the writers, these are more sessions than a node reads without its selector. */
   private static final int IDLE_CLIENTS = 7;
 
   /** The session of a killed client must outlive any restart. */
@@ -80,6 +83,11 @@ final class Testbed extends ProcessCluster {
   private final Map<Integer, Host> hosts = new TreeMap<>();
   private final Map<Integer, Disk> disks = new TreeMap<>();
   private final Set<Integer> nodes = new TreeSet<>();
+
+  /** Null without TLS. */
+  private final TemporaryAuthority authority;
+
+  private final AdminClient admin;
   private int kills;
 
   /**
@@ -93,15 +101,22 @@ final class Testbed extends ProcessCluster {
     this.output = output;
     scratch = Files.createDirectories(output.resolve("hosts"));
     Shell.run(SET_UP, scratch, Host.address(BRIDGE_ID));
-    writeSecret(keyFile());
-    writeSecret(adminTokenFile());
+    // The exchange tells its accounts apart by their certificates.
+    final boolean hasTls = topology.hasTls || plan.isExchange();
+    authority = hasTls ? new TemporaryAuthority(scratch, CLUSTER_ID) : null;
+    final String token = UUID.randomUUID().toString();
+    writePrivate(adminTokenFile(), token);
+    admin =
+        hasTls
+            ? new AdminClient(TlsContext.of(operatorDirectory()), null, null)
+            : new AdminClient(null, null, token);
     installRelease(1);
     nodes.addAll(topology.nodes());
     for (final int id : nodes) {
       addNode(id);
       Files.write(settingsFile(id), bootstrapSettings(id));
     }
-    writePrivate(clientsFile(), Venue.clientsFile());
+
     for (final int id : clientHosts()) {
       if (plan.isExchange()) {
         addGateway(id);
@@ -142,9 +157,21 @@ final class Testbed extends ProcessCluster {
     return plan.isExchange() ? Venue.GATEWAYS : Schedule.CLIENTS;
   }
 
-  /** Returns a new context for a client in this process. */
-  ClientContext clientContext() {
-    return new ClientContext().clusterId(CLUSTER_ID).ingressEndpoints(addresses().split(","));
+  /** Returns a new context for a client in this process. This needs TLS. */
+  ClientContext clientContext(final String name) {
+    return new ClientContext()
+        .clusterId(CLUSTER_ID)
+        .ingressEndpoints(addresses().split(","))
+        .tls(clientDirectory(name));
+  }
+
+  AdminClient admin() {
+    return admin;
+  }
+
+  /** The option with which a {@code synod} command gets an operator's rights. */
+  String operatorOption() {
+    return authority == null ? "--token=" + adminTokenFile() : "--identity=" + operatorDirectory();
   }
 
   /** The addresses of the current members, separated by commas. */
@@ -253,14 +280,15 @@ final class Testbed extends ProcessCluster {
   }
 
   private List<String> localSettings(final int id) {
+    final Map<String, String> tls =
+        authority == null ? Map.of() : authority.nodeSettings(endpoint(id).toString());
     return List.of(
         "data.dir=" + dataDirectory(id),
         "session.timeout.ms="
             + (plan.isMembership() ? MEMBERSHIP_SESSION_TIMEOUT_MS : SESSION_TIMEOUT_MS),
         "session.limit=" + (plan.isExchange() ? EXCHANGE_SESSION_LIMIT : SESSION_LIMIT),
-        "clients.file=" + (plan.isExchange() ? clientsFile() : ""),
         "durability=" + Choice.word(topology.durability),
-        "key.file=" + (topology.isSigned ? keyFile() : ""),
+        tls.entrySet().stream().map(Object::toString).collect(Collectors.joining("\n")),
         "warm.up=" + (plan.warmsUp() ? "auto" : "off"),
         "admin.token.file=" + adminTokenFile(),
         SETTINGS);
@@ -270,8 +298,8 @@ final class Testbed extends ProcessCluster {
     final List<String> arguments = new ArrayList<>(List.of("chaos-client", "--id=" + id));
     arguments.addAll(List.of("--seed=" + plan.seed(), "--rate=" + plan.rate()));
     arguments.add("--history=" + ClientLog.file(output, id));
-    if (topology.isSigned) {
-      arguments.add("--key=" + keyFile());
+    if (authority != null) {
+      arguments.add("--identity=" + clientDirectory("client-" + id));
     }
     final List<Integer> seeds = new ArrayList<>(topology.nodes());
     if (id == Schedule.READER) {
@@ -289,18 +317,13 @@ final class Testbed extends ProcessCluster {
 
   private void addGateway(final int id) throws IOException, InterruptedException {
     final Path settings = output.resolve("gateway-" + id + ".cfg");
-    writePrivate(settings, Venue.gatewaySettings(id, scratch));
-    for (final String account : Schedule.CLIENTS.stream().map(Venue::account).toList()) {
-      writePrivate(scratch.resolve(account), Venue.secretLine(account));
-    }
+    writePrivate(settings, Venue.gatewaySettings(id, this::clientDirectory));
     addHost(id, "gateway", List.of());
     disks.put(id, new Disk(scratch.resolve(id + "/disk"), plan.hasLoopDevices()));
     final List<String> arguments = new ArrayList<>(List.of("exchange", "gateway"));
     arguments.addAll(List.of("--nodes=" + addresses(), "--cluster=" + CLUSTER_ID));
     arguments.addAll(List.of("--sessions=" + settings, "--store=" + dataDirectory(id)));
-    if (topology.isSigned) {
-      arguments.add("--key=" + keyFile());
-    }
+
     host(id).setArguments(arguments);
   }
 
@@ -315,7 +338,7 @@ final class Testbed extends ProcessCluster {
     return disk(node).path().resolve("data");
   }
 
-  Path adminTokenFile() {
+  private Path adminTokenFile() {
     return scratch.resolve("admin-token");
   }
 
@@ -327,18 +350,12 @@ final class Testbed extends ProcessCluster {
     return scratch.resolve("release");
   }
 
-  private Path clientsFile() {
-    return scratch.resolve("clients");
+  private Path clientDirectory(final String name) {
+    return authority.directory(Role.CLIENT, name);
   }
 
-  private Path keyFile() {
-    return scratch.resolve("key");
-  }
-
-  private static void writeSecret(final Path file) throws IOException {
-    final byte[] secret = new byte[32];
-    new SecureRandom().nextBytes(secret);
-    writePrivate(file, HexFormat.of().formatHex(secret) + "\n");
+  private Path operatorDirectory() {
+    return authority.directory(Role.OPERATOR, "admin");
   }
 
   private static void writePrivate(final Path file, final String text) throws IOException {

@@ -19,7 +19,7 @@ enum Topology {
   WITNESS(2, 1, 0, 2, 2, REPLICATED, false),
   OBSERVER(3, 0, 1, 2, 2, DURABLE, false),
   FLEXIBLE(5, 0, 0, 4, 2, REPLICATED, false),
-  SIGNED(3, 0, 0, 2, 2, REPLICATED, true),
+  TLS(3, 0, 0, 2, 2, REPLICATED, true),
   MIXED(3, 2, 1, 3, 3, DURABLE, true);
 
   final int servers;
@@ -28,7 +28,7 @@ enum Topology {
   final int phase1;
   final int phase2;
   final Durability durability;
-  final boolean isSigned;
+  final boolean hasTls;
 
   Topology(
       final int servers,
@@ -37,14 +37,14 @@ enum Topology {
       final int phase1,
       final int phase2,
       final Durability durability,
-      final boolean isSigned) {
+      final boolean hasTls) {
     this.servers = servers;
     this.witnesses = witnesses;
     this.observers = observers;
     this.phase1 = phase1;
     this.phase2 = phase2;
     this.durability = durability;
-    this.isSigned = isSigned;
+    this.hasTls = hasTls;
   }
 
   List<Integer> nodes() {
@@ -91,7 +91,7 @@ enum Topology {
         + (observers == 0 ? "" : ", " + observers + " observer")
         + (phase1 == phase2 ? "" : ", quorums " + phase1 + " and " + phase2)
         + (", " + Choice.word(durability))
-        + (isSigned ? ", signed" : "");
+        + (hasTls ? ", TLS" : "");
   }
 
   @Override

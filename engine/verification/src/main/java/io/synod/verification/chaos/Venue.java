@@ -3,7 +3,6 @@ package io.synod.verification.chaos;
 import io.synod.api.ReadConsistency;
 import io.synod.cli.internal.UserException;
 import io.synod.client.ClientContext;
-import io.synod.client.SharedSecret;
 import io.synod.client.SynodClient;
 import io.synod.examples.exchange.client.ExchangeCommands;
 import io.synod.examples.exchange.codec.AccountStateDecoder;
@@ -27,16 +26,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.function.Function;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.SleepingMillisIdleStrategy;
 
 /**
  * The accounts, instruments and gateways of an exchange round, and a native client that defines and
- * queries them. The secrets are predictable, because the network is private to the round.
+ * queries them.
  */
 final class Venue {
   /** The hosts of the gateways. */
@@ -56,9 +53,9 @@ final class Venue {
   private final ExchangeCommands commands = new ExchangeCommands();
   private final MessageHeaderDecoder header = new MessageHeaderDecoder();
   private final IdleStrategy idle = new SleepingMillisIdleStrategy(1);
-  private final Supplier<ClientContext> cluster;
+  private final Function<String, ClientContext> cluster;
 
-  Venue(final Supplier<ClientContext> cluster) {
+  Venue(final Function<String, ClientContext> cluster) {
     this.cluster = cluster;
   }
 
@@ -75,24 +72,12 @@ final class Venue {
     return GATEWAYS.get(client == Schedule.SECOND_WRITER ? 1 : 0);
   }
 
-  /** Returns the content of the nodes' {@code clients.file}. */
-  static String clientsFile() {
-    return Stream.concat(
-            Stream.of(ExchangeMachine.OPERATOR), Schedule.CLIENTS.stream().map(Venue::account))
-        .map(Venue::secretLine)
-        .collect(Collectors.joining());
-  }
-
-  static String secretLine(final String name) {
-    return name + "=" + secret(name) + "\n";
-  }
-
   /**
    * Returns the settings of a gateway. Its timeout allows for a busy machine.
    *
-   * @param secrets has a file with the name and the {@link #secretLine} of each account.
+   * @param identities returns the directory with the certificate of an account.
    */
-  static String gatewaySettings(final int gateway, final Path secrets) {
+  static String gatewaySettings(final int gateway, final Function<String, Path> identities) {
     final StringBuilder text =
         new StringBuilder(
             "[default]\nSocketAcceptAddress=%s\nSocketAcceptPort=%s\nClusterTimeout=60\n"
@@ -100,8 +85,8 @@ final class Venue {
     for (final int client : Schedule.CLIENTS) {
       if (gateway(client) == gateway) {
         text.append(
-            "[session]\nTargetCompID=%s\nPassword=%s\nSecretFile=%s\n"
-                .formatted(account(client), password(client), secrets.resolve(account(client))));
+            "[session]\nTargetCompID=%s\nPassword=%s\nIdentity=%s\n"
+                .formatted(account(client), password(client), identities.apply(account(client))));
       }
     }
     return text.toString();
@@ -197,10 +182,6 @@ final class Venue {
   }
 
   private ClientContext context(final String name) {
-    return cluster.get().credentials(new SharedSecret(name, secret(name))).idleStrategy(idle);
-  }
-
-  private static String secret(final String name) {
-    return "a-secret-that-is-long-enough-for-" + name;
+    return cluster.apply(name).idleStrategy(idle);
   }
 }

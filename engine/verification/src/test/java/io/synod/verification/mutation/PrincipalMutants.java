@@ -9,8 +9,6 @@ import java.util.List;
 final class PrincipalMutants {
   static final List<Mutant> ALL =
       List.of(
-          mutant("proof not checked", "only authenticated clients are admitted")
-              .edit("SharedSecretAuthenticator", "MessageDigest.isEqual(expected, proof)", "true"),
           mutant("session taken over by another", "only its principal resumes a session")
               .edit(
                   "SessionAdmission",

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.cli.internal.CommandRun;
-import io.synod.client.SharedSecret;
 import io.synod.client.SynodClient;
 import io.synod.examples.exchange.ExchangeApplication;
 import io.synod.examples.exchange.client.ExchangeCommands;
@@ -12,38 +11,26 @@ import io.synod.examples.exchange.codec.Side;
 import io.synod.examples.exchange.protocol.ClientOrderId;
 import io.synod.examples.exchange.protocol.Symbols;
 import io.synod.testkit.LocalCluster;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 class ExchangeCommandTest {
-  private static final String OPERATOR = "operator=0123456789abcdef";
-  private static final String ANN = "ann=fedcba9876543210";
 
-  @TempDir private Path directory;
   private LocalCluster cluster;
 
   @Test
-  void shouldLetOnlyTheOperatorAdministerTheExchange() throws IOException {
-    final Path clients = privateFile("clients", OPERATOR + "\n" + ANN);
-    final Path operator = privateFile("operator", OPERATOR);
-    final Path ann = privateFile("ann", ANN);
+  void shouldLetOnlyTheOperatorAdministerTheExchange() {
+    final String operator = "operator";
+    final String ann = "ann";
     try (LocalCluster started =
-        LocalCluster.start(
-            1,
-            new ExchangeApplication()::createStateMachine,
-            node -> node.set("clients.file", clients.toString()))) {
+        LocalCluster.startWithTls(1, new ExchangeApplication()::createStateMachine, node -> {})) {
       cluster = started;
-      assertRun(1, "use the secret of the client operator", ann, "account ann");
-      assertRun(1, "check --client", privateFile("wrong", ANN + "0"), "positions");
+      assertRun(1, "use the certificate of the client operator", ann, "account ann");
+      assertRun(1, "check --identity", null, "positions");
       assertRun(1, "UNKNOWN_ACCOUNT", ann, "positions");
       assertRun(0, "defined account 'ann'", operator, "account ann --max-notional 5000.5");
       assertRun(1, "NO_CAPACITY", operator, "account bob --max-open-orders 1000000");
@@ -64,31 +51,25 @@ class ExchangeCommandTest {
     }
   }
 
-  private void bid(final Path secret) {
+  private void bid(final String name) {
     final ExchangeCommands commands = new ExchangeCommands();
     commands.newOrder(ClientOrderId.of("1"), Symbols.pack("ACME"), Side.BUY, 102_500, 100);
-    try (SynodClient client =
-        SynodClient.connect(cluster.clientContext().credentials(SharedSecret.load(secret)))) {
+    try (SynodClient client = SynodClient.connect(cluster.clientContext(name))) {
       client.call(commands.buffer(), 0, commands.length(), Duration.ofSeconds(30));
     }
   }
 
   private void assertRun(
-      final int exitCode, final String expected, final Path secret, final String command) {
+      final int exitCode, final String expected, final String name, final String command) {
     final List<String> arguments = new ArrayList<>(List.of(("exchange " + command).split(" ", -1)));
     arguments.addAll(
         List.of(
             "--nodes=" + cluster.endpoint(1),
             "--cluster=" + cluster.clusterId(),
-            "--secret=" + secret));
+            "--identity=" + (name == null ? "" : cluster.certificate(name))));
     final CommandRun run = CommandRun.of(arguments.toArray(String[]::new));
     final String output = (run.out() + run.err()).replaceAll(" +", " ");
     assertEquals(exitCode, run.exitCode(), output);
     assertTrue(output.contains(expected), output);
-  }
-
-  private Path privateFile(final String name, final String content) throws IOException {
-    final Path file = Files.writeString(directory.resolve(name), content + "\n");
-    return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
   }
 }

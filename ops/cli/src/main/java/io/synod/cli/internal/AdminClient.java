@@ -196,6 +196,19 @@ public final class AdminClient {
             .POST(HttpRequest.BodyPublishers.ofInputStream(() -> body)));
   }
 
+  /** Passes on a request of the console, and returns the response whatever its status is. */
+  public HttpResponse<String> forward(
+      final Endpoint node, final String method, final String path, final byte[] body)
+      throws IOException, InterruptedException {
+    return send(
+        node,
+        request(node, path, adminToken, TIMEOUT)
+            .timeout(POST_TIMEOUT)
+            .header("Content-Type", "application/json")
+            .method(method, HttpRequest.BodyPublishers.ofByteArray(body))
+            .build());
+  }
+
   /** Describes why a request to a node failed. */
   public static String describe(final IOException error) {
     for (Throwable cause = error; cause != null; cause = cause.getCause()) {

@@ -34,9 +34,6 @@ public final class ClusterOptions {
   /** The cluster id that is assumed without a configuration file. The demo uses it. */
   public static final int DEFAULT_CLUSTER_ID = 1;
 
-  /** The MTU in bytes that is assumed without a configuration file. The demo uses it. */
-  public static final int DEFAULT_MTU = 8192;
-
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
 
@@ -146,17 +143,6 @@ public final class ClusterOptions {
       return DEFAULT_CLUSTER_ID;
     }
     return stored().map(NodeConfig::clusterId).orElseGet(() -> setting(NodeSettings.CLUSTER_ID));
-  }
-
-  /**
-   * Returns the MTU in bytes: the override if it is not null, or else that of the settings file or
-   * the default.
-   */
-  public int mtu(final Integer override) {
-    if (override != null) {
-      return override;
-    }
-    return !hasSettings() ? DEFAULT_MTU : setting(NodeSettings.MTU).intValue();
   }
 
   /**

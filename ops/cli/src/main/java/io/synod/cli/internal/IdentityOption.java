@@ -31,20 +31,24 @@ public final class IdentityOption {
     return directory == null || directory.toString().isEmpty() ? null : directory;
   }
 
+  /** Gives a client the certificate in {@link #directory(Path)}, if there is one. */
+  public ClientContext secure(final ClientContext client, final Path config) {
+    final Path party = directory(config);
+    return party == null ? client : client.tls(party);
+  }
+
   /**
-   * Gives a client the directory's certificate, if there is a directory.
+   * Returns the directory with the certificate, or null.
    *
    * @param config may be null. The settings file in a party's directory stands for that directory.
    */
-  public ClientContext secure(final ClientContext client, final Path config) {
-    if (directory() != null) {
-      return client.tls(directory);
-    }
-    return config != null
+  public Path directory(final Path config) {
+    return directory() == null
+            && config != null
             && config.endsWith(SETTINGS_FILE)
             && Files.exists(config.resolveSibling(TlsContext.CERTIFICATE_FILE))
-        ? client.tls(config.toAbsolutePath().getParent())
-        : client;
+        ? config.toAbsolutePath().getParent()
+        : directory();
   }
 
   /** Replaces the TLS files of some settings with the directory's, if there is a directory. */

@@ -18,11 +18,10 @@ class ClusterOptionsTest {
   @Test
   void shouldNotNeedTheSettingsOrFilesOfASingleNode() throws IOException {
     final ClusterOptions cluster =
-        options("cluster.id=7", "members=1=a:9000,2=b:9000", "clients.file=absent", "mtu=1408");
+        options("cluster.id=7", "members=1=a:9000,2=b:9000", "tls.key.file=absent");
     assertEquals(
         List.of(new Endpoint("a", 9000), new Endpoint("b", 9000)), cluster.adminEndpoints());
     assertEquals(7, cluster.clusterId(null));
-    assertEquals(1408, cluster.mtu(null));
   }
 
   @Test

@@ -89,9 +89,10 @@ function bindControls(cluster) {
  * Runs the console for as long as the page is open.
  *
  * @param seeds the roots of the admin APIs that are asked for the members.
+ * @param route optionally returns the root for a member's id, in place of its advertised one.
  */
-export async function start(seeds) {
-  const cluster = new Cluster(seeds);
+export async function start(seeds, route) {
+  const cluster = new Cluster(seeds, route);
   bindControls(cluster);
   for (;;) {
     const next = new Promise((resolve) => setTimeout(resolve, POLL_MS));

@@ -79,6 +79,7 @@ export class Cluster {
   error = null;
 
   #seeds;
+  #route;
   #membersDueMs = 0;
   #membersTurn = 0;
   /** The #state at the last probe. */
@@ -87,8 +88,9 @@ export class Cluster {
   #isReadingMembers = false;
 
   /** @param seeds the roots of admin APIs, each with a trailing slash. */
-  constructor(seeds) {
+  constructor(seeds, route) {
     this.#seeds = seeds;
+    this.#route = route;
   }
 
   get answering() {
@@ -193,7 +195,7 @@ export class Cluster {
     }
     this.members = configuration.members.map(({id, role, address}) => {
       const member = this.members.find((each) => each.id === id) ?? new Member(id);
-      const advertised = `${location.protocol}//${configuration.adminApis[id]}/`;
+      const advertised = this.#route?.(id) ?? `${location.protocol}//${configuration.adminApis[id]}/`;
       if (!member.bases.includes(advertised)) {
         member.bases = [advertised];
       }

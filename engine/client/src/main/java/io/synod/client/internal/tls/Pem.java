@@ -30,8 +30,8 @@ import java.util.regex.Pattern;
 public final class Pem {
   private static final Pattern KEY =
       Pattern.compile("-----BEGIN (RSA |EC )?PRIVATE KEY-----([A-Za-z0-9+/=]+)-----END");
-  private static final int SEQUENCE = 0x30;
-  private static final int OCTET_STRING = 0x04;
+  static final int SEQUENCE = 0x30;
+  static final int OCTET_STRING = 0x04;
   private static final byte[] VERSION_0 = {0x02, 0x01, 0x00};
 
   private Pem() {}
@@ -123,7 +123,8 @@ public final class Pem {
     return der(SEQUENCE, VERSION_0, algorithm, der(OCTET_STRING, bareKey));
   }
 
-  private static byte[] der(final int tag, final byte[]... parts) {
+  /** Encodes a value of ASN.1 by the distinguished rules. */
+  static byte[] der(final int tag, final byte[]... parts) {
     final int length = Arrays.stream(parts).mapToInt(part -> part.length).sum();
     final ByteArrayOutputStream out = new ByteArrayOutputStream();
     out.write(tag);

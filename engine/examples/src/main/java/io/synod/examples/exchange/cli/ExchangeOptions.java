@@ -18,12 +18,12 @@ final class ExchangeOptions {
   private CommandSpec spec;
 
   @Option(
-      names = "--client",
+      names = "--identity",
       paramLabel = "DIR",
+      defaultValue = "${env:SYNOD_IDENTITY}",
       description =
-          "A client's directory from synod init, which has the cluster's id, nodes and key, and"
-              + " the client's secret.")
-  private Path client;
+          "A client's directory from synod init, with its certificate and the cluster's id and nodes (default: SYNOD_IDENTITY).")
+  private Path identity;
 
   @Option(
       names = "--nodes",
@@ -35,23 +35,23 @@ final class ExchangeOptions {
   @Option(
       names = "--cluster",
       paramLabel = "ID",
-      description = "The cluster's id (default: that of --client, or else 1).")
+      description = "The cluster's id (default: that of --identity, or else 1).")
   private Long clusterId;
 
-  @Option(
-      names = "--key",
-      paramLabel = "FILE",
-      description = "The nodes' key.file, if they have one.")
-  private Path key;
-
-  /** Returns a new context without credentials. The other options override {@code --client}. */
+  /** Returns a new context, with the certificate of {@code --identity} if there is one. */
   ClientContext context() {
-    final ClientContext context = client == null ? new ClientContext().clusterId(1) : readClient();
+    return hasIdentity() ? contextWithoutCertificate().tls(identity) : contextWithoutCertificate();
+  }
+
+  /** The other options override the settings in the directory of {@code --identity}. */
+  ClientContext contextWithoutCertificate() {
+    final boolean needsSettings = hasIdentity() && (nodes == null || clusterId == null);
+    final ClientContext context = needsSettings ? readSettings() : new ClientContext().clusterId(1);
     if (nodes != null) {
       context.ingressEndpoints(nodes.toArray(String[]::new));
-    } else if (client == null) {
+    } else if (!hasIdentity()) {
       throw new ParameterException(
-          spec.commandLine(), "specify the cluster with --client=DIR or --nodes=HOST:PORT,...");
+          spec.commandLine(), "specify the cluster with --identity=DIR or --nodes=HOST:PORT,...");
     }
     if (clusterId != null) {
       context.clusterId(clusterId);
@@ -59,13 +59,13 @@ final class ExchangeOptions {
     return context;
   }
 
-  /** Returns the file with the secret of {@code --client}, or null without that option. */
-  Path clientSecret() {
-    return client == null ? null : client.resolve("client.secret");
+  /** A variable that is set but empty arrives as the empty path. */
+  private boolean hasIdentity() {
+    return identity != null && !identity.toString().isEmpty();
   }
 
-  private ClientContext readClient() {
-    final Path file = client.resolve("cluster.properties");
+  private ClientContext readSettings() {
+    final Path file = identity.resolve("cluster.properties");
     final Properties settings = new Properties();
     try (Reader reader = Files.newBufferedReader(file)) {
       settings.load(reader);
@@ -78,7 +78,7 @@ final class ExchangeOptions {
       throw new IllegalArgumentException(
           "cannot read the cluster's id from "
               + file
-              + ": --client needs a directory from synod init",
+              + ": name a directory from synod init, or give --nodes and --cluster",
           e);
     }
   }

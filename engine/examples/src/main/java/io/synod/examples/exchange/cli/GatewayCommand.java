@@ -35,7 +35,7 @@ final class GatewayCommand implements Callable<Integer> {
       paramLabel = "FILE",
       description =
           "QuickFIX settings with one session for each account (default: the session CLIENT, for a"
-              + " cluster that does not authenticate clients).")
+              + " cluster without TLS).")
   private Path sessions;
 
   @Option(
@@ -54,7 +54,7 @@ final class GatewayCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     final FixGateway gateway;
     try {
-      gateway = FixGateway.start(settings(), store, cluster::context);
+      gateway = FixGateway.start(settings(), store, cluster::contextWithoutCertificate);
     } catch (final IOException e) {
       throw new IllegalStateException("cannot start the gateway: " + e, e);
     }

@@ -2,7 +2,6 @@ package io.synod.examples.exchange.cli;
 
 import io.synod.api.ReadConsistency;
 import io.synod.client.ClientContext;
-import io.synod.client.SharedSecret;
 import io.synod.client.SynodClient;
 import io.synod.examples.exchange.client.ExchangeCommands;
 import io.synod.examples.exchange.codec.MessageHeaderDecoder;
@@ -11,25 +10,17 @@ import io.synod.examples.exchange.codec.ResultDecoder;
 import io.synod.examples.exchange.engine.Exchange;
 import io.synod.examples.exchange.engine.ExchangeMachine;
 import io.synod.examples.exchange.protocol.Messages;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Function;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /** The options of a subcommand that sends one request, and the code that sends it. */
 final class RequestOptions {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   @Mixin private ExchangeOptions cluster;
-
-  @Option(
-      names = "--secret",
-      paramLabel = "FILE",
-      description = "A file with one line name=secret, if the cluster authenticates clients.")
-  private Path secret;
 
   /**
    * Sends a command and waits for its result.
@@ -38,13 +29,16 @@ final class RequestOptions {
    * @throws IllegalStateException if the exchange rejects the command.
    */
   void call(final ExchangeCommands command, final String rules) {
-    send(context(), rules, client -> client.call(command.buffer(), 0, command.length(), TIMEOUT));
+    send(
+        cluster.context(),
+        rules,
+        client -> client.call(command.buffer(), 0, command.length(), TIMEOUT));
   }
 
   /** Sends a query as {@link #call} sends a command, and returns a copy of its result. */
   DirectBuffer query(final ExchangeCommands query, final String rules) {
     return send(
-        context().readOnly(true),
+        cluster.context().readOnly(true),
         rules,
         client ->
             client.query(query.buffer(), 0, query.length(), ReadConsistency.LINEARIZABLE, TIMEOUT));
@@ -64,17 +58,11 @@ final class RequestOptions {
       } catch (final RuntimeException e) {
         if (client.isPermanentlyRejected()) {
           throw new IllegalStateException(
-              client.connectionProblem() + "; check --client, or --cluster and --secret", e);
+              client.connectionProblem() + "; check --identity and --cluster", e);
         }
         throw e;
       }
     }
-  }
-
-  private ClientContext context() {
-    final ClientContext context = cluster.context();
-    final Path file = secret == null ? cluster.clientSecret() : secret;
-    return file == null ? context : context.credentials(SharedSecret.load(file));
   }
 
   private static void check(final DirectBuffer reply, final String rules) {
@@ -94,7 +82,7 @@ final class RequestOptions {
 
   private static String remedy(final Reason reason, final String rules) {
     return switch (reason) {
-      case NOT_AUTHORISED -> "use the secret of the client " + ExchangeMachine.OPERATOR;
+      case NOT_AUTHORISED -> "use the certificate of the client " + ExchangeMachine.OPERATOR;
       case UNKNOWN_ACCOUNT -> "check the name, or open the account with synod exchange account";
       case UNKNOWN_SYMBOL -> "synod exchange instruments shows the listed symbols";
       case NO_CAPACITY ->

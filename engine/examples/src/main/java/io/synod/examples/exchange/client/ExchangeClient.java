@@ -84,7 +84,7 @@ public final class ExchangeClient implements AutoCloseable {
   /**
    * Creates a client, which connects while it is polled.
    *
-   * @param context has the credentials of the account. Its reply, query and push listeners are
+   * @param context has the certificate of the account. Its reply, query and push listeners are
    *     replaced. It must not use {@link ClientContext#resumeFrom}, because this class sends
    *     commands of its own.
    * @param from the sequence of the first report to deliver, from 1, or {@link #OLDEST}. The client

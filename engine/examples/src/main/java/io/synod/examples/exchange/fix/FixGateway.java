@@ -54,7 +54,8 @@ public final class FixGateway implements AutoCloseable {
    * Starts to accept FIX connections. The gateway connects to the cluster at each Logon.
    *
    * @param directory holds the message stores. It is created if necessary.
-   * @param cluster returns a new context for each call. The gateway sets the credentials.
+   * @param cluster returns a new context for each call. The gateway adds each account's
+   *     certificate.
    * @throws IllegalArgumentException if the settings are invalid.
    * @throws IOException if the directory or the port cannot be used.
    */
@@ -132,6 +133,7 @@ public final class FixGateway implements AutoCloseable {
       if (!accounts.add(options.account()) || sessions.containsKey(id.getTargetCompID())) {
         throw new ConfigError("each session needs its own TargetCompID and its own account");
       }
+      options.secure(cluster.get()).conclude();
       sessions.put(id.getTargetCompID(), new FixSession(id, options, directory, cluster));
     }
   }

@@ -57,7 +57,7 @@ final class FixSession implements Log {
     if (type.equals(MsgType.LOGON)) {
       final Session session = Session.lookupSession(id);
       try {
-        final ClientContext context = cluster.get().credentials(options.credentials());
+        final ClientContext context = options.secure(cluster.get());
         link = new ExchangeLink(session, store, context, options.clusterTimeout(), sequence == 1);
         requests = new Requests(options, link);
       } catch (final IOException | RuntimeException e) {

@@ -21,11 +21,11 @@ import quickfix.SessionSettings;
  * keys that this class defines. The TargetCompID of a session is the client's SenderCompID.
  */
 public final class GatewaySettings {
-  /** The password that the client must send in its Logon. A session with a secret needs one. */
+  /** The password that the client must send in its Logon. A session with an identity needs one. */
   public static final String PASSWORD = "Password";
 
-  /** The account's {@code client.secret} file, if the cluster authenticates its clients. */
-  public static final String SECRET_FILE = "SecretFile";
+  /** The directory with the account's certificate, if the cluster has TLS. */
+  public static final String IDENTITY = "Identity";
 
   /** NONE, CANCEL_RESTING, CANCEL_INCOMING or CANCEL_BOTH, for all orders of the session. */
   public static final String SELF_TRADE_PREVENTION = "SelfTradePrevention";

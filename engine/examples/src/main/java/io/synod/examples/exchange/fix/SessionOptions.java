@@ -1,16 +1,22 @@
 package io.synod.examples.exchange.fix;
 
-import io.synod.client.Credentials;
-import io.synod.client.SharedSecret;
+import io.synod.client.ClientContext;
 import io.synod.examples.exchange.codec.Flag;
 import io.synod.examples.exchange.codec.SelfTradePrevention;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.LocalTime;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Properties;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import quickfix.ConfigError;
 import quickfix.FixVersions;
 import quickfix.SessionID;
@@ -20,12 +26,13 @@ import quickfix.SessionSettings;
  * The validated {@link GatewaySettings} of one session.
  *
  * @param password is empty if the client needs none.
- * @param account is the name in the secret file, or empty if there is no such file.
+ * @param identity the directory with the account's certificate, or null.
+ * @param account the URI by which that certificate names the account, or empty without one.
  */
 record SessionOptions(
     String password,
+    Path identity,
     String account,
-    Credentials credentials,
     SelfTradePrevention selfTradePrevention,
     Flag cancelOnDisconnect,
     LocalTime dayEnd,
@@ -49,7 +56,7 @@ record SessionOptions(
     final String name = id.getTargetCompID();
     final Properties values = settings.getSessionProperties(id, true);
     final String password = values.getProperty(GatewaySettings.PASSWORD, "");
-    final String secret = values.getProperty(GatewaySettings.SECRET_FILE, "");
+    final String directory = values.getProperty(GatewaySettings.IDENTITY, "");
     try {
       require(name.matches("[\\w.-]{1,32}"), "TargetCompID must be 1 to 32 of A-Z a-z 0-9 _ . -");
       require(id.getBeginString().equals(FixVersions.BEGINSTRING_FIX44), "only FIX.4.4 works");
@@ -57,12 +64,12 @@ record SessionOptions(
           id.getSenderCompID().equals(values.getProperty(SessionSettings.SENDERCOMPID)),
           "set SenderCompID in the sessions file, in or above the session");
       require(
-          secret.isEmpty() || !password.isEmpty(), "a session with a SecretFile needs a Password");
+          directory.isEmpty() || !password.isEmpty(),
+          "a session with an Identity needs a Password");
       FIXED.forEach(
           (key, value) ->
               require(values.getProperty(key, value).equals(value), key + " must be " + value));
-      final Credentials credentials =
-          secret.isEmpty() ? Credentials.NONE : SharedSecret.load(Path.of(secret));
+      final Path identity = directory.isEmpty() ? null : Path.of(directory);
       final String prevention =
           value(
               values,
@@ -75,17 +82,34 @@ record SessionOptions(
           value(values, GatewaySettings.CLUSTER_TIMEOUT, "[1-9]\\d{0,5}", "1 to 999999 seconds");
       return new SessionOptions(
           password,
-          secret.isEmpty()
-              ? ""
-              : Files.readString(Path.of(secret)).replaceAll("(?m)[=#].*|\\s", ""),
-          credentials,
+          identity,
+          identity == null ? "" : account(identity.resolve("tls.crt")),
           SelfTradePrevention.valueOf(prevention),
           isYes(values, GatewaySettings.CANCEL_ON_DISCONNECT) ? Flag.YES : Flag.NO,
           LocalTime.parse(dayEnd),
           Duration.ofSeconds(Long.parseLong(timeout)),
           isYes(values, GatewaySettings.SYNC));
-    } catch (final IllegalArgumentException | IOException e) {
+    } catch (final IllegalArgumentException e) {
       throw new ConfigError("session " + name + ": " + e.getMessage());
+    }
+  }
+
+  /** Gives a client the account's certificate. */
+  ClientContext secure(final ClientContext client) {
+    return identity == null ? client : client.tls(identity);
+  }
+
+  private static String account(final Path file) {
+    try (InputStream in = Files.newInputStream(file)) {
+      final X509Certificate certificate =
+          (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
+      return Stream.ofNullable(certificate.getSubjectAlternativeNames())
+          .flatMap(Collection::stream)
+          .map(name -> name.get(1).toString())
+          .filter(name -> name.startsWith("synod:"))
+          .collect(Collectors.joining());
+    } catch (final IOException | CertificateException e) {
+      throw new IllegalArgumentException("Identity must be a client's directory: " + e, e);
     }
   }
 

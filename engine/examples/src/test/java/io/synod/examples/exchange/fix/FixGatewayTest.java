@@ -296,10 +296,8 @@ class FixGatewayTest {
             "CancelOnDisconnect", "yes",
             "SenderCompID", "LATE");
     values.forEach((key, value) -> assertRefused(settings("t19").set(key, value), key));
-    final Path copy = venue.privateFile("copy", Files.readString(directory.resolve("t19")));
-    assertRefused(
-        settings("t19").session("twin", Map.of("SecretFile", copy.toString(), "Password", "x")),
-        "own account");
+    assertRefused(settings("t19").session("t19", Map.of("Identity", "absent")), "Identity");
+    assertRefused(settings("t19").session("twin", venue.session("t19")), "own account");
     final Path file = venue.privateFile("malformed", "[session]\nTargetCompID ann\n");
     assertThrows(IllegalArgumentException.class, () -> GatewaySettings.load(file));
   }

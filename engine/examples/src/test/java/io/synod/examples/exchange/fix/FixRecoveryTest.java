@@ -253,7 +253,7 @@ class FixRecoveryTest {
     command.addAll(List.of("gateway", "--port=" + port, "--set=FileStoreSync=N"));
     command.add("--sessions=" + venue.privateFile("sessions", sessions.toString()));
     command.add("--store=" + directory.resolve("store-" + name));
-    command.add("--key=" + directory.resolve("key"));
+
     command.add("--cluster=" + venue.cluster.clusterId());
     venue.cluster.nodeIds().forEach(id -> command.add("--nodes=" + venue.cluster.endpoint(id)));
     final Path errors = directory.resolve("gateway.err");

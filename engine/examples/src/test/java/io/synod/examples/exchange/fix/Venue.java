@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.synod.api.ReadConsistency;
 import io.synod.client.AsyncClient;
 import io.synod.client.ClientContext;
-import io.synod.client.SharedSecret;
 import io.synod.examples.exchange.client.ExchangeCommands;
 import io.synod.examples.exchange.codec.AccountStateDecoder;
 import io.synod.examples.exchange.codec.MessageHeaderDecoder;
@@ -26,11 +25,10 @@ import java.time.Duration;
 import java.util.Map;
 import org.agrona.DirectBuffer;
 
-/** An exchange in this process that authenticates the accounts t0 to t19 and lists ACME. */
+/** An exchange in this process that has TLS and lists ACME. */
 final class Venue implements AutoCloseable {
   static final String PASSWORD = "open-sesame";
-  private static final int ACCOUNTS = 20;
-  private static final String SECRET = "0123456789abcdef0123456789abcdef";
+
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   final LocalCluster cluster;
@@ -39,20 +37,12 @@ final class Venue implements AutoCloseable {
   private final AsyncClient operator;
   private int accounts;
 
-  Venue(final int size, final Path directory) throws IOException {
+  Venue(final int size, final Path directory) {
     this.directory = directory;
-    final StringBuilder clients = new StringBuilder("operator=" + SECRET + "\n");
-    for (int i = 0; i < ACCOUNTS; i++) {
-      clients.append(Files.readString(privateFile("t" + i, "t" + i + "=" + SECRET + "\n")));
-    }
-    final String clientsFile = privateFile("clients", clients.toString()).toString();
-    final Path key = privateFile("key", SECRET + SECRET);
     cluster =
-        LocalCluster.start(
-            size,
-            () -> new ExchangeMachine(ExchangeMachine.DEFAULT_HEAP_BYTES),
-            node -> node.keyFile(key).set("clients.file", clientsFile));
-    operator = AsyncClient.launch(context().credentials(new SharedSecret("operator", SECRET)));
+        LocalCluster.startWithTls(
+            size, () -> new ExchangeMachine(ExchangeMachine.DEFAULT_HEAP_BYTES), node -> {});
+    operator = AsyncClient.launch(cluster.clientContext("operator"));
     list("ACME");
   }
 
@@ -76,14 +66,13 @@ final class Venue implements AutoCloseable {
 
   /** Returns the gateway's settings for an account. */
   Map<String, String> session(final String name) {
-    final String secret = directory.resolve(name).toString();
-    return Map.of(GatewaySettings.SECRET_FILE, secret, GatewaySettings.PASSWORD, PASSWORD);
+    final String identity = cluster.certificate(name).toString();
+    return Map.of(GatewaySettings.IDENTITY, identity, GatewaySettings.PASSWORD, PASSWORD);
   }
 
   /** Enters an order for an account without FIX, and with a request id if that is not 0. */
   void order(final String name, final String id, final Side side, final long requestId) {
-    try (AsyncClient client =
-        AsyncClient.launch(context().credentials(new SharedSecret(name, SECRET)))) {
+    try (AsyncClient client = AsyncClient.launch(cluster.clientContext(name))) {
       commands
           .newOrder(ClientOrderId.of(id), Symbols.pack("ACME"), side, 1_000_000, 1)
           .requestId(requestId);

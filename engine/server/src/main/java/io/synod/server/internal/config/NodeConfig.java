@@ -8,7 +8,6 @@ import io.synod.api.WarmUpWorkload;
 import io.synod.client.ClientContext;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.client.internal.tls.TlsContext;
-import io.synod.codec.internal.frame.MessageKeys;
 import io.synod.codec.internal.frame.PrivateFile;
 import io.synod.codec.internal.peer.AcceptEncoder;
 import io.synod.codec.internal.peer.MessageHeaderEncoder;
@@ -55,7 +54,6 @@ public final class NodeConfig {
   /** Null until {@link #withIdentity} if the settings do not describe a new cluster. */
   private NodeIdentity identity;
 
-  private final MessageKeys keys;
   private final TlsContext tls;
   private final String adminToken;
   private final String readToken;
@@ -75,7 +73,7 @@ public final class NodeConfig {
     private final List<String> fileProblems = new ArrayList<>();
     private Authenticator authenticator;
     private Authoriser authoriser;
-    private MessageKeys keys;
+
     private EpochNanoClock wallClock;
     private WarmUpWorkload warmUpWorkload;
     private int highestFormatVersion = ClusterTerms.HIGHEST_FORMAT_VERSION;
@@ -157,12 +155,6 @@ public final class NodeConfig {
       return this;
     }
 
-    /** Sets the signing keys without a key file, as the simulator needs to. */
-    public Builder keys(final MessageKeys value) {
-      keys = value;
-      return this;
-    }
-
     /** Makes the node report and accept the format versions of another build, for upgrade tests. */
     public Builder highestFormatVersion(final int value) {
       highestFormatVersion = value;
@@ -205,14 +197,11 @@ public final class NodeConfig {
     highestFormatVersion = builder.highestFormatVersion;
     statedNames = Set.copyOf(builder.texts.keySet());
     listedMembers = members() == null ? List.of() : ClusterMember.parse(members(), problems);
-    keys =
-        builder.keys != null
-            ? builder.keys
-            : readFile(NodeSettings.KEY_FILE, MessageKeys::load, problems);
+
     tls = readTls(problems);
     adminToken = readFile(NodeSettings.ADMIN_TOKEN_FILE, PrivateFile::token, problems);
     readToken = readFile(NodeSettings.ADMIN_READ_TOKEN_FILE, PrivateFile::token, problems);
-    authenticator = chooseAuthenticator(builder.authenticator, problems);
+    authenticator = builder.authenticator == null ? Authenticator.ALLOW_ALL : builder.authenticator;
     authoriser = builder.authoriser;
     wallClock = builder.wallClock;
     warmUpWorkload = builder.warmUpWorkload;
@@ -255,7 +244,7 @@ public final class NodeConfig {
     listedMembers = other.listedMembers;
     statedNames = other.statedNames;
     identity = other.identity;
-    keys = other.keys;
+
     tls = other.tls;
     adminToken = other.adminToken;
     readToken = other.readToken;
@@ -269,22 +258,6 @@ public final class NodeConfig {
     final NodeConfig copy = new NodeConfig(this);
     copy.values.put(setting.name(), value);
     return copy;
-  }
-
-  private Authenticator chooseAuthenticator(
-      final Authenticator custom, final List<String> problems) {
-    final String file = get(NodeSettings.CLIENTS_FILE);
-    if (file.isEmpty()) {
-      return custom == null ? Authenticator.ALLOW_ALL : custom;
-    }
-    if (custom != null) {
-      problems.add(
-          "clients.file="
-              + file
-              + " cannot be combined with an authenticator: set only one of them");
-      return custom;
-    }
-    return readFile(NodeSettings.CLIENTS_FILE, SharedSecretAuthenticator::load, problems);
   }
 
   private TlsContext readTls(final List<String> problems) {
@@ -627,11 +600,6 @@ public final class NodeConfig {
     return BatchBuilder.maxLength(batchLength(), maxCommandLength());
   }
 
-  /** The signing keys, or null if messages are not signed. */
-  public MessageKeys keys() {
-    return keys;
-  }
-
   /** The admin token, or null if there is none. */
   public String adminToken() {
     return adminToken;
@@ -804,10 +772,6 @@ public final class NodeConfig {
 
   public int snapshotRetainCount() {
     return getInt(NodeSettings.SNAPSHOT_RETAIN_COUNT);
-  }
-
-  public String keyFile() {
-    return get(NodeSettings.KEY_FILE);
   }
 
   public int sessionLimit() {

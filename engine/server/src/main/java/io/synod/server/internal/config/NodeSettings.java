@@ -364,23 +364,6 @@ public final class NodeSettings {
               + " events is applied a second time from a snapshot, and the node stops if the results"
               + " differ.");
 
-  public static final Setting<String> KEY_FILE =
-      add(
-          optionalPath("key.file"),
-          "The file with the keys that sign every message, one per line. The first key signs"
-              + " and all keys are accepted. Use the same keys on every node and client. Rolling"
-              + " restarts rotate the keys, but turning signatures on or off needs a stop of all"
-              + " nodes. Only its owner may have access to the file. If empty, messages are not"
-              + " signed.");
-
-  public static final Setting<String> CLIENTS_FILE =
-      add(
-          optionalPath("clients.file"),
-          "The file with a line name=secret for each client that may connect. Use the same"
-              + " content on every node. A rolling restart changes it safely, because the node that"
-              + " admits a client decides. Only its owner may have access to the file. If empty,"
-              + " every client is admitted unless the application sets an authenticator.");
-
   public static final Setting<String> TLS_CERTIFICATE_FILE =
       add(
           optionalPath("tls.certificate.file"),

@@ -94,8 +94,8 @@ final class SettingsParser {
   }
 
   /**
-   * Resolves the path in a setting such as key.file against the directory of the settings file, so
-   * that the directory can be copied or mounted anywhere.
+   * Resolves the path in a setting such as tls.key.file against the directory of the settings file,
+   * so that the directory can be copied or mounted anywhere.
    */
   private static String locate(final Path settingsFile, final String name, final String text) {
     if (!name.endsWith(".file") || text.isEmpty()) {

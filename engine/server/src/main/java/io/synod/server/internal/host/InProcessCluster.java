@@ -4,6 +4,8 @@ import io.synod.api.StateMachine;
 import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
 import io.synod.client.internal.driver.OwnedDirectory;
+import io.synod.client.internal.tls.Identity.Role;
+import io.synod.client.internal.tls.TemporaryAuthority;
 import io.synod.server.common.Membership;
 import io.synod.server.common.MembershipChangeException;
 import io.synod.server.common.StateHash;
@@ -73,6 +75,9 @@ public class InProcessCluster implements AutoCloseable {
   /** The nodes that are not paused, so that a duty cycle needs no iterator. */
   private NodeRunner[] running = {};
 
+  /** Null without TLS. */
+  private TemporaryAuthority authority;
+
   /** Configures one member for each role, with ids from 1, but starts none. */
   public InProcessCluster(
       final Mode mode,
@@ -125,6 +130,19 @@ public class InProcessCluster implements AutoCloseable {
     return cluster;
   }
 
+  /** Adds certificates to the settings of the nodes and clients that are created from now on. */
+  public final void useTls() {
+    authority = new TemporaryAuthority(directory.resolve("tls"), clusterId);
+  }
+
+  /** Returns the directory with the certificate of a client or an operator. */
+  public final Path certificate(final Role role, final String name) {
+    if (authority == null) {
+      throw new IllegalStateException("the cluster has no TLS, so its clients have no names");
+    }
+    return authority.directory(role, name);
+  }
+
   public final long clusterId() {
     return clusterId;
   }
@@ -140,24 +158,37 @@ public class InProcessCluster implements AutoCloseable {
 
   /** Returns the required settings of one of the first members. */
   public Map<String, String> settings(final int id) {
-    return Map.of(
-        NodeSettings.CLUSTER_ID.name(), Long.toString(clusterId),
-        NodeSettings.NODE_ID.name(), Integer.toString(id),
-        NodeSettings.MEMBERS.name(), members,
-        NodeSettings.DATA_DIR.name(), dataDirectory(id));
+    return withTls(
+        id,
+        Map.of(
+            NodeSettings.CLUSTER_ID.name(),
+            Long.toString(clusterId),
+            NodeSettings.NODE_ID.name(),
+            Integer.toString(id),
+            NodeSettings.MEMBERS.name(),
+            members,
+            NodeSettings.DATA_DIR.name(),
+            dataDirectory(id)));
   }
 
   /** Returns the required settings of a node that joins through the nodes at other places. */
   public Map<String, String> joinSettings(final int id, final int place, final int... seeds) {
-    return Map.of(
-        NodeSettings.JOIN.name(), String.join(",", endpoints(seeds)),
-        NodeSettings.ADDRESS.name(), endpoint(place),
-        NodeSettings.DATA_DIR.name(), dataDirectory(id));
+    return withTls(
+        place,
+        Map.of(
+            NodeSettings.JOIN.name(),
+            String.join(",", endpoints(seeds)),
+            NodeSettings.ADDRESS.name(),
+            endpoint(place),
+            NodeSettings.DATA_DIR.name(),
+            dataDirectory(id)));
   }
 
   /** Returns the settings of a client of the nodes at these places. */
   public ClientContext clientContext(final int... places) {
-    return new ClientContext().clusterId(clusterId).ingressEndpoints(endpoints(places));
+    final ClientContext context =
+        new ClientContext().clusterId(clusterId).ingressEndpoints(endpoints(places));
+    return authority == null ? context : context.tls(certificate(Role.CLIENT, "client"));
   }
 
   /** Creates a client that the cluster polls and closes. */
@@ -377,6 +408,14 @@ public class InProcessCluster implements AutoCloseable {
             .filter(id -> !paused.contains(id))
             .map(nodes::get)
             .toArray(NodeRunner[]::new);
+  }
+
+  private Map<String, String> withTls(final int place, final Map<String, String> settings) {
+    final Map<String, String> all = new HashMap<>(settings);
+    if (authority != null) {
+      all.putAll(authority.nodeSettings(endpoint(place)));
+    }
+    return all;
   }
 
   private String[] endpoints(final int... places) {

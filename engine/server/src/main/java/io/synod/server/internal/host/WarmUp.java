@@ -45,6 +45,7 @@ public final class WarmUp {
   private static final String NO_QUORUM = "the cluster has no quorum without this node";
 
   private final NodeConfig config;
+  private final boolean hasTls;
   private final WarmUpWorkload workload;
   private final NodeLogger log;
   private final Consumer<String> progress;
@@ -54,8 +55,13 @@ public final class WarmUp {
   private volatile WarmUpLoad load;
   private volatile Throwable failure;
 
-  private WarmUp(final NodeConfig config, final NodeLogger log, final Consumer<String> progress) {
+  private WarmUp(
+      final NodeConfig config,
+      final boolean hasTls,
+      final NodeLogger log,
+      final Consumer<String> progress) {
     this.config = config;
+    this.hasTls = hasTls;
     this.progress = progress;
     this.log = log;
     final boolean hasOwn = config.warmUpWorkload() != null && config.self().member().isLearner();
@@ -75,7 +81,13 @@ public final class WarmUp {
       final NodeLogger log,
       final BooleanSupplier isCancelled,
       final Consumer<String> progress) {
-    new WarmUp(config, log, progress).supervise(isCancelled);
+    new WarmUp(config, config.tls() != null, log, progress).supervise(isCancelled);
+  }
+
+  /** Runs the warm-up of a JVM that has only clients, and so no member's certificate. */
+  public static void runForClients(
+      final NodeConfig config, final boolean hasTls, final NodeLogger log) {
+    new WarmUp(config, hasTls, log, progress -> {}).supervise(() -> false);
   }
 
   private void supervise(final BooleanSupplier isCancelled) {
@@ -180,7 +192,7 @@ public final class WarmUp {
   }
 
   private void runRounds() {
-    try (WarmUpLoad started = new WarmUpLoad(config, workload, () -> mustStop)) {
+    try (WarmUpLoad started = new WarmUpLoad(config, hasTls, workload, () -> mustStop)) {
       load = started;
       runUntilCompiled();
     } catch (final CancellationException e) {

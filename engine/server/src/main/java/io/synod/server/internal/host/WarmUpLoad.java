@@ -67,7 +67,11 @@ final class WarmUpLoad implements AutoCloseable {
    * @param model the settings of the real node.
    * @param mustStop makes a round throw a {@link CancellationException} once it returns true.
    */
-  WarmUpLoad(final NodeConfig model, final WarmUpWorkload workload, final BooleanSupplier mustStop)
+  WarmUpLoad(
+      final NodeConfig model,
+      final boolean hasTls,
+      final WarmUpWorkload workload,
+      final BooleanSupplier mustStop)
       throws IOException {
     this.workload = workload;
     this.mustStop = mustStop;
@@ -77,18 +81,20 @@ final class WarmUpLoad implements AutoCloseable {
     final Path parent = settings.parentDirectory();
     cluster = InProcessCluster.temporary(Mode.SILENT, parent, "warm-up", LOWEST_PORT, NODES, NODES);
     try {
-      settings.writeKey(cluster.directory());
+      if (hasTls) {
+        cluster.useTls();
+      }
       for (int id = 1; id <= NODES; id++) {
         launch(id, true);
       }
       client =
           cluster.connect(
               settings
-                  .client(cluster.clientContext(1, 2, 3), cluster.directory())
+                  .client(cluster.clientContext(1, 2, 3))
                   .maxInFlightCommands(MAX_WINDOW)
                   .replyListener((sequence, instance, buffer, offset, length) -> replies++)
                   .queryListener((number, instance, buffer, offset, length) -> results++));
-    } catch (final IOException | RuntimeException | Error e) {
+    } catch (final RuntimeException | Error e) {
       CloseHelper.close(e::addSuppressed, cluster);
       throw e;
     }

@@ -2,18 +2,13 @@ package io.synod.server.internal.host;
 
 import io.synod.client.ClientContext;
 import io.synod.client.internal.driver.HostLimits;
-import io.synod.codec.internal.frame.MessageKeys;
 import io.synod.server.common.DriverMode;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.config.Profile;
 import io.synod.server.internal.config.Setting;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.security.SecureRandom;
-import java.util.HexFormat;
 import java.util.List;
 import org.agrona.BitUtil;
 
@@ -23,7 +18,7 @@ import org.agrona.BitUtil;
  * substitutes. It shares no file, port or key with the real node.
  */
 final class WarmUpSettings {
-  private static final String KEY = "key";
+
   private static final long MIB = 1 << 20;
 
   /** The space for the journals and the media drivers, with a margin. */
@@ -69,23 +64,12 @@ final class WarmUpSettings {
     return parent;
   }
 
-  /** Writes a random key to the cluster's directory if the real node has a key. */
-  void writeKey(final Path directory) throws IOException {
-    if (model.keys() != null) {
-      final byte[] key = new byte[MessageKeys.MIN_LENGTH];
-      new SecureRandom().nextBytes(key);
-      final Path file = Files.writeString(directory.resolve(KEY), HexFormat.of().formatHex(key));
-      Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
-    }
-  }
-
   /** Completes the settings of the client. */
-  ClientContext client(final ClientContext context, final Path directory) {
-    context
+  ClientContext client(final ClientContext context) {
+    return context
         .maxCommandLength(model.maxCommandLength())
         .keepAliveIntervalMs(ELECTION_TIMEOUT_MS / 2)
         .leaderTimeoutMs(2 * ELECTION_TIMEOUT_MS);
-    return context;
   }
 
   /**
@@ -99,7 +83,6 @@ final class WarmUpSettings {
         .set(NodeSettings.PROFILE, Profile.SMALL)
         .set(NodeSettings.APPLICATION_NAME, "warm-up")
         .set(NodeSettings.AERON_DIR, directory.resolve("aeron-" + id).toString())
-        .set(NodeSettings.KEY_FILE, model.keys() == null ? "" : directory.resolve(KEY).toString())
         .set(NodeSettings.HTTP_PORT, NodeSettings.OFF)
         .set(NodeSettings.DURABILITY, model.durability())
         // With driver threads, every message would wait for one of them to wake up.

@@ -293,7 +293,7 @@ final class JournalRecovery {
     if (length > settings.maxValueLength() && instance > truncatedThrough) {
       throw new JournalException(
           "the log holds a value that is longer than the current settings allow; set"
-              + " max.command.length (or mtu or key.file, if you changed those)"
+              + " max.command.length (or mtu, if you changed that)"
               + " back to its previous value, and lower it only after a snapshot has compacted"
               + " that value away: instance="
               + instance

@@ -24,15 +24,15 @@ class SettingSourcesTest {
   @Test
   void shouldLetTheEnvironmentOverrideTheFileAndSettersOverrideBoth() throws IOException {
     final Path file =
-        Files.writeString(directory.resolve("f"), "node.id=1\nmtu=2KiB\ncpu=1\nkey.file=/key");
+        Files.writeString(directory.resolve("f"), "node.id=1\nmtu=2KiB\ncpu=1\ntls.key.file=/key");
     final NodeContext context =
         NodeContext.load(file)
-            .environment(Map.of("SYNOD_NODE_ID", "2", "SYNOD_CPU", "2", "SYNOD_KEY_FILE", ""))
+            .environment(Map.of("SYNOD_NODE_ID", "2", "SYNOD_CPU", "2", "SYNOD_TLS_KEY_FILE", ""))
             .set("cpu", 3);
 
     assertEquals(
         List.of("2KiB", "2", "3", "/key"),
-        List.of("mtu", "node.id", "cpu", "key.file").stream().map(context::get).toList());
+        List.of("mtu", "node.id", "cpu", "tls.key.file").stream().map(context::get).toList());
   }
 
   @Test
@@ -70,7 +70,7 @@ class SettingSourcesTest {
   @ParameterizedTest
   @CsvSource({
     "SYNOD_DATADIR, did you mean SYNOD_DATA_DIR?",
-    "SYNOD_key_file, did you mean SYNOD_KEY_FILE?",
+    "SYNOD_tls_key_file, did you mean SYNOD_TLS_KEY_FILE?",
     "SYNOD_JAVA_OPTIONS, did you mean SYNOD_JAVA_OPTS?",
     "SYNOD_QUESTIONNAIRE, unset it"
   })
@@ -126,11 +126,11 @@ class SettingSourcesTest {
   @Test
   void shouldFindSecretsBesideTheSettingsFile() throws IOException {
     final Path file =
-        Files.writeString(directory.resolve("f"), "key.file=key\nclients.file=\ndata.dir=data");
+        Files.writeString(directory.resolve("f"), "tls.key.file=key\ntls.ca.file=\ndata.dir=data");
     final NodeConfig.Builder builder = NodeConfig.builder().load(file);
 
-    assertEquals(directory.resolve("key").toString(), builder.get("key.file"));
-    assertEquals("", builder.get("clients.file"));
+    assertEquals(directory.resolve("key").toString(), builder.get("tls.key.file"));
+    assertEquals("", builder.get("tls.ca.file"));
     assertEquals("data", builder.get("data.dir"));
   }
 

@@ -14,10 +14,7 @@ import io.synod.server.internal.host.NodeInternals;
 import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.journal.FailingJournals;
 import io.synod.server.internal.metrics.Metric;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -201,9 +198,7 @@ class BackPressureTest implements ConnectionListener {
    */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void shouldAcceptEveryBackPressuredCommand(final boolean isSigned) throws IOException {
-    final Path key = Files.writeString(directory.resolve("key"), "0123456789abcdef".repeat(4));
-    Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
+  void shouldAcceptEveryBackPressuredCommand(final boolean hasTls) {
     final UnsafeBuffer large = new UnsafeBuffer(new byte[60_000]);
     final int count = (256 << 10) / large.capacity() + 2;
     final FailingJournals disk = new FailingJournals();
@@ -216,10 +211,12 @@ class BackPressureTest implements ConnectionListener {
                 context
                     .durability(Durability.DURABLE)
                     .set("window.instances", WINDOW)
-                    .set("key.file", isSigned ? key.toString() : "")
                     .maxReplyLength(large.capacity())
                     .electionTimeoutMs(10_000),
             "server")) {
+      if (hasTls) {
+        cluster.useTls();
+      }
       cluster.add(
           1,
           NodeInternals.runner(
@@ -249,7 +246,7 @@ class BackPressureTest implements ConnectionListener {
       cluster.await(
           "all replies", () -> clients.stream().noneMatch(SynodClient::hasInFlightCommands));
       assertEquals(WINDOW + 2 + count - 1, machine.commands());
-      assertEquals(0, cluster.metric(1, Metric.CLIENT_MESSAGES_DROPPED, "forged"));
+
       clients.forEach(client -> assertEquals(0, client.resentCommands()));
     }
   }

@@ -1,11 +1,16 @@
 package io.synod.cli.internal.process;
 
+import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.ClusterOptions;
+import io.synod.cli.internal.IdentityOption;
 import io.synod.cli.internal.JvmFlags;
 import io.synod.cli.internal.UserException;
 import io.synod.client.ClientContext;
 import io.synod.client.internal.driver.OwnedDirectory;
 import io.synod.client.internal.protocol.Endpoint;
+import io.synod.client.internal.tls.Identity.Role;
+import io.synod.client.internal.tls.TemporaryAuthority;
+import io.synod.client.internal.tls.TlsContext;
 import io.synod.server.internal.config.Profile;
 import io.synod.server.internal.metrics.CountersFile;
 import io.synod.server.internal.metrics.Metric;
@@ -37,7 +42,7 @@ public final class LoopbackCluster extends ProcessCluster {
   public static final int PORT_STRIDE = 100;
 
   public static final long CLUSTER_ID = ClusterOptions.DEFAULT_CLUSTER_ID;
-  public static final int MTU = ClusterOptions.DEFAULT_MTU;
+  public static final int MTU = 8192;
 
   /** The heap and collector flags of {@code synod node} in the default profile. */
   public static final List<String> JVM_FLAGS = JvmFlags.ofNode(Profile.DEFAULT);
@@ -54,6 +59,9 @@ public final class LoopbackCluster extends ProcessCluster {
   private final List<String> jvmFlags = new ArrayList<>(JVM_FLAGS);
   private final boolean isRestarted;
   private final OwnedDirectory buffers;
+
+  /** Null without TLS. */
+  private TemporaryAuthority authority;
 
   /**
    * Prepares a cluster, and starts no node.
@@ -88,15 +96,53 @@ public final class LoopbackCluster extends ProcessCluster {
       final int basePort,
       final Map<String, String> settings,
       final List<String> options) {
-    final LoopbackCluster cluster =
-        new LoopbackCluster(Hosts.LOOPBACK, IDS, directory, basePort, settings, options);
+    return new LoopbackCluster(Hosts.LOOPBACK, IDS, directory, basePort, settings, options)
+        .startAll(false);
+  }
+
+  /** Like {@link #processes}, with TLS. */
+  public static LoopbackCluster processesWithTls(
+      final Path directory,
+      final int basePort,
+      final Map<String, String> settings,
+      final List<String> options) {
+    return new LoopbackCluster(Hosts.LOOPBACK, IDS, directory, basePort, settings, options)
+        .startAll(true);
+  }
+
+  private LoopbackCluster startAll(final boolean hasTls) {
     try {
-      IDS.forEach(cluster::start);
-      return cluster;
+      if (hasTls) {
+        useTls();
+      }
+      IDS.forEach(this::start);
+      return this;
     } catch (final RuntimeException e) {
-      CloseHelper.quietClose(cluster);
+      CloseHelper.quietClose(this);
       throw e;
     }
+  }
+
+  /** Turns on TLS with a new authority. No node may have started. */
+  public void useTls() {
+    authority = new TemporaryAuthority(directory.toAbsolutePath(), CLUSTER_ID);
+  }
+
+  /** Returns the directory of a client or an operator, for {@code --identity}. This needs TLS. */
+  public Path identity(final Role role, final String name) {
+    final Path party = authority.directory(role, name);
+    TemporaryAuthority.write(
+        party,
+        IdentityOption.SETTINGS_FILE,
+        "cluster.id=" + CLUSTER_ID + "\nmembers=" + members() + "\n");
+    return party;
+  }
+
+  /** Returns a new client of the nodes' admin API, with an operator's rights. */
+  public AdminClient admin() {
+    return authority == null
+        ? AdminClient.PLAIN
+        : new AdminClient(TlsContext.of(identity(Role.OPERATOR, "admin")), null, null);
   }
 
   /** Adds a JVM flag to the nodes that start from now on. */
@@ -154,13 +200,18 @@ public final class LoopbackCluster extends ProcessCluster {
     return IDS.stream().map(this::endpoint).toList();
   }
 
-  /** Returns a new client context that points at this cluster. */
+  /** Returns a new client context that points at this cluster, without a certificate. */
   public ClientContext client() {
-    return client(hosts, basePort, Integer.parseInt(settings.getOrDefault("mtu", "" + MTU)));
+    return client(hosts, basePort);
+  }
+
+  /** Returns a new context for a client, which has this name if the cluster has TLS. */
+  public ClientContext client(final String name) {
+    return authority == null ? client() : client().tls(authority.directory(Role.CLIENT, name));
   }
 
   /** Returns a new client context for nodes that may run on other hosts. */
-  public static ClientContext client(final Hosts hosts, final int basePort, final int mtu) {
+  public static ClientContext client(final Hosts hosts, final int basePort) {
     return new ClientContext()
         .clusterId(CLUSTER_ID)
         .ingressEndpoints(
@@ -174,9 +225,7 @@ public final class LoopbackCluster extends ProcessCluster {
     final Map<String, String> all = new LinkedHashMap<>();
     all.put("cluster.id", Long.toString(CLUSTER_ID));
     all.put("node.id", Integer.toString(id));
-    all.put(
-        "members",
-        IDS.stream().map(each -> each + "=" + endpoint(each)).collect(Collectors.joining(",")));
+    all.put("members", members());
     all.put("bootstrap", Boolean.toString(!Files.exists(dataDirectory(id))));
     all.put("data.dir", dataDirectory(id).toString());
     all.put("mtu", Integer.toString(MTU));
@@ -184,6 +233,9 @@ public final class LoopbackCluster extends ProcessCluster {
     if (options.contains("--application=echo")) {
       // An echo is as long as its command, and the default limit for replies is lower.
       all.put("max.reply.length", settings.getOrDefault("max.command.length", "65536"));
+    }
+    if (authority != null) {
+      all.putAll(authority.nodeSettings(endpoint(id).toString()));
     }
     all.putAll(settings);
     try {
@@ -207,6 +259,10 @@ public final class LoopbackCluster extends ProcessCluster {
     try (buffers) {
       super.close();
     }
+  }
+
+  private String members() {
+    return IDS.stream().map(id -> id + "=" + endpoint(id)).collect(Collectors.joining(","));
   }
 
   private Path dataDirectory(final int id) {

@@ -66,7 +66,6 @@ public final class StatusCommand implements Callable<Integer> {
   private static final Map<DropReason, String> MISMATCHES =
       new TreeMap<>(
           Map.of(
-              DropReason.FORGED, "key.file",
               DropReason.FOREIGN_CLUSTER, "cluster.id",
               DropReason.OTHER_DURABILITY, "durability"));
 

@@ -104,14 +104,15 @@ class StatusTest {
   }
 
   @Test
-  void shouldNameTheKeyFileIfANodeDropsForgedMessages() {
+  void shouldNameTheSettingIfANodeDropsMessages() {
     final Map<String, Long> counters =
-        Map.of(Metric.LEADER_ID.key(), -1L, Metric.PEER_MESSAGES_DROPPED.key("forged"), 12L);
+        Map.of(
+            Metric.LEADER_ID.key(), -1L, Metric.PEER_MESSAGES_DROPPED.key("foreign_cluster"), 12L);
     try (AdminServer server = serve(source("", List.of(), counters))) {
       final CommandRun text =
           CommandRun.of("status", "--nodes", "127.0.0.1:" + (server.port() - 1));
       assertTrue(text.out().contains("dropped 12 messages from nodes"), text.out());
-      assertTrue(text.out().contains("different key.file"), text.out());
+      assertTrue(text.out().contains("different cluster.id"), text.out());
     }
   }
 
