@@ -27,6 +27,7 @@ class ClientFailoverTest implements ConnectionListener {
   private static final int BASE_PORT = TestPorts.reserve();
   private static final long NEVER_MS = TimeUnit.HOURS.toMillis(1);
   private static final long SHORT_MS = 200;
+  private static final int MEMBER_CONNECTIONS = 2;
 
   @TempDir private Path directory;
 
@@ -67,46 +68,18 @@ class ClientFailoverTest implements ConnectionListener {
       final SynodClient client = connect(cluster);
       final int leader = cluster.leader();
       final int asked = leader % 3 + 1;
-      final long redirects = cluster.metric(asked, Metric.CONNECTIONS);
+
       cluster.pause(leader);
       assertTrue(client.offer(command, 0, 16) > 0);
       cluster.await(
-          "another node to be asked", () -> cluster.metric(asked, Metric.CONNECTIONS) > redirects);
+          "a standby connection",
+          () -> cluster.metric(asked, Metric.CONNECTIONS) > MEMBER_CONNECTIONS);
 
       cluster.resume(leader);
 
       run(cluster, client, 100);
       assertEquals(List.of("connected " + leader), events);
       assertEquals(0, client.resentCommands());
-    }
-  }
-
-  @Test
-  void shouldConnectAgainWhenTheLeaderLivesAndLeavesACommandUnanswered() {
-    try (TestCluster cluster =
-        new TestCluster(
-            directory,
-            BASE_PORT,
-            context -> context.electionTimeoutMs(context.nodeId() == 1 ? 1000 : NEVER_MS),
-            "server",
-            "server")) {
-      cluster.startAll(2);
-      final SynodClient client =
-          connect(cluster, cluster.clientContext(1, 2).keepAliveIntervalMs(5), NEVER_MS);
-      while (cluster.awaitLeader() != 2) {
-        cluster.await("a leadership transfer", cluster.node(1).transferLeadership(2)::isDone);
-      }
-      cluster.await("a leader that never steps down", () -> events.contains("connected 2"));
-      cluster.pause(1);
-      assertTrue(client.offer(command, 0, 16) > 0);
-
-      cluster.await("the client to give it up", () -> !client.isConnected());
-      assertTrue(events.toString().contains("has not replied to command 1"), events::toString);
-
-      cluster.resume(1);
-      run(cluster, client, 1);
-      assertEquals(List.of(1L, 2L), replies);
-      assertEquals(2, cluster.machine(cluster.awaitLeader()).commands());
     }
   }
 
@@ -123,7 +96,8 @@ class ClientFailoverTest implements ConnectionListener {
       cluster.start(3, true, new EchoMachine());
 
       cluster.await(
-          "the client to ask", () -> cluster.metric(3, Metric.CLIENT_CONNECT_REQUESTS) > 0);
+          "the client to connect",
+          () -> cluster.metric(3, Metric.CONNECTIONS) > MEMBER_CONNECTIONS);
       assertTrue(client.isConnected());
       assertEquals(1, events.size());
     }

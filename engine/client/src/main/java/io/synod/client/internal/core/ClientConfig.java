@@ -2,6 +2,7 @@ package io.synod.client.internal.core;
 
 import io.synod.client.Credentials;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The validated settings of a {@link ClientCore}. {@code ClientContext} documents each of them.
@@ -21,4 +22,13 @@ public record ClientConfig(
     SessionToken resumeToken,
     long resumeFrom,
     boolean readOnly,
-    boolean relay) {}
+    boolean relay) {
+  private static final long MAX_PACE_NS = TimeUnit.MILLISECONDS.toNanos(400);
+
+  /**
+   * Returns the unit of the delays between connection attempts. A long timeout does not slow them.
+   */
+  long paceNs() {
+    return Math.min(leaderTimeoutNs, MAX_PACE_NS);
+  }
+}

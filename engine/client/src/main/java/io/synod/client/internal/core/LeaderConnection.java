@@ -54,6 +54,9 @@ final class LeaderConnection {
   /** One poll reads this often if replies keep arriving, so that a late poll delivers them all. */
   private static final int MAX_READS = 16;
 
+  /** For this long, a rejection is reported in preference to less informative problems. */
+  private static final long REJECTION_TTL_NS = TimeUnit.SECONDS.toNanos(2);
+
   private static final int MIN_READ_LENGTH = 4 << 10;
   private static final int MAX_READ_LENGTH = 64 << 10;
   private static final byte[] NO_CHALLENGE = {};
@@ -102,7 +105,7 @@ final class LeaderConnection {
     nextOpenNs = nowNs;
     leaderLostNs = nowNs;
     standbyPolledNs = nowNs;
-    rejectedNs = nowNs - ALIAS_TIMEOUTS * config.leaderTimeoutNs();
+    rejectedNs = nowNs - REJECTION_TTL_NS;
   }
 
   boolean isConnected() {
@@ -325,8 +328,7 @@ final class LeaderConnection {
             budget);
     link.onOpened(channel, nowNs);
     // A read-only client prefers the nodes in the configured order, so it is more patient.
-    nextOpenNs =
-        nowNs + (config.readOnly() ? config.leaderTimeoutNs() : config.keepAliveIntervalNs());
+    nextOpenNs = nowNs + (config.readOnly() ? config.leaderTimeoutNs() : config.paceNs() / 4);
     authenticate(link, NO_CHALLENGE);
     return 1;
   }
@@ -359,11 +361,8 @@ final class LeaderConnection {
     listener.onDisconnected(reason);
   }
 
-  /** A recent rejection is reported in preference to the less informative messages of others. */
   private void noteProblem(final String reason) {
-    if (leader == null
-        && !isPermanentlyRejected
-        && nowNs - rejectedNs >= ALIAS_TIMEOUTS * config.leaderTimeoutNs()) {
+    if (leader == null && !isPermanentlyRejected && nowNs - rejectedNs >= REJECTION_TTL_NS) {
       problem = reason;
     }
   }
@@ -450,7 +449,7 @@ final class LeaderConnection {
       connectionCount++;
       isPermanentlyRejected = false;
       // Standby connections wait, so that they do not delay the first connections of other clients.
-      nextOpenNs = nowNs + config.leaderTimeoutNs();
+      nextOpenNs = nowNs + config.paceNs();
       listener.onAdmitted(link.nodeId, response);
     }
 

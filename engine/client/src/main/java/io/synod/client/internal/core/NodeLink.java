@@ -13,7 +13,7 @@ final class NodeLink {
 
   private static final int MAX_CONNECT_DOUBLINGS = 2;
 
-  /** The first delay before another attempt is this fraction of the leader timeout. */
+  /** The first delay before another attempt is this fraction of {@link ClientConfig#paceNs}. */
   private static final int RETRY_DIVISOR = 16;
 
   private static final int MAX_RETRY_DOUBLINGS = 5;
@@ -172,10 +172,9 @@ final class NodeLink {
     channel = null;
     if (isAuthenticated) {
       downNs = nowNs;
-      failures = ageNs(nowNs) > config.leaderTimeoutNs() ? 0 : failures;
+      failures = ageNs(nowNs) > config.paceNs() ? 0 : failures;
     }
-    final long delayNs =
-        config.leaderTimeoutNs() / RETRY_DIVISOR << Math.min(failures, MAX_RETRY_DOUBLINGS);
+    final long delayNs = config.paceNs() / RETRY_DIVISOR << Math.min(failures, MAX_RETRY_DOUBLINGS);
     retryNs = failures++ == 0 ? nowNs : nowNs + delayNs;
     isAuthenticated = false;
     awaitsAdmission = false;

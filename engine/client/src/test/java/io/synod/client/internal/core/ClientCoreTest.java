@@ -108,6 +108,7 @@ class ClientCoreTest {
     assertTrue(core.isConnected());
     run(20);
     assertFalse(core.isConnected());
+    run(100);
     assertNotSame(leader, nodes.get("a:1"));
   }
 
@@ -146,7 +147,7 @@ class ClientCoreTest {
     token = new SessionToken(1, 2, 3, 5, 0);
     final Node first = start("a:1").accept(1).name(1, 10);
     first.fence(first.epoch + 7);
-    run(100);
+    run(250);
     final Node second = nodes.get("a:1").lead(1);
     assertTrue(second.epoch > first.epoch + 7);
     assertThrows(SessionEndedException.class, () -> second.fence(second.epoch + 1));

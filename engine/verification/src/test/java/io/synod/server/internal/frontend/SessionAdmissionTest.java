@@ -165,7 +165,12 @@ class SessionAdmissionTest {
     final Client client = node.admitted(null, CLIENT);
     final Configuration first = node.replica.configuration();
     node.frontend.reconfigure(
-        first.next(9, first.members().subList(1, 3), first.quorums(), first.terms(), 0));
+        first.next(
+            9,
+            first.members().subList(1, 3),
+            Configuration.servers(2, 3).quorums(),
+            first.terms(),
+            0));
     node.run();
     assertEquals(List.of("cluster 2", "UNAVAILABLE"), client.take());
     assertEquals(List.of("cluster 2", "UNAVAILABLE"), node.accept(null).authenticate("").take());
