@@ -8,12 +8,15 @@ import io.synod.api.CommandContext;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
+import io.synod.client.ClientContext;
 import io.synod.client.FeedListener;
 import io.synod.client.FeedReader;
 import io.synod.client.FeedSubscriber;
 import io.synod.client.SynodClient;
 import io.synod.client.internal.protocol.Greeting;
 import io.synod.client.internal.protocol.Service;
+import io.synod.client.internal.tls.Identity.Role;
+import io.synod.client.internal.tls.TestAuthority;
 import io.synod.codec.internal.frame.FeedFrame;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.transport.TransportException;
@@ -25,16 +28,22 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import net.openhft.chronicle.queue.ChronicleQueue;
 import net.openhft.chronicle.queue.ExcerptTailer;
+import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests with real nodes that every subscriber gets every event exactly once and in order. */
 @Timeout(180)
@@ -126,6 +135,64 @@ class FeedTest {
     for (int id = 1; id <= 3; id++) {
       assertEquals(LongStream.rangeClosed(1, 3000).boxed().toList(), tail(id));
     }
+  }
+
+  /** The subscriber starts with one address, and strangers occupy the ports throughout. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldDeliverEachEventOnceThroughPartitionsAndRestarts(final boolean hasTls)
+      throws IOException {
+    final TestAuthority authority = new TestAuthority(directory, TestCluster.CLUSTER_ID);
+    final Path identity = authority.issue(Role.CLIENT, "app");
+    final UnaryOperator<ClientContext> secure = context -> hasTls ? context.tls(identity) : context;
+    final List<Socket> strangers = new ArrayList<>();
+    final Follower follower = new Follower();
+    try (TestCluster cluster = cluster(3, context -> {});
+        FeedSubscriber feed =
+            FeedSubscriber.connect(secure.apply(cluster.clientContext(1)), 1, follower)) {
+      final IntConsumer start =
+          id -> {
+            final NodeContext context = cluster.context(id).bootstrap(follower.last == 0);
+            if (hasTls) {
+              authority.nodeSettings(cluster.endpoint(id)).forEach(context::set);
+            }
+            cluster.start(id, context, new Publisher());
+          };
+      IntStream.rangeClosed(1, 3).forEach(start);
+      final SynodClient client = cluster.connect(secure.apply(cluster.clientContext(1, 2, 3)));
+      final Runnable round =
+          () -> {
+            final long goal = follower.last + 100;
+            publish(cluster, client, 100, 2000);
+            cluster.await("the events", () -> feed.poll() >= 0 && follower.last == goal);
+          };
+      round.run();
+      for (int id = 1; id <= 3; id++) {
+        for (int i = 0; i < 100; i++) {
+          final Socket stranger = new Socket(InetAddress.getLoopbackAddress(), port(id % 3 + 1));
+          strangers.add(stranger);
+          stranger
+              .getOutputStream()
+              .write(
+                  Greeting.hello(Service.values()[i % 2], i % 4, TestCluster.CLUSTER_ID)
+                      .encode()
+                      .array(),
+                  0,
+                  i % 5 == 0 ? 3 : Greeting.LENGTH);
+        }
+        cluster.runner(id).isolate(true);
+        round.run();
+        cluster.runner(id).isolate(false);
+        cluster.awaitHashes(1, 2, 3);
+        cluster.stop(id);
+        round.run();
+        start.accept(id);
+        cluster.awaitHashes(1, 2, 3);
+      }
+    } finally {
+      CloseHelper.closeAll(strangers);
+    }
+    assertEquals(700, follower.last);
   }
 
   @Test
@@ -347,21 +414,24 @@ class FeedTest {
   }
 
   private TestCluster start(final int count, final Consumer<NodeContext> settings) {
-    final String[] roles = new String[count];
-    java.util.Arrays.fill(roles, "server");
-    final TestCluster cluster =
-        new TestCluster(
-            directory,
-            BASE_PORT,
-            context -> {
-              context.feedMaxBytes(64 << 20).set("disk.reserve.bytes", 1 << 20);
-              settings.accept(context);
-            },
-            roles);
+    final TestCluster cluster = cluster(count, settings);
     for (int id = 1; id <= count; id++) {
       cluster.start(id, true, new Publisher());
     }
     return cluster;
+  }
+
+  private TestCluster cluster(final int count, final Consumer<NodeContext> settings) {
+    final String[] roles = new String[count];
+    java.util.Arrays.fill(roles, "server");
+    return new TestCluster(
+        directory,
+        BASE_PORT,
+        context -> {
+          context.feedMaxBytes(64 << 20).set("disk.reserve.bytes", 1 << 20);
+          settings.accept(context);
+        },
+        roles);
   }
 
   private static SynodClient connect(final TestCluster cluster, final int... ids) {

@@ -38,7 +38,7 @@ public final class AdminOptions {
   @Option(
       names = HTTP_PORT,
       paramLabel = "PORT",
-      description = "The http.port of the nodes in --nodes (default: each node's port plus 1).")
+      description = "The http.port of the nodes that you name (default: each node's port plus 1).")
   private Integer httpPort;
 
   /** Returns the admin APIs of the nodes at the addresses that the user has given. */

@@ -23,7 +23,7 @@ class ChangeInDoubtTest {
       {"clusterId":3,"nodeId":1,"number":4,"leaderId":1,
        "members":[{"id":1,"role":"server","address":"a:9000","upstream":0}],
        "phase1Quorum":1,"phase2Quorum":1,"applicationVersion":1,"formatVersion":1,
-       "settings":{},"statuses":{},"adminApis":{}}
+       "settings":{},"revoked":[],"statuses":{},"adminApis":{}}
       """;
 
   private final Queue<String> reasons = new ConcurrentLinkedQueue<>();

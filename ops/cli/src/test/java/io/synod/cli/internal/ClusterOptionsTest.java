@@ -20,7 +20,7 @@ class ClusterOptionsTest {
     final ClusterOptions cluster =
         options("cluster.id=7", "members=1=a:9000,2=b:9000", "tls.key.file=absent");
     assertEquals(
-        List.of(new Endpoint("a", 9000), new Endpoint("b", 9000)), cluster.adminEndpoints());
+        List.of(new Endpoint("a", 9001), new Endpoint("b", 9001)), cluster.adminEndpoints());
     assertEquals(7, cluster.clusterId(null));
   }
 

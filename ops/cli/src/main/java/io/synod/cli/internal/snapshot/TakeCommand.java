@@ -5,6 +5,7 @@ import io.synod.cli.internal.AdminOptions;
 import io.synod.cli.internal.UserException;
 import io.synod.client.internal.protocol.Endpoint;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,12 +22,12 @@ final class TakeCommand implements Callable<Integer> {
 
   @Mixin private AdminOptions admin;
 
-  @Parameters(paramLabel = "HOST:PORT", description = "The admin API of a follower.")
+  @Parameters(paramLabel = "HOST:PORT", description = "The address of a follower.")
   private String node;
 
   @Override
   public Integer call() throws InterruptedException {
-    final Endpoint endpoint = Endpoint.parse(node);
+    final Endpoint endpoint = admin.adminApis(List.of(node)).get(0);
     try {
       final long instance = admin.client(null).takeSnapshot(endpoint, spec.commandLine().getErr());
       spec.commandLine().getOut().println("snapshot of instance " + instance + " is on disk");
