@@ -179,6 +179,11 @@
       </dependency>
       <dependency>
         <groupId>io.aeron</groupId>
+        <artifactId>aeron-client</artifactId>
+        <version>${aeron.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.aeron</groupId>
         <artifactId>aeron-driver</artifactId>
         <version>${aeron.version}</version>
       </dependency>

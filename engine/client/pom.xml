@@ -29,7 +29,7 @@
     </dependency>
     <dependency>
       <groupId>io.aeron</groupId>
-      <artifactId>aeron-driver</artifactId>
+      <artifactId>aeron-client</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

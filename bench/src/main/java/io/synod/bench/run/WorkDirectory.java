@@ -3,7 +3,7 @@ package io.synod.bench.run;
 import io.synod.cli.internal.FileProblem;
 import io.synod.cli.internal.UserException;
 import io.synod.cli.internal.process.Shell;
-import io.synod.client.internal.driver.OwnedDirectory;
+import io.synod.server.internal.runtime.OwnedDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

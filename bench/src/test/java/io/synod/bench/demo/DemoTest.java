@@ -8,7 +8,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.synod.cli.internal.CommandRun;
 import io.synod.cli.internal.process.ChildProcess;
-import io.synod.client.internal.driver.OwnedDirectory;
+import io.synod.server.internal.runtime.OwnedDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

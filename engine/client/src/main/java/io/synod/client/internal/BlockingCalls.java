@@ -12,7 +12,6 @@ import io.synod.client.SessionEndedException;
 import io.synod.client.internal.core.ClientCore;
 import io.synod.client.internal.core.ClientListeners;
 import io.synod.client.internal.net.NetworkConnector;
-import io.synod.client.internal.tuning.SharedCoreIdleStrategy;
 import java.time.Duration;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;

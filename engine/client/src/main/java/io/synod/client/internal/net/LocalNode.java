@@ -4,7 +4,6 @@ import io.aeron.Aeron;
 import io.aeron.CommonContext;
 import io.aeron.ExclusivePublication;
 import io.aeron.Subscription;
-import io.synod.client.internal.driver.ExternalDriverClock;
 import io.synod.client.internal.protocol.ByteStream;
 import io.synod.client.internal.protocol.Endpoint;
 import java.nio.file.Path;

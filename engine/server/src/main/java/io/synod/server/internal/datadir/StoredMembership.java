@@ -1,9 +1,9 @@
 package io.synod.server.internal.datadir;
 
-import io.synod.client.internal.driver.HostLimits;
 import io.synod.paxos.internal.ClusterTerms;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
+import io.synod.server.internal.runtime.HostLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

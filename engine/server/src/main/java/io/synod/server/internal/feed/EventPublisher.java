@@ -5,7 +5,7 @@ import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
 import io.aeron.ExclusivePublication;
 import io.aeron.Publication;
-import io.synod.client.internal.driver.ExternalDriverClock;
+import io.synod.client.internal.net.ExternalDriverClock;
 import io.synod.codec.internal.frame.EventMessage;
 import io.synod.server.internal.runtime.ErrorLog;
 import java.util.concurrent.TimeUnit;

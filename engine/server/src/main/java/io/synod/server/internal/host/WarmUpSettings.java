@@ -1,12 +1,12 @@
 package io.synod.server.internal.host;
 
 import io.synod.client.ClientContext;
-import io.synod.client.internal.driver.HostLimits;
 import io.synod.server.common.DriverMode;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.config.Profile;
 import io.synod.server.internal.config.Setting;
+import io.synod.server.internal.runtime.HostLimits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

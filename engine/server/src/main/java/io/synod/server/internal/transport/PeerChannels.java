@@ -1,7 +1,6 @@
 package io.synod.server.internal.transport;
 
 import io.aeron.ChannelUriStringBuilder;
-import io.synod.client.internal.driver.StreamLimits;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.paxos.internal.Member;
 import io.synod.server.internal.config.ClusterMember;

@@ -8,7 +8,6 @@ import io.aeron.ExclusivePublication;
 import io.aeron.Publication;
 import io.aeron.exceptions.RegistrationException;
 import io.aeron.logbuffer.BufferClaim;
-import io.synod.client.internal.driver.LogBufferWorker;
 import io.synod.server.internal.runtime.ErrorLog;
 import io.synod.server.internal.transport.PeerChannels.Channel;
 import java.util.Locale;

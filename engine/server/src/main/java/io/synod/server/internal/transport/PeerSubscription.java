@@ -6,7 +6,6 @@ import io.aeron.ErrorCode;
 import io.aeron.Image;
 import io.aeron.Subscription;
 import io.aeron.exceptions.RegistrationException;
-import io.synod.client.internal.driver.DriverGuard;
 import io.synod.server.internal.wire.PeerDecoder;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.status.CountersReader;

@@ -6,8 +6,6 @@ import io.aeron.Image;
 import io.aeron.logbuffer.FragmentHandler;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.logbuffer.Header;
-import io.synod.client.internal.driver.DriverGuard;
-import io.synod.client.internal.driver.Frames;
 import io.synod.codec.internal.frame.DropReason;
 import io.synod.server.internal.wire.PeerDecoder;
 import java.nio.ByteOrder;

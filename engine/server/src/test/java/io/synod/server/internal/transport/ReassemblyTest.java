@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.logbuffer.Header;
 import io.aeron.protocol.DataHeaderFlyweight;
-import io.synod.client.internal.driver.DriverGuard;
 import io.synod.codec.internal.frame.DropReason;
 import io.synod.codec.internal.peer.Durability;
 import io.synod.paxos.internal.Configuration;
