@@ -266,8 +266,8 @@ tests:
       - {series: 'synod_duty_cycle_stalls_total{job="synod",cluster="a",instance="2"}', values: 0+1x30}
       - {series: 'synod_ingress_back_pressure_total{job="synod",cluster="a",instance="1"}', values: 0x17 90000x12}
       - {series: 'synod_ingress_back_pressure_total{job="synod",cluster="a",instance="2"}', values: 0+90000x30}
-      - {series: 'synod_peer_messages_dropped_total{job="synod",cluster="a",instance="1",reason="forged"}', values: 0x17 9x12}
-      - {series: 'synod_peer_messages_dropped_total{job="synod",cluster="a",instance="2",reason="forged"}', values: 0+1x30}
+      - {series: 'synod_peer_messages_dropped_total{job="synod",cluster="a",instance="1",reason="corrupted"}', values: 0x17 9x12}
+      - {series: 'synod_peer_messages_dropped_total{job="synod",cluster="a",instance="2",reason="corrupted"}', values: 0+1x30}
       - {series: 'synod_client_authentication_failures_total{job="synod",cluster="a",instance="1"}', values: 0x17 9x12}
       - {series: 'synod_client_authentication_failures_total{job="synod",cluster="a",instance="2"}', values: 0+1x30}
       - {series: 'synod_sessions{job="synod",cluster="a",instance="1"}', values: 95x30}

@@ -170,12 +170,11 @@ public final class AeronClusterNode implements AutoCloseable {
 
   private MediaDriver.Context driverContext() {
     final BaselineSettings transport = settings.transport();
-    return new MediaDriver.Context()
+    return DriverTuning.withoutLookUpThread(new MediaDriver.Context())
         .aeronDirectoryName(buffers.path().toString())
         .threadingMode(
             settings.threads() == Threads.INVOKER ? ThreadingMode.INVOKER : ThreadingMode.SHARED)
         .sharedIdleStrategy(transport.idle().strategy())
-        .asyncExecutorIdleStrategy(DriverTuning.asyncExecutorIdleStrategy())
         .dirDeleteOnStart(true)
         .dirDeleteOnShutdown(true)
         .mtuLength(transport.mtuLength())

@@ -4,11 +4,10 @@ import io.aeron.Aeron;
 import io.aeron.CommonContext;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.aeron.logbuffer.LogBufferDescriptor;
 import io.synod.server.internal.transport.DriverDutyCycle;
 import io.synod.server.internal.transport.DriverGuard;
 import io.synod.server.internal.transport.DriverTuning;
-import io.synod.server.internal.transport.GuardedSockets;
-import io.synod.server.internal.transport.StreamLimits;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
@@ -34,11 +33,10 @@ public final class BaselineTransport implements AutoCloseable {
   /** Starts a media driver and connects to it. */
   public BaselineTransport(final BaselineSettings settings) {
     final MediaDriver.Context driverContext =
-        new MediaDriver.Context()
+        DriverTuning.withoutLookUpThread(new MediaDriver.Context())
             .aeronDirectoryName(
                 CommonContext.generateRandomDirName().replace("aeron-", "synod-baseline-"))
             .threadingMode(ThreadingMode.INVOKER)
-            .asyncExecutorIdleStrategy(DriverTuning.asyncExecutorIdleStrategy())
             .dirDeleteOnStart(true)
             .dirDeleteOnShutdown(true)
             .mtuLength(settings.mtuLength())
@@ -48,12 +46,12 @@ public final class BaselineTransport implements AutoCloseable {
             .initialWindowLength(BaselineSettings.SOCKET_BUFFER_LENGTH)
             .socketSndbufLength(BaselineSettings.SOCKET_BUFFER_LENGTH)
             .socketRcvbufLength(BaselineSettings.SOCKET_BUFFER_LENGTH);
-    final DriverGuard guard = new DriverGuard(StreamLimits.NONE);
+    final DriverGuard guard = new DriverGuard(LogBufferDescriptor.TERM_MAX_LENGTH, null);
     final DriverTuning tuning = new DriverTuning(guard, true);
     driver =
         MediaDriver.launch(
             settings.hasSynodDriverLoop()
-                ? tuning.configure(GuardedSockets.configure(guard, driverContext))
+                ? tuning.configure(guard.configure(driverContext))
                 : driverContext);
     driverInvoker = driver.sharedAgentInvoker();
     idleStrategy = settings.idle().strategy();

@@ -205,6 +205,16 @@ class ArchitectureTest {
   }
 
   @Test
+  void shouldUseAeronsDriverOnlyInTheTransport() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackages("io.synod.server.internal.transport", "io.synod.bench..")
+        .should()
+        .dependOnClassesThat(resideInAPackage("io.aeron.driver.."))
+        .check(CLASSES);
+  }
+
+  @Test
   void shouldUseAeronClusterOnlyInTheBenchmarks() {
     noClasses()
         .that()
@@ -264,14 +274,14 @@ class ArchitectureTest {
   }
 
   /**
-   * Other modules reach a node's internals through NodeInternals. The client tunes Aeron's driver
-   * by reflection, but cannot see the server. The verification module is not published.
+   * Other modules reach a node's internals through NodeInternals. The transport uses reflection
+   * only on Aeron's driver. The verification module is not published.
    */
   @Test
   void shouldNotReachIntoTheServerByReflection() {
     noClasses()
         .that()
-        .resideOutsideOfPackages("io.synod.client.internal..", "io.synod.verification..")
+        .resideOutsideOfPackages("io.synod.server.internal.transport", "io.synod.verification..")
         .should()
         .callMethodWhere(
             DescribedPredicate.describe(

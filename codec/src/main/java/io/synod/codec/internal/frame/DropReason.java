@@ -4,12 +4,6 @@ package io.synod.codec.internal.frame;
 public enum DropReason {
   /** The checksum does not match. */
   CORRUPTED,
-  /** The signature is not valid for this stream under any key of the cluster. */
-  FORGED,
-  /**
-   * The signature is valid, but the message is not newer than an earlier one on the same stream.
-   */
-  REPLAYED,
   /** The message is truncated, is too long or has invalid field values. */
   MALFORMED,
   /** The message's schema version is older than this build supports. */
@@ -24,7 +18,7 @@ public enum DropReason {
   FOREIGN_CONFIGURATION,
   /** The sender's durability level does not satisfy the agreed one. */
   OTHER_DURABILITY,
-  /** The sender is not the member that the receiving endpoint is assigned to. */
+  /** The sender is not the member to which the stream belongs. */
   UNKNOWN_SENDER;
 
   /** The number of reasons. */

@@ -8,9 +8,6 @@ info:
 
     Reading needs a token only if the node has `admin.read.token.file`. Admin operations need the
     token of `admin.token.file`, or a direct connection from loopback if the node has none.
-
-    The paths `/feed` and `/configuration` serve other nodes and feed subscribers, and are not part
-    of this API.
   license:
     name: Apache-2.0
 servers:

@@ -4,12 +4,14 @@ import io.synod.client.internal.feed.FeedFuzzTarget;
 import io.synod.client.internal.protocol.GreetingFuzzTarget;
 import io.synod.examples.exchange.ExchangeFuzzTarget;
 import io.synod.server.SettingsFuzzTarget;
+import io.synod.server.internal.control.ControlFuzzTarget;
 import io.synod.server.internal.feed.EventQueueFuzzTarget;
 import io.synod.server.internal.frontend.EgressFuzzTarget;
 import io.synod.server.internal.frontend.IngressFuzzTarget;
 import io.synod.server.internal.journal.RecoveryFuzzTarget;
 import io.synod.server.internal.rsm.BatchFuzzTarget;
 import io.synod.server.internal.snapshot.SnapshotFuzzTarget;
+import io.synod.server.internal.transport.DatagramFuzzTarget;
 import io.synod.server.internal.wire.PeerFuzzTarget;
 import io.synod.test.FuzzTarget;
 import java.io.IOException;
@@ -26,7 +28,7 @@ import java.util.List;
  */
 public final class Fuzzer {
   static final String DECODERS =
-      "peer,ingress,egress,batch,greeting,feed,snapshot-file,snapshot-tables,exchange,settings";
+      "peer,control,datagram,ingress,egress,batch,greeting,feed,snapshot-file,snapshot-tables,exchange,settings";
   static final String RECOVERY = "segment,redo,sync-watermark,truncation-mark,manifest,feed-files";
   static final String REPORT_PREFIX = "fuzzed ";
 
@@ -38,6 +40,8 @@ public final class Fuzzer {
     Files.createDirectories(directory);
     return switch (name) {
       case "peer" -> new PeerFuzzTarget();
+      case "control" -> new ControlFuzzTarget();
+      case "datagram" -> new DatagramFuzzTarget();
       case "ingress" -> new IngressFuzzTarget();
       case "egress" -> new EgressFuzzTarget();
       case "batch" -> new BatchFuzzTarget();

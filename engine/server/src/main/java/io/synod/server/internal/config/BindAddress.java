@@ -101,9 +101,7 @@ public record BindAddress(Endpoint endpoint, String reason) {
   private static BindAddress withoutOwnName(
       final Endpoint self, final List<Endpoint> peers, final HostNames names) {
     final List<Endpoint> overlapping =
-        peers.stream()
-            .filter(peer -> Math.abs(peer.port() - self.port()) <= peers.size() + 2)
-            .toList();
+        peers.stream().filter(peer -> Math.abs(peer.port() - self.port()) <= 1).toList();
     if (lookUp(overlapping, names).stream().noneMatch(BindAddress::isLocal)) {
       return wildcard(self, true, "does not resolve yet");
     }

@@ -14,6 +14,7 @@ final class ConfigChecks {
   /** A heartbeat and its answer can wait for three sleeps of 15 ms, and for half the timeout. */
   private static final long MIN_SLEEPING_ELECTION_TIMEOUT_MS = 100;
 
+  private static final int PORTS_PER_NODE = 2;
   private static final int MAX_PORT = 0xFFFF;
 
   private final NodeConfig config;
@@ -52,6 +53,10 @@ final class ConfigChecks {
     }
     if (config.driverMode() == DriverMode.EXTERNAL && config.aeronDirectory().isEmpty()) {
       problems.add("driver.mode=external needs aeron.dir, the directory of that driver");
+    }
+    if (config.driverMode() == DriverMode.EXTERNAL && config.sealsDatagrams()) {
+      problems.add(
+          "driver.mode=external cannot encrypt the datagrams between members, which TLS promises: use another driver.mode, or set network.encrypted=true on every node if the network does that");
     }
     if (config.feedMaxBytes() > 0) {
       checkFeed();
@@ -102,33 +107,32 @@ final class ConfigChecks {
 
   private void checkPorts() {
     final List<ClusterMember> members = config.listedMembers();
-    final int portCount = members.size() + 2;
     for (int i = 0; i < members.size(); i++) {
       final int id = members.get(i).member().id();
       final Endpoint base = members.get(i).endpoint();
-      if (base.port() + portCount - 1 > MAX_PORT) {
+      if (base.port() + PORTS_PER_NODE - 1 > MAX_PORT) {
         report(
             "members: node %d needs the ports %s, past 65535: choose a lower one",
-            id, portRange(base, portCount));
+            id, portRange(base));
       }
       for (final ClusterMember other : members.subList(0, i)) {
         if (other.endpoint().host().equalsIgnoreCase(base.host())
-            && Math.abs(other.endpoint().port() - base.port()) < portCount) {
+            && Math.abs(other.endpoint().port() - base.port()) < PORTS_PER_NODE) {
           report(
               "members: nodes %d and %d share ports of host %s: %s and %s; put them %d apart",
               other.member().id(),
               id,
               base.host(),
-              portRange(other.endpoint(), portCount),
-              portRange(base, portCount),
-              portCount);
+              portRange(other.endpoint()),
+              portRange(base),
+              PORTS_PER_NODE);
         }
       }
     }
   }
 
-  private static String portRange(final Endpoint base, final int count) {
-    return base.port() + "-" + (base.port() + count - 1);
+  private static String portRange(final Endpoint base) {
+    return base.port() + "-" + (base.port() + PORTS_PER_NODE - 1);
   }
 
   private void checkTimeouts() {

@@ -592,7 +592,12 @@ public final class NodeConfig {
             + MessageHeaderEncoder.ENCODED_LENGTH
             + AcceptEncoder.BLOCK_LENGTH
             + AcceptEncoder.valueHeaderLength();
-    return mtu() - headerLength;
+    return mtu() - headerLength - (sealsDatagrams() ? NodeSettings.SEAL_LENGTH : 0);
+  }
+
+  /** Returns true if the datagrams between members are encrypted and authenticated. */
+  public boolean sealsDatagrams() {
+    return tls() != null && !get(NodeSettings.NETWORK_ENCRYPTED);
   }
 
   /** The length of the longest value in the log. */

@@ -44,6 +44,9 @@ public final class NodeSettings {
   /** Every message without a value fits a datagram of this many bytes. */
   public static final int MIN_MTU = 1_024;
 
+  /** With TLS, this much of mtu is set aside for a datagram's nonce and tag, and for alignment. */
+  public static final int SEAL_LENGTH = 32;
+
   /** What to do instead of using a former setting, by its name. */
   static final Map<String, String> FORMER =
       Map.ofEntries(
@@ -103,12 +106,9 @@ public final class NodeSettings {
               + " the members come from the log, and this is only a list of nodes to ask for them."
               + " The role is server (the default), witness (votes but has no state machine),"
               + " observer (has a state machine but neither votes nor leads) or proposer (has a"
-              + " state machine and may lead, but does not vote). Each member needs consecutive"
-              + " ports: port for clients (UDP) and the admin API (TCP), port + 1 for replies to"
-              + " clients (UDP) and crash hints (TCP), and port + 2 + k to receive from the member"
-              + " in slot k (UDP). The n members of a new cluster have the slots 0 to n - 1, and an"
-              + " added member takes the lowest free one. The port of the node's own slot carries"
-              + " the event feed.");
+              + " state machine and may lead, but does not vote). Each member needs two ports:"
+              + " port for replication (UDP) and for clients and members (TCP), and port + 1 for the"
+              + " admin API (TCP).");
 
   public static final Setting<String> JOIN =
       add(
@@ -220,9 +220,8 @@ public final class NodeSettings {
   public static final Setting<Boolean> CRASH_HINTS =
       add(
           flag("crash.hints", true),
-          "Keeps idle TCP connections between the nodes, on the first port + 1. If the"
-              + " leader's process dies, its kernel resets them, and the followers do not wait for"
-              + " election.timeout.ms. It is off if http.port names that port.");
+          "If the leader's process dies, its kernel closes the control connections of the followers,"
+              + " which then do not wait for election.timeout.ms.");
 
   public static final Setting<String> PREFERRED_LEADERS =
       add(
@@ -289,6 +288,12 @@ public final class NodeSettings {
           "Where Aeron's media driver runs: on the node's thread (invoker), on three threads"
               + " of its own (dedicated), or in another process (external).");
 
+  public static final Setting<Boolean> NETWORK_ENCRYPTED =
+      add(
+          flag("network.encrypted", false),
+          "States that the network between the members is encrypted and admits nobody else, as with"
+              + " WireGuard. The members then do not seal their datagrams although they use TLS."
+              + " TLS with driver.mode=external requires this. Use the same value on every node.");
   public static final Setting<Boolean> DRIVER_TUNING =
       add(
           flag("driver.tuning", true),
@@ -305,7 +310,8 @@ public final class NodeSettings {
       add(
           number("mtu", "bytes", 1408L, MIN_MTU, MAX_MTU)
               .mustBe("a multiple of 32, such as 1408 or 8192", mtu -> mtu % 32 == 0),
-          "The maximum length of a datagram without its IP and UDP headers. The default fits"
+          "The maximum length of a datagram without its IP and UDP headers, but with the 28 bytes"
+              + " that TLS adds. The default fits"
               + " most networks. Use 8192 on loopback and with jumbo frames.");
 
   public static final Setting<Long> TERM_LENGTH =

@@ -48,6 +48,7 @@ public class InProcessCluster implements AutoCloseable {
   /** The id that {@link #leader()} returns if no node leads. */
   public static final int NO_LEADER = 0;
 
+  private static final int PORTS_PER_NODE = 2;
   private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
   private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
@@ -112,8 +113,7 @@ public class InProcessCluster implements AutoCloseable {
       final int lowestPort,
       final int size,
       final int maxSize) {
-    final int portsPerNode = maxSize + 2;
-    final PortRange ports = PortRange.reserve(lowestPort, maxSize * portsPerNode);
+    final PortRange ports = PortRange.reserve(lowestPort, maxSize * PORTS_PER_NODE);
     OwnedDirectory owned = null;
     try {
       owned = OwnedDirectory.unique(parent, name);
@@ -125,7 +125,7 @@ public class InProcessCluster implements AutoCloseable {
     final long clusterId = ThreadLocalRandom.current().nextLong() >>> 1;
     final List<String> roles = Collections.nCopies(size, "server");
     final InProcessCluster cluster =
-        new InProcessCluster(mode, clusterId, owned.path(), ports.first(), portsPerNode, roles);
+        new InProcessCluster(mode, clusterId, owned.path(), ports.first(), PORTS_PER_NODE, roles);
     cluster.resources.addAll(List.of(owned, ports));
     return cluster;
   }

@@ -312,7 +312,7 @@ public final class NodeAgent implements Agent {
 
   /** See {@link NodeRunner#isolate}. Any thread may call this. */
   void isolate(final boolean isolated) {
-    runtime.guard().isolate(isolated);
+    runtime.isolate(isolated);
   }
 
   public NodeFeed feed() {
@@ -577,7 +577,8 @@ public final class NodeAgent implements Agent {
       final List<Member> recorded =
           (view == null ? config.latestConfiguration() : view.latest()).peers();
       final int index = Configuration.indexOf(recorded, peer.id());
-      return MemberService.names(identity, index < 0 ? peer : recorded.get(index), config);
+      return !config.tls().revocations().isRevoked(identity)
+          && MemberService.names(identity, index < 0 ? peer : recorded.get(index), config);
     }
   }
 }

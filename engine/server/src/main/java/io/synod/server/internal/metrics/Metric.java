@@ -87,7 +87,9 @@ public enum Metric {
   CRASH_HINTS(COUNTER, NONE, "Hints that the process of this node's leader has died."),
   CRASH_HINTS_REFUTED(COUNTER, NONE, "Crash hints that were false, because the leader answered."),
   CRASH_HINT_CONNECTIONS(
-      GAUGE, NONE, "Other nodes to which this node has a TCP connection for crash hints."),
+      GAUGE,
+      NONE,
+      "Other nodes to which this node has a control connection, which gives crash hints."),
   PRE_VOTES(COUNTER, NONE, "Pre-votes that this node has started."),
   ELECTIONS(COUNTER, NONE, "Times that this node began phase 1."),
   ELECTIONS_WON(COUNTER, NONE, "Times that this node became the leader."),
@@ -153,7 +155,7 @@ public enum Metric {
       NONE,
       "Messages from other nodes that failed validation.",
       "reason",
-      "corrupted forged replayed malformed unsupported_version unknown_type foreign_cluster foreign_group foreign_configuration other_durability unknown_sender"),
+      "corrupted malformed unsupported_version unknown_type foreign_cluster foreign_group foreign_configuration other_durability unknown_sender"),
   PEER_SEND_FAILURES(
       COUNTER,
       NONE,
@@ -165,11 +167,7 @@ public enum Metric {
       NONE,
       "Datagrams dropped before they reached the embedded media driver.",
       "reason",
-      "malformed unknown_source duplicate overlapping over_limit no_space"),
-  UNAUTHENTICATED_STREAMS_EVICTED(
-      COUNTER,
-      NONE,
-      "Streams that had not authenticated in time and were evicted to admit another."),
+      "unknown_key forged replayed malformed unknown_source duplicate overlapping over_limit no_space"),
   STUCK_STREAMS_RESET(
       COUNTER,
       NONE,

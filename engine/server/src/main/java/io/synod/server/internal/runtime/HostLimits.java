@@ -1,14 +1,11 @@
 package io.synod.server.internal.runtime;
 
-import io.aeron.CncFileDescriptor;
-import io.aeron.driver.MediaDriver;
 import io.aeron.logbuffer.LogBufferDescriptor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.agrona.concurrent.status.CountersReader;
 
 /**
  * Reports how much shared memory, and how many file descriptors and memory mappings, the host
@@ -41,17 +38,6 @@ public final class HostLimits {
   /** Returns the size in bytes of the log buffer of one stream. */
   public static long logLength(final int termLength) {
     return LogBufferDescriptor.computeLogLength(termLength, PAGE_LENGTH);
-  }
-
-  /** Returns the size in bytes of the files that a driver creates when it starts. */
-  public static long driverBytes(final MediaDriver.Context context) {
-    final long countersLength = context.counterValuesBufferLength();
-    return CncFileDescriptor.META_DATA_LENGTH
-        + countersLength * (1 + CountersReader.METADATA_LENGTH / CountersReader.COUNTER_LENGTH)
-        + context.conductorBufferLength()
-        + context.toClientsBufferLength()
-        + context.errorBufferLength()
-        + context.lossReportBufferLength();
   }
 
   /**

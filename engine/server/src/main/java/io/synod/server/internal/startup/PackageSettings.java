@@ -12,7 +12,6 @@ import io.synod.server.internal.config.Profile;
 import io.synod.server.internal.datadir.Enrollment;
 import io.synod.server.internal.datadir.Host;
 import io.synod.server.internal.datadir.StoredMembership;
-import io.synod.server.internal.frontend.ConnectionLimits;
 import io.synod.server.internal.frontend.FrontendSettings;
 import io.synod.server.internal.group.GroupConfig;
 import io.synod.server.internal.health.HealthSettings;
@@ -64,8 +63,6 @@ public final class PackageSettings {
 
   /** Returns the settings of one incarnation. This may block to resolve the bind address. */
   public static TransportSettings transport(final NodeConfig config, final long incarnation) {
-    // The stream of a client that has left lingers beside the stream of its successor.
-    final int maxSenders = 2 * ConnectionLimits.maxConnections(config.sessionLimit());
     final Endpoint bindAddress = config.bindAddress();
     return new TransportSettings(
         config.clusterId(),
@@ -83,9 +80,8 @@ public final class PackageSettings {
         config.mtu(),
         config.termLength(),
         config.maxValueLength(),
-        maxSenders,
         config.get(NodeSettings.CRASH_HINTS),
-        config.tls() != null,
+        config.sealsDatagrams(),
         config.profile() == Profile.SMALL
             ? TransportSettings.Limits.SMALL
             : TransportSettings.Limits.DEFAULT);

@@ -15,7 +15,7 @@ import org.agrona.concurrent.status.Position;
  * Reflective access to the private state of Aeron's media driver that the validation of datagrams
  * needs. Unlike the tuning, this access is not optional: no driver starts if a field is missing.
  */
-public final class AeronInternals {
+final class AeronInternals {
   private static final String INTEREST = DataPacketDispatcher.class.getName() + "$StreamInterest";
 
   private static final Field LOG_FACTORY =
@@ -35,7 +35,7 @@ public final class AeronInternals {
   private AeronInternals() {}
 
   /** Returns an accessible private field. All reflection on Aeron goes through this method. */
-  public static Field field(final Class<?> owner, final String name) throws NoSuchFieldException {
+  static Field field(final Class<?> owner, final String name) throws NoSuchFieldException {
     final Field field = owner.getDeclaredField(name);
     field.setAccessible(true);
     return field;

@@ -1,34 +1,30 @@
 package io.synod.server.internal.transport;
 
 import io.aeron.Aeron;
-import io.aeron.Subscription;
 import io.aeron.driver.MediaDriver;
+import io.aeron.driver.MediaDriverVersion;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.exceptions.AeronException;
 import io.aeron.exceptions.DriverTimeoutException;
-import io.aeron.logbuffer.ControlledFragmentHandler;
 import io.synod.client.internal.net.ExternalDriverClock;
 import io.synod.server.common.DriverMode;
-import io.synod.server.common.IdleStrategyType;
 import io.synod.server.internal.cipher.AesGcm;
 import io.synod.server.internal.cipher.KeyRing;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.metrics.Metrics;
 import io.synod.server.internal.runtime.ErrorLog;
+import io.synod.server.internal.runtime.NodeEvent;
 import io.synod.server.internal.runtime.OwnedDirectory;
-import io.synod.server.internal.wire.PeerStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.HashMap;
+import java.security.Provider;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentInvoker;
-import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.NoOpLock;
 
 /**
@@ -41,6 +37,12 @@ public final class AeronRuntime implements AutoCloseable {
   private static final long DRIVER_TIMER_MS = 100;
   private static final long LINGER_MS = 100;
 
+  /** The guard and the tuning reach private fields of the driver, which any release may change. */
+  private static final String TESTED_VERSION = "1.51.";
+
+  /** Aeron's minimum, which holds 8,192 counters. Their labels take four times as much. */
+  private static final int COUNTERS_BYTES = 1 << 20;
+
   private final TransportSettings settings;
   private final int socketBufferBytes;
   private final OwnedDirectory directory;
@@ -49,9 +51,7 @@ public final class AeronRuntime implements AutoCloseable {
   private final DriverDutyCycle dutyCycle;
   private final Aeron aeron;
   private final ClientErrors errors;
-  private final ResponseHandshake responses;
   private final LogBufferWorker worker;
-  private final KeyRing keys;
 
   private AeronRuntime(
       final TransportSettings settings,
@@ -59,7 +59,6 @@ public final class AeronRuntime implements AutoCloseable {
       final OwnedDirectory directory,
       final DriverGuard guard,
       final DriverTuning tuning,
-      final ResponseHandshake responses,
       final MediaDriver driver,
       final Aeron aeron,
       final ClientErrors errors) {
@@ -70,8 +69,6 @@ public final class AeronRuntime implements AutoCloseable {
     this.guard = guard;
     this.aeron = aeron;
     this.errors = errors;
-    this.responses = responses;
-    keys = settings.isSealed() ? new KeyRing(AesGcm.chooseProvider(text -> {})) : null;
     worker = new LogBufferWorker(guard, "synod-buffers-" + settings.nodeId());
     final AgentInvoker conductor = aeron.conductorAgentInvoker();
     dutyCycle =
@@ -90,7 +87,6 @@ public final class AeronRuntime implements AutoCloseable {
     final int socketBufferBytes =
         grantedSocketBuffer(settings.limits().socketBufferBytes(), listener);
     final ClientErrors errors = new ClientErrors(listener);
-    final ResponseHandshake responses = new ResponseHandshake();
     if (settings.driverMode() == DriverMode.EXTERNAL) {
       final Path path = settings.aeronDirectory();
       final Aeron.Context client = new ExternalDriverClock(path).configure(new Aeron.Context());
@@ -100,18 +96,11 @@ public final class AeronRuntime implements AutoCloseable {
               + " media driver or fill its directory; admit only trusted hosts to this node's UDP"
               + " ports");
       return new AeronRuntime(
-          settings,
-          socketBufferBytes,
-          null,
-          DriverGuard.external(),
-          null,
-          responses,
-          null,
-          aeron,
-          errors);
+          settings, socketBufferBytes, null, new DriverGuard(0, null), null, null, aeron, errors);
     }
-    final DriverGuard guard = new DriverGuard(PeerChannels.limits(settings));
-    guard.adaptWindow(PeerStream.BULK.id());
+    checkVersion(listener);
+    final DriverGuard guard =
+        new DriverGuard(PeerChannels.maxTermBytes(settings), keyRing(settings, listener));
     final DriverTuning tuning = new DriverTuning(guard, settings.driverTuning());
     final OwnedDirectory directory = AeronDirectory.of(settings, listener);
     final EmbeddedDriverClock clock = new EmbeddedDriverClock();
@@ -119,14 +108,7 @@ public final class AeronRuntime implements AutoCloseable {
     try {
       driver =
           launchDriver(
-              settings,
-              guard,
-              tuning,
-              responses,
-              clock,
-              socketBufferBytes,
-              directory.path(),
-              listener);
+              settings, guard, tuning, clock, socketBufferBytes, directory.path(), listener);
       directory.restrict();
       final Aeron.Context client = clock.configure(new Aeron.Context());
       final Aeron aeron =
@@ -138,7 +120,7 @@ public final class AeronRuntime implements AutoCloseable {
               settings.limits().clientLivenessMs(),
               errors);
       return new AeronRuntime(
-          settings, socketBufferBytes, directory, guard, tuning, responses, driver, aeron, errors);
+          settings, socketBufferBytes, directory, guard, tuning, driver, aeron, errors);
     } catch (final RuntimeException ex) {
       CloseHelper.quietClose(driver);
       directory.close();
@@ -165,12 +147,6 @@ public final class AeronRuntime implements AutoCloseable {
   /** See {@link DriverDutyCycle#isQuiet}. */
   public boolean isQuiet() {
     return dutyCycle.isQuiet();
-  }
-
-  /** See {@link DriverDutyCycle#poll}. */
-  public int poll(
-      final Subscription subscription, final ControlledFragmentHandler handler, final int limit) {
-    return dutyCycle.poll(subscription, handler, limit);
   }
 
   /** See {@link DriverDutyCycle#send}. */
@@ -209,12 +185,14 @@ public final class AeronRuntime implements AutoCloseable {
     return socketBufferBytes;
   }
 
-  /**
-   * Returns the limits and counters of the driver's sockets. The guard has no effect if the driver
-   * is external.
-   */
-  public DriverGuard guard() {
-    return guard;
+  /** See {@link DriverGuard#isolate}. It has no effect if the driver is external. */
+  public void isolate(final boolean isolated) {
+    guard.isolate(isolated);
+  }
+
+  /** Returns the number of datagrams that were dropped for a reason. */
+  long dropped(final DatagramDrop reason) {
+    return guard.dropped(reason);
   }
 
   /** Registers the metrics of the driver's guard. */
@@ -222,44 +200,28 @@ public final class AeronRuntime implements AutoCloseable {
     for (final DatagramDrop reason : DatagramDrop.values()) {
       metrics.register(Metric.DATAGRAMS_DROPPED, reason, () -> guard.dropped(reason));
     }
-    metrics.register(Metric.UNAUTHENTICATED_STREAMS_EVICTED, guard::evictedStreams);
     metrics.register(Metric.STUCK_STREAMS_RESET, guard::resetStreams);
     metrics.register(Metric.STREAMS_REJECTED, guard::rejectedStreams);
   }
 
   /**
-   * Returns the embedded driver's support for response channels. It does nothing if the driver is
-   * external.
-   */
-  public ResponseHandshake responses() {
-    return responses;
-  }
-
-  /**
-   * Returns a ping for each thread that only a new stream needs, by the thread's job. A ping
-   * returns a number that grows while the thread works, and any thread may call it. The loss of the
+   * Returns a ping for the thread that only a new stream needs, by the thread's job. A ping returns
+   * a number that grows while the thread works, and any thread may call it. The loss of the
    * driver's other threads needs no ping, because it stops the traffic or closes the client.
    */
   public Map<String, LongSupplier> threadPings() {
     final AtomicLong answers = new AtomicLong();
-    final Map<String, LongSupplier> pings = new HashMap<>();
-    pings.put(
+    return Map.of(
         "prepares log buffers",
         () -> {
           worker.execute(answers::incrementAndGet);
           return answers.get();
         });
-    if (driver != null
-        && driver.context().asyncExecutorEnabled()
-        && driver.context().asyncExecutorIdleStrategy() instanceof CountingIdleStrategy idle) {
-      pings.put("opens the media driver's streams", idle.cycles()::get);
-    }
-    return pings;
   }
 
   /** Returns the keys of the datagrams, or null without TLS. */
   KeyRing keys() {
-    return keys;
+    return guard.keys();
   }
 
   LogBufferWorker worker() {
@@ -282,7 +244,6 @@ public final class AeronRuntime implements AutoCloseable {
       final TransportSettings settings,
       final DriverGuard guard,
       final DriverTuning tuning,
-      final ResponseHandshake responses,
       final EmbeddedDriverClock clock,
       final int socketBufferBytes,
       final Path directory,
@@ -296,6 +257,7 @@ public final class AeronRuntime implements AutoCloseable {
             .warnIfDirectoryExists(false)
             .spiesSimulateConnection(false)
             .termBufferSparseFile(true)
+            .counterValuesBufferLength(COUNTERS_BYTES)
             .mtuLength(settings.mtuBytes())
             .ipcMtuLength(settings.mtuBytes())
             .publicationTermBufferLength(settings.limits().controlTermBytes())
@@ -303,7 +265,6 @@ public final class AeronRuntime implements AutoCloseable {
             .socketRcvbufLength(socketBufferBytes)
             .initialWindowLength(
                 Math.min(settings.limits().receiveWindowBytes(), socketBufferBytes))
-            .streamSessionLimit(settings.maxSenders())
             .timerIntervalNs(TimeUnit.MILLISECONDS.toNanos(DRIVER_TIMER_MS))
             .imageLivenessTimeoutNs(
                 TimeUnit.MILLISECONDS.toNanos(settings.limits().imageLivenessMs()))
@@ -313,23 +274,18 @@ public final class AeronRuntime implements AutoCloseable {
             .receiverIdleStrategy(settings.driverIdle().create())
             .sharedIdleStrategy(settings.driverIdle().create())
             .errorHandler(new ErrorReporter("Aeron's media driver", listener));
-    context.counterValuesBufferLength(
-        Math.min(context.counterValuesBufferLength(), settings.limits().maxCountersBytes()));
     clock.configure(context, TimeUnit.MILLISECONDS.toNanos(settings.limits().clientLivenessMs()));
     try {
-      responses.configure(tuning.configure(GuardedSockets.configure(guard, context)));
-      if (settings.driverIdle() == IdleStrategyType.SLEEP) {
-        // This thread only maps the buffers of new streams, so they open slightly later.
-        context.asyncExecutorIdleStrategy(
-            new BackoffIdleStrategy(
-                0, 0, TimeUnit.MILLISECONDS.toNanos(1), TimeUnit.MILLISECONDS.toNanos(32)));
-      }
-      context.asyncExecutorIdleStrategy(
-          new CountingIdleStrategy(
-              Objects.requireNonNullElseGet(
-                  context.asyncExecutorIdleStrategy(), DriverTuning::asyncExecutorIdleStrategy),
-              new AtomicLong()));
-      return DriverGuard.launch(context);
+      return DriverGuard.launch(
+          tuning.configure(guard.configure(DriverTuning.withoutLookUpThread(context))));
+    } catch (final LinkageError ex) {
+      throw new TransportException(
+          "cannot validate datagrams with Aeron "
+              + aeronVersion()
+              + ": use Aeron "
+              + TESTED_VERSION
+              + "x, or driver.mode=external",
+          ex);
     } catch (final RuntimeException ex) {
       throw new TransportException(
           "the media driver cannot start: aeron.dir="
@@ -341,6 +297,38 @@ public final class AeronRuntime implements AutoCloseable {
                   : ""),
           ex);
     }
+  }
+
+  /** The constant is read by reflection, because the compiler would copy it into this class. */
+  private static String aeronVersion() {
+    try {
+      return String.valueOf(MediaDriverVersion.class.getField("VERSION").get(null));
+    } catch (final ReflectiveOperationException | LinkageError e) {
+      return "of an unknown version";
+    }
+  }
+
+  private static void checkVersion(final ErrorLog listener) {
+    if (!aeronVersion().startsWith(TESTED_VERSION)) {
+      listener.onWarning(
+          "runs Aeron "
+              + aeronVersion()
+              + ", but its validation of datagrams is tested only with "
+              + TESTED_VERSION
+              + "x: use that version");
+    }
+  }
+
+  private static KeyRing keyRing(final TransportSettings settings, final ErrorLog listener) {
+    if (!settings.isSealed()) {
+      return null;
+    }
+    final Provider provider = AesGcm.chooseProvider(listener::onWarning);
+    listener.onInfo(
+        NodeEvent.Kind.START,
+        "seals its datagrams with AES-GCM of the security provider {}",
+        provider.getName());
+    return new KeyRing(provider);
   }
 
   private static ThreadingMode threadingMode(final DriverMode mode) {

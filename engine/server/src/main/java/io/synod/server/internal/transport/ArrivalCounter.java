@@ -1,10 +1,8 @@
 package io.synod.server.internal.transport;
 
-import io.synod.client.internal.protocol.Endpoint;
 import io.synod.codec.internal.frame.DropReason;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
-import io.synod.server.internal.config.ClusterMember;
 import io.synod.server.internal.runtime.ErrorLog;
 import io.synod.server.internal.wire.DecoderListener;
 import io.synod.server.internal.wire.MessageKind;
@@ -59,18 +57,12 @@ final class ArrivalCounter implements DecoderListener {
 
   private String words(final int slot, final DropReason reason, final long found) {
     final int nodeId = nodeIds[slot];
-    final Endpoint endpoint = ClusterMember.peerEndpoint(settings.bindAddress(), slot);
-    final String where = " (received at " + endpoint + ", the endpoint for node " + nodeId + ")";
+    final String where = " (in the stream of node " + nodeId + ")";
     final String what =
         switch (reason) {
           case CORRUPTED ->
               "dropped a message with an invalid checksum: check the network hardware, and"
-                  + " that node's version and key.file";
-          case FORGED ->
-              "dropped a message that no key of this cluster has signed: use the same"
-                  + " key.file and cluster.id on every node, or identify the sender, which may"
-                  + " be a removed node";
-          case REPLAYED -> "dropped a replayed message: identify the sender";
+                  + " that node's version";
           case MALFORMED -> "dropped a malformed message";
           case UNSUPPORTED_VERSION ->
               "dropped a message of schema version "

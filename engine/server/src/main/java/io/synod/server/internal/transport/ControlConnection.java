@@ -54,7 +54,7 @@ final class ControlConnection implements AutoCloseable {
   private final ByteBuffer ignored = ByteBuffer.allocate(1);
   private final AtomicBoolean hasHint = new AtomicBoolean();
 
-  /** Null without TLS. */
+  /** Null if datagrams are not sealed. */
   private final KeyRing.Link keys;
 
   /** The certificate that the peer has shown in the latest exchange of keys. */
@@ -72,7 +72,7 @@ final class ControlConnection implements AutoCloseable {
   /**
    * Creates a connection that calls the peer after {@link #start} and {@link #moveTo}.
    *
-   * @param keyRing null without TLS.
+   * @param keyRing null if datagrams are not sealed.
    */
   ControlConnection(
       final TransportSettings settings,
@@ -234,7 +234,7 @@ final class ControlConnection implements AutoCloseable {
   }
 
   private void verify(final Identity shown) throws ProtocolException {
-    if (keys != null && !access.isCertificateOf(peer, shown)) {
+    if (shown != null && !access.isCertificateOf(peer, shown)) {
       throw new ProtocolException(
           "node "
               + peer.id()
@@ -250,7 +250,11 @@ final class ControlConnection implements AutoCloseable {
       throw new ProtocolException(
           "node " + link.from() + " expects node " + link.to() + ": check the addresses and DNS");
     }
-    if (keys != null && link.offer() != null) {
+    if ((keys == null) != (link.offer() == null)) {
+      throw new ProtocolException(
+          "only one of the two nodes seals datagrams: use the same network.encrypted on all nodes");
+    }
+    if (keys != null) {
       identity = shown;
       keys.accept(link.offer());
     }

@@ -12,31 +12,18 @@ import org.agrona.concurrent.CompositeAgent;
 
 /**
  * The reflection that the tuning needs. It is optional: with a version of Aeron that lacks these
- * fields, the driver still works, only more slowly.
+ * fields, the driver still works, only more slowly, and the node warns.
  */
 final class DriverAccess {
   private DriverAccess() {}
-
-  /** Returns the driver's sender, which Aeron does not expose, or else the whole driver. */
-  static Agent senderOf(final Agent whole) {
-    try {
-      return part(whole, Sender.class);
-    } catch (final ReflectiveOperationException | RuntimeException e) {
-      return whole;
-    }
-  }
 
   /**
    * The sender and the receiver allocate an iterator over their sockets in every cycle, which the
    * JIT compiler does not reliably remove. This gives them lists that reuse one iterator.
    */
-  static void reuseIterators(final Agent whole) {
-    try {
-      reuseIterator(part(whole, Sender.class), "controlTransportPoller", "transports");
-      reuseIterator(part(whole, Receiver.class), "dataTransportPoller", "channelAndTransports");
-    } catch (final ReflectiveOperationException | RuntimeException ignored) {
-      // The JIT compiler may still remove the iterators.
-    }
+  static void reuseIterators(final Agent whole) throws ReflectiveOperationException {
+    reuseIterator(part(whole, Sender.class), "controlTransportPoller", "transports");
+    reuseIterator(part(whole, Receiver.class), "dataTransportPoller", "channelAndTransports");
   }
 
   private static void reuseIterator(

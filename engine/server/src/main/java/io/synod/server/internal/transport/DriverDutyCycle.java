@@ -1,8 +1,5 @@
 package io.synod.server.internal.transport;
 
-import io.aeron.Subscription;
-import io.aeron.logbuffer.ControlledFragmentHandler;
-
 /** Runs the parts of Aeron that have no thread of their own within the caller's duty cycle. */
 public interface DriverDutyCycle {
   /**
@@ -16,15 +13,6 @@ public interface DriverDutyCycle {
 
   /** Hints that offered messages should leave before the next cycle. Invokes no callbacks. */
   default void send() {}
-
-  /**
-   * Polls a UDP subscription of client streams, and returns the number of fragments. A driver must
-   * have only one such subscription.
-   */
-  default int poll(
-      final Subscription subscription, final ControlledFragmentHandler handler, final int limit) {
-    return subscription.controlledPoll(handler, limit);
-  }
 
   /** Returns true only if the last {@link #doWork} cannot have changed any UDP stream. */
   default boolean isQuiet() {

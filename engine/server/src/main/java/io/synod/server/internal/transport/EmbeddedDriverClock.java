@@ -15,12 +15,10 @@ import org.agrona.concurrent.NanoClock;
  * client in this process runs. Network timeouts are not affected, because they use the driver's
  * nano clock.
  */
-public final class EmbeddedDriverClock {
-  /** A client liveness timeout that never expires, for a driver that no other process uses. */
-  public static final long NO_TIMEOUT_NS = TimeUnit.DAYS.toNanos(3650);
+final class EmbeddedDriverClock {
 
   /** The driver frees a closed client by setting its heartbeat to 0, which must look expired. */
-  private static final long MIN_START_MS = 2 * TimeUnit.NANOSECONDS.toMillis(NO_TIMEOUT_NS);
+  private static final long MIN_START_MS = TimeUnit.DAYS.toMillis(3650);
 
   private final long startMs = Math.max(System.currentTimeMillis(), MIN_START_MS);
   private final NanoClock source;

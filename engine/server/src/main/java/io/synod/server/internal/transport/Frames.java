@@ -11,10 +11,8 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import io.aeron.driver.Configuration;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.logbuffer.LogBufferDescriptor;
-import io.aeron.protocol.ErrorFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.NakFlyweight;
-import io.aeron.protocol.ResponseSetupFlyweight;
 import io.aeron.protocol.RttMeasurementFlyweight;
 import io.aeron.protocol.SetupFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
@@ -25,7 +23,10 @@ import org.agrona.DirectBuffer;
  * Stateless checks of Aeron's framing. They never read beyond the datagram and do not rely on
  * Agrona's bounds checks.
  */
-public final class Frames {
+final class Frames {
+  /** In status messages, NAKs and RTT measurements. */
+  private static final int CONTROL_STREAM_ID_OFFSET = 12;
+
   private Frames() {}
 
   /**
@@ -34,7 +35,7 @@ public final class Frames {
    *
    * @param term the buffer that was passed to a fragment handler.
    */
-  public static boolean isInBounds(final DirectBuffer term, final int offset, final int length) {
+  static boolean isInBounds(final DirectBuffer term, final int offset, final int length) {
     return length >= 0 && length <= term.capacity() - offset;
   }
 
@@ -56,7 +57,7 @@ public final class Frames {
     };
   }
 
-  /** Returns true if a datagram is well formed and of a type that receivers send to senders. */
+  /** Returns true if a datagram is well formed and of a type that members send back to senders. */
   static boolean isValidForSender(final DirectBuffer datagram, final int length) {
     if (!hasHeader(datagram, length)) {
       return false;
@@ -66,13 +67,18 @@ public final class Frames {
           isExactly(datagram, length, StatusMessageFlyweight.HEADER_LENGTH)
               || isExactly(datagram, length, StatusMessageFlyweight.HEADER_LENGTH + Long.BYTES);
       case HeaderFlyweight.HDR_TYPE_NAK -> isExactly(datagram, length, NakFlyweight.HEADER_LENGTH);
-      case HeaderFlyweight.HDR_TYPE_RTTM ->
-          isExactly(datagram, length, RttMeasurementFlyweight.HEADER_LENGTH);
-      case HeaderFlyweight.HDR_TYPE_RSP_SETUP ->
-          isExactly(datagram, length, ResponseSetupFlyweight.HEADER_LENGTH);
-      case HeaderFlyweight.HDR_TYPE_ERR ->
-          length >= ErrorFlyweight.HEADER_LENGTH && length(datagram, 0) == length;
       default -> false;
+    };
+  }
+
+  /** Returns the stream id of a well-formed datagram. */
+  static int streamId(final DirectBuffer datagram) {
+    return switch (type(datagram, 0)) {
+      case HeaderFlyweight.HDR_TYPE_DATA,
+          HeaderFlyweight.HDR_TYPE_PAD,
+          HeaderFlyweight.HDR_TYPE_SETUP ->
+          datagram.getInt(STREAM_ID_FIELD_OFFSET, LITTLE_ENDIAN);
+      default -> datagram.getInt(CONTROL_STREAM_ID_OFFSET, LITTLE_ENDIAN);
     };
   }
 

@@ -24,21 +24,15 @@ final class InboundStream {
   private static final int MAX_STUCK_INTERVALS = 25;
 
   private static final long STUCK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(80);
-  private static final long UNAUTHENTICATED_NAK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
   final int sessionId;
   final InetSocketAddress source;
-  final StreamLimits limits;
   final long joinPosition;
   final long createdNs;
-
-  /** True if the source has proved that it receives what is sent to its address. */
-  final boolean isVerified;
 
   /** The destination of NAKs, in the form that Aeron expects. */
   final ImageConnection[] connections;
 
-  private final boolean isGroup;
   private final int initialTermId;
   private final int termLength;
   private final int positionBits;
@@ -47,7 +41,6 @@ final class InboundStream {
 
   private volatile ReservedLog log;
   private volatile long correlationId = Aeron.NULL_VALUE;
-  private volatile boolean isTrusted;
   private PublicationImage image;
 
   private long start;
@@ -55,25 +48,16 @@ final class InboundStream {
   private int acceptedLength;
   private int stuckIntervals;
   private long stuckNs;
-  private long nextNakNs;
 
   /** The end of the gap that {@link #isNakDue} has reported last. */
   private long gapEnd;
 
   private long datagramsAfterGap;
 
-  InboundStream(
-      final SetupFlyweight setup,
-      final InetSocketAddress source,
-      final boolean isVerified,
-      final StreamLimits limits,
-      final long nowNs) {
+  InboundStream(final SetupFlyweight setup, final InetSocketAddress source, final long nowNs) {
     this.source = source;
-    this.isVerified = isVerified;
-    this.limits = limits;
     sessionId = setup.sessionId();
     connections = new ImageConnection[] {new ImageConnection(nowNs, source)};
-    isGroup = (setup.flags() & SetupFlyweight.GROUP_FLAG) != 0;
     initialTermId = setup.initialTermId();
     termLength = setup.termLength();
     positionBits = LogBufferDescriptor.positionBitsToShift(termLength);
@@ -81,7 +65,6 @@ final class InboundStream {
     joinPosition = position(setup.activeTermId(), setup.termOffset());
     received = new ReceivedRanges(joinPosition);
     createdNs = nowNs;
-    nextNakNs = nowNs;
     stuckNs = nowNs;
   }
 
@@ -95,23 +78,9 @@ final class InboundStream {
     return log != null;
   }
 
-  /** Called by the reader's thread. */
-  void trust() {
-    isTrusted = true;
-  }
-
-  boolean isTrusted() {
-    return isTrusted;
-  }
-
   /** Returns true if the log buffer has been created and freed again. Any thread may call this. */
   boolean isFreed() {
     return log != null && log.isFreed();
-  }
-
-  /** Returns the shared memory that this stream will still take. Any thread may call this. */
-  long unreservedBytes() {
-    return log.unreservedBytes();
   }
 
   /** Returns true if the image is the one that was created from this stream's SETUP frame. */
@@ -171,10 +140,10 @@ final class InboundStream {
    *
    * <p>The driver needs several full duty cycles to send a NAK, and up to 50 ms to repeat a lost
    * one. A gap is therefore requested with the first datagram after it, and again with the 2nd,
-   * 4th, 8th and so on. The receivers of a group are left to the driver, which spreads their NAKs.
+   * 4th, 8th and so on.
    */
   boolean isNakDue() {
-    if (!received.hasGap() || !isTrusted || isGroup) {
+    if (!received.hasGap()) {
       return false;
     }
     final long frontier = received.frontier();
@@ -213,15 +182,6 @@ final class InboundStream {
     return stuckIntervals > MAX_STUCK_INTERVALS;
   }
 
-  /** Limits the NAKs that an unauthenticated sender can provoke. The driver repeats them. */
-  boolean maySendNak(final long nowNs) {
-    if (!isTrusted && nowNs - nextNakNs < 0) {
-      return false;
-    }
-    nextNakNs = nowNs + UNAUTHENTICATED_NAK_INTERVAL_NS;
-    return true;
-  }
-
   /** Accepts the leading frames that fit. A retransmission may be longer than the gap it fills. */
   private DatagramDrop fitIntoGap(final DirectBuffer datagram, final int length) {
     final long boundary = received.nextBoundary(start);
@@ -252,11 +212,7 @@ final class InboundStream {
 
   private DatagramDrop reserve() {
     final long sentThrough = end == start ? start : start + acceptedLength;
-    final boolean isOverrun = sentThrough > AeronInternals.overrunPosition(image);
-    if (!isTrusted && (isOverrun || end - joinPosition > limits.maxUnauthenticatedBytes())) {
-      return DatagramDrop.OVER_LIMIT;
-    }
-    if (isOverrun) {
+    if (sentThrough > AeronInternals.overrunPosition(image)) {
       // The driver drops it and counts the overrun, which tells the reader that it lags.
       start = -1;
       end = -1;

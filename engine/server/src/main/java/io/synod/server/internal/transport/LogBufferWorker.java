@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  * take tens of milliseconds, for which a leader would commit nothing whenever a member is added or
  * removed. This class is thread-safe.
  */
-public final class LogBufferWorker implements Executor, AutoCloseable {
+final class LogBufferWorker implements Executor, AutoCloseable {
   /**
    * How long a buffer waits to be freed. The Aeron client unmaps it within this time, which matters
    * because the kernel frees the pages on the thread that removes the last mapping.

@@ -5,27 +5,17 @@ import static io.aeron.protocol.DataHeaderFlyweight.HEADER_LENGTH;
 import io.aeron.driver.NetworkPublication;
 import io.aeron.driver.buffer.RawLog;
 import io.aeron.logbuffer.LogBufferDescriptor;
-import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.NakFlyweight;
-import io.aeron.protocol.SetupFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
-import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.Position;
 
 /**
- * Checks the control frames that receivers send to one publication. Only the driver's sender thread
- * uses this class.
+ * Checks the control frames that the receiver sends to one publication. Only the driver's sender
+ * thread uses this class.
  */
 final class OutboundStream {
-  /** One host can take at most half of these slots. */
-  static final int MAX_RECEIVERS = 256;
-
-  private static final long RECEIVER_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
 
   /**
    * A publication earns this much retransmission credit for each new byte, plus one term per
@@ -35,35 +25,17 @@ final class OutboundStream {
 
   private static final long TERM_CREDIT_INTERVAL_MS = 1000;
 
-  private static final class Receiver {
-    private final InetSocketAddress address;
-    private final long id;
-    private long heardNs;
-
-    Receiver(final InetSocketAddress address, final long id, final long nowNs) {
-      this.address = address;
-      this.id = id;
-      heardNs = nowNs;
-    }
-  }
-
-  final int sessionId;
-  final int streamId;
-
   private final RawLog log;
   private final Position senderPosition;
   private final int initialTermId;
   private final int termLength;
   private final int positionBits;
-  private final List<Receiver> receivers = new ArrayList<>();
 
   private long creditBytes;
   private long creditedPosition;
   private long creditedMs;
 
   OutboundStream(final NetworkPublication publication, final long nowNs) {
-    sessionId = publication.sessionId();
-    streamId = publication.streamId();
     log = AeronInternals.log(publication);
     senderPosition = AeronInternals.senderPosition(publication);
     initialTermId = LogBufferDescriptor.initialTermId(log.metaData());
@@ -85,46 +57,6 @@ final class OutboundStream {
         && position <= senderPosition.get()
         && status.receiverWindowLength() >= 0
         && status.receiverWindowLength() <= termLength / 2;
-  }
-
-  /** Returns true, and notes the time, if the receiver is known. */
-  boolean refresh(final InetSocketAddress address, final long receiverId, final long nowNs) {
-    for (int i = 0; i < receivers.size(); i++) {
-      final Receiver receiver = receivers.get(i);
-      if (receiver.id == receiverId && receiver.address.equals(address)) {
-        final boolean isLive = nowNs - receiver.heardNs <= RECEIVER_TIMEOUT_NS;
-        receiver.heardNs = isLive ? nowNs : receiver.heardNs;
-        return isLive;
-      }
-    }
-    return false;
-  }
-
-  /** Adds a receiver, and returns false if its host has used up its share of the slots. */
-  boolean add(final InetSocketAddress address, final long receiverId, final long nowNs) {
-    receivers.removeIf(receiver -> nowNs - receiver.heardNs > RECEIVER_TIMEOUT_NS);
-    int ofHost = 0;
-    for (final Receiver receiver : receivers) {
-      ofHost += ReplyLimiter.isSameHost(receiver.address, address) ? 1 : 0;
-    }
-    return ofHost < MAX_RECEIVERS - receivers.size()
-        && receivers.add(new Receiver(address, receiverId, nowNs));
-  }
-
-  long[] receiverIdsAt(final InetSocketAddress address) {
-    return receivers.stream()
-        .filter(receiver -> receiver.address.equals(address))
-        .mapToLong(receiver -> receiver.id)
-        .toArray();
-  }
-
-  boolean hasReceiverAt(final InetSocketAddress address) {
-    for (int i = 0; i < receivers.size(); i++) {
-      if (receivers.get(i).address.equals(address)) {
-        return true;
-      }
-    }
-    return false;
   }
 
   /**
@@ -169,48 +101,6 @@ final class OutboundStream {
 
   void onRetransmit(final int length) {
     creditBytes -= length;
-  }
-
-  /** Returns a SETUP frame for the sender's position. */
-  ByteBuffer setupFrame() {
-    final ByteBuffer bytes = ByteBuffer.allocate(SetupFlyweight.HEADER_LENGTH);
-    new SetupFlyweight(bytes)
-        .sessionId(sessionId)
-        .streamId(streamId)
-        .initialTermId(initialTermId)
-        .activeTermId(activeTermId())
-        .termOffset(activeTermOffset())
-        .termLength(termLength)
-        .mtuLength(LogBufferDescriptor.mtuLength(log.metaData()))
-        .version(HeaderFlyweight.CURRENT_VERSION)
-        .flags(SetupFlyweight.GROUP_FLAG)
-        .headerType(HeaderFlyweight.HDR_TYPE_SETUP)
-        .frameLength(SetupFlyweight.HEADER_LENGTH);
-    return bytes;
-  }
-
-  /** Returns the status message with which a receiver leaves the stream. */
-  StatusMessageFlyweight endOfStream(final long receiverId) {
-    final StatusMessageFlyweight status =
-        new StatusMessageFlyweight(ByteBuffer.allocate(StatusMessageFlyweight.HEADER_LENGTH));
-    status
-        .sessionId(sessionId)
-        .streamId(streamId)
-        .consumptionTermId(activeTermId())
-        .consumptionTermOffset(activeTermOffset())
-        .receiverId(receiverId)
-        .flags(StatusMessageFlyweight.END_OF_STREAM_FLAG)
-        .frameLength(StatusMessageFlyweight.HEADER_LENGTH);
-    return status;
-  }
-
-  private int activeTermId() {
-    return LogBufferDescriptor.computeTermIdFromPosition(
-        senderPosition.get(), positionBits, initialTermId);
-  }
-
-  private int activeTermOffset() {
-    return (int) senderPosition.get() & (termLength - 1);
   }
 
   private long position(final int termId, final int termOffset) {

@@ -3,7 +3,7 @@ package io.synod.server.internal.transport;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.RttMeasurementFlyweight;
-import io.synod.server.internal.wire.PeerStream;
+import io.synod.server.internal.cipher.DatagramCipher;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -45,9 +45,13 @@ final class PathProbe implements AutoCloseable {
   private final DatagramSocket socket;
   private final ByteBuffer bytes;
   private final RttMeasurementFlyweight frame;
-  private final DatagramPacket packet = new DatagramPacket(new byte[SHORT], SHORT);
+  private final ByteBuffer received = ByteBuffer.allocate(SHORT + DatagramCipher.OVERHEAD);
+  private final DatagramPacket packet = new DatagramPacket(received.array(), received.capacity());
   private final RttMeasurementFlyweight answer = new RttMeasurementFlyweight();
   private final int maxLength;
+  private final int peerId;
+  private final DatagramCipher cipher;
+  private final int overhead;
 
   /** Each probe carries a number, which its answer repeats. */
   private long number = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE / 2);
@@ -56,9 +60,18 @@ final class PathProbe implements AutoCloseable {
    * Opens a socket and looks up the route. Sends nothing.
    *
    * @param maxLength the configured MTU.
+   * @param cipher null without TLS.
    * @throws IOException if there is no route.
    */
-  PathProbe(final InetSocketAddress peer, final int maxLength) throws IOException {
+  PathProbe(
+      final InetSocketAddress peer,
+      final int maxLength,
+      final int peerId,
+      final DatagramCipher cipher)
+      throws IOException {
+    this.peerId = peerId;
+    this.cipher = cipher;
+    overhead = cipher == null ? 0 : DatagramCipher.OVERHEAD;
     this.maxLength = maxLength;
     bytes = ByteBuffer.allocate(maxLength);
     frame = new RttMeasurementFlyweight(bytes);
@@ -85,8 +98,8 @@ final class PathProbe implements AutoCloseable {
    * @throws SocketTimeoutException if the peer does not answer.
    * @throws IOException if the operating system reports an error.
    */
-  int measure(final int sessionId) throws IOException {
-    frame.sessionId(sessionId).streamId(PeerStream.CONTROL.id());
+  int measure(final int sessionId, final int streamId) throws IOException {
+    frame.sessionId(sessionId).streamId(streamId);
     frame
         .version(HeaderFlyweight.CURRENT_VERSION)
         .flags(RttMeasurementFlyweight.REPLY_FLAG)
@@ -141,10 +154,10 @@ final class PathProbe implements AutoCloseable {
     return false;
   }
 
-  private void sendLong(final int length) throws PortUnreachableException {
+  private void sendLong(final int length) throws IOException {
     try {
-      send(length);
-    } catch (final PortUnreachableException e) {
+      send(length - overhead);
+    } catch (final PortUnreachableException | SocketTimeoutException e) {
       throw e;
     } catch (final IOException ignored) {
       // A local filter may reject only long datagrams. Any other error recurs for the short probe.
@@ -154,7 +167,13 @@ final class PathProbe implements AutoCloseable {
   /** Long probes have even numbers and short probes odd ones. */
   private void send(final int length) throws IOException {
     frame.echoTimestampNs(number++);
-    channel.write(bytes.clear().limit(length));
+    bytes.clear().limit(length);
+    final ByteBuffer datagram =
+        cipher == null ? bytes : cipher.seal(peerId, DatagramCipher.PROBE_LANE, bytes);
+    if (datagram == null) {
+      throw new SocketTimeoutException("there is no key yet");
+    }
+    channel.write(datagram);
   }
 
   /** Returns the number of the next answer to a probe since the first, or -1 after the timeout. */
@@ -164,8 +183,10 @@ final class PathProbe implements AutoCloseable {
     try {
       do {
         socket.receive(packet);
+        received.clear().position(packet.getLength());
+        final boolean isAuthentic = cipher == null || cipher.open(received) == peerId;
         final long answered = answer.echoTimestampNs();
-        if (packet.getLength() == SHORT && answered >= first && answered < number) {
+        if (isAuthentic && received.position() == SHORT && answered >= first && answered < number) {
           return answered;
         }
       } while (System.nanoTime() - deadlineNs < 0);

@@ -47,10 +47,7 @@ final class PeerAdapter implements AutoCloseable {
             / PeerSubscription.STALLED_CHECKS;
   }
 
-  /**
-   * Receives from the given peers from now on. If a slot has a new owner, its endpoint is closed
-   * and opened again, so that no stream of the previous owner stays authenticated.
-   */
+  /** Receives from the given peers from now on. */
   void connect(final List<Member> peers) {
     final PeerReceiver[] next = new PeerReceiver[peers.size()];
     for (final PeerReceiver receiver : receivers) {

@@ -1,9 +1,6 @@
 package io.synod.server.internal.transport;
 
 import io.aeron.ChannelUriStringBuilder;
-import io.synod.client.internal.protocol.Endpoint;
-import io.synod.paxos.internal.Member;
-import io.synod.server.internal.config.ClusterMember;
 import io.synod.server.internal.config.HostNames;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.transport.PeerMonitor.Route;
@@ -16,11 +13,12 @@ final class PeerChannels {
 
   private static final long LINGER_MS = 100;
   private static final int TERMS = 3;
+
+  /** The space for the files of the media driver itself. */
+  private static final long DRIVER_BYTES = 13L << 20;
+
   private static final int MIN_BROADCAST_TERM_BYTES = 4 << 20;
   private static final int MIN_ACCEPTED_TERM_BYTES = 64 << 20;
-  private static final int MAX_STREAMS = 256;
-  private static final int MAX_UNAUTHENTICATED_STREAMS = 16;
-  private static final int UNAUTHENTICATED_SLACK_BYTES = 64 << 10;
 
   /** The URI of a publication, and the properties of its log buffer that the URI names. */
   record Channel(String uri, int termBytes, boolean isSparse) {}
@@ -65,14 +63,14 @@ final class PeerChannels {
   }
 
   /**
-   * Returns the channel that all three streams from a sender share. Its term buffers are sparse,
-   * because touching all their pages at once takes tens of milliseconds, which would stall the
-   * leader whenever a peer reconnects.
+   * Returns the channel that the streams from all peers share. Its term buffers are sparse, because
+   * touching all their pages at once takes tens of milliseconds, which would stall the leader
+   * whenever a peer reconnects.
    */
-  String subscription(final int senderSlot) {
+  String subscription() {
     return new ChannelUriStringBuilder()
         .media("udp")
-        .endpoint(endpointOf(senderSlot).toString())
+        .endpoint(settings.bindAddress().toString())
         .socketRcvbufLength(socketBufferBytes)
         .receiverWindowLength(Math.min(settings.limits().receiveWindowBytes(), socketBufferBytes))
         .sparse(true)
@@ -80,28 +78,9 @@ final class PeerChannels {
         .build();
   }
 
-  /** Returns the endpoint on which this node receives from a sender. */
-  Endpoint endpointOf(final int senderSlot) {
-    return ClusterMember.peerEndpoint(settings.bindAddress(), senderSlot);
-  }
-
-  /** Returns the endpoint on which a peer receives from this node. */
-  Endpoint endpointAt(final Member receiver) {
-    return ClusterMember.peerEndpoint(Endpoint.parse(receiver.address()), settings.slot());
-  }
-
-  /**
-   * The limits for the streams of a peer. The first whole message authenticates a stream, and may
-   * follow the rest of another message and padding. Nodes may differ in term.length while the
-   * setting is being changed.
-   */
-  static StreamLimits limits(final TransportSettings settings) {
-    return new StreamLimits(
-        Math.max(settings.termBytes(), MIN_ACCEPTED_TERM_BYTES),
-        MAX_STREAMS,
-        MAX_UNAUTHENTICATED_STREAMS,
-        UNAUTHENTICATED_SLACK_BYTES + 4L * settings.maxValueBytes(),
-        0);
+  /** Nodes may differ in term.length while the setting is being changed. */
+  static int maxTermBytes(final TransportSettings settings) {
+    return Math.max(settings.termBytes(), MIN_ACCEPTED_TERM_BYTES);
   }
 
   /**
@@ -120,8 +99,7 @@ final class PeerChannels {
    * directory.
    */
   static long neededBytes(final TransportSettings settings) {
-    return settings.limits().otherBytes()
-        + 2 * inboundBytes(settings, settings.configuration().members().size() - 1);
+    return DRIVER_BYTES + 2 * inboundBytes(settings, settings.configuration().members().size() - 1);
   }
 
   private Channel publication(final Route route, final int termBytes, final boolean isSparse) {
@@ -130,7 +108,7 @@ final class PeerChannels {
         new ChannelUriStringBuilder()
             .media("udp")
             .endpoint(HostNames.format(remote.getAddress()) + ":" + remote.getPort())
-            .mtu(route.mtu())
+            .mtu(route.mtu() - settings.sealBytes())
             .publicationWindowLength(windowLength(termBytes))
             .termLength(termBytes)
             .socketSndbufLength(socketBufferBytes)

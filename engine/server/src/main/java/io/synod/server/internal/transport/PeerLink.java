@@ -42,7 +42,7 @@ final class PeerLink implements AutoCloseable {
    * Starts the monitor, which finds the route on which the streams are then opened.
    *
    * @param peerCount the number of peers among which this node divides its buffers.
-   * @throws IllegalArgumentException if the peer's address has no valid port for this node's slot.
+   * @throws IllegalArgumentException if the peer's address is not valid.
    */
   PeerLink(
       final AeronRuntime runtime,
@@ -58,12 +58,30 @@ final class PeerLink implements AutoCloseable {
     final TransportSettings settings = runtime.settings();
 
     final long retryNs = TimeUnit.MILLISECONDS.toNanos(settings.limits().reopenMs());
-    broadcast = new PeerPublication(runtime, PeerStream.BROADCAST.id(), retryNs, counts, listener);
-    control = new PeerPublication(runtime, PeerStream.CONTROL.id(), retryNs, counts, listener);
-    bulk = new PeerPublication(runtime, PeerStream.BULK.id(), retryNs, counts, listener);
+    broadcast =
+        new PeerPublication(
+            runtime,
+            StreamIds.of(settings.nodeId(), peer.slot(), PeerStream.BROADCAST),
+            retryNs,
+            counts,
+            listener);
+    control =
+        new PeerPublication(
+            runtime,
+            StreamIds.of(settings.nodeId(), peer.slot(), PeerStream.CONTROL),
+            retryNs,
+            counts,
+            listener);
+    bulk =
+        new PeerPublication(
+            runtime,
+            StreamIds.of(settings.nodeId(), peer.slot(), PeerStream.BULK),
+            retryNs,
+            counts,
+            listener);
     publications = new PeerPublication[] {broadcast, control, bulk};
     connection = new ControlConnection(settings, peer, access, runtime.keys(), activity);
-    monitor = new PeerMonitor(settings, channels, peer, activity, connection, listener);
+    monitor = new PeerMonitor(settings, runtime.keys(), peer, activity, connection, listener);
     // A thread that the node's thread started would inherit its CPU affinity.
     runtime.worker().execute(monitor::start);
     runtime.worker().execute(connection::start);
@@ -71,7 +89,9 @@ final class PeerLink implements AutoCloseable {
 
   /** Whether this link leads to a member at its current address. */
   boolean leadsTo(final Member member) {
-    return peer.id() == member.id() && peer.address().equals(member.address());
+    return peer.id() == member.id()
+        && peer.slot() == member.slot()
+        && peer.address().equals(member.address());
   }
 
   int peerId() {

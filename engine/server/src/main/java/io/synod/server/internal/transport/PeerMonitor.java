@@ -2,10 +2,13 @@ package io.synod.server.internal.transport;
 
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.paxos.internal.Member;
+import io.synod.server.internal.cipher.DatagramCipher;
+import io.synod.server.internal.cipher.KeyRing;
 import io.synod.server.internal.config.HostNames;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.runtime.ErrorLog;
 import io.synod.server.internal.runtime.ThreadWorker;
+import io.synod.server.internal.wire.PeerStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -42,8 +45,9 @@ final class PeerMonitor implements AutoCloseable {
   private final ErrorLog listener;
   private final Activity activity;
   private final ControlConnection connection;
-  private final int basePort;
   private final int peerId;
+  private final int streamId;
+  private final DatagramCipher cipher;
   private final Endpoint target;
   private final String listenEndpoint;
   private final ThreadWorker worker;
@@ -61,7 +65,7 @@ final class PeerMonitor implements AutoCloseable {
   /**
    * How to reach the peer.
    *
-   * @param remote the peer's address, and the port on which it receives from this node.
+   * @param remote the peer's address and port.
    * @param local the source address that the operating system chooses.
    * @param mtu the longest datagram to send.
    * @param isUsable false if not even datagrams of the shortest supported MTU arrive.
@@ -78,7 +82,7 @@ final class PeerMonitor implements AutoCloseable {
 
   PeerMonitor(
       final TransportSettings settings,
-      final PeerChannels channels,
+      final KeyRing keys,
       final Member peer,
       final Activity activity,
       final ControlConnection connection,
@@ -87,10 +91,11 @@ final class PeerMonitor implements AutoCloseable {
     peerId = peer.id();
     this.activity = activity;
     this.connection = connection;
-    basePort = Endpoint.parse(peer.address()).port();
     this.listener = listener;
-    target = channels.endpointAt(peer);
-    listenEndpoint = channels.endpointOf(peer.slot()).toString();
+    target = Endpoint.parse(peer.address());
+    listenEndpoint = settings.bindAddress().toString();
+    cipher = keys == null ? null : new DatagramCipher(keys);
+    streamId = StreamIds.of(settings.nodeId(), peer.slot(), PeerStream.CONTROL);
     pathMtu = settings.mtuBytes();
     worker = new ThreadWorker("synod-peer-" + settings.nodeId() + "-" + peerId);
   }
@@ -217,7 +222,7 @@ final class PeerMonitor implements AutoCloseable {
     for (final InetAddress address :
         keepsAddress ? List.of(route.remote().getAddress()) : addresses) {
       final InetSocketAddress remote = new InetSocketAddress(address, target.port());
-      try (PathProbe probe = new PathProbe(remote, settings.mtuBytes())) {
+      try (PathProbe probe = new PathProbe(remote, settings.mtuBytes(), peerId, cipher)) {
         publish(remote, probe.localAddress());
         return measure(probe);
       } catch (final IOException e) {
@@ -230,7 +235,7 @@ final class PeerMonitor implements AutoCloseable {
   private String measure(final PathProbe probe) {
     try {
       final long offeredBefore = activity.offeredBytes;
-      final int measured = probe.measure(activity.sessionId);
+      final int measured = probe.measure(activity.sessionId, streamId);
       hasAnswered = true;
       if (measured > pathMtu || activity.offeredBytes - offeredBefore < MIN_CONGESTED_BYTES) {
         pathMtu = measured;
@@ -266,7 +271,7 @@ final class PeerMonitor implements AutoCloseable {
     final Route next = new Route(remote, local, mtu, pathMtu != PathProbe.TOO_SHORT);
     if (!next.equals(route)) {
       route = next;
-      connection.moveTo(new InetSocketAddress(remote.getAddress(), basePort));
+      connection.moveTo(remote);
     }
   }
 

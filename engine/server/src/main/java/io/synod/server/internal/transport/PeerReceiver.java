@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Receives from one peer. The peer's three streams share one endpoint. */
+/** Receives the three streams from one peer. */
 final class PeerReceiver implements AutoCloseable {
   private final int senderId;
   private final int slot;
@@ -22,10 +22,9 @@ final class PeerReceiver implements AutoCloseable {
   private boolean wasWarned;
 
   /**
-   * Starts to open the endpoint of a peer's slot.
+   * Starts to subscribe to the streams.
    *
    * @param assembled the buffer that all peers share for fragmented messages.
-   * @throws IllegalArgumentException if the slot's port is out of range.
    */
   PeerReceiver(
       final AeronRuntime runtime,
@@ -35,11 +34,11 @@ final class PeerReceiver implements AutoCloseable {
     final TransportSettings settings = runtime.settings();
     senderId = sender.id();
     slot = sender.slot();
-    endpoint = channels.endpointOf(slot).toString();
+    endpoint = settings.bindAddress().toString();
     final int longest = settings.longestMessageBytes() + MessageKind.MAX_EXTENSION;
     // Control messages are fragmented only on a path with a very small MTU.
     final int longestControl = MessageKind.MAX_WITHOUT_VALUE + MessageKind.MAX_EXTENSION;
-    final String channel = channels.subscription(slot);
+    final String channel = channels.subscription();
     broadcast = open(runtime, channel, PeerStream.BROADCAST, longest, assembled);
     control = open(runtime, channel, PeerStream.CONTROL, longestControl, assembled);
     bulk = open(runtime, channel, PeerStream.BULK, longest, assembled);
@@ -106,7 +105,7 @@ final class PeerReceiver implements AutoCloseable {
         : "";
   }
 
-  /** Closes the endpoint, and returns false if the caller must call again. */
+  /** Closes the streams, and returns false if the caller must call again. */
   boolean tryClose() {
     boolean isClosed = true;
     for (final PeerSubscription subscription : subscriptions) {
@@ -141,7 +140,8 @@ final class PeerReceiver implements AutoCloseable {
       final PeerStream stream,
       final int maxLength,
       final UnsafeBuffer assembled) {
-    final Reassembly reassembly = new Reassembly(slot, maxLength, assembled, runtime.guard());
-    return new PeerSubscription(runtime, channel, stream.id(), reassembly);
+    final Reassembly reassembly = new Reassembly(slot, maxLength, assembled);
+    return new PeerSubscription(
+        runtime, channel, StreamIds.of(senderId, runtime.settings().slot(), stream), reassembly);
   }
 }

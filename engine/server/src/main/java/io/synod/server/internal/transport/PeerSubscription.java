@@ -23,7 +23,6 @@ final class PeerSubscription implements AutoCloseable {
 
   private final Aeron aeron;
   private final CountersReader counters;
-  private final DriverGuard guard;
   private final Reassembly reassembly;
   private final String channel;
   private final int streamId;
@@ -45,7 +44,6 @@ final class PeerSubscription implements AutoCloseable {
       final Reassembly reassembly) {
     aeron = runtime.aeron();
     counters = aeron.countersReader();
-    guard = runtime.guard();
     this.channel = channel;
     this.streamId = streamId;
     this.reassembly = reassembly;
@@ -146,10 +144,7 @@ final class PeerSubscription implements AutoCloseable {
     }
   }
 
-  /**
-   * A blocking call would stall the node, and would throw the errors of unrelated images, which
-   * unauthenticated senders can provoke.
-   */
+  /** A blocking call would stall the node, and would throw the errors of unrelated images. */
   private void register() {
     registrationId = aeron.asyncAddSubscription(channel, streamId);
   }
@@ -158,10 +153,6 @@ final class PeerSubscription implements AutoCloseable {
     return registrationId != Aeron.NULL_VALUE;
   }
 
-  /**
-   * A gap in an unauthenticated sender's stream must not interrupt the peer's. The guard resets
-   * such streams.
-   */
   private boolean isBehindSender() {
     for (int i = 0, size = subscription.imageCount(); i < size; i++) {
       final Image image = subscription.imageAtIndex(i);
@@ -169,8 +160,7 @@ final class PeerSubscription implements AutoCloseable {
           counters.findByTypeIdAndRegistrationId(
               AeronCounters.DRIVER_RECEIVER_HWM_TYPE_ID, image.correlationId());
       if (highWaterMark != CountersReader.NULL_COUNTER_ID
-          && counters.getCounterValue(highWaterMark) > image.position()
-          && !guard.isUnauthenticated(image)) {
+          && counters.getCounterValue(highWaterMark) > image.position()) {
         return true;
       }
     }

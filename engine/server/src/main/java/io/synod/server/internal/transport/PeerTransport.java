@@ -3,6 +3,7 @@ package io.synod.server.internal.transport;
 import io.aeron.DirectBufferVector;
 import io.aeron.logbuffer.BufferClaim;
 import io.synod.client.internal.net.SocketStream;
+import io.synod.client.internal.protocol.Endpoint;
 import io.synod.client.internal.tls.Identity;
 import io.synod.paxos.internal.Member;
 import io.synod.server.internal.control.ControlMessage;
@@ -312,15 +313,14 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
         : gatheredFor.offer(message);
   }
 
-  /** Returns false, and records the reason, if a peer has no valid ports in both directions. */
+  /** Returns false, and records the reason, if a peer has no valid address. */
   private boolean isUsable(final Member peer, final List<String> reasons) {
     if (peer.slot() == settings.slot()) {
       // The peer has owned this node's slot before it or after it, so they are never both members.
       return false;
     }
     try {
-      channels.endpointAt(peer);
-      channels.endpointOf(peer.slot());
+      Endpoint.parse(peer.address());
       return true;
     } catch (final IllegalArgumentException e) {
       final String reason =
@@ -330,7 +330,7 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
               + peer.address()
               + ": "
               + e.getMessage()
-              + "; each node needs its base port + 2 + slot for every member, so change the address";
+              + "; change the address";
       listener.onWarning(reason);
       reasons.add(reason);
       return false;

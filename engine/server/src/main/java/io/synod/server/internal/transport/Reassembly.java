@@ -18,7 +18,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Joins the fragments of long messages of one stream id. Short messages pass through uncopied.
  *
- * <p>Anybody can open a session with that stream id, so a session must not be able to disturb the
+ * <p>The old and the new session of a peer may overlap, and one must not be able to disturb the
  * message of another. The fragments therefore stay in their term buffer until the last one has
  * arrived. A message never spans terms, and the driver cleans only a term behind the reader.
  */
@@ -35,7 +35,6 @@ final class Reassembly implements FragmentHandler {
   /** By session id: the position of the first fragment of an incomplete message. */
   private final Long2LongHashMap beginPositions = new Long2LongHashMap(NONE);
 
-  private final DriverGuard guard;
   private PeerDecoder decoder;
   private RuntimeException failure;
 
@@ -45,11 +44,9 @@ final class Reassembly implements FragmentHandler {
    * @param buffer holds a message only while it is decoded, so all assemblers can share it. Its
    *     memory is allocated on first use.
    */
-  Reassembly(
-      final int slot, final int capacity, final UnsafeBuffer buffer, final DriverGuard guard) {
+  Reassembly(final int slot, final int capacity, final UnsafeBuffer buffer) {
     this.buffer = buffer;
     this.slot = slot;
-    this.guard = guard;
     this.capacity = capacity;
   }
 
@@ -72,7 +69,7 @@ final class Reassembly implements FragmentHandler {
       if (!Frames.isInBounds(source, offset, fragmentLength)) {
         decoder.drop(slot, DropReason.MALFORMED);
       } else if ((flags & FrameDescriptor.UNFRAGMENTED) == FrameDescriptor.UNFRAGMENTED) {
-        pass(source, offset, fragmentLength, frame);
+        decoder.onMessage(slot, source, offset, fragmentLength);
       } else if ((flags & FrameDescriptor.BEGIN_FRAG_FLAG) != 0) {
         onFirstFragment(frame);
       } else if ((flags & FrameDescriptor.END_FRAG_FLAG) != 0) {
@@ -113,7 +110,7 @@ final class Reassembly implements FragmentHandler {
     if (length == NONE) {
       decoder.drop(slot, DropReason.MALFORMED);
     } else {
-      pass(buffer, 0, length, frame);
+      decoder.onMessage(slot, buffer, 0, length);
     }
   }
 
@@ -140,12 +137,5 @@ final class Reassembly implements FragmentHandler {
 
   private static int aligned(final int frameLength) {
     return BitUtil.align(frameLength, FrameDescriptor.FRAME_ALIGNMENT);
-  }
-
-  private void pass(
-      final DirectBuffer source, final int offset, final int whole, final Header frame) {
-    if (decoder.onMessage(slot, source, offset, whole)) {
-      guard.trust((Image) frame.context());
-    }
   }
 }

@@ -3,7 +3,6 @@ package io.synod.server.internal.transport;
 import io.aeron.driver.DataPacketDispatcher;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.PublicationImage;
-import io.aeron.driver.media.ImageConnection;
 import io.aeron.driver.media.ReceiveChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
 import io.aeron.logbuffer.FrameDescriptor;
@@ -19,37 +18,79 @@ import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 
-/** A socket that receives streams. It passes a datagram to the driver only after validating it. */
-public class ReceiveEndpoint extends ReceiveChannelEndpoint {
+/**
+ * The socket on which a node receives the streams of all its peers. It passes a datagram to the
+ * driver only after validating it.
+ */
+class ReceiveEndpoint extends ReceiveChannelEndpoint {
   private final DriverGuard guard;
   private final NanoClock clock;
   private final int windowLength;
   private final Int2ObjectHashMap<InboundStreams> byStreamId = new Int2ObjectHashMap<>();
-  private final AddressVerifier verifier = new AddressVerifier();
-  private final ReplyLimiter replies = new ReplyLimiter();
-  private final ReplyLimiter echoes = new ReplyLimiter();
   private final DataHeaderFlyweight dataFrame = new DataHeaderFlyweight();
   private final SetupFlyweight setupFrame = new SetupFlyweight();
   private final RttMeasurementFlyweight roundTripFrame = new RttMeasurementFlyweight();
+  private final UnsafeBuffer datagram = new UnsafeBuffer(0, 0);
+  private final DatagramFilter filter;
+  private final int maxReads;
+  private DatagramReader reader;
 
-  protected ReceiveEndpoint(
+  /** Creates an endpoint that reads up to {@code maxReads} datagrams in a cycle of the driver. */
+  ReceiveEndpoint(
       final UdpChannel channel,
       final DataPacketDispatcher dispatcher,
       final AtomicCounter status,
       final MediaDriver.Context context,
-      final DriverGuard guard) {
+      final DriverGuard guard,
+      final int maxReads) {
     super(channel, dispatcher, status, context);
     this.guard = guard;
+    this.maxReads = maxReads;
+    filter = new DatagramFilter(guard, DatagramFilter.Side.RECEIVER);
     clock = context.receiverCachedNanoClock();
     windowLength = channel.receiverWindowLengthOrDefault(context.initialWindowLength());
   }
 
-  /** Validates and handles a datagram that was read outside the driver's receiver. */
-  public final void dispatch(
-      final UnsafeBuffer buffer, final int length, final InetSocketAddress source) {
-    if (!isValidFrame(buffer, length)) {
-      return;
+  /** Reads and handles one datagram, and returns false if there is none. */
+  boolean readOne(final ByteBuffer bytes) {
+    if (reader == null) {
+      reader = new DatagramReader(receiveDatagramChannel);
+      if (reader.allocates()) {
+        guard.warn("cannot call recvmsg on this system, so receiving from peers allocates memory");
+      }
     }
+    if (!reader.read(bytes)) {
+      return false;
+    }
+    if (filter.admit(bytes)) {
+      datagram.wrap(bytes);
+      dispatch(datagram, bytes.position(), reader.source());
+    }
+    return true;
+  }
+
+  /**
+   * Handles the waiting datagrams. Aeron would read only one in a cycle, which is too few for a
+   * socket that all peers share. The result only makes the driver count their length as work.
+   */
+  @Override
+  public InetSocketAddress receive(final ByteBuffer bytes) {
+    int length = 0;
+    for (int reads = 0; reads < maxReads && readOne(bytes); reads++) {
+      length += bytes.position();
+    }
+    bytes.clear().position(Math.min(length, bytes.capacity()));
+    return length == 0 ? null : udpChannel.localData();
+  }
+
+  /** Keeps the driver from handling the result of {@link #receive}. */
+  @Override
+  public boolean isValidFrame(final UnsafeBuffer buffer, final int length) {
+    return false;
+  }
+
+  private void dispatch(
+      final UnsafeBuffer buffer, final int length, final InetSocketAddress source) {
     switch (FrameDescriptor.frameType(buffer, 0)) {
       case HeaderFlyweight.HDR_TYPE_PAD, HeaderFlyweight.HDR_TYPE_DATA -> {
         dataFrame.wrap(buffer);
@@ -67,18 +108,6 @@ public class ReceiveEndpoint extends ReceiveChannelEndpoint {
         // No other frame is addressed to a receiver.
       }
     }
-  }
-
-  @Override
-  public boolean isValidFrame(final UnsafeBuffer buffer, final int length) {
-    if (guard.isIsolated()) {
-      return false;
-    }
-    if (Frames.isValidForReceiver(buffer, length)) {
-      return true;
-    }
-    guard.onDropped(DatagramDrop.MALFORMED);
-    return false;
   }
 
   @Override
@@ -107,7 +136,6 @@ public class ReceiveEndpoint extends ReceiveChannelEndpoint {
     if (reason != null) {
       return drop(reason);
     }
-    guard.activity().onData(image, header);
     final int taken =
         super.onDataPacket(header, buffer, stream.acceptedLength(), source, transportIndex);
     if (taken > 0) {
@@ -132,14 +160,24 @@ public class ReceiveEndpoint extends ReceiveChannelEndpoint {
       final int length,
       final InetSocketAddress source,
       final int transportIndex) {
+    final int streamId = setup.streamId();
     if (!Frames.isValidSetup(setup) || setup.mtuLength() > windowLength) {
       drop(DatagramDrop.MALFORMED);
+    } else if (image(streamId, setup.sessionId()) != null) {
+      // A sender repeats the frame until a status message arrives.
+      return;
+    } else if (!awaitsSetup(streamId, setup.sessionId())) {
+      drop(DatagramDrop.UNKNOWN_SOURCE);
+    } else if (setup.termLength() > guard.maxTermLength()) {
+      guard.onTermTooLong(setup.termLength(), source);
+    } else if (streams(streamId).admit(setup, source, clock.nanoTime())) {
+      super.onSetupMessage(setup, buffer, length, source, transportIndex);
     } else {
-      onValidSetup(
-          setup, source, verifier.hasJustVerified(source, clock.nanoTime()), transportIndex);
+      drop(DatagramDrop.OVER_LIMIT);
     }
   }
 
+  /** Echoes a path probe, which comes from another socket than its stream. */
   @Override
   public void onRttMeasurement(
       final RttMeasurementFlyweight frame,
@@ -147,47 +185,21 @@ public class ReceiveEndpoint extends ReceiveChannelEndpoint {
       final int length,
       final InetSocketAddress source,
       final int transportIndex) {
-    if ((frame.flags() & RttMeasurementFlyweight.REPLY_FLAG) == 0) {
-      final AddressVerifier.Request request = verifier.verify(frame, source, clock.nanoTime());
-      if (request == null) {
-        drop(DatagramDrop.UNKNOWN_SOURCE);
-      } else {
-        onValidSetup(new SetupFlyweight(request.frame()), source, true, transportIndex);
-      }
-      return;
-    }
-    // A peer probes from another socket than the one of its stream.
-    if (image(frame.streamId(), frame.sessionId()) == null) {
+    if ((frame.flags() & RttMeasurementFlyweight.REPLY_FLAG) == 0
+        || image(frame.streamId(), frame.sessionId()) == null) {
       drop(DatagramDrop.UNKNOWN_SOURCE);
-    } else if (echoes.tryAcquire(source, clock.nanoTime())) {
-      super.onRttMeasurement(frame, buffer, length, source, transportIndex);
     } else {
-      drop(DatagramDrop.OVER_LIMIT);
-    }
-  }
-
-  @Override
-  public void sendNakMessage(
-      final ImageConnection[] connections,
-      final int sessionId,
-      final int streamId,
-      final int termId,
-      final int termOffset,
-      final int length) {
-    final InboundStream stream = stream(streamId, sessionId);
-    if (stream != null && stream.maySendNak(clock.nanoTime())) {
-      super.sendNakMessage(connections, sessionId, streamId, termId, termOffset, length);
+      super.onRttMeasurement(frame, buffer, length, source, transportIndex);
     }
   }
 
   /** Aeron would log an error for each unreachable address, and senders choose the addresses. */
   @Override
   public int sendTo(final ByteBuffer buffer, final InetSocketAddress address) {
-    if (guard.isIsolated()) {
-      return buffer.remaining();
-    }
+    final int length = buffer.remaining();
+    final ByteBuffer bytes = filter.outgoing(buffer);
     try {
-      return sendDatagramChannel == null ? 0 : sendDatagramChannel.send(buffer, address);
+      return bytes == null || sendDatagramChannel.send(bytes, address) > 0 ? length : 0;
     } catch (final IOException e) {
       // The driver counts a short send.
       return 0;
@@ -200,87 +212,21 @@ public class ReceiveEndpoint extends ReceiveChannelEndpoint {
     super.close();
   }
 
-  private void onValidSetup(
-      final SetupFlyweight setup,
-      final InetSocketAddress source,
-      final boolean isVerified,
-      final int transportIndex) {
-    final int streamId = setup.streamId();
-    final int sessionId = setup.sessionId();
-    final long nowNs = clock.nanoTime();
-    if (byStreamId.containsKey(streamId)) {
-      byStreamId.get(streamId).sweep(nowNs);
-    }
-    if (image(streamId, sessionId) != null) {
-      onRepeatedSetup(setup, source, isVerified, transportIndex);
-    } else if (!AeronInternals.awaitsSetup(dispatcher(), streamId, sessionId)) {
-      drop(DatagramDrop.UNKNOWN_SOURCE);
-    } else if (setup.termLength() > guard.limits(streamId).maxTermLength()) {
-      guard.onTermTooLong(streamId, setup.termLength(), source);
-    } else if (!isVerified && streams(streamId).needsVerification()) {
-      challenge(setup, source, transportIndex);
-    } else if (streams(streamId).admit(setup, source, isVerified, nowNs)) {
-      if (isVerified) {
-        replies.refund(source);
-      }
-      // Without this flag, each attempt to reply to the stream would fill the driver's error log.
-      setup.flags((short) (setup.flags() | SetupFlyweight.SEND_RESPONSE_SETUP_FLAG));
-      super.onSetupMessage(setup, setup, SetupFlyweight.HEADER_LENGTH, source, transportIndex);
-    } else {
-      drop(DatagramDrop.OVER_LIMIT);
-    }
-  }
-
-  /** A verified sender takes its session id back from a stream that never authenticates. */
-  private void onRepeatedSetup(
-      final SetupFlyweight setup,
-      final InetSocketAddress source,
-      final boolean isVerified,
-      final int transportIndex) {
-    final InboundStream stream = stream(setup.streamId(), setup.sessionId());
-    if (stream == null || stream.source.equals(source)) {
-      return;
-    }
-    if (stream.isTrusted()) {
-      drop(DatagramDrop.UNKNOWN_SOURCE);
-    } else if (isVerified) {
-      streams(setup.streamId()).evictIfOverdue(stream, clock.nanoTime());
-    } else {
-      challenge(setup, source, transportIndex);
-    }
-  }
-
-  private void challenge(
-      final SetupFlyweight setup, final InetSocketAddress source, final int transportIndex) {
-    final ByteBuffer challenge =
-        verifier.challenge(setup, setup.sessionId(), setup.streamId(), source, clock.nanoTime());
-    if (challenge == null) {
-      drop(DatagramDrop.OVER_LIMIT);
-    } else {
-      send(challenge, challenge.limit(), transportIndex, controlAddress(source, transportIndex));
-    }
-  }
-
   /** Unlike Aeron, this keeps no state for a session that has not been set up. */
   private void elicitSetup(
       final DataHeaderFlyweight header, final InetSocketAddress source, final int transportIndex) {
-    final int streamId = header.streamId();
-    final int sessionId = header.sessionId();
-    final long nowNs = clock.nanoTime();
-    if (byStreamId.containsKey(streamId)) {
-      byStreamId.get(streamId).sweep(nowNs);
-    }
     if (!DataHeaderFlyweight.isEndOfStream(header)
-        && AeronInternals.awaitsSetup(dispatcher(), streamId, sessionId)
-        && replies.tryAcquire(source, nowNs)) {
+        && awaitsSetup(header.streamId(), header.sessionId())) {
       sendSetupElicitingStatusMessage(
-          transportIndex, controlAddress(source, transportIndex), sessionId, streamId);
+          transportIndex, source, header.sessionId(), header.streamId());
     }
   }
 
-  private InetSocketAddress controlAddress(
-      final InetSocketAddress source, final int transportIndex) {
-    return isMulticast(transportIndex) ? udpChannel(transportIndex).remoteControl() : source;
+  private boolean awaitsSetup(final int streamId, final int sessionId) {
+    if (byStreamId.containsKey(streamId)) {
+      byStreamId.get(streamId).sweep(clock.nanoTime());
+    }
+    return AeronInternals.awaitsSetup(dispatcher(), streamId, sessionId);
   }
 
   private PublicationImage image(final int streamId, final int sessionId) {

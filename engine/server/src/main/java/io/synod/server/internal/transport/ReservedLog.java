@@ -98,10 +98,6 @@ final class ReservedLog implements RawLog {
     }
   }
 
-  long unreservedBytes() {
-    return unreservedBytes;
-  }
-
   boolean isFreed() {
     return isFreed;
   }

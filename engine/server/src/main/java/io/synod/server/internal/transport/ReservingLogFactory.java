@@ -16,7 +16,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.LongConsumer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -28,22 +27,17 @@ final class ReservingLogFactory implements LogFactory {
   /** All drivers of a process share its descriptors and mappings. */
   private static final AtomicInteger OPEN_LOGS = new AtomicInteger();
 
-  /** The log buffers that streams with {@link StreamLimits#headroomBytes} leave to others. */
-  private static final int HEADROOM_LOGS = 64;
-
   /** Freeing a buffer with more allocated bytes than this takes about a millisecond. */
   private static final long LARGE_BYTES = 8 << 20;
 
   private final MediaDriver.Context context;
-  private final LongConsumer onFreed;
   private FileStoreLogFactory files;
   private ReservedLog newestImage;
   private volatile boolean hasReportedFull;
   private volatile LogBufferWorker worker;
 
-  ReservingLogFactory(final MediaDriver.Context context, final LongConsumer onFreed) {
+  ReservingLogFactory(final MediaDriver.Context context) {
     this.context = context;
-    this.onFreed = onFreed;
   }
 
   /** Takes prepared buffers from a worker from now on, and lets it free the large ones. */
@@ -61,11 +55,11 @@ final class ReservingLogFactory implements LogFactory {
   /** Creates and reserves the buffer of a publication. The worker's thread may call this, too. */
   ReservedLog createPublication(
       final long correlationId, final int termLength, final boolean isSparse) {
-    requireDescriptors(0);
+    requireDescriptors();
     requireSpace(HostLimits.logLength(termLength));
     ReservedLog log = null;
     try {
-      log = wrap(correlationId, files().newPublication(correlationId, termLength, true));
+      log = wrap(files().newPublication(correlationId, termLength, true));
       log.reserveAll();
     } catch (final IOException | UncheckedIOException e) {
       if (log != null) {
@@ -81,9 +75,9 @@ final class ReservingLogFactory implements LogFactory {
 
   @Override
   public RawLog newImage(final long correlationId, final int termLength, final boolean isSparse) {
-    requireDescriptors(0);
+    requireDescriptors();
     try {
-      newestImage = wrap(correlationId, files().newImage(correlationId, termLength, true));
+      newestImage = wrap(files().newImage(correlationId, termLength, true));
       return newestImage;
     } catch (final IOException | UncheckedIOException e) {
       throw failure(e);
@@ -100,25 +94,15 @@ final class ReservingLogFactory implements LogFactory {
     }
   }
 
-  /** Rejects the image that is being created unless it leaves resources for other streams. */
-  void requireHeadroom(final long bytes) {
-    requireDescriptors(Math.min(HEADROOM_LOGS, HostLimits.maxLogs() / 2));
-    requireSpace(bytes + newestImage.unreservedBytes());
-  }
-
   @Override
   public void close() {
     // The driver frees each log buffer.
   }
 
-  private ReservedLog wrap(final long correlationId, final RawLog sparse) throws IOException {
-    final Runnable release =
-        () -> {
-          OPEN_LOGS.decrementAndGet();
-          onFreed.accept(correlationId);
-        };
+  private ReservedLog wrap(final RawLog sparse) throws IOException {
     try {
-      final ReservedLog log = new ReservedLog(sparse, release, this::reportFull, this::free);
+      final ReservedLog log =
+          new ReservedLog(sparse, OPEN_LOGS::decrementAndGet, this::reportFull, this::free);
       OPEN_LOGS.incrementAndGet();
       return log;
     } catch (final IOException e) {
@@ -171,8 +155,8 @@ final class ReservingLogFactory implements LogFactory {
     }
   }
 
-  private static void requireDescriptors(final int headroomLogs) {
-    if (OPEN_LOGS.get() + headroomLogs >= HostLimits.maxLogs()) {
+  private static void requireDescriptors() {
+    if (OPEN_LOGS.get() >= HostLimits.maxLogs()) {
       throw rejection(HostLimits.outOfDescriptors());
     }
   }

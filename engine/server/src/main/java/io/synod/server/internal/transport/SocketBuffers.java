@@ -6,7 +6,7 @@ import java.net.StandardSocketOptions;
 import java.nio.channels.DatagramChannel;
 
 /** Finds out how large the operating system allows a UDP socket's buffers to be. */
-public final class SocketBuffers {
+final class SocketBuffers {
   private SocketBuffers() {}
 
   /**

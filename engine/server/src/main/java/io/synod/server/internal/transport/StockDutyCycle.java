@@ -3,7 +3,7 @@ package io.synod.server.internal.transport;
 import org.agrona.concurrent.AgentInvoker;
 
 /** Invokes the media driver and the client conductor through Aeron's public API only. */
-public final class StockDutyCycle implements DriverDutyCycle {
+final class StockDutyCycle implements DriverDutyCycle {
   private final AgentInvoker driver;
   private final AgentInvoker conductor;
   private final int maxResponses;

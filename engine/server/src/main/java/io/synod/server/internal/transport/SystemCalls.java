@@ -12,13 +12,16 @@ final class SystemCalls {
 
   static final int NO_DESCRIPTOR = -1;
 
-  /** Addresses are passed as numbers, so that a call allocates nothing. */
+  /**
+   * Addresses are passed as numbers, so that a call allocates nothing. JNR passes a sixth argument
+   * wrongly on x86-64, which rules out {@code recvfrom}.
+   */
   public interface Libc {
     @IgnoreError
     long syscall(long number, long first, long last, long flags);
 
     @IgnoreError
-    long recvfrom(int socket, long buffer, long length, int flags, long source, long sourceLength);
+    long recvmsg(int socket, long message, int flags);
   }
 
   private SystemCalls() {}

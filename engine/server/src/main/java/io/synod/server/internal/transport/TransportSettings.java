@@ -7,6 +7,7 @@ import io.synod.paxos.internal.Member;
 import io.synod.server.common.DriverMode;
 import io.synod.server.common.IdleStrategyType;
 import io.synod.server.internal.config.HostNames;
+import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.wire.MessageKind;
 import io.synod.server.internal.wire.WireConfig;
 import java.nio.file.Path;
@@ -20,9 +21,8 @@ import java.util.List;
  * @param aeronDirectory the media driver's directory, or null for a private one in shared memory.
  * @param driverIdle the idle strategy of the media driver's own threads.
  * @param termBytes the term length of the streams that carry values.
- * @param maxSenders the maximum number of senders on one stream, authenticated or not.
  * @param crashHints whether the loss of a connection to a peer counts as a sign of its crash.
- * @param isSealed whether the node uses TLS, and therefore seals its datagrams.
+ * @param isSealed whether the node seals its datagrams.
  */
 public record TransportSettings(
     long clusterId,
@@ -40,7 +40,6 @@ public record TransportSettings(
     int mtuBytes,
     int termBytes,
     int maxValueBytes,
-    int maxSenders,
     boolean crashHints,
     boolean isSealed,
     Limits limits) {
@@ -58,9 +57,6 @@ public record TransportSettings(
    *     A working link is checked at five times this interval.
    * @param rejoinMs how long a stream may wait for a lost datagram before this node rejoins it at
    *     the sender's position.
-   * @param maxCountersBytes limits the buffer of the driver's counters. Their labels take four
-   *     times as much.
-   * @param otherBytes the space that the driver's own files and the streams of clients need.
    * @param keyDatagrams the number of datagrams after which a key is replaced.
    * @param keyMs the time after which a key is replaced.
    */
@@ -72,8 +68,6 @@ public record TransportSettings(
       long clientLivenessMs,
       long reopenMs,
       long rejoinMs,
-      int maxCountersBytes,
-      long otherBytes,
       long keyDatagrams,
       long keyMs) {
     /** With the default MTU, this is just below the 2^34.5 blocks that TLS 1.3 allows one key. */
@@ -81,35 +75,11 @@ public record TransportSettings(
 
     private static final long KEY_MS = 3_600_000;
 
-    /** Leaves space for about 64 clients with default settings. */
     public static final Limits DEFAULT =
-        new Limits(
-            1 << 20,
-            2 << 20,
-            2 << 20,
-            2_000,
-            60_000,
-            1_000,
-            3_000,
-            Integer.MAX_VALUE,
-            320L << 20,
-            KEY_DATAGRAMS,
-            KEY_MS);
+        new Limits(1 << 20, 2 << 20, 2 << 20, 2_000, 60_000, 1_000, 3_000, KEY_DATAGRAMS, KEY_MS);
 
-    /** Leaves space for about three clients, and has Aeron's minimum of 8,192 counters. */
     public static final Limits SMALL =
-        new Limits(
-            256 << 10,
-            2 << 20,
-            2 << 20,
-            2_000,
-            60_000,
-            1_000,
-            3_000,
-            1 << 20,
-            24L << 20,
-            KEY_DATAGRAMS,
-            KEY_MS);
+        new Limits(256 << 10, 2 << 20, 2 << 20, 2_000, 60_000, 1_000, 3_000, KEY_DATAGRAMS, KEY_MS);
   }
 
   /** The settings of the encoder and the decoder. */
@@ -126,5 +96,10 @@ public record TransportSettings(
   /** The length of the longest message with a value. */
   int longestMessageBytes() {
     return maxValueBytes + MessageKind.MAX_VALUE_HEAD;
+  }
+
+  /** The number of bytes by which Aeron's datagrams must be shorter than those on the wire. */
+  int sealBytes() {
+    return isSealed ? NodeSettings.SEAL_LENGTH : 0;
   }
 }

@@ -1,10 +1,11 @@
 package io.synod.server.internal.transport;
 
-import io.aeron.Subscription;
 import io.aeron.driver.MediaDriver;
-import io.aeron.logbuffer.ControlledFragmentHandler;
+import io.aeron.driver.Sender;
 import java.util.concurrent.TimeUnit;
 import org.agrona.ErrorHandler;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.AgentInvoker;
 
 /**
  * Runs a media driver in invoker mode with less work per cycle than its stock duty cycle.
@@ -46,7 +47,8 @@ final class TunedDutyCycle implements DriverDutyCycle {
   private static final long MAX_FULL_CYCLES_NS = TimeUnit.MICROSECONDS.toNanos(50);
 
   private final TunedSockets sockets;
-  private final SelectiveDriver driver;
+  private final AgentInvoker driver;
+  private final Agent sender;
   private final StockDutyCycle conductor;
   private final ErrorHandler errors;
   private boolean hasMoreWork;
@@ -59,8 +61,10 @@ final class TunedDutyCycle implements DriverDutyCycle {
   private boolean isQuiet;
 
   TunedDutyCycle(
-      final MediaDriver driver, final TunedSockets sockets, final StockDutyCycle conductor) {
-    this.driver = new SelectiveDriver(driver, sockets.guard());
+      final MediaDriver driver, final TunedSockets sockets, final StockDutyCycle conductor)
+      throws ReflectiveOperationException {
+    this.driver = driver.sharedAgentInvoker();
+    sender = DriverAccess.part(this.driver.agent(), Sender.class);
     this.sockets = sockets;
     this.conductor = conductor;
     DriverAccess.reuseIterators(driver.sharedAgentInvoker().agent());
@@ -94,7 +98,7 @@ final class TunedDutyCycle implements DriverDutyCycle {
     try {
       final long startNs = System.nanoTime();
       do {
-        final int sent = driver.send();
+        final int sent = sender.doWork();
         bytes += sent;
         hasMoreWork = sent > 0;
       } while (hasMoreWork && System.nanoTime() - startNs < MAX_SEND_NS);
@@ -103,12 +107,6 @@ final class TunedDutyCycle implements DriverDutyCycle {
     } finally {
       sockets.pollStatusMessages(true);
     }
-  }
-
-  @Override
-  public int poll(
-      final Subscription subscription, final ControlledFragmentHandler handler, final int limit) {
-    return driver.poll(subscription, handler, limit);
   }
 
   @Override
@@ -128,7 +126,7 @@ final class TunedDutyCycle implements DriverDutyCycle {
     fullCycleNs = nowNs;
     int work = 0;
     do {
-      hasMoreWork = driver.doWork() > 0;
+      hasMoreWork = driver.invoke() > 0;
       work += hasMoreWork ? 1 : 0;
     } while (hasMoreWork && System.nanoTime() - startNs < MAX_FULL_CYCLES_NS);
     final int responses = conductor.doWork(nowNs, false);

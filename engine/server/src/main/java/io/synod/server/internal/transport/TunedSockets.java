@@ -6,13 +6,11 @@ import io.aeron.driver.Configuration;
 import io.aeron.driver.DataPacketDispatcher;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.media.UdpChannel;
-import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.BufferUtil;
 import org.agrona.ErrorHandler;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 
 /**
@@ -33,17 +31,11 @@ final class TunedSockets {
   private final List<PolledReceiveEndpoint> receivers = new ArrayList<>();
   private final ByteBuffer bytes =
       BufferUtil.allocateDirectAligned(Configuration.MAX_UDP_PAYLOAD_LENGTH, CACHE_LINE_LENGTH);
-  private final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
   private final DriverGuard guard;
   private boolean pollsStatusMessages = true;
-  private String preferredChannel = "";
 
   TunedSockets(final DriverGuard guard) {
     this.guard = guard;
-  }
-
-  DriverGuard guard() {
-    return guard;
   }
 
   SendEndpoint newSendEndpoint(
@@ -57,12 +49,6 @@ final class TunedSockets {
       final AtomicCounter status,
       final MediaDriver.Context context) {
     return new PolledReceiveEndpoint(channel, dispatcher, status, context);
-  }
-
-  /** See {@link DriverTuning#prefer}. */
-  void prefer(final String channel) {
-    preferredChannel = channel;
-    receivers.forEach(PolledReceiveEndpoint::updateStandby);
   }
 
   /** Sets whether the sender reads status messages, which costs a system call per socket. */
@@ -80,10 +66,7 @@ final class TunedSockets {
     int length = 0;
     for (int i = 0; i < receivers.size(); i++) {
       final PolledReceiveEndpoint receiver = receivers.get(i);
-      boolean mayHaveMore =
-          isAfterFullCycle
-              ? receiver.policy.hasFound()
-              : !receiver.isStandby && receiver.policy.isDue();
+      boolean mayHaveMore = isAfterFullCycle ? receiver.policy.hasFound() : receiver.policy.isDue();
       for (int reads = 0; mayHaveMore && reads < MAX_READS && read(receiver); reads++) {
         length += bytes.position();
         mayHaveMore =
@@ -96,42 +79,24 @@ final class TunedSockets {
   /** Reads one datagram; as in the driver, an exception affects only that datagram. */
   private boolean read(final PolledReceiveEndpoint receiver) {
     try {
-      return readAndDispatch(receiver);
+      return receiver.readOne(bytes);
     } catch (final RuntimeException e) {
       receiver.errors.onError(e);
       return true;
     }
   }
 
-  /** Reads one datagram and dispatches it as the driver does. */
-  private boolean readAndDispatch(final PolledReceiveEndpoint receiver) {
-    final InetSocketAddress source = receiver.receive(bytes);
-    if (source == null) {
-      return false;
-    }
-    receiver.dispatch(buffer, bytes.position(), source);
-    return true;
-  }
-
   private final class PolledReceiveEndpoint extends ReceiveEndpoint {
     private final SocketPollPolicy policy = new SocketPollPolicy(DATA_IDLE_POLLS, DATA_STRIDE);
     private final ErrorHandler errors;
-    private boolean isStandby;
 
     PolledReceiveEndpoint(
         final UdpChannel channel,
         final DataPacketDispatcher dispatcher,
         final AtomicCounter status,
         final MediaDriver.Context context) {
-      super(channel, dispatcher, status, context, guard);
+      super(channel, dispatcher, status, context, guard, 1);
       errors = context.errorHandler();
-      updateStandby();
-    }
-
-    private void updateStandby() {
-      isStandby =
-          udpChannel.isResponseControlMode()
-              && !udpChannel.originalUriString().equals(preferredChannel);
     }
 
     @Override
@@ -147,10 +112,10 @@ final class TunedSockets {
     }
 
     @Override
-    public InetSocketAddress receive(final ByteBuffer buffer) {
-      final InetSocketAddress source = super.receive(buffer);
-      policy.onPolled(source == null);
-      return source;
+    boolean readOne(final ByteBuffer buffer) {
+      final boolean hasRead = super.readOne(buffer);
+      policy.onPolled(!hasRead);
+      return hasRead;
     }
   }
 }

@@ -100,14 +100,14 @@ class AeronRuntimeTest {
   }
 
   @Test
-  void shouldWarnAndKeepTryingWhileThePortForAPeerIsTaken() throws IOException {
+  void shouldWarnAndKeepTryingWhileThePortIsTaken() throws IOException {
     final int port = TestPorts.reserve(4);
     try (TestCluster cluster =
         new TestCluster(2, s -> s.rejoinMs(60).address(1, new Endpoint("127.0.0.1", port)))) {
       try (DatagramChannel taker = DatagramChannel.open()) {
-        taker.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port + 3));
+        taker.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         final TestCluster.Node node = cluster.start(1, 1, new RecordingHandler());
-        final String expected = "from node 2, and keeps trying: endpoint=127.0.0.1:" + (port + 3);
+        final String expected = "from node 2, and keeps trying: endpoint=127.0.0.1:" + port;
         cluster.await(
             "the port is reported", () -> node.listener().warnings().toString().contains(expected));
         assertTrue(node.transport().warnings().toString().contains(expected));

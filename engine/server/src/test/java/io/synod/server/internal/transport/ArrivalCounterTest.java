@@ -32,13 +32,13 @@ class ArrivalCounterTest {
       assertEquals(3, counts.dropped(reason));
     }
     assertEquals(2 * DropReason.values().length, listener.warnings().size());
-    assertWarned("invalid checksum", "the endpoint for node 1");
-    assertWarned("invalid checksum", "the endpoint for node 3");
-    assertWarned("clusterId=78, this node's is 77", "the endpoint for node 1");
-    assertWarned("settings differ", "the endpoint for node 3");
-    assertWarned("nodeId=78", "the endpoint for node 1");
-    assertWarned("schema version 78", "the endpoint for node 1");
-    assertWarned("malformed message", "the endpoint for node 1");
+    assertWarned("invalid checksum", "the stream of node 1");
+    assertWarned("invalid checksum", "the stream of node 3");
+    assertWarned("clusterId=78, this node's is 77", "the stream of node 1");
+    assertWarned("settings differ", "the stream of node 3");
+    assertWarned("nodeId=78", "the stream of node 1");
+    assertWarned("schema version 78", "the stream of node 1");
+    assertWarned("malformed message", "the stream of node 1");
   }
 
   @Test

@@ -41,7 +41,7 @@ class BrokenNetworkTest {
   private static final long BALLOT = TestCluster.BALLOT;
   private static final long CHECK_INTERVAL_MS = 20;
   private static final int VALUE_BYTES = 2_000;
-  private static final int PORTS = 4;
+  private static final int PORTS = 1;
 
   private final UnsafeBuffer value = new UnsafeBuffer(PeerTransportTest.random(VALUE_BYTES));
   private final int outsidePort = TestPorts.reserve(PORTS);
@@ -234,7 +234,7 @@ class BrokenNetworkTest {
     final DataHeaderFlyweight header = new DataHeaderFlyweight(bytes);
     return bytes.remaining() > DataHeaderFlyweight.HEADER_LENGTH
         && header.headerType() == HeaderFlyweight.HDR_TYPE_DATA
-        && header.streamId() == PeerStream.BROADCAST.id();
+        && StreamIds.is(header.streamId(), PeerStream.BROADCAST);
   }
 
   private static TestCluster cluster(final int size, final Consumer<TestSettings> tuning) {

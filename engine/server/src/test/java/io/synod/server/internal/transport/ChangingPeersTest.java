@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.codec.internal.frame.DropReason;
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.ClusterTerms;
 import io.synod.paxos.internal.Configuration;
@@ -61,11 +60,12 @@ class ChangingPeersTest {
       first.reconfigure(next(server(1, 0, 0), server(2, 1, 1), server(5, 3, 3)));
       cluster.join(5, 1, latest);
       exchange(cluster, 1, 5);
+      final long unknown = first.runtime().dropped(DatagramDrop.UNKNOWN_SOURCE);
       cluster.await(
           "the previous owner is dropped",
           () -> {
             cluster.node(4).peers().reject(1, TestCluster.BALLOT, TestCluster.BALLOT);
-            return first.counts().dropped(DropReason.UNKNOWN_SENDER) > 0;
+            return first.runtime().dropped(DatagramDrop.UNKNOWN_SOURCE) > unknown;
           });
       assertTrue(first.events().stream().noneMatch(event -> event.startsWith("reject")));
 
@@ -79,7 +79,7 @@ class ChangingPeersTest {
   void shouldWarnAboutAPeerWhosePortIsOutOfRange() {
     try (TestCluster cluster = new TestCluster(1, s -> {})) {
       final TestCluster.Node node = cluster.join(1, 1, latest);
-      node.reconfigure(next(server(1, 0, 0), server(2, 1, 1).withAddress("127.0.0.1:65535")));
+      node.reconfigure(next(server(1, 0, 0), server(2, 1, 1).withAddress("127.0.0.1:65536")));
 
       assertTrue(node.transport().warnings().get(0).startsWith("cannot connect to node 2"));
       assertFalse(node.peers().reject(2, TestCluster.BALLOT, TestCluster.BALLOT));

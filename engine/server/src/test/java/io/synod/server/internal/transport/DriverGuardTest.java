@@ -1,8 +1,5 @@
 package io.synod.server.internal.transport;
 
-import static io.aeron.protocol.HeaderFlyweight.HDR_TYPE_DATA;
-import static io.aeron.protocol.HeaderFlyweight.HDR_TYPE_RTTM;
-import static io.aeron.protocol.HeaderFlyweight.HDR_TYPE_SETUP;
 import static io.aeron.protocol.HeaderFlyweight.HDR_TYPE_SM;
 import static io.synod.server.internal.transport.DatagramDrop.DUPLICATE;
 import static io.synod.server.internal.transport.DatagramDrop.MALFORMED;
@@ -10,7 +7,6 @@ import static io.synod.server.internal.transport.DatagramDrop.OVERLAPPING;
 import static io.synod.server.internal.transport.DatagramDrop.OVER_LIMIT;
 import static io.synod.server.internal.transport.DatagramDrop.UNKNOWN_SOURCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.Aeron;
@@ -47,12 +43,9 @@ class DriverGuardTest {
   private static final int STREAM = 7;
   private static final int TERM_ID = 100;
   private static final int TERM = 64 * 1024;
-  private static final int MAX_UNAUTHENTICATED = 16;
-  private static final int MAX_BYTES = 8 * 1024;
   private static final RawFrames FRAMES = new RawFrames(5000, STREAM, TERM_ID);
 
-  private final DriverGuard guard =
-      new DriverGuard(new StreamLimits(TERM, 64, MAX_UNAUTHENTICATED, MAX_BYTES, 0));
+  private final DriverGuard guard = new DriverGuard(TERM, null);
 
   /** The driver's clock is ahead of the system's by this much. */
   private final AtomicLong skippedNs = new AtomicLong();
@@ -142,19 +135,6 @@ class DriverGuardTest {
   }
 
   @Test
-  void shouldBoundAStreamUntilItIsTrusted() {
-    launch(ThreadingMode.INVOKER);
-    assertDropped(OVER_LIMIT, FRAMES.setup(256 << 20));
-    connect();
-    assertDropped(OVER_LIMIT, FRAMES.padding(TERM_ID, 0, MAX_BYTES + 32));
-    assertDropped(OVER_LIMIT, FRAMES.heartbeat(TERM_ID, MAX_BYTES + 32));
-    guard.trust(subscription.imageAtIndex(0));
-    send(FRAMES.padding(TERM_ID, 0, MAX_BYTES + 32));
-    send(FRAMES.data(MAX_BYTES + 32, 64));
-    await(() -> fragments.size() == 1);
-  }
-
-  @Test
   void shouldResetAStreamThatAForgedFrameHasPoisoned() {
     launch(ThreadingMode.INVOKER);
     connect();
@@ -175,41 +155,17 @@ class DriverGuardTest {
   }
 
   @Test
-  void shouldAdmitARealSenderDuringAFloodOfStreams() {
+  void shouldLimitTheStreamsOfOneIdAndTheirTerms() {
     launch(ThreadingMode.INVOKER);
-    final long startNs = System.nanoTime();
-    int replies = 0;
-    for (int session = 1; session <= 2000; session++) {
-      final RawFrames frames = new RawFrames(session, STREAM, TERM_ID);
-      send(frames.setup(TERM));
-      send(new RawFrames(-session, STREAM, TERM_ID).heartbeat(TERM_ID, 0));
-      driver.sharedAgentInvoker().invoke();
-      driver.sharedAgentInvoker().invoke();
-      replies += receive().size();
+    assertDropped(OVER_LIMIT, FRAMES.setup(2 * TERM));
+    assertDropped(UNKNOWN_SOURCE, new RawFrames(1, STREAM + 1, TERM_ID).setup(TERM));
+    for (int session = 1; session <= InboundStreams.MAX_STREAMS; session++) {
+      final int count = session;
+      send(new RawFrames(session, STREAM, TERM_ID).setup(TERM));
+      await(() -> subscription.imageCount() == count);
     }
-    final long intervals = (System.nanoTime() - startNs) / ReplyLimiter.INTERVAL_NS;
-    assertTrue(replies <= 2 * ReplyLimiter.BURST + 3 * intervals + 16, "replies: " + replies);
-    await(() -> subscription.imageCount() >= 4);
-    assertEquals(4, subscription.imageCount());
 
-    // A flooder that answers the challenges still gets only its share.
-    final DatagramChannel flooder = open();
-    final long refusedBefore = guard.dropped(OVER_LIMIT);
-    for (int session = 3000; session < 3000 + 2 * MAX_UNAUTHENTICATED; session++) {
-      send(flooder, new RawFrames(session, STREAM, TERM_ID).setup(TERM));
-      drive();
-      receive(flooder).stream()
-          .filter(datagram -> RawFrames.type(datagram) == HDR_TYPE_RTTM)
-          .forEach(challenge -> send(flooder, echo(challenge)));
-      drive();
-    }
-    assertTrue(guard.dropped(OVER_LIMIT) > refusedBefore);
-    assertTrue(subscription.imageCount() <= MAX_UNAUTHENTICATED / 2);
-
-    final ExclusivePublication real =
-        aeron.addExclusivePublication("aeron:udp?term-length=64k|endpoint=" + endpoint(), STREAM);
-    await(() -> real.offer(new UnsafeBuffer(new byte[8])) > 0);
-    await(() -> fragments.contains(8));
+    assertDropped(OVER_LIMIT, FRAMES.setup(TERM));
   }
 
   @ParameterizedTest
@@ -224,7 +180,7 @@ class DriverGuardTest {
     target = address(publication.localSocketAddresses().get(0));
     final int termId = publication.initialTermId();
     final RawFrames frames = new RawFrames(publication.sessionId(), STREAM, termId);
-    assertDropped(UNKNOWN_SOURCE, frames.nak(termId, 0, 64));
+    assertDropped(UNKNOWN_SOURCE, new RawFrames(1, STREAM, termId).nak(termId, 0, 64));
     send(frames.status(termId, 0, 4096, 1));
     final UnsafeBuffer payload = new UnsafeBuffer(new byte[96]);
     payload.putInt(0, Integer.MAX_VALUE);
@@ -238,39 +194,10 @@ class DriverGuardTest {
     assertDropped(MALFORMED, frames.status(termId, 4096, 4096, 1));
     assertDropped(MALFORMED, frames.status(termId, 0, 4096, 1).limit(20));
     assertDropped(MALFORMED, frames.data(0, 64));
-    assertDropped(UNKNOWN_SOURCE, frames.error(2, 8));
+    assertDropped(MALFORMED, frames.error(1, Integer.MAX_VALUE));
     send(frames.nak(termId, 0, 1024));
     await(() -> receive().stream().anyMatch(datagram -> datagram.limit() == 128));
-    // The receiver restarts under a new id, and then rejects the stream.
-    send(frames.status(termId, 0, 4096, 3));
-    send(frames.error(3, Integer.MAX_VALUE));
-    await(() -> !publication.isConnected());
     assertEquals(List.of(), errors);
-  }
-
-  @Test
-  void shouldSendAMultiDestinationStreamOnlyToAddressesThatAnswerAChallenge() {
-    launch(ThreadingMode.INVOKER);
-    final ExclusivePublication publication =
-        aeron.addExclusivePublication(
-            "aeron:udp?term-length=64k|control-mode=dynamic|control=127.0.0.1:27950", STREAM);
-    target = address("127.0.0.1:27950");
-    final int termId = publication.initialTermId();
-    final RawFrames frames = new RawFrames(publication.sessionId(), STREAM, termId);
-    send(new RawFrames(0, 0, 0).setupRequest());
-    send(frames.status(termId, 0, 4096, 1));
-    final List<ByteBuffer> replies = new ArrayList<>();
-    await(() -> replies.addAll(receive()) && replies.size() >= 2);
-    skippedNs.addAndGet(TimeUnit.MILLISECONDS.toNanos(500));
-    drive();
-    replies.addAll(receive());
-    assertEquals(
-        List.of(HDR_TYPE_SETUP, HDR_TYPE_RTTM), replies.stream().map(RawFrames::type).toList());
-    assertFalse(publication.isConnected());
-
-    send(echo(replies.get(1)));
-    await(() -> publication.offer(new UnsafeBuffer(new byte[8])) > 0);
-    await(() -> receive().stream().anyMatch(datagram -> RawFrames.type(datagram) == HDR_TYPE_DATA));
   }
 
   /** The driver's own NAKs are delayed for longer than the test runs. */
@@ -279,8 +206,7 @@ class DriverGuardTest {
     launch(ThreadingMode.INVOKER, "|nak-delay=3600s");
     connect();
     send(FRAMES.data(0, 64));
-    assertEquals(List.of(), naksAfter(FRAMES.data(128, 64)));
-    guard.trust(subscription.imageAtIndex(0));
+    assertEquals(List.of(FRAMES.nak(TERM_ID, 64, 64)), naksAfter(FRAMES.data(128, 64)));
 
     final List<Integer> counts = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
@@ -289,7 +215,7 @@ class DriverGuardTest {
       counts.add(naks.size());
     }
 
-    assertEquals(List.of(1, 1, 0, 1, 0, 0, 0, 1), counts);
+    assertEquals(List.of(1, 0, 1, 0, 0, 0, 1, 0), counts);
     assertEquals(List.of(FRAMES.nak(TERM_ID, 192, 128)), naksAfter(FRAMES.data(64, 64)));
     assertEquals(List.of(), naksAfter(FRAMES.data(192, 64)));
     assertEquals(List.of(), naksAfter(FRAMES.data(256, 64)));
@@ -324,9 +250,7 @@ class DriverGuardTest {
             .receiverIdleStrategy(new SleepingMillisIdleStrategy())
             .conductorIdleStrategy(new SleepingMillisIdleStrategy())
             .errorHandler(errors::add);
-    driver =
-        DriverGuard.launch(
-            new DriverTuning(guard, true).configure(GuardedSockets.configure(guard, context)));
+    driver = DriverGuard.launch(new DriverTuning(guard, true).configure(guard.configure(context)));
     aeron =
         Aeron.connect(
             new Aeron.Context()
@@ -414,10 +338,6 @@ class DriverGuardTest {
     } catch (final IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  private static ByteBuffer echo(final ByteBuffer challenge) {
-    return challenge.put(HeaderFlyweight.FLAGS_FIELD_OFFSET, (byte) 0);
   }
 
   private static InetSocketAddress address(final String endpoint) {

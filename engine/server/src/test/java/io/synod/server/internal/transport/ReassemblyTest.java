@@ -46,7 +46,7 @@ class ReassemblyTest {
             handler,
             handler,
             counts);
-    reassembly = new Reassembly(0, message.length, new UnsafeBuffer(0, 0), DriverGuard.external());
+    reassembly = new Reassembly(0, message.length, new UnsafeBuffer(0, 0));
     reassembly.deliverTo(decoder);
   }
 
@@ -116,7 +116,7 @@ class ReassemblyTest {
 
   @Test
   void shouldKeepTheFailureWhenTheDecoderFails() {
-    reassembly = new Reassembly(0, message.length, new UnsafeBuffer(0, 0), DriverGuard.external());
+    reassembly = new Reassembly(0, message.length, new UnsafeBuffer(0, 0));
     reassembly.deliverTo(null);
     fragment(1, (byte) (BEGIN | END), 0, message.length);
     assertThrows(NullPointerException.class, reassembly::throwFailure);

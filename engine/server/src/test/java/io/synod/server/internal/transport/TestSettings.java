@@ -16,7 +16,6 @@ import java.util.Map;
 /** Builds transport settings with small buffers, including values that no node setting offers. */
 final class TestSettings {
   private static final int CONTROL_TERM_BYTES = 1 << 18;
-  private static final int MAX_SENDERS = 4_096;
 
   private final int nodeId;
   private final Configuration configuration;
@@ -147,7 +146,6 @@ final class TestSettings {
         NodeSettings.MTU.defaultValue().intValue(),
         termBytes,
         maxValueBytes,
-        MAX_SENDERS,
         true,
         tls != null,
         new Limits(
@@ -158,8 +156,6 @@ final class TestSettings {
             clientLivenessMs,
             reopenMs,
             rejoinMs,
-            Limits.DEFAULT.maxCountersBytes(),
-            Limits.DEFAULT.otherBytes(),
             keyDatagrams,
             keyMs));
   }

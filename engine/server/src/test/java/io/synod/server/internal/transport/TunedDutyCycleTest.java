@@ -1,7 +1,6 @@
 package io.synod.server.internal.transport;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -43,13 +42,14 @@ class TunedDutyCycleTest implements Agent {
   private int received;
 
   @BeforeEach
-  void connect(@TempDir final Path directory) {
+  void connect(@TempDir final Path directory) throws ReflectiveOperationException {
     // This bypasses DriverTuning, so that the test also runs if the tuning is switched off.
-    final DriverGuard guard = new DriverGuard(StreamLimits.NONE);
+    final DriverGuard guard = new DriverGuard(1 << 20, null);
     final TunedSockets sockets = new TunedSockets(guard);
     driver =
         MediaDriver.launch(
-            GuardedSockets.configure(guard, new MediaDriver.Context())
+            guard
+                .configure(new MediaDriver.Context())
                 .threadingMode(ThreadingMode.INVOKER)
                 .sendToStatusMessagePollRatio(1)
                 .sendChannelEndpointSupplier(sockets::newSendEndpoint)
@@ -77,11 +77,6 @@ class TunedDutyCycleTest implements Agent {
   @AfterEach
   void close() {
     CloseHelper.closeAll(aeron, driver);
-  }
-
-  @Test
-  void shouldFindTheSenderOfThisVersionOfAeron() {
-    assertInstanceOf(Sender.class, DriverAccess.senderOf(driver.sharedAgentInvoker().agent()));
   }
 
   /**

@@ -264,8 +264,7 @@ class PeerDecoderTest {
       assertTrue(counts.received(kind) > 0, kind + " never passed: seed=" + seed);
     }
     // The checksums are correct, and signatures are verified before this stage.
-    final Set<DropReason> others =
-        EnumSet.of(DropReason.CORRUPTED, DropReason.FORGED, DropReason.REPLAYED);
+    final Set<DropReason> others = EnumSet.of(DropReason.CORRUPTED);
     for (final DropReason reason : DropReason.values()) {
       assertEquals(!others.contains(reason), counts.dropped(reason) > 0, reason + ": seed=" + seed);
     }

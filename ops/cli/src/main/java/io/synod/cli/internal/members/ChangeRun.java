@@ -73,7 +73,7 @@ public final class ChangeRun implements AutoCloseable {
         report(finder.describeProblems());
       } else {
         show(leader.membership());
-        final ClusterView result = send(leader.endpoint(), request);
+        final ClusterView result = send(leader, request);
         if (isRefused) {
           return giveUp();
         }
@@ -114,22 +114,22 @@ public final class ChangeRun implements AutoCloseable {
   }
 
   /** Returns null if the request must be repeated. */
-  private ClusterView send(final Endpoint leader, final ChangeRequest request)
+  private ClusterView send(final ClusterView leader, final ChangeRequest request)
       throws InterruptedException {
     try {
-      final JsonObject answer = finder.client().changeMembers(leader, request);
+      final JsonObject answer = finder.client().changeMembers(leader.endpoint(), request);
       if (!answer.has("error")) {
-        return ClusterView.parse(leader, answer);
+        return ClusterView.parse(leader.endpoint(), answer);
       }
       final String error =
-          answer.get("error").getAsString().replace("--join SEED", "--join " + leader);
+          answer.get("error").getAsString().replace("--join SEED", "--join " + leader.seed());
       switch (answer.has("reason") ? answer.get("reason").getAsString() : "") {
         case "not-leader" -> obstacle = error;
         case "outcome-unknown" -> {
           isInDoubt = true;
           report(error);
         }
-        case "not-ready" -> onNotReady(leader, error);
+        case "not-ready" -> onNotReady(leader.endpoint(), error);
         default -> {
           isRefused = true;
           obstacle = error;
@@ -137,7 +137,7 @@ public final class ChangeRun implements AutoCloseable {
       }
     } catch (final IOException e) {
       isInDoubt |= !(e instanceof ConnectException);
-      report(leader + ": " + AdminClient.describe(e));
+      report(leader.endpoint() + ": " + AdminClient.describe(e));
     }
     return null;
   }

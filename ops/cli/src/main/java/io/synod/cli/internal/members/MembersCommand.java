@@ -120,11 +120,7 @@ public final class MembersCommand {
                         "start node %d with: synod node --join %s --address %s --data-dir DIR,"
                             + " plus your application and settings%n",
                         member.id(),
-                        result.membership().members().stream()
-                            .filter(seed -> seed.id() == result.nodeId())
-                            .map(Membership.Member::address)
-                            .findAny()
-                            .orElse("HOST:PORT"),
+                        result.seed(),
                         address));
       }
     }

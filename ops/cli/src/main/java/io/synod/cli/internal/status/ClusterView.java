@@ -66,6 +66,15 @@ public record ClusterView(
     return nodeId == membership.leaderId();
   }
 
+  /** Returns the address through which a new node can join the node that has answered. */
+  public String seed() {
+    return membership.members().stream()
+        .filter(member -> member.id() == nodeId)
+        .map(Membership.Member::address)
+        .findAny()
+        .orElse("SEED");
+  }
+
   /** Returns false if the node's thread is blocked, so that its response is out of date. */
   boolean isCurrent() {
     return !json.has("stale") || !json.get("stale").getAsBoolean();

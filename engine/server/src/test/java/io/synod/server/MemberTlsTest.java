@@ -1,0 +1,158 @@
+package io.synod.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.synod.client.internal.protocol.Endpoint;
+import io.synod.client.internal.tls.Identity.Role;
+import io.synod.client.internal.tls.TestAuthority;
+import io.synod.client.internal.tls.TlsContext;
+import io.synod.server.internal.cipher.KeyOffer;
+import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.control.ControlMessage;
+import io.synod.server.internal.control.ControlMessage.Describe;
+import io.synod.server.internal.control.ControlMessage.Description;
+import io.synod.server.internal.control.ControlMessage.Link;
+import io.synod.server.internal.control.ControlMessage.Unlisted;
+import io.synod.server.internal.control.TestService;
+import io.synod.server.internal.host.InProcessCluster;
+import io.synod.server.internal.host.InProcessCluster.Mode;
+import io.synod.server.internal.host.NodeInternals;
+import io.synod.server.internal.host.NodeRunner;
+import io.synod.server.internal.host.TestPorts;
+import io.synod.server.internal.metrics.Metric;
+import java.io.IOException;
+import java.net.ProtocolException;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real nodes with TLS and without an HTTP server find their way into and out of a cluster. */
+@Tag("slow")
+@Tag("essential")
+@Timeout(180)
+class MemberTlsTest {
+  private static final long CLUSTER_ID = 46;
+
+  private final Map<Integer, Path> certificates = new HashMap<>();
+  private TestAuthority authority;
+  private InProcessCluster cluster;
+
+  @BeforeEach
+  void start(@TempDir final Path directory) {
+    authority = new TestAuthority(directory.resolve("tls"), CLUSTER_ID);
+    cluster =
+        new InProcessCluster(
+            Mode.OWN_THREADS,
+            CLUSTER_ID,
+            directory,
+            TestPorts.reserve(8),
+            2,
+            Collections.nCopies(3, "server"));
+    for (int id = 1; id <= 3; id++) {
+      cluster.launch(
+          id,
+          settings(id, cluster.settings(id)).set("bootstrap", "true").build(),
+          new EchoMachine());
+    }
+    cluster.awaitLeader();
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void shouldAdmitANodeOnlyAfterItIsListed() throws IOException {
+    final NodeConfig joiner = settings(4, cluster.joinSettings(4, 4, 1, 2)).build();
+    assertEquals(
+        new Unlisted(cluster.runner(1).config().fingerprint(), false), ask(4, Describe.ANONYMOUS));
+    cluster.stop(3);
+
+    change(new MembershipChange().addObserver(cluster.endpoint(4)));
+    cluster.launch(4, joiner, new EchoMachine());
+    cluster.await("node 4 is ready", () -> cluster.runner(4).notReadyReason().isEmpty());
+
+    // Node 3 has missed the change, and gives node 4 its keys after it has caught up.
+    cluster.launch(3, settings(3, cluster.settings(3)).build(), new EchoMachine());
+    cluster.await("all are linked", () -> cluster.metric(3, Metric.CRASH_HINT_CONNECTIONS) == 3);
+    assertInstanceOf(Description.class, ask(4, Describe.ANONYMOUS));
+  }
+
+  @Test
+  void shouldTellARemovedNodeNothingButThat() throws IOException {
+    cluster.stop(3);
+    change(new MembershipChange().remove(3));
+    // A further change drops the node from the peers at once.
+    change(new MembershipChange().quorums(1, 2));
+    cluster.await("node 1 has followed", () -> cluster.metric(1, Metric.CONFIGURATION) == 3);
+
+    assertTrue(((Unlisted) ask(3, new Describe(3, cluster.endpoint(3), 1))).isRemoved());
+    final KeyOffer offer = new KeyOffer(1, new byte[KeyOffer.KEY_LENGTH]);
+    assertThrows(ProtocolException.class, () -> ask(3, new Link(3, 1, offer)));
+    assertThrows(ProtocolException.class, () -> ask(3, new Link(2, 1, offer)));
+
+    final NodeRunner removed =
+        cluster.launch(3, settings(3, cluster.settings(3)).build(), new EchoMachine());
+    cluster.awaitResult("the node ends", removed.terminationFuture());
+    assertTrue(removed.removal().startsWith("was removed"));
+  }
+
+  @Test
+  void shouldCutOffAMemberWhoseCertificateIsRevoked() {
+    final int victim = cluster.awaitLeader() % 3 + 1;
+    final String id =
+        HexFormat.of().toHexDigits(TlsContext.of(certificates.get(victim)).own().certificateId());
+
+    change(new MembershipChange().revoke(id));
+
+    cluster.await("it hears no leader", () -> cluster.metric(victim, Metric.LEADER_ID) < 0);
+    cluster.await(
+        "a warning says why",
+        () -> cluster.runner(victim % 3 + 1).warnings().toString().contains("revoked"));
+  }
+
+  @Test
+  void shouldRefuseAnExternalDriverUnlessTheNetworkIsEncrypted() {
+    final NodeConfig.Builder external =
+        settings(1, cluster.settings(1)).set("driver.mode", "external").set("aeron.dir", "driver");
+
+    assertTrue(
+        assertThrows(IllegalArgumentException.class, external::build)
+            .getMessage()
+            .contains("network.encrypted=true"));
+    assertFalse(external.set("network.encrypted", "true").build().sealsDatagrams());
+  }
+
+  private void change(final MembershipChange change) {
+    cluster.change(NodeInternals.request(change));
+  }
+
+  private ControlMessage ask(final int caller, final ControlMessage request) throws IOException {
+    return TestService.ask(
+        Endpoint.parse(cluster.endpoint(1)), TlsContext.of(certificates.get(caller)), request);
+  }
+
+  private NodeConfig.Builder settings(final int id, final Map<String, String> required) {
+    final NodeConfig.Builder builder =
+        NodeConfig.builder().set("profile", "small").set("http.port", "off");
+    required.forEach(builder::set);
+    TestAuthority.settingsOf(
+            certificates.computeIfAbsent(
+                id, place -> authority.issue(Role.MEMBER, cluster.endpoint(place))))
+        .forEach(builder::set);
+    return builder;
+  }
+}
