@@ -54,7 +54,7 @@ public final class CompareCommand implements Callable<Integer> {
       split = ",",
       defaultValue = "steady",
       description =
-          "Any of steady, failover, loss, many-clients, cold-start and fix (default: ${DEFAULT-VALUE}). Only steady covers several setups and --loads, and runs on --hosts. fix measures order-book.")
+          "Any of steady, failover, loss, many-clients, idle-sessions, cold-start and fix (default: ${DEFAULT-VALUE}). Only steady covers several setups and --loads, and runs on --hosts. fix measures order-book.")
   private List<Situation> situations;
 
   @Option(
@@ -64,10 +64,16 @@ public final class CompareCommand implements Callable<Integer> {
   private Integer sessions;
 
   @Option(
+      names = "--idle-sessions",
+      paramLabel = "N",
+      description = "Sessions of idle-sessions (default: 10000; with --quick: 100).")
+  private Integer idleSessions;
+
+  @Option(
       names = "--loss",
       paramLabel = "PERCENT",
       defaultValue = "0.1",
-      description = "Share of the datagrams that loss drops (default: ${DEFAULT-VALUE}).")
+      description = "Share of the packets that loss drops (default: ${DEFAULT-VALUE}).")
   private double lossPercent;
 
   @Option(
@@ -96,9 +102,10 @@ public final class CompareCommand implements Callable<Integer> {
       names = "--systems",
       paramLabel = "NAME",
       split = ",",
-      defaultValue = "aeron-cluster,synod,baseline,transport,journal,order-book,round-trip",
+      defaultValue =
+          "aeron-cluster,synod,synod-tls,baseline,transport,journal,order-book,round-trip",
       description =
-          "Systems under test (default: ${DEFAULT-VALUE}). baseline is plain Aeron. transport adds"
+          "Systems under test (default: ${DEFAULT-VALUE}). synod-tls does not run on --hosts. baseline is plain Aeron. transport adds"
               + " Synod's media driver loop, and runs in the setups that have a target. journal also"
               + " adds Synod's journal. journal and order-book run in the first setup only."
               + " round-trip is one echo over plain Aeron; latencies are also given in multiples of it.")
@@ -235,6 +242,7 @@ public final class CompareCommand implements Callable<Integer> {
     Arguments.checkRange(spec, "--rate", rate == null ? 1 : rate, 1, Pacing.MAX_RATE);
     Arguments.checkRange(spec, "--port", port, Deployment.MIN_PORT, Deployment.MAX_PORT);
     Arguments.checkRange(spec, "--sessions", orDefault(sessions, 100, 1000), 20, 10_000);
+    Arguments.checkRange(spec, "--idle-sessions", orDefault(idleSessions, 100, 10_000), 1, 60_000);
     Arguments.check(
         spec, lossPercent > 0 && lossPercent <= 50, "--loss must be above 0 and at most 50");
     applyHostDefaults();
@@ -295,7 +303,7 @@ public final class CompareCommand implements Callable<Integer> {
 
   private void run(final Report report) throws IOException, InterruptedException {
     if (situations.contains(Situation.LOSS)) {
-      // Fail now if this host cannot drop datagrams, and not after the other situations.
+      // Fail now if this host cannot drop packets, and not after the other situations.
       LossyLoopback.launcher();
     }
     if (hosts != null) {
@@ -350,6 +358,7 @@ public final class CompareCommand implements Callable<Integer> {
             orDefault(duration, Duration.ofSeconds(2), Duration.ofSeconds(5)).toMillis(),
             rate == null ? 0 : rate,
             orDefault(sessions, 100, 1000),
+            orDefault(idleSessions, 100, 10_000),
             lossPercent),
         port,
         tuning,

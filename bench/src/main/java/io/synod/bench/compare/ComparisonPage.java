@@ -47,7 +47,7 @@ final class ComparisonPage {
       Aeron Cluster's archive, catalog and consensus module are 1 instead of 0.
 
       All systems use the same MTU, socket buffers, term lengths and flow control (by the fastest \
-      follower). Every client runs its media driver on its own thread. The baseline and Aeron \
+      follower). Synod's client uses TCP, and the others run a media driver. The baseline and Aeron \
       Cluster use Aeron's standard driver duty cycle, while Synod has its own. An Aeron Cluster node \
       has four polling threads (three if INVOKER) and the other systems have one, which explains \
       much of the difference if cores are scarce. In all systems the yielding idle strategy also \

@@ -6,6 +6,7 @@ import io.synod.bench.baseline.BaselineNode;
 import io.synod.bench.baseline.BaselineSettings;
 import io.synod.cli.internal.process.Hosts;
 import io.synod.cli.internal.process.LoopbackCluster;
+import io.synod.client.ClientContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,9 @@ import java.util.stream.Stream;
  * @param port the first port.
  */
 record Deployment(SystemUnderTest system, Setup setup, Tuning tuning, int port, Hosts hosts) {
+  /** The principal of all clients if there is TLS. */
+  static final String CLIENT = "bench";
+
   static final int MIN_PORT = 1024;
 
   /** Leaves space for the nodes and the FIX gateways. */
@@ -43,6 +47,9 @@ record Deployment(SystemUnderTest system, Setup setup, Tuning tuning, int port, 
         .anyMatch(Objects::isNull)) {
       throw new IllegalArgumentException("a value is missing or unknown");
     }
+    if (system == SystemUnderTest.SYNOD_TLS) {
+      throw new IllegalArgumentException("TLS is measured only on loopback");
+    }
     if (setup.isOneJvm()) {
       throw new IllegalArgumentException("a node cannot run in the agent's JVM");
     }
@@ -57,6 +64,14 @@ record Deployment(SystemUnderTest system, Setup setup, Tuning tuning, int port, 
       throw new IllegalArgumentException(
           name + "=" + value + " must be from " + min + " to " + max);
     }
+  }
+
+  /** Returns a new context for a client of Synod's nodes, whose files are in a directory. */
+  ClientContext client(final Path directory) {
+    final ClientContext client = LoopbackCluster.client(hosts, port);
+    return system == SystemUnderTest.SYNOD_TLS
+        ? client.tls(directory.resolve("client-" + CLIENT))
+        : client;
   }
 
   AeronClusterSettings aeronClusterSettings() {

@@ -5,13 +5,10 @@ import io.synod.bench.aeroncluster.AeronClusterSettings;
 import io.synod.bench.compare.Outcome.Chart;
 import io.synod.bench.compare.Outcome.Style;
 import io.synod.bench.load.Connection;
-import io.synod.bench.load.Idle;
 import io.synod.bench.load.LoadRun;
 import io.synod.bench.load.Pacing;
-import io.synod.bench.load.SynodConnection;
 import io.synod.bench.report.PauseMeter;
 import io.synod.bench.run.WarmUp;
-import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.UserException;
 import io.synod.cli.internal.process.LoopbackCluster;
 import io.synod.cli.internal.status.NodeStatus;
@@ -84,7 +81,9 @@ final class FailoverTrial extends SituationTrial {
 
   @Override
   void measure(final Path directory) throws IOException, InterruptedException {
-    try (LoadRun run = startLoad(system.connection())) {
+    connection = system.connection();
+    try (LoadRun run = start(connection, Pacing.closed(1))) {
+      load = run;
       WarmUp.ofOwnProcesses().await(workload.warmUpMs());
       if (trial.system().isSynod()) {
         // A JVM that has just started keeps the host busy, so the events without a restart go
@@ -98,29 +97,6 @@ final class FailoverTrial extends SituationTrial {
       }
       run.finish("");
     }
-    if (trial.system().isSynod()) {
-      measureSharedDriver();
-    }
-  }
-
-  /** The first client to connect is the scout, and the measured one follows it. */
-  private void measureSharedDriver() throws IOException, InterruptedException {
-    try (Connection scout = new SynodConnection(system.cluster().client());
-        LoadRun scoutLoad =
-            LoadRun.start(scout, trial.source().first(1), Pacing.closed(1), Idle.BACK_OFF)) {
-      scoutLoad.awaitFirstReply();
-      try (Connection other = new SynodConnection(system.cluster().client());
-          LoadRun run = startLoad(other)) {
-        repeat(KILLED + ", shared driver", 1, this::kill);
-        run.finish("");
-      }
-    }
-  }
-
-  private LoadRun startLoad(final Connection measured) {
-    connection = measured;
-    load = start(connection, Pacing.closed(1));
-    return load;
   }
 
   private void repeat(final String name, final int count, final Event event)
@@ -190,8 +166,10 @@ final class FailoverTrial extends SituationTrial {
         return 0;
       }
       try {
-        AdminClient.PLAIN.transferLeadership(
-            system.cluster().endpoint(leader).adminApi(), successor);
+        system
+            .cluster()
+            .admin()
+            .transferLeadership(system.cluster().endpoint(leader).adminApi(), successor);
         return awaitNewLeader(leader);
       } catch (final IOException e) {
         if (attempt == MAX_TRANSFER_ATTEMPTS) {
@@ -251,7 +229,7 @@ final class FailoverTrial extends SituationTrial {
 
   private NodeStatus status(final int id) {
     try {
-      return NodeStatus.of(AdminClient.PLAIN, system.cluster().endpoint(id).adminApi());
+      return NodeStatus.of(system.cluster().admin(), system.cluster().endpoint(id).adminApi());
     } catch (final InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new UserException("interrupted", e);

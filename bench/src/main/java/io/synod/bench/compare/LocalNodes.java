@@ -9,6 +9,7 @@ import io.synod.cli.internal.process.ChildProcess;
 import io.synod.cli.internal.process.LoopbackCluster;
 import io.synod.cli.internal.process.Preflight;
 import io.synod.cli.internal.process.ProcessCluster;
+import io.synod.client.internal.tls.Identity.Role;
 import io.synod.examples.echo.EchoApplication;
 import io.synod.examples.exchange.ExchangeApplication;
 import io.synod.server.NodeContext;
@@ -123,8 +124,14 @@ final class LocalNodes implements Nodes {
     final Map<String, String> settings = new HashMap<>(deployment.synodSettings());
     settings.putAll(overrides);
     final List<String> options = List.of("--application=" + application().name());
-    return new LoopbackCluster(
-        deployment.hosts(), ids, directory, deployment.port(), settings, options);
+    final LoopbackCluster cluster =
+        new LoopbackCluster(
+            deployment.hosts(), ids, directory, deployment.port(), settings, options);
+    if (deployment.system() == SystemUnderTest.SYNOD_TLS) {
+      cluster.useTls();
+      cluster.identity(Role.CLIENT, Deployment.CLIENT);
+    }
+    return cluster;
   }
 
   private ProcessCluster prepareReferences(final List<Integer> ids) throws IOException {

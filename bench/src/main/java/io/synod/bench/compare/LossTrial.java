@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * Measures one command in flight while the kernel drops datagrams at random. Periods with and
- * without loss are interleaved. It runs in a network namespace of its own.
+ * Measures one command in flight while the kernel drops packets at random. Periods with and without
+ * loss are interleaved. It runs in a network namespace of its own.
  */
 final class LossTrial extends SituationTrial {
   private static final int PAIRS = 2;
@@ -63,17 +63,17 @@ final class LossTrial extends SituationTrial {
       throws InterruptedException {
     final long clientProbes = clientProbes();
     final Measurement.Result<Long> result = run(lossPercent, 0, workload.measuredMs());
-    final LossyLoopback.Counts datagrams = network.counts();
+    final LossyLoopback.Counts packets = network.counts();
     final double thousands = Math.max(1, result.report().latencies().getTotalCount()) / 1e3;
     outcome
-        .sample("Commit latency with lost datagrams", row)
+        .sample("Commit latency with lost packets", row)
         .latencies(result.report().latencies())
         .count("commands/s", result.report().perSecond())
         .pauses(result.pauses());
     outcome
         .sample("Traffic per 1,000 commands", row)
-        .count("datagrams", datagrams.sent() / thousands)
-        .ratio("dropped", (double) datagrams.dropped(), thousands)
+        .count("packets", packets.sent() / thousands)
+        .ratio("dropped", (double) packets.dropped(), thousands)
         .ratio("client's probes", (double) (clientProbes() - clientProbes), thousands)
         .ratio("leader's probes", (double) (result.after() - result.before()), thousands);
     return result.report();

@@ -9,7 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Drops random UDP datagrams with nftables, on the loopback interface of a private namespace. */
+/**
+ * Drops random UDP and TCP packets with nftables, on the loopback interface of a private namespace.
+ */
 final class LossyLoopback {
   private static final String RULES =
       """
@@ -19,13 +21,13 @@ final class LossyLoopback {
       delete table inet loss
       add table inet loss
       add chain inet loss in { type filter hook input priority 0; }
-      add rule inet loss in meta l4proto udp counter numgen random mod 1000000 < %d counter drop
+      add rule inet loss in meta l4proto { udp, tcp } counter numgen random mod 1000000 < %d counter drop
       END
       """;
 
   private static final Pattern COUNTER = Pattern.compile("counter packets (\\d+)");
 
-  /** The datagrams that were sent, and those of them that were dropped. */
+  /** The packets that were sent, and those of them that were dropped. */
   record Counts(long sent, long dropped) {}
 
   /**
@@ -36,7 +38,7 @@ final class LossyLoopback {
    */
   LossyLoopback(final String outerNamespace) throws IOException, InterruptedException {
     if (namespace().equals(outerNamespace)) {
-      throw new UserException("datagrams are dropped only in a private network namespace");
+      throw new UserException("packets are dropped only in a private network namespace");
     }
     drop(0);
   }
@@ -49,7 +51,7 @@ final class LossyLoopback {
   /**
    * Returns a command prefix that runs a program in a new network namespace.
    *
-   * @throws UserException if this host cannot drop datagrams there.
+   * @throws UserException if this host cannot drop packets there.
    */
   static List<String> launcher() throws InterruptedException {
     try {
@@ -59,7 +61,7 @@ final class LossyLoopback {
         return checked(List.of("unshare", "--net", "--map-root-user"));
       } catch (final UserException e) {
         throw new UserException(
-            "cannot drop datagrams ("
+            "cannot drop packets ("
                 + e.getMessage()
                 + "): install iproute2 and nftables, and run as root or allow unprivileged user"
                 + " namespaces",

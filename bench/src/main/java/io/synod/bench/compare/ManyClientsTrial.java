@@ -10,7 +10,8 @@ import io.synod.bench.report.PauseMeter;
 import io.synod.bench.run.Measurement;
 import io.synod.bench.run.SessionPool;
 import io.synod.cli.internal.UserException;
-import io.synod.client.ClientContext;
+import io.synod.cli.internal.process.LoopbackCluster;
+import io.synod.server.internal.metrics.Metric;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -27,10 +28,6 @@ final class ManyClientsTrial extends SituationTrial {
   private static final int WINDOW = 256;
   private static final long IDLE_POLL_MS = 100;
   private static final long MAX_SETTLE_MS = 5_000;
-  private static final String SESSION_TIMEOUT = "120s";
-
-  /** The default of a node. The larger value of the other trials would take 3 MiB per session. */
-  private static final String DEFAULT_MAX_REPLY_LENGTH = "16384";
 
   private static final Chart CHART =
       new Chart(
@@ -63,15 +60,8 @@ final class ManyClientsTrial extends SituationTrial {
     // Closed sessions may still count when the next ones connect, so the limits are generous.
     final String limit = Integer.toString(3 * workload.sessions());
     return trial.system().isSynod()
-        ? Map.of(
-            "session.limit",
-            limit,
-            "session.timeout.ms",
-            SESSION_TIMEOUT,
-            "max.reply.length",
-            DEFAULT_MAX_REPLY_LENGTH)
-        : Map.of(
-            "aeron.cluster.max.sessions", limit, "aeron.cluster.session.timeout", SESSION_TIMEOUT);
+        ? Map.of("session.limit", limit)
+        : Map.of("aeron.cluster.max.sessions", limit, "aeron.cluster.session.timeout", "120s");
   }
 
   @Override
@@ -109,6 +99,10 @@ final class ManyClientsTrial extends SituationTrial {
         killedId = system.pollForLeader();
         system.processes().kill(killedId);
         await("reached the next leader", sessions);
+        final int survivor = killedId % LoopbackCluster.NODES + 1;
+        outcome
+            .sample("Sessions that expired during the trial", "")
+            .count("sessions", (double) system.cluster().metric(survivor, Metric.SESSIONS_EXPIRED));
       }
     }
   }
@@ -121,19 +115,20 @@ final class ManyClientsTrial extends SituationTrial {
       return new Sessions(sessions, count, sessions::connectedCount);
     }
     final int length = trial.setup().length();
-    final ClientContext defaults = new ClientContext();
-    final SessionPool pool =
-        new SessionPool(
-            count,
-            Math.max(WINDOW, count),
-            system.cluster()::client,
-            context ->
-                context
-                    .maxCommandLength(length)
-                    .maxInFlightBytes(WINDOW * BitUtil.findNextPositivePowerOfTwo(length))
-                    .keepAliveIntervalMs(defaults.keepAliveIntervalMs())
-                    .leaderTimeoutMs(defaults.leaderTimeoutMs()));
-    return new Sessions(pool.combined(), count, () -> countConnected(pool));
+    // Loading the certificates takes seconds, in which the busy client's session must not expire.
+    try (IdlePoller poller = new IdlePoller(system.connection(), 1, IDLE_POLL_MS)) {
+      final SessionPool pool =
+          new SessionPool(
+              count,
+              Math.max(WINDOW, count),
+              () -> system.cluster().client(Deployment.CLIENT),
+              context ->
+                  context
+                      .maxCommandLength(length)
+                      .maxInFlightBytes(WINDOW * BitUtil.findNextPositivePowerOfTwo(length)));
+      poller.checkFailure();
+      return new Sessions(pool.combined(), count, () -> countConnected(pool));
+    }
   }
 
   private int countConnected(final SessionPool pool) {

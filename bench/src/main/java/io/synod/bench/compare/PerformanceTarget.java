@@ -38,7 +38,16 @@ record PerformanceTarget(
               SystemUnderTest.SYNOD,
               0.85),
           of(Statistic.CPU, WINDOW, SMALL, SystemUnderTest.AERON_CLUSTER, 0.3),
-          of(Statistic.THROUGHPUT, WINDOW, DURABLE, SystemUnderTest.AERON_CLUSTER, 3));
+          of(Statistic.THROUGHPUT, WINDOW, DURABLE, SystemUnderTest.AERON_CLUSTER, 3),
+          withTls(Statistic.P50, 1, 1.15),
+          withTls(Statistic.P999, 1, 1.5),
+          withTls(Statistic.THROUGHPUT, WINDOW, 0.85));
+
+  private static PerformanceTarget withTls(
+      final Statistic statistic, final int load, final double bound) {
+    return new PerformanceTarget(
+        statistic, load, SMALL, SystemUnderTest.SYNOD_TLS, SystemUnderTest.SYNOD, bound);
+  }
 
   private static PerformanceTarget of(
       final Statistic statistic,

@@ -88,6 +88,9 @@ record Plan(
   /** Orders have a fixed length, and the partial systems only serve to explain the targets. */
   private boolean takesPart(
       final SystemUnderTest system, final Situation situation, final Setup setup) {
+    if (system == SystemUnderTest.SYNOD_TLS && !agents.isEmpty()) {
+      return false;
+    }
     if (situation != Situation.STEADY) {
       return situation.systems.contains(system);
     }

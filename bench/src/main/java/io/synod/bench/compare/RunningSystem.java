@@ -10,6 +10,7 @@ import io.synod.cli.internal.process.ProcessCluster;
 import io.synod.client.ClientContext;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.IntPredicate;
 import org.agrona.BitUtil;
@@ -24,11 +25,12 @@ final class RunningSystem implements AutoCloseable {
   private final Connection connection;
 
   /** Connects to nodes that have been started, and takes ownership of them. */
-  RunningSystem(final Deployment deployment, final Nodes nodes, final int window) {
+  RunningSystem(
+      final Deployment deployment, final Nodes nodes, final Path directory, final int window) {
     this.deployment = deployment;
     this.nodes = nodes;
     try {
-      connection = connect(window);
+      connection = connect(directory, window);
     } catch (final RuntimeException e) {
       try (nodes) {
         // A node that has exited explains more than the client's timeout does.
@@ -105,10 +107,10 @@ final class RunningSystem implements AutoCloseable {
     CloseHelper.quietCloseAll(connection, nodes);
   }
 
-  private Connection connect(final int window) {
+  private Connection connect(final Path directory, final int window) {
     return switch (deployment.system()) {
-      case SYNOD, ORDER_BOOK -> {
-        final ClientContext client = LoopbackCluster.client(deployment.hosts(), deployment.port());
+      case SYNOD, SYNOD_TLS, ORDER_BOOK -> {
+        final ClientContext client = deployment.client(directory);
         yield new SynodConnection(
             client.maxInFlightCommands(
                 Math.max(

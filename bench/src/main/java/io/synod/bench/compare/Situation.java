@@ -14,25 +14,36 @@ enum Situation {
       Both systems have Synod's default heartbeat interval and election timeout. A frozen leader \
       gives no crash hint. Synod's target after a kill is at most 0.2 election timeouts.""",
       SystemUnderTest.SYNOD,
+      SystemUnderTest.SYNOD_TLS,
       SystemUnderTest.AERON_CLUSTER),
 
   LOSS(
       "Packet loss",
       """
-      One command is in flight, and the kernel drops datagrams at random in every second period. \
+      One command is in flight, and the kernel drops packets at random in every second period. \
       Synod's targets at 0.1% loss are at most 2 ms added to the p99.9, and at least 0.8 of the \
       throughput.""",
       SystemUnderTest.SYNOD,
+      SystemUnderTest.SYNOD_TLS,
       SystemUnderTest.AERON_CLUSTER),
 
   MANY_CLIENTS(
       "Many clients",
       """
-      Every session has its own two streams. The busy client has its own media driver, and all \
-      other sessions share one. An active session has one command in flight, unless its row says \
+      Each of Synod's sessions has a connection to every node, and the default timeout. Aeron \
+      Cluster's sessions share one media driver. An active session has one command in flight, unless its row says \
       otherwise. The CPU time is that of the leader's whole process.""",
       SystemUnderTest.SYNOD,
+      SystemUnderTest.SYNOD_TLS,
       SystemUnderTest.AERON_CLUSTER),
+
+  IDLE_SESSIONS(
+      "Idle sessions",
+      """
+      One client keeps 256 commands in flight. The idle sessions send only keep-alives, from \
+      further processes on the same host. The target is 0.9 of the throughput.""",
+      SystemUnderTest.SYNOD,
+      SystemUnderTest.SYNOD_TLS),
 
   COLD_START(
       "Cold JVMs",

@@ -31,6 +31,7 @@ import org.HdrHistogram.Histogram;
 /** Turns the samples and the points of all trials of one situation into tables and plots. */
 final class SituationSection {
   private static final String SYNOD = SystemUnderTest.SYNOD.toString();
+  private static final String SYNOD_TLS = SystemUnderTest.SYNOD_TLS.toString();
   private static final String AERON_CLUSTER = SystemUnderTest.AERON_CLUSTER.toString();
 
   private final Situation situation;
@@ -57,7 +58,11 @@ final class SituationSection {
   }
 
   void write(final Report report) throws IOException {
-    report.markdown("## " + situation.title + "\n\n" + situation.method);
+    report.markdown(
+        "## "
+            + (situation == Situation.STEADY ? "The leader's heap" : situation.title)
+            + "\n\n"
+            + situation.method);
     for (final var table : tables.entrySet()) {
       report.markdown("### " + table.getKey() + "\n\n" + table(table.getValue()).toMarkdown());
       final Map<String, Histogram> curves = new LinkedHashMap<>();
@@ -79,10 +84,11 @@ final class SituationSection {
     rows.forEach((row, samples) -> texts.put(row, texts(samples)));
     rows.forEach(
         (row, samples) -> {
-          final List<Sample> reference = rows.get(row.replace(SYNOD, AERON_CLUSTER));
-          if (row.startsWith(SYNOD) && reference != null) {
-            texts.put(
-                row.replace(SYNOD, SYNOD + " / " + AERON_CLUSTER), ratios(samples, reference));
+          final String system = row.startsWith(SYNOD_TLS) ? SYNOD_TLS : SYNOD;
+          final String other = row.startsWith(SYNOD_TLS) ? SYNOD : AERON_CLUSTER;
+          final List<Sample> reference = rows.get(row.replace(system, other));
+          if (row.startsWith(system) && reference != null) {
+            texts.put(row.replace(system, system + " / " + other), ratios(samples, reference));
           }
         });
     texts.values().removeIf(Map::isEmpty);

@@ -55,7 +55,7 @@ abstract class SituationTrial {
         trial.agents().isEmpty()
             ? new LocalNodes(deployment, deployment.nodeIds(), directory, overrides)
             : new RemoteNodes(deployment, trial.agents().clients());
-    try (RunningSystem running = new RunningSystem(deployment, nodes, window())) {
+    try (RunningSystem running = new RunningSystem(deployment, nodes, directory, window())) {
       system = running;
       try {
         measure(directory);

@@ -3,7 +3,10 @@ package io.synod.bench.compare;
 import io.synod.bench.load.CommandSource;
 import io.synod.bench.load.Pacing;
 import io.synod.bench.run.Measurement;
+import io.synod.cli.internal.process.LoopbackCluster;
 import io.synod.server.internal.latency.LatencyStats;
+import io.synod.server.internal.metrics.Metric;
+import java.io.IOException;
 import java.nio.file.Path;
 
 /** Measures the loads of a trial in sequence. */
@@ -14,12 +17,15 @@ final class SteadyTrial extends SituationTrial {
   /** Longer, because the small batches of an open loop may take paths that are not yet compiled. */
   private static final long OPEN_LOOP_SETTLE_MS = 12_000;
 
+  /** A reading of the leader's counters. The collections are those of its whole JVM. */
+  private record Heap(long timeNs, long commands, long bytes, double collections, double seconds) {}
+
   SteadyTrial(final Trial trial) {
     super(trial);
   }
 
   @Override
-  void measure(final Path directory) throws InterruptedException {
+  void measure(final Path directory) throws IOException, InterruptedException {
     if (trial.system().isSynod() && !trial.agents().isEmpty()) {
       // The other systems start their leader on the first host.
       system.pollForLeader("a leader on the first host", id -> id == 1);
@@ -38,11 +44,55 @@ final class SteadyTrial extends SituationTrial {
           workload.ratePerSecond() > 0
               ? workload.ratePerSecond()
               : Math.max(1, Math.round(lastPerSecond / 2));
+      final boolean showsHeap =
+          trial.system().isSynod() && trial.agents().isEmpty() && !trial.setup().isOneJvm();
+      final int leader = showsHeap ? system.pollForLeader() : 0;
+      final Heap before = showsHeap ? heap(leader) : null;
       final LoadResult result =
           measureLoad(source, load, load == Trial.OPEN ? Pacing.open(rate) : Pacing.closed(load));
+      if (showsHeap) {
+        addHeap(load, before, heap(leader));
+      }
       outcome.loads.add(result);
       lastPerSecond = result.perSecond();
     }
+  }
+
+  private Heap heap(final int id) throws IOException, InterruptedException {
+    final LoopbackCluster cluster = system.cluster();
+    final String metrics =
+        cluster
+            .admin()
+            .forward(cluster.endpoint(id).adminApi(), "GET", "/metrics", new byte[0])
+            .body();
+    return new Heap(
+        System.nanoTime(),
+        cluster.metric(id, Metric.COMMANDS_APPLIED),
+        cluster.metric(id, Metric.DUTY_CYCLE_ALLOCATED_BYTES),
+        sum(metrics, "jvm_gc_collection_seconds_count"),
+        sum(metrics, "jvm_gc_collection_seconds_sum"));
+  }
+
+  private static double sum(final String metrics, final String name) {
+    return metrics
+        .lines()
+        .filter(line -> line.startsWith(name))
+        .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+        .sum();
+  }
+
+  private void addHeap(final int load, final Heap before, final Heap after) {
+    final double collections = after.collections - before.collections;
+    outcome
+        .sample(
+            "Allocation on the node's thread, and collections, " + trial.setup(),
+            Trial.describeLoad(load))
+        .ratio(
+            "bytes/command",
+            (double) (after.bytes - before.bytes),
+            (double) (after.commands - before.commands))
+        .ratio("collections/s", collections, (after.timeNs - before.timeNs) / 1e9)
+        .time("mean collection", 1e6 * (after.seconds - before.seconds) / Math.max(1, collections));
   }
 
   private LoadResult measureLoad(final CommandSource source, final int load, final Pacing pacing)

@@ -13,6 +13,9 @@ enum SystemUnderTest {
   AERON_CLUSTER("Aeron Cluster"),
   /** Synod with an echo service. */
   SYNOD("Synod"),
+
+  /** {@link #SYNOD} with TLS and sealed datagrams. It runs only on loopback. */
+  SYNOD_TLS("Synod with TLS"),
   /**
    * The messages of a commit over plain Aeron, without a protocol. It has no log, except that at
    * DURABLE each node syncs every message to a file.
@@ -51,7 +54,7 @@ enum SystemUnderTest {
 
   /** Returns true if the nodes are those of Synod. */
   boolean isSynod() {
-    return this == SYNOD || this == ORDER_BOOK;
+    return this == SYNOD || this == SYNOD_TLS || this == ORDER_BOOK;
   }
 
   /** Returns a new source of commands for this system. */

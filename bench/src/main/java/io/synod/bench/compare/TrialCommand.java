@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Runs one trial in a new JVM, whose JIT compiler has not seen any other system. */
@@ -22,6 +23,7 @@ import picocli.CommandLine.Parameters;
     description = "Runs one trial of synod bench compare.")
 public final class TrialCommand implements Callable<Integer> {
 
+  private static final String TRIAL_FILE = "trial.json";
   private static final String OUTCOME_FILE = "outcome.json";
 
   /** A trial that exceeds these multiples of its warm-up and its duration by this time has hung. */
@@ -39,11 +41,24 @@ public final class TrialCommand implements Callable<Integer> {
       description = "The network namespace of the comparison, if the trial has its own.")
   private String outerNamespace;
 
+  @Option(names = "--hold", description = "Only hold this many idle sessions for a running trial.")
+  private int heldSessions;
+
+  /** Starts a process that holds idle sessions for the trial in a directory. */
+  static ChildProcess holdSessions(final Path directory, final int count) {
+    return ChildProcess.start(
+        "the idle sessions",
+        directory.resolve("idle-sessions.log"),
+        List.of("-XX:+UseSerialGC"),
+        List.of(
+            "bench-trial", directory.resolve(TRIAL_FILE).toString(), "none", "--hold=" + count));
+  }
+
   /** Runs this command as a child process, in a temporary directory below {@code data}. */
   static Outcome fork(final Trial trial, final Path data) throws IOException, InterruptedException {
     final boolean isLossy = trial.situation() == Situation.LOSS;
     try (WorkDirectory directory = WorkDirectory.onIdleDisk(data)) {
-      final Path input = directory.path().resolve("trial.json");
+      final Path input = directory.path().resolve(TRIAL_FILE);
       final Path output = directory.path().resolve(OUTCOME_FILE);
       Json.write(input, trial);
       try (ChildProcess client =
@@ -57,7 +72,10 @@ public final class TrialCommand implements Callable<Integer> {
         final long limitMs =
             MAX_WARM_UPS * trial.workload().warmUpMs()
                 + (MAX_PERIODS + trial.loads().size()) * trial.workload().measuredMs();
-        client.awaitEnd(GRACE_S + TimeUnit.MILLISECONDS.toSeconds(limitMs));
+        client.awaitEnd(
+            GRACE_S
+                + trial.workload().idleSessions() / 10
+                + TimeUnit.MILLISECONDS.toSeconds(limitMs));
         if (!Files.exists(output)) {
           client.checkAlive();
         }
@@ -71,12 +89,16 @@ public final class TrialCommand implements Callable<Integer> {
     CompilerThreads.lowerPriority();
     final Path directory = file.toAbsolutePath().getParent();
     final Trial trial = Json.read(file, Trial.class);
+    if (heldSessions > 0) {
+      IdleSessionsTrial.hold(trial.deployment(), directory, heldSessions);
+    }
     final SituationTrial situation =
         switch (trial.situation()) {
           case STEADY -> new SteadyTrial(trial);
           case FAILOVER -> new FailoverTrial(trial);
           case LOSS -> new LossTrial(trial, outerNamespace);
           case MANY_CLIENTS -> new ManyClientsTrial(trial);
+          case IDLE_SESSIONS -> new IdleSessionsTrial(trial);
           case COLD_START -> new ColdStartTrial(trial);
           case FIX -> new FixTrial(trial);
         };

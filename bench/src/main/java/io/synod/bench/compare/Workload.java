@@ -7,11 +7,17 @@ package io.synod.bench.compare;
  * @param measuredMs how long each load or period is measured.
  * @param ratePerSecond the rate of an open loop, or 0 if the situation chooses it.
  * @param sessions the largest number of sessions in {@link Situation#MANY_CLIENTS}.
- * @param lossPercent the share of the datagrams that {@link Situation#LOSS} drops.
+ * @param idleSessions the number of sessions in {@link Situation#IDLE_SESSIONS}.
+ * @param lossPercent the share of the packets that {@link Situation#LOSS} drops.
  */
 record Workload(
-    long warmUpMs, long measuredMs, long ratePerSecond, int sessions, double lossPercent) {
+    long warmUpMs,
+    long measuredMs,
+    long ratePerSecond,
+    int sessions,
+    int idleSessions,
+    double lossPercent) {
   Workload withRate(final long rate) {
-    return new Workload(warmUpMs, measuredMs, rate, sessions, lossPercent);
+    return new Workload(warmUpMs, measuredMs, rate, sessions, idleSessions, lossPercent);
   }
 }

@@ -17,8 +17,6 @@ public final class SessionPool implements AutoCloseable {
   private static final int RESEND_BYTES = 1 << 26;
   private static final int MIN_RESEND_BYTES = 1 << 18;
   private static final int MIN_WINDOW = 16;
-  private static final int SESSIONS_PER_STEP = 100;
-  private static final int MAX_STEPS = 10;
 
   private final List<SynodConnection> connections;
   private final Connection combined;
@@ -27,7 +25,7 @@ public final class SessionPool implements AutoCloseable {
    * Opens {@code count} sessions.
    *
    * @param window the maximum number of commands in flight over all sessions.
-   * @param clients supplies a new context, with endpoints and credentials, for each session.
+   * @param clients supplies a new context, with endpoints and certificate, for each session.
    */
   public SessionPool(final int count, final int window, final Supplier<ClientContext> clients) {
     this(count, window, clients, UnaryOperator.identity());
@@ -50,7 +48,8 @@ public final class SessionPool implements AutoCloseable {
                 index ->
                     new SynodConnection(
                         overrides.apply(
-                            withScaledTimeouts(clients.get(), count)
+                            clients
+                                .get()
                                 .maxCommandLength(CommandSource.MAX_LENGTH)
                                 .maxInFlightCommands(share)
                                 .maxInFlightBytes(
@@ -87,13 +86,5 @@ public final class SessionPool implements AutoCloseable {
   @Override
   public void close() {
     combined.close();
-  }
-
-  /** Scales the timeouts so that all sessions together send no more keep-alives than 100 would. */
-  private static ClientContext withScaledTimeouts(final ClientContext context, final int count) {
-    final int factor = Math.max(1, Math.min(MAX_STEPS, count / SESSIONS_PER_STEP));
-    return context
-        .keepAliveIntervalMs(factor * context.keepAliveIntervalMs())
-        .leaderTimeoutMs(factor * context.leaderTimeoutMs());
   }
 }

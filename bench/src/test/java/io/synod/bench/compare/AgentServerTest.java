@@ -61,7 +61,7 @@ class AgentServerTest {
       delimiter = '|',
       value = {
         "ROUND_TRIP | SHELL | missing or unknown",
-        "127.0.0.2 | 127.0.0.2\\nkey.file=/etc/shadow | invalid host",
+        "127.0.0.2 | 127.0.0.2\\ntls.key.file=/etc/shadow | invalid host",
         "127.0.0.2 | example.org | expected an IP address",
         "127.0.0.1 | 10.0.0.1 | NAT",
         "false | true | cannot run in the agent's JVM",

@@ -29,10 +29,10 @@ class SituationsTest {
 
   @Test
   @Tag("slow")
-  void shouldMeasureTheFailoverOfBothSystems() throws IOException {
+  void shouldMeasureTheFailoverOfEachSystem() throws IOException {
     compare("failover", "failover.png");
-    assertEquals(10, values("", "wait").filter(us -> us > 0).count());
-    assertEquals(3, values("", "detection").count());
+    assertEquals(17, values("", "wait").filter(us -> us > 0).count());
+    assertEquals(6, values("", "detection").count());
   }
 
   @Test
@@ -45,7 +45,7 @@ class SituationsTest {
     }
     // The loss is high, because cold JVMs on a busy host send few datagrams.
     compare("loss", "loss.png", "--loss=10");
-    assertEquals(6, values("no loss", "dropped").filter(count -> count == 0).count());
+    assertEquals(10, values("no loss", "dropped").filter(count -> count == 0).count());
     for (final String column : List.of("dropped", "client's probes", "leader's probes")) {
       assertTrue(values("% loss", column).sum() > 0, column);
     }
@@ -58,10 +58,18 @@ class SituationsTest {
 
   @Test
   @Tag("slow")
-  void shouldMeasureAllLoadsOfManyClientsOnBothSystems() throws IOException {
+  void shouldMeasureAllLoadsOfManyClientsOnEachSystem() throws IOException {
     compare("many-clients", "many-clients.png", "--sessions=20");
-    assertEquals(10, values("", "commands/s").filter(rate -> rate > 0).count());
-    assertEquals(1, values("reached the next leader", "time").count());
+    assertEquals(15, values("", "commands/s").filter(rate -> rate > 0).count());
+    assertEquals(2, values("reached the next leader", "time").count());
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldMeasureABusyClientBesideIdleSessions() throws IOException {
+    compare("idle-sessions", "comparison.md", "--idle-sessions=20");
+    assertEquals(2, values("", "share of the throughput").filter(share -> share > 0).count());
+    assertEquals(0, values("", "expired sessions").sum());
   }
 
   @Test

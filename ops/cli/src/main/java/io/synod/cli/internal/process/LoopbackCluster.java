@@ -63,6 +63,8 @@ public final class LoopbackCluster extends ProcessCluster {
   /** Null without TLS. */
   private TemporaryAuthority authority;
 
+  private AdminClient admin = AdminClient.PLAIN;
+
   /**
    * Prepares a cluster, and starts no node.
    *
@@ -138,11 +140,12 @@ public final class LoopbackCluster extends ProcessCluster {
     return party;
   }
 
-  /** Returns a new client of the nodes' admin API, with an operator's rights. */
+  /** Returns a client of the nodes' admin API, with an operator's rights. */
   public AdminClient admin() {
-    return authority == null
-        ? AdminClient.PLAIN
-        : new AdminClient(TlsContext.of(identity(Role.OPERATOR, "admin")), null, null);
+    if (authority != null && admin.identity() == null) {
+      admin = new AdminClient(TlsContext.of(identity(Role.OPERATOR, "admin")), null, null);
+    }
+    return admin;
   }
 
   /** Adds a JVM flag to the nodes that start from now on. */
