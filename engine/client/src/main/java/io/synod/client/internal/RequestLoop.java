@@ -52,7 +52,7 @@ public final class RequestLoop {
           core.isPermanentlyRejected(),
           core.connectionProblem(),
           core.connectionCount(),
-          core.connectionCount() == 0 ? null : core.sessionToken());
+          core.hasSession() ? core.sessionToken() : null);
     }
 
     private boolean isStale(final ClientCore core) {

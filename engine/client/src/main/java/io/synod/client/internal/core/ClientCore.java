@@ -153,6 +153,11 @@ public final class ClientCore {
     }
   }
 
+  /** Returns true once the session is open. A read-only client never has one. */
+  public boolean hasSession() {
+    return session.isOpen();
+  }
+
   /** Returns the session's token, or throws {@link IllegalStateException} if it is not open yet. */
   public SessionToken sessionToken() {
     if (!session.isOpen()) {
