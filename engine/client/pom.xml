@@ -30,6 +30,8 @@
     <dependency>
       <groupId>io.aeron</groupId>
       <artifactId>aeron-client</artifactId>
+      <!-- Only ClientContext.localNode needs it. -->
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -5,12 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.admin.internal.AdminServer;
+import io.synod.api.CommandContext;
+import io.synod.api.SnapshotInput;
+import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
 import io.synod.client.ClientContext;
 import io.synod.codec.internal.frame.DropReason;
 import io.synod.paxos.internal.Replica;
 import io.synod.server.ChildJvm;
 import io.synod.server.SynodNode;
+import io.synod.server.TestCluster;
+import io.synod.server.internal.host.TestPorts;
 import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -23,6 +28,9 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -97,6 +105,50 @@ class EmbeddingTest {
     flags.addAll(named);
     final String output = runEntryPoint(flags, isModule, "clients");
     assertTrue(output.lines().anyMatch(EntryPoint.STARTED::equals), output);
+  }
+
+  @Test
+  void shouldServeAClientAndASubscriberThatHaveNoAeron() throws Exception {
+    final Pattern needed =
+        Pattern.compile("(agrona|slf4j-api|app|(io.)?synod.(api|codec|client))\\b.*");
+    final String classPath =
+        Stream.of(jars().split(File.pathSeparator))
+            .filter(jar -> needed.matcher(Path.of(jar).getFileName().toString()).matches())
+            .collect(Collectors.joining(File.pathSeparator));
+    try (TestCluster cluster =
+            new TestCluster(
+                directory,
+                TestPorts.reserve(),
+                node -> node.set("feed.max.bytes", "16MiB"),
+                "server");
+        SynodNode node = SynodNode.launch(cluster.context(1).bootstrap(true), new Publisher())) {
+      final List<String> arguments = new ArrayList<>(documentedFlags("Class path").subList(3, 4));
+      arguments.addAll(List.of("-cp", classPath, RemoteClient.class.getName()));
+      arguments.addAll(List.of(Long.toString(cluster.clusterId()), cluster.endpoint(1)));
+
+      final String output = run(arguments);
+      assertTrue(output.contains("reply 42") && output.contains("event 42"), output);
+      assertTrue(output.contains("add the dependency io.aeron:aeron-client"), output);
+      assertEquals("", node.failure());
+    }
+  }
+
+  private static final class Publisher implements StateMachine {
+    @Override
+    public void onCommand(
+        final CommandContext context,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length) {
+      context.reply(buffer, offset, length);
+      context.publish(buffer, offset, length);
+    }
+
+    @Override
+    public void saveSnapshot(final SnapshotOutput output) {}
+
+    @Override
+    public void loadSnapshot(final SnapshotInput input) {}
   }
 
   @Test

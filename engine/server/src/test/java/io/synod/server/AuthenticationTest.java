@@ -150,17 +150,21 @@ class AuthenticationTest {
             directory,
             BASE_PORT,
             context ->
-                context.set("preferred.leaders", "1").authenticator(context.nodeId() == 1 ? Authenticator.ALLOW_ALL : nobody), "server", "server")) {
-cluster.startAll(2);
-cluster.await("node 1 to lead", () -> cluster.leader() == 1);
+                context
+                    .set("preferred.leaders", "1")
+                    .authenticator(context.nodeId() == 1 ? Authenticator.ALLOW_ALL : nobody),
+            "server",
+            "server")) {
+      cluster.startAll(2);
+      cluster.await("node 1 to lead", () -> cluster.leader() == 1);
       final SynodClient client =
           cluster.connect(cluster.clientContext(1, 2).leaderTimeoutMs(600_000));
       cluster.await("a connection", client::isConnected);
       cluster.pause(1);
       final long before = cluster.metric(2, Metric.CLIENT_REJECTIONS);
       cluster.await("refusals", () -> cluster.metric(2, Metric.CLIENT_REJECTIONS) > before + 2);
-assertFalse(client.isPermanentlyRejected());
-cluster.resume(1);
+      assertFalse(client.isPermanentlyRejected());
+      cluster.resume(1);
     }
   }
 
