@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Fuzzes all UDP ports of three nodes and a client while commands and events flow. Afterwards every
- * stream must recover, and each command must have been applied once.
+ * Fuzzes the UDP sockets of three nodes while commands and events flow. Afterwards every stream
+ * must recover, and each command must have been applied once.
  *
  * <p>The properties {@code synod.fuzz.datagrams}, {@code synod.fuzz.seed} and {@code
  * synod.fuzz.driver} set the number of datagrams, the seed and the nodes' driver mode.
@@ -93,15 +93,15 @@ class DatagramFuzzTest {
               FeedSubscriber.connect(cluster.clientContext(1, 2, 3), 1, this::onEvent);
           DatagramFuzzer fuzzer =
               new DatagramFuzzer(
-                  SEED, List.of(cluster.node(1), cluster.node(2), cluster.node(3), client))) {
-        assertEquals(NODES + 1, fuzzer.driverCount());
+                  SEED, List.of(cluster.node(1), cluster.node(2), cluster.node(3)))) {
+        assertEquals(NODES, fuzzer.driverCount());
         awaitRecovery(cluster, client, feed);
         while (fuzzer.sent() < DATAGRAMS) {
           attack(cluster, client, feed, fuzzer);
           awaitRecovery(cluster, client, feed);
         }
         cluster.awaitHashes(1, 2, 3);
-        report(cluster, client, fuzzer);
+        report(cluster, fuzzer);
       }
     }
   }
@@ -169,8 +169,7 @@ class DatagramFuzzTest {
     assertEquals(number, buffer.getLong(offset));
   }
 
-  private void report(
-      final TestCluster cluster, final SynodClient client, final DatagramFuzzer fuzzer) {
+  private void report(final TestCluster cluster, final DatagramFuzzer fuzzer) {
     long byNodes = 0;
     for (int id = 1; id <= NODES; id++) {
       assertTrue(cluster.metric(id, Metric.DATAGRAMS_DROPPED, "malformed") > 0);
@@ -182,7 +181,7 @@ class DatagramFuzzTest {
     }
     System.out.printf(
         "fuzzed %d datagrams, seed %d, driver %s, bounds checks %b, %d commands; dropped by nodes"
-            + " %d, client %d%n",
-        fuzzer.sent(), SEED, MODE, DirectBuffer.SHOULD_BOUNDS_CHECK, offered, byNodes, 0);
+            + " %d%n",
+        fuzzer.sent(), SEED, MODE, DirectBuffer.SHOULD_BOUNDS_CHECK, offered, byNodes);
   }
 }

@@ -85,7 +85,7 @@ class MovingClusterTest {
   @Test
   void shouldKeepSessionsAndEventsAfterAllOriginalNodesAreGone() throws Exception {
     try (TestCluster started = start();
-        UdpRelay mapping = new UdpRelay(MAPPED_PORT, BASE_PORT + 10, 2);
+        UdpRelay mapping = new UdpRelay(MAPPED_PORT, BASE_PORT + 10);
         AsyncClient mapped =
             AsyncClient.launch(
                 cluster.clientContext().ingressEndpoints("127.0.0.1:" + MAPPED_PORT));

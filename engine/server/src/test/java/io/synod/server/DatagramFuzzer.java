@@ -62,7 +62,7 @@ final class DatagramFuzzer implements AutoCloseable {
   private final DatagramChannel outsider;
   private long sent;
 
-  /** Attacks the drivers that are embedded in some nodes, clients and feed subscribers. */
+  /** Attacks the drivers that are embedded in some nodes. */
   DatagramFuzzer(final long seed, final List<Object> owners) throws IOException {
     random = new Random(seed);
     outsider = DatagramChannel.open();

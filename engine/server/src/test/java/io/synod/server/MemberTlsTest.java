@@ -26,11 +26,13 @@ import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
 import java.net.ProtocolException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -136,6 +138,19 @@ class MemberTlsTest {
     assertFalse(external.set("network.encrypted", "true").build().sealsDatagrams());
   }
 
+  /** The lengths of the sparse files are the most that they can ever take. */
+  @Test
+  void shouldFitTheDefaultSharedMemoryOfAContainer() throws IOException {
+    final Path driver = cluster.directory().resolve("aeron-1");
+    cluster.await(
+        "all streams are open", () -> driver.resolve("images").toFile().list().length == 6);
+
+    try (Stream<Path> files = Files.walk(driver)) {
+      final long bytes = files.mapToLong(file -> file.toFile().length()).sum();
+      assertTrue(bytes < 48 << 20, "bytes=" + bytes);
+    }
+  }
+
   private void change(final MembershipChange change) {
     cluster.change(NodeInternals.request(change));
   }
@@ -149,6 +164,7 @@ class MemberTlsTest {
     final NodeConfig.Builder builder =
         NodeConfig.builder().set("profile", "small").set("http.port", "off");
     required.forEach(builder::set);
+    builder.set("aeron.dir", cluster.directory().resolve("aeron-" + id).toString());
     TestAuthority.settingsOf(
             certificates.computeIfAbsent(
                 id, place -> authority.issue(Role.MEMBER, cluster.endpoint(place))))

@@ -120,17 +120,17 @@ class NodeContextTest {
   @Test
   void shouldRefuseMembersThatSharePorts() {
     assertContains(
-        problems(valid().members("1=h:21000,2=h:21005,3=H:21009")),
-        "nodes 2 and 3 share ports of host H: 21005-21009 and 21009-21013; put them 5 apart");
-    assertDoesNotThrow(valid().members("1=h:21000,2=h:21005,3=other:21009")::conclude);
+        problems(valid().members("1=h:21000,2=h:21005,3=H:21006")),
+        "nodes 2 and 3 share ports of host H: 21005-21006 and 21006-21007; put them 2 apart");
+    assertDoesNotThrow(valid().members("1=h:21003,2=h:21005,3=other:21005")::conclude);
   }
 
   @Test
   void shouldRefuseAMemberWhosePortsExceedTheRange() {
     assertContains(
-        problems(valid().members("1=h:65533,2=h:1")),
-        "node 1 needs the ports 65533-65536, past 65535: choose a lower one");
-    assertDoesNotThrow(valid().members("1=h:65532,2=h:1")::conclude);
+        problems(valid().members("1=h:65535,2=h:1")),
+        "node 1 needs the ports 65535-65536, past 65535: choose a lower one");
+    assertDoesNotThrow(valid().members("1=h:65534,2=h:1")::conclude);
   }
 
   @Test

@@ -23,8 +23,7 @@ class PathMtuTest {
   private static final int LONG_COMMAND = 2_000;
   private static final Duration DEADLINE = Duration.ofSeconds(60);
 
-  private final List<UdpRelay> peerRelays = new ArrayList<>();
-  private final List<UdpRelay> clientRelays = new ArrayList<>();
+  private final List<UdpRelay> relays = new ArrayList<>();
 
   @Test
   @Timeout(180)
@@ -44,7 +43,7 @@ class PathMtuTest {
       }
       try (SynodClient client = SynodClient.connect(cluster.clientContext(1, 2, 3))) {
         client.call(command, 0, 8, DEADLINE);
-        peerRelays.forEach(relay -> relay.dropLongerThan(1_372));
+        relays.forEach(relay -> relay.dropLongerThan(1_372));
         client.call(command, 0, LONG_COMMAND, DEADLINE);
       }
       cluster.await(
@@ -53,16 +52,14 @@ class PathMtuTest {
               cluster.connectedIds().stream()
                   .anyMatch(id -> cluster.node(id).warnings().toString().contains("set mtu=1344")));
     } finally {
-      CloseHelper.closeAll(peerRelays);
-      CloseHelper.closeAll(clientRelays);
+      CloseHelper.closeAll(relays);
     }
   }
 
   private void start(final TestCluster cluster, final int id) throws IOException {
     final int outside = OUTSIDE_PORT + 10 * id;
     final int inside = INSIDE_PORT + 10 * id;
-    clientRelays.add(new UdpRelay(outside, inside, 2));
-    peerRelays.add(new UdpRelay(outside + 2, inside + 2, 3));
+    relays.add(new UdpRelay(outside, inside));
     final NodeContext context =
         cluster
             .context(id)

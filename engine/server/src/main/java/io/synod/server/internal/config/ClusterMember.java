@@ -20,17 +20,8 @@ import java.util.Set;
  * @param endpoint the advertised host and the first port.
  */
 public record ClusterMember(Member member, Endpoint endpoint) {
-  /**
-   * Returns the endpoint on which a node receives from one member. Each member has a port of its
-   * own, because a media driver reads one datagram per socket and duty cycle. The first two ports
-   * are for clients.
-   *
-   * @param base the receiving node's host and first port.
-   * @param slot the sender's slot.
-   */
-  public static Endpoint peerEndpoint(final Endpoint base, final int slot) {
-    return new Endpoint(base.host(), base.port() + 2 + slot);
-  }
+  /** A node uses its base port and the next one. */
+  public static final int PORTS = 2;
 
   /**
    * Parses a comma-separated list, and adds a line to {@code problems} for each invalid entry.

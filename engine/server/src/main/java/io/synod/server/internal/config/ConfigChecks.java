@@ -14,7 +14,6 @@ final class ConfigChecks {
   /** A heartbeat and its answer can wait for three sleeps of 15 ms, and for half the timeout. */
   private static final long MIN_SLEEPING_ELECTION_TIMEOUT_MS = 100;
 
-  private static final int PORTS_PER_NODE = 2;
   private static final int MAX_PORT = 0xFFFF;
 
   private final NodeConfig config;
@@ -110,14 +109,14 @@ final class ConfigChecks {
     for (int i = 0; i < members.size(); i++) {
       final int id = members.get(i).member().id();
       final Endpoint base = members.get(i).endpoint();
-      if (base.port() + PORTS_PER_NODE - 1 > MAX_PORT) {
+      if (base.port() + ClusterMember.PORTS - 1 > MAX_PORT) {
         report(
             "members: node %d needs the ports %s, past 65535: choose a lower one",
             id, portRange(base));
       }
       for (final ClusterMember other : members.subList(0, i)) {
         if (other.endpoint().host().equalsIgnoreCase(base.host())
-            && Math.abs(other.endpoint().port() - base.port()) < PORTS_PER_NODE) {
+            && Math.abs(other.endpoint().port() - base.port()) < ClusterMember.PORTS) {
           report(
               "members: nodes %d and %d share ports of host %s: %s and %s; put them %d apart",
               other.member().id(),
@@ -125,14 +124,14 @@ final class ConfigChecks {
               base.host(),
               portRange(other.endpoint()),
               portRange(base),
-              PORTS_PER_NODE);
+              ClusterMember.PORTS);
         }
       }
     }
   }
 
   private static String portRange(final Endpoint base) {
-    return base.port() + "-" + (base.port() + PORTS_PER_NODE - 1);
+    return base.port() + "-" + (base.port() + ClusterMember.PORTS - 1);
   }
 
   private void checkTimeouts() {

@@ -8,6 +8,7 @@ import io.synod.client.internal.tls.TemporaryAuthority;
 import io.synod.server.common.Membership;
 import io.synod.server.common.MembershipChangeException;
 import io.synod.server.common.StateHash;
+import io.synod.server.internal.config.ClusterMember;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.journal.Journal;
@@ -48,7 +49,6 @@ public class InProcessCluster implements AutoCloseable {
   /** The id that {@link #leader()} returns if no node leads. */
   public static final int NO_LEADER = 0;
 
-  private static final int PORTS_PER_NODE = 2;
   private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
   private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
@@ -113,7 +113,7 @@ public class InProcessCluster implements AutoCloseable {
       final int lowestPort,
       final int size,
       final int maxSize) {
-    final PortRange ports = PortRange.reserve(lowestPort, maxSize * PORTS_PER_NODE);
+    final PortRange ports = PortRange.reserve(lowestPort, maxSize * ClusterMember.PORTS);
     OwnedDirectory owned = null;
     try {
       owned = OwnedDirectory.unique(parent, name);
@@ -125,7 +125,8 @@ public class InProcessCluster implements AutoCloseable {
     final long clusterId = ThreadLocalRandom.current().nextLong() >>> 1;
     final List<String> roles = Collections.nCopies(size, "server");
     final InProcessCluster cluster =
-        new InProcessCluster(mode, clusterId, owned.path(), ports.first(), PORTS_PER_NODE, roles);
+        new InProcessCluster(
+            mode, clusterId, owned.path(), ports.first(), ClusterMember.PORTS, roles);
     cluster.resources.addAll(List.of(owned, ports));
     return cluster;
   }

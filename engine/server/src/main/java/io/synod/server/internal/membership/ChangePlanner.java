@@ -13,6 +13,7 @@ import io.synod.paxos.internal.Predecessor;
 import io.synod.paxos.internal.Quorums;
 import io.synod.paxos.internal.Role;
 import io.synod.server.common.MembershipChangeException;
+import io.synod.server.internal.config.ClusterMember;
 import io.synod.server.internal.wire.MemberReport;
 import java.util.EnumSet;
 import java.util.HexFormat;
@@ -30,7 +31,6 @@ import java.util.stream.Stream;
  * {@link ChangeCheck} then decides whether the members are ready for the result.
  */
 final class ChangePlanner {
-  private static final int CLIENT_PORTS = 2;
   private static final int MAX_PORT = 0xFFFF;
 
   private final Configuration current;
@@ -368,25 +368,22 @@ final class ChangePlanner {
     return new Quorums(voters, now.phase1(), now.phase2());
   }
 
-  /** Every node listens on two ports for clients and on one port for each slot. */
   private static void checkPorts(final Configuration next) {
-    final int ports =
-        CLIENT_PORTS + 1 + next.peers().stream().mapToInt(Member::slot).max().orElse(0);
     for (final Member member : next.members()) {
       final Endpoint base = Endpoint.parse(member.address());
-      if (base.port() + ports - 1 > MAX_PORT) {
+      if (base.port() + ClusterMember.PORTS - 1 > MAX_PORT) {
         throw invalid(
             "node %d at %s would need %d ports, past 65535: choose a lower port",
-            member.id(), base, ports);
+            member.id(), base, ClusterMember.PORTS);
       }
       for (final Member other : next.members().subList(0, next.indexOf(member.id()))) {
         final Endpoint otherBase = Endpoint.parse(other.address());
         if (base.host().equalsIgnoreCase(otherBase.host())
-            && Math.abs(base.port() - otherBase.port()) < ports) {
+            && Math.abs(base.port() - otherBase.port()) < ClusterMember.PORTS) {
           throw invalid(
-              "nodes %d at %s and %d at %s would share ports, because each node would use %d:"
+              "nodes %d at %s and %d at %s would share ports, because each node uses %d:"
                   + " choose another address, or move one of them first",
-              other.id(), otherBase, member.id(), base, ports);
+              other.id(), otherBase, member.id(), base, ClusterMember.PORTS);
         }
       }
     }

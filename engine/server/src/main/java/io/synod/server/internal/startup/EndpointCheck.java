@@ -15,8 +15,8 @@ import java.nio.file.Path;
 import java.util.Locale;
 
 /**
- * Tries a node's first two UDP ports, so that a second process for the node or a wrong address is
- * reported at once. The ports for peers and for the feed are opened whenever they become free.
+ * Tries a node's UDP port, so that a second process for the node or a wrong address is reported at
+ * once.
  */
 public final class EndpointCheck {
   private static final long DRIVER_TIMEOUT_MS = 5_000;
@@ -24,9 +24,9 @@ public final class EndpointCheck {
   private EndpointCheck() {}
 
   /**
-   * Binds each port and closes it again.
+   * Binds the port and closes it again.
    *
-   * @throws IllegalStateException naming the first port that cannot be bound.
+   * @throws IllegalStateException if the port cannot be bound.
    */
   public static void check(final NodeConfig config, final NodeLogger log) {
     final Endpoint self = config.bindAddress();

@@ -127,10 +127,10 @@ class ChangePlannerTest {
 
   @Test
   void shouldKeepThePortsOfOneHostApart() {
-    rejected(INVALID, "would share ports", new Edit.Add("h1:9005", false, 0));
-    rejected(INVALID, "past 65535", new Edit.Add("d:65531", false, 0));
-    change(new Edit.Add("h1:9006", false, 0));
-    rejected(INVALID, "nodes 1 at h1:9000 and 4", new Edit.Add("e:9000", false, 0));
+    rejected(INVALID, "would share ports", new Edit.Add("h1:9001", false, 0));
+    rejected(INVALID, "past 65535", new Edit.Add("d:65535", false, 0));
+    change(new Edit.Add("h1:9002", false, 0));
+    change(new Edit.Add("e:9000", false, 0));
   }
 
   @Test

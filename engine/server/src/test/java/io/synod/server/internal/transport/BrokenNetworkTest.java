@@ -41,11 +41,10 @@ class BrokenNetworkTest {
   private static final long BALLOT = TestCluster.BALLOT;
   private static final long CHECK_INTERVAL_MS = 20;
   private static final int VALUE_BYTES = 2_000;
-  private static final int PORTS = 1;
 
   private final UnsafeBuffer value = new UnsafeBuffer(PeerTransportTest.random(VALUE_BYTES));
-  private final int outsidePort = TestPorts.reserve(PORTS);
-  private final int insidePort = TestPorts.reserve(PORTS);
+  private final int outsidePort = TestPorts.reserve(1);
+  private final int insidePort = TestPorts.reserve(1);
   private int sequence = 100;
 
   /** The operating system refuses to send to the broadcast address from an ordinary socket. */
@@ -259,7 +258,7 @@ class BrokenNetworkTest {
   }
 
   private UdpRelay relay() throws IOException {
-    return new UdpRelay(outsidePort, insidePort, PORTS);
+    return new UdpRelay(outsidePort, insidePort);
   }
 
   private Consumer<TestSettings> relayed(final int id) {

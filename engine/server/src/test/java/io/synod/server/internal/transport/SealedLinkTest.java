@@ -55,7 +55,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("essential")
 class SealedLinkTest {
   private static final long BALLOT = TestCluster.BALLOT;
-  private static final int CLOSED_PORT = 1;
   private static final String SECRET = "an order that nobody else may read";
 
   private final int outsidePort = TestPorts.reserve(1);
@@ -75,7 +74,7 @@ class SealedLinkTest {
     authority = new TestAuthority(directory.resolve("own"), TestCluster.CLUSTER_ID);
     attacker = DatagramChannel.open();
     attacker.configureBlocking(false);
-    relay = new UdpRelay(outsidePort, insidePort, 1);
+    relay = new UdpRelay(outsidePort, insidePort);
     relay.drop(
         bytes -> !seen.add(ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate()).flip()));
   }
@@ -218,7 +217,7 @@ class SealedLinkTest {
   @Test
   void shouldNeedTcpInOnlyOneDirectionAndFindARestartedPeer() {
     start(2, s -> {});
-    cluster.node(1).tcpRoute = port -> CLOSED_PORT;
+    cluster.node(1).canCall = false;
     exchange(1, 2);
 
     cluster.stop(2);
@@ -259,8 +258,7 @@ class SealedLinkTest {
               tuning.accept(s);
             });
     for (int id = 1; id <= size; id++) {
-      cluster.start(id, 1, new RecordingHandler()).tcpRoute =
-          port -> port == outsidePort ? insidePort : port;
+      cluster.start(id, 1, new RecordingHandler());
     }
   }
 

@@ -26,7 +26,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.IntUnaryOperator;
 import org.agrona.CloseHelper;
 
 /**
@@ -50,7 +49,7 @@ final class TestCluster implements AutoCloseable {
       ids[i] = i + 1;
     }
     this.configuration = Configuration.servers(ids);
-    this.basePort = TestPorts.reserve(size * (size + 2));
+    this.basePort = TestPorts.reserve(size);
     this.tuning = tuning;
     for (int i = 0; i < size; i++) {
       nodes.add(null);
@@ -69,7 +68,7 @@ final class TestCluster implements AutoCloseable {
   private TestSettings tuned(final int id) {
     final TestSettings settings = new TestSettings(id, configuration);
     for (final Member member : configuration.members()) {
-      final int port = basePort + (member.id() - 1) * (configuration.members().size() + 2);
+      final int port = basePort + member.id() - 1;
       settings.address(member.id(), new Endpoint("127.0.0.1", port));
     }
     tuning.accept(settings);
@@ -182,8 +181,8 @@ final class TestCluster implements AutoCloseable {
     /** The serial numbers that this node refuses. */
     final Set<BigInteger> revoked = ConcurrentHashMap.newKeySet();
 
-    /** Maps the TCP ports that this node calls, as a NAT or a firewall does. */
-    volatile IntUnaryOperator tcpRoute = port -> port;
+    /** False while a firewall refuses the TCP connections that this node opens. */
+    volatile boolean canCall = true;
 
     private final TestService service;
     private final RecordingListener listener = new RecordingListener();
@@ -218,8 +217,7 @@ final class TestCluster implements AutoCloseable {
     public SocketStream connect(final Endpoint address) {
       return service
           .listener()
-          .connect(
-              new Endpoint(address.host(), tcpRoute.applyAsInt(address.port())), Service.MEMBER);
+          .connect(canCall ? address : new Endpoint(address.host(), 1), Service.MEMBER);
     }
 
     @Override

@@ -1,9 +1,12 @@
 package io.synod.server.internal.transport;
 
+import io.synod.server.internal.runtime.ThreadWorker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
@@ -15,9 +18,13 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.agrona.CloseHelper;
 
-/** A port mapping on loopback, like a NAT gateway, that can drop datagrams on their way in. */
+/**
+ * A port mapping on loopback, like a NAT gateway, that can drop datagrams on their way in. It also
+ * maps the TCP port.
+ */
 public final class UdpRelay implements AutoCloseable {
   private final Selector selector;
+  private final ServerSocket server;
   private final Thread thread = new Thread(this::run, "udp-relay");
   private final ByteBuffer datagram = ByteBuffer.allocateDirect(1 << 16);
   private final Map<List<Object>, DatagramChannel> flows = new HashMap<>();
@@ -26,14 +33,14 @@ public final class UdpRelay implements AutoCloseable {
 
   private record Reply(DatagramChannel outside, SocketAddress sender) {}
 
-  /** Maps a number of consecutive ports. */
-  public UdpRelay(final int outsidePort, final int insidePort, final int ports) throws IOException {
+  public UdpRelay(final int outsidePort, final int insidePort) throws IOException {
+    final InetSocketAddress inside =
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), insidePort);
     selector = Selector.open();
-    for (int i = 0; i < ports; i++) {
-      open(
-          outsidePort + i, new InetSocketAddress(InetAddress.getLoopbackAddress(), insidePort + i));
-    }
+    open(outsidePort, inside);
+    server = new ServerSocket(outsidePort, 0, inside.getAddress());
     thread.start();
+    new ThreadWorker("tcp-relay").start(() -> accept(inside));
   }
 
   /** Drops the inbound datagrams that match from now on. */
@@ -56,7 +63,7 @@ public final class UdpRelay implements AutoCloseable {
       Thread.currentThread().interrupt();
     }
     selector.keys().forEach(key -> CloseHelper.quietClose(key.channel()));
-    CloseHelper.quietClose(selector);
+    CloseHelper.quietCloseAll(selector, server);
   }
 
   private DatagramChannel open(final int port, final Object target) throws IOException {
@@ -96,5 +103,32 @@ public final class UdpRelay implements AutoCloseable {
         flows.get(flow).send(datagram, (SocketAddress) target);
       }
     }
+  }
+
+  private void accept(final InetSocketAddress inside) {
+    while (!server.isClosed()) {
+      Socket caller = null;
+      try {
+        caller = server.accept();
+        final Socket node = new Socket(inside.getAddress(), inside.getPort());
+        copy(caller, node);
+        copy(node, caller);
+      } catch (final IOException e) {
+        CloseHelper.quietClose(caller);
+      }
+    }
+  }
+
+  private static void copy(final Socket from, final Socket to) {
+    new ThreadWorker("tcp-relay")
+        .start(
+            () -> {
+              try (from;
+                  to) {
+                from.getInputStream().transferTo(to.getOutputStream());
+              } catch (final IOException ignored) {
+                // The other direction has closed both sockets.
+              }
+            });
   }
 }

@@ -10,6 +10,7 @@ import io.synod.client.internal.protocol.Endpoint;
 import io.synod.client.internal.tls.Identity.Role;
 import io.synod.client.internal.tls.TemporaryAuthority;
 import io.synod.client.internal.tls.TlsContext;
+import io.synod.server.internal.config.ClusterMember;
 import io.synod.server.internal.config.Profile;
 import io.synod.server.internal.metrics.CountersFile;
 import io.synod.server.internal.metrics.Metric;
@@ -87,7 +88,8 @@ public final class LoopbackCluster extends ProcessCluster {
     this.options = options;
     Preflight.checkSpace(
         directory, ids.size() * DISK_BYTES_PER_NODE, ids.size() * SHARED_MEMORY_BYTES_PER_NODE);
-    ids.forEach(id -> Preflight.checkPorts(endpoint(id).host(), endpoint(id).port(), NODES + 2));
+    ids.forEach(
+        id -> Preflight.checkPorts(endpoint(id).host(), endpoint(id).port(), ClusterMember.PORTS));
     isRestarted = hasData();
     buffers = OwnedDirectory.unique(OwnedDirectory.memory(), "nodes");
   }
