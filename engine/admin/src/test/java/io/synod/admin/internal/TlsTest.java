@@ -1,4 +1,5 @@
 package io.synod.admin.internal;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 import static io.synod.client.internal.tls.Identity.Role.CLIENT;
 import static io.synod.client.internal.tls.Identity.Role.MEMBER;
@@ -52,6 +53,7 @@ class TlsTest {
   @TempDir private Path directory;
 
   private final List<AutoCloseable> resources = new ArrayList<>();
+  private final List<String> audit = new CopyOnWriteArrayList<>();
   private TestAuthority authority;
   private TlsContext node;
   private AdminServer server;
@@ -106,6 +108,15 @@ class TlsTest {
     final String token = "Authorization: Bearer " + TestSecrets.READ_TOKEN;
     assertEquals(AUTHORISED, status(tls(browser()), READ, token));
     assertEquals(403, status(tls(browser()), CHANGE, token));
+  }
+
+  @Test
+  void shouldNameTheOperatorInTheAuditLog() throws Exception {
+    start();
+    server.serve(new AdminServerTest(), Map.of());
+
+    assertEquals(200, status(tls(authority.context(OPERATOR, "olga").sslContext()), CHANGE));
+    assertEquals(List.of("admin request " + CHANGE + " {} from operator olga at 127.0.0.1"), audit);
   }
 
   @Test
@@ -182,8 +193,7 @@ class TlsTest {
     server =
         new AdminServer(
             new AdminSettings(own, admin, 0, node, null, TestSecrets.READ_TOKEN, List.of()),
-            line -> {},
-            line -> {});
+audit::add, line -> {});
     resources.add(server);
   }
 

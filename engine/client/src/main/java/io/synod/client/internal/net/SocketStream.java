@@ -368,7 +368,7 @@ public final class SocketStream implements ByteStream {
     return text.contains("fatal alert") && text.matches(".*(certificate|unknown_ca).*")
         ? "the other side rejects this side's certificate ("
             + text
-            + "); it must not have expired, and it must come from an authority of the same cluster (see synod cert)"
+            + "); it must be neither expired nor revoked, and it must come from an authority of the same cluster (see synod cert)"
         : "TLS failed: " + text;
   }
 

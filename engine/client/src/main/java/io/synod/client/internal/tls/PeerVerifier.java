@@ -57,10 +57,7 @@ final class PeerVerifier extends X509ExtendedTrustManager {
       throw new CertificateException(subject + " is not that of a member");
     }
     if (revocations.isRevoked(peer)) {
-      // The JDK derives the alert certificate_revoked from this cause.
-      throw new CertificateException(
-          subject + " is revoked",
-          new CertPathValidatorException("revoked", null, null, -1, BasicReason.REVOKED));
+      throw new CertificateException(subject + " is revoked");
     }
     checkValidity(subject, chain[0]);
     try {

@@ -13,17 +13,12 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Reloads a node's TLS files, reports their problems, and ends the connections of revoked
- * certificates for every service. It runs on the listener's thread.
- */
+/** Reloads a node's TLS files and reports their problems. It runs on the listener's thread. */
 final class CertificateWatch {
   private static final long RELOAD_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
 
   private final TlsContext tls;
   private final ErrorLog log;
-  private final Map<SocketChannel, Identity> parties = new ConcurrentHashMap<>();
-  private List<Long> revoked = List.of();
   private Identity own;
   private long reloadedNs = System.nanoTime() - RELOAD_INTERVAL_NS;
   private volatile String warning = "";
@@ -39,42 +34,10 @@ final class CertificateWatch {
     return warning;
   }
 
-  /** Watches an open stream, or returns false if its party was revoked during the handshake. */
-  boolean admit(final SocketStream stream) {
-    if (tls.revocations().isRevoked(stream.peer())) {
-      return false;
-    }
-    parties.put(stream.channel(), stream.peer());
-    return true;
-  }
-
-  /** Any thread may call this. */
-  void onClosed(final SocketChannel channel) {
-    parties.remove(channel);
-  }
-
   void onTick(final long nowNs) {
-    final List<Long> latest = tls.revocations().ids();
-    if (!latest.equals(revoked)) {
-      revoked = latest;
-      parties.forEach(this::endIfRevoked);
-    }
     if (nowNs - reloadedNs >= RELOAD_INTERVAL_NS) {
       reloadedNs = nowNs;
       reload();
-    }
-  }
-
-  /** The service that owns the stream sees its end, and closes it on its own thread. */
-  private void endIfRevoked(final SocketChannel channel, final Identity party) {
-    if (tls.revocations().isRevoked(party)) {
-      parties.remove(channel);
-      log.onWarning("ended a connection whose certificate is revoked: " + party);
-      try {
-        channel.shutdownInput().shutdownOutput();
-      } catch (final IOException ignored) {
-        // The connection has ended already.
-      }
     }
   }
 

@@ -298,7 +298,7 @@ final class Greeter extends SelectorLoop {
     final Consumer<SocketStream> handler = port.handlers.get(caller.party.service());
     if (handler == null
         || isFull(caller.party.service())
-        || (port.certificates != null && !port.certificates.admit(caller.stream))) {
+        ) {
       drop(caller);
       return;
     }

@@ -67,9 +67,6 @@ final class Port {
       if (isCounted) {
         served.decrementAndGet();
       }
-      if (certificates != null) {
-        certificates.onClosed(channel);
-      }
       close(channel);
     }
   }

@@ -1,4 +1,10 @@
 package io.synod.cli.internal.cert;
+import io.synod.client.FeedSubscriber;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.FutureTask;
+import java.time.Duration;
+import io.synod.client.SynodClient;
+import io.synod.client.ClientContext;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -86,19 +92,20 @@ class SecureClusterTest {
     assertContains("this command uses one of these", cert(1, "revoke operator"));
 
     final TlsContext stolen = TlsContext.of(copy(host("client-app"), temp.resolve("thief")));
-    final List<SocketStream> open = List.of(subscribe(1, stolen), subscribe(2, stolen));
+    final List<FeedSubscriber> feeds = List.of(subscribe(1, temp.resolve("thief")), subscribe(2, temp.resolve("thief")));
+    final SynodClient session = connect(temp.resolve("thief"));
+    assertEquals(1, add(session));
     assertContains("revoked certificate " + idOf(stolen.own()), cert(0, "revoke client-app"));
-    open.forEach(this::awaitEnd);
+    for (final FeedSubscriber feed : feeds) {
+      cluster.await("the feed's end", () -> hasEnded(feed));
+    }
+    cluster.await("a refusal", () -> session.connectionProblem().contains("revoked"));
     assertTrue(cert(0, "list").lines().anyMatch(row -> row.matches(".* revoked +client-app .*")));
     assertRefusedEverywhere(stolen);
-    final int leader = cluster.awaitLeader();
-    assertContains(
-        "from operator admin at",
-        cluster.runner(leader).events(0) + "" + cluster.runner(3 - leader).events(0));
 
     cert(0, "renew client-app");
     deliver("client-app");
-    subscribe(1, TlsContext.of(host("client-app")));
+    assertEquals(2, add(connect(host("client-app"))));
     cluster.awaitResult("a snapshot", cluster.runner(1).takeSnapshot());
     IDS.forEach(cluster::stop);
     // A node that is alone can know the revocation only from its own disk.
@@ -123,9 +130,12 @@ class SecureClusterTest {
   }
 
   @Test
-  void shouldRotateTheAuthorityWithoutARestart() throws IOException {
+  void shouldRotateTheAuthorityUnderLoadWithoutARestart() throws Exception {
     final Path former = copy(host("operator"), temp.resolve("former"));
     final long ballot = cluster.metric(cluster.awaitLeader(), Metric.BALLOT);
+    final AtomicBoolean isRotating = new AtomicBoolean(true);
+    final FutureTask<Long> load = new FutureTask<>(() -> addWhile(isRotating));
+    new Thread(load).start();
     for (final String step : List.of("rotate --days=100", "rotate --finish")) {
       cert(0, step);
       for (final String party : PARTIES) {
@@ -137,11 +147,13 @@ class SecureClusterTest {
               .tls()
               .reload();
         }
-        subscribe(1, TlsContext.of(host("client-app"))).close();
+        subscribe(1, host("client-app")).close();
         synod(0, "members list --identity=" + host("operator"));
       }
     }
 
+    isRotating.set(false);
+    assertEquals(load.get() + 1, add(connect(host("client-app"))));
     assertEquals(ballot, cluster.metric(cluster.awaitLeader(), Metric.BALLOT));
     assertEquals(
         TlsContext.of(root.resolve("node-1")).expiry().getEpochSecond(),
@@ -162,22 +174,42 @@ class SecureClusterTest {
     cluster.launch(id, config, new SumMachine());
   }
 
-  private SocketStream subscribe(final int id, final TlsContext party) {
-    final SocketStream stream = connect(id, Service.FEED, party);
-    cluster.await("a connection", () -> stream.advance() || stream.failure() != null);
-    assertTrue(stream.isOpen(), stream.failure());
-    return stream;
+  private ClientContext client(final Path identity) {
+    return cluster.clientContext(1, 2).tls(identity);
   }
 
-  private SocketStream connect(final int id, final Service service, final TlsContext party) {
-    final SocketStream stream =
-        SocketStream.connect(Endpoint.parse(cluster.endpoint(id)), service, 0, 1, party);
-    resources.add(stream::close);
-    return stream;
+  private SynodClient connect(final Path identity) {
+    return cluster.connect(client(identity));
   }
 
-  private void awaitEnd(final SocketStream stream) {
-    cluster.await("the end of a connection", () -> stream.read(ByteBuffer.allocate(1024)) < 0);
+  private static long add(final SynodClient client) {
+    return client.call(SumMachine.command(1), 0, Long.BYTES, Duration.ofMinutes(1)).getLong(0);
+  }
+
+  /** Sends commands in one session, and returns their number. */
+  private long addWhile(final AtomicBoolean isRunning) throws InterruptedException {
+    long count = 0;
+    try (SynodClient client = SynodClient.connect(client(host("client-app")))) {
+      while (isRunning.get()) {
+        assertEquals(++count, add(client));
+        Thread.sleep(1);
+      }
+    }
+    return count;
+  }
+
+  private FeedSubscriber subscribe(final int id, final Path identity) {
+    final FeedSubscriber feed =
+        FeedSubscriber.connect(
+            cluster.clientContext(id).tls(identity), FeedSubscriber.NOW, (number, timeNs, buffer, offset, length) -> {});
+    resources.add(feed);
+    cluster.await("a subscription", () -> feed.poll() >= 0 && feed.nextEventNumber() > 0);
+    return feed;
+  }
+
+  private static boolean hasEnded(final FeedSubscriber feed) {
+    feed.poll();
+    return feed.connectionProblem().contains("revoked");
   }
 
   private void assertRefusedEverywhere(final TlsContext party) {
@@ -188,9 +220,10 @@ class SecureClusterTest {
   }
 
   private void assertRefused(final int id, final TlsContext party) {
-    final SocketStream stream = connect(id, Service.MEMBER, party);
-    awaitEnd(stream);
-    assertContains("certificate_revoked", stream.failure());
+    final SocketStream stream = SocketStream.connect(Endpoint.parse(cluster.endpoint(id)), Service.MEMBER, 0, 1, party);
+    resources.add(stream::close);
+    cluster.await("a refusal", () -> stream.read(ByteBuffer.allocate(1024)) < 0);
+    assertContains("rejects this side's certificate", stream.failure());
   }
 
   private Path host(final String party) {
