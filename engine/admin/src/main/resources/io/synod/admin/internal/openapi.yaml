@@ -6,8 +6,10 @@ info:
     Every node serves this API at its `http.port`. A response may gain fields in a later release;
     ignore those that you do not know. A request with an unknown field is rejected.
 
-    Reading needs a token only if the node has `admin.read.token.file`. Admin operations need the
-    token of `admin.token.file`, or a direct connection from loopback if the node has none.
+    With TLS, an operator's client certificate allows every operation, and a member's allows reading.
+    OpenAPI 3.0 cannot state this, so the operations list only the tokens. Without TLS, reading needs
+    a token only if the node has `admin.read.token.file`, and admin operations need the token of
+    `admin.token.file`, or a direct connection from loopback if the node has none.
   license:
     name: Apache-2.0
 servers:

@@ -1,5 +1,4 @@
 package io.synod.admin.internal;
-import java.util.concurrent.CopyOnWriteArrayList;
 
 import static io.synod.client.internal.tls.Identity.Role.CLIENT;
 import static io.synod.client.internal.tls.Identity.Role.MEMBER;
@@ -28,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
@@ -193,7 +193,8 @@ class TlsTest {
     server =
         new AdminServer(
             new AdminSettings(own, admin, 0, node, null, TestSecrets.READ_TOKEN, List.of()),
-audit::add, line -> {});
+            audit::add,
+            line -> {});
     resources.add(server);
   }
 

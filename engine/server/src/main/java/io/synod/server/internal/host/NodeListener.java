@@ -63,14 +63,14 @@ final class NodeListener {
     if (own == null || StoredMembership.exists(config.dataDirectory())) {
       return;
     }
-    final Long clusterId = config.get(NodeSettings.CLUSTER_ID);
     final String address = config.ownEndpoint().toString();
-    if (clusterId != null && clusterId != own.clusterId()) {
+    // A promoted cluster has a new id, but keeps its certificates, also for nodes that join it.
+    if (config.bootstrap() && config.clusterId() != own.clusterId()) {
       throw new IllegalArgumentException(
           "tls.certificate.file is for cluster "
               + own.clusterId()
               + ", but cluster.id="
-              + clusterId);
+              + config.clusterId());
     }
     if (!own.name().equalsIgnoreCase(address)) {
       throw new IllegalArgumentException(

@@ -1,16 +1,10 @@
 package io.synod.server.internal.listener;
 
-import io.synod.client.internal.net.SocketStream;
 import io.synod.client.internal.tls.Identity;
 import io.synod.client.internal.tls.TlsContext;
 import io.synod.server.internal.runtime.ErrorLog;
 import io.synod.server.internal.runtime.NodeEvent;
-import java.io.IOException;
-import java.nio.channels.SocketChannel;
 import java.time.Instant;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /** Reloads a node's TLS files and reports their problems. It runs on the listener's thread. */

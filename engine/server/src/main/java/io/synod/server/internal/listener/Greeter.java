@@ -296,9 +296,7 @@ final class Greeter extends SelectorLoop {
 
   private void handOver(final Caller caller) {
     final Consumer<SocketStream> handler = port.handlers.get(caller.party.service());
-    if (handler == null
-        || isFull(caller.party.service())
-        ) {
+    if (handler == null || isFull(caller.party.service())) {
       drop(caller);
       return;
     }

@@ -42,7 +42,6 @@ public final class ClusterDirectory {
 
   private final PrivateDirectory root;
   private final PrivateDirectory ca;
-  private final long clusterId;
   private CertificateAuthority authority;
 
   /** The issuing authority, followed by its predecessor during a rotation. */
@@ -57,7 +56,6 @@ public final class ClusterDirectory {
           ca.path().resolve(AUTHORITY_KEY)
               + " does not exist: name the directory from synod init with --dir");
     }
-    clusterId = settings().parse(NodeSettings.CLUSTER_ID);
     trusted = Pem.certificates(ca.path().resolve(AUTHORITIES_FILE));
     try {
       authority = loadAuthority();
@@ -147,7 +145,7 @@ public final class ClusterDirectory {
       copy(READ_TOKEN, directory);
       copy(ADMIN_TOKEN, directory);
     }
-    return certify(party, new Identity(clusterId, role, name, BigInteger.ZERO), days);
+    return certify(party, new Identity(clusterId(), role, name, BigInteger.ZERO), days);
   }
 
   /**
@@ -184,7 +182,7 @@ public final class ClusterDirectory {
             .filter(identity -> identity.role() == Role.MEMBER)
             .map(member -> Endpoint.parse(member.name()).host())
             .toList();
-    final CertificateAuthority next = CertificateAuthority.create(clusterId, hosts);
+    final CertificateAuthority next = CertificateAuthority.create(clusterId(), hosts);
     ca.write(ENDORSEMENT, text(List.of(authority.endorse(next))));
     trust(List.of(next.certificate(), authority.certificate()));
     ca.write(AUTHORITY_KEY, Pem.text("PRIVATE KEY", next.key().getEncoded()));
@@ -210,6 +208,14 @@ public final class ClusterDirectory {
     return certificate
         .getIssuerX500Principal()
         .equals(authority.certificate().getSubjectX500Principal());
+  }
+
+  /** A promotion changes the id in the settings, but all certificates must name the same one. */
+  private long clusterId() throws IOException {
+    final SortedMap<String, List<X509Certificate>> issued = issued();
+    return issued.isEmpty()
+        ? settings().parse(NodeSettings.CLUSTER_ID)
+        : Identity.of(issued.get(issued.firstKey()).get(0)).clusterId();
   }
 
   private X509Certificate certificateOf(final String party) {

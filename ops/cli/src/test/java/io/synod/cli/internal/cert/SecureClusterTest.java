@@ -1,10 +1,4 @@
 package io.synod.cli.internal.cert;
-import io.synod.client.FeedSubscriber;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.FutureTask;
-import java.time.Duration;
-import io.synod.client.SynodClient;
-import io.synod.client.ClientContext;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -13,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.cli.internal.CommandRun;
 import io.synod.cli.internal.SumCluster;
 import io.synod.cli.internal.SumMachine;
+import io.synod.client.ClientContext;
+import io.synod.client.FeedSubscriber;
+import io.synod.client.SynodClient;
 import io.synod.client.internal.net.SocketStream;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.client.internal.protocol.Service;
@@ -25,9 +22,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
@@ -92,7 +92,8 @@ class SecureClusterTest {
     assertContains("this command uses one of these", cert(1, "revoke operator"));
 
     final TlsContext stolen = TlsContext.of(copy(host("client-app"), temp.resolve("thief")));
-    final List<FeedSubscriber> feeds = List.of(subscribe(1, temp.resolve("thief")), subscribe(2, temp.resolve("thief")));
+    final List<FeedSubscriber> feeds =
+        List.of(subscribe(1, temp.resolve("thief")), subscribe(2, temp.resolve("thief")));
     final SynodClient session = connect(temp.resolve("thief"));
     assertEquals(1, add(session));
     assertContains("revoked certificate " + idOf(stolen.own()), cert(0, "revoke client-app"));
@@ -106,7 +107,7 @@ class SecureClusterTest {
     cert(0, "renew client-app");
     deliver("client-app");
     assertEquals(2, add(connect(host("client-app"))));
-    cluster.awaitResult("a snapshot", cluster.runner(1).takeSnapshot());
+    cluster.awaitResult("a snapshot", cluster.runner(3 - cluster.awaitLeader()).takeSnapshot());
     IDS.forEach(cluster::stop);
     // A node that is alone can know the revocation only from its own disk.
     for (final int id : IDS) {
@@ -201,7 +202,9 @@ class SecureClusterTest {
   private FeedSubscriber subscribe(final int id, final Path identity) {
     final FeedSubscriber feed =
         FeedSubscriber.connect(
-            cluster.clientContext(id).tls(identity), FeedSubscriber.NOW, (number, timeNs, buffer, offset, length) -> {});
+            cluster.clientContext(id).tls(identity),
+            FeedSubscriber.NOW,
+            (number, timeNs, buffer, offset, length) -> {});
     resources.add(feed);
     cluster.await("a subscription", () -> feed.poll() >= 0 && feed.nextEventNumber() > 0);
     return feed;
@@ -220,7 +223,8 @@ class SecureClusterTest {
   }
 
   private void assertRefused(final int id, final TlsContext party) {
-    final SocketStream stream = SocketStream.connect(Endpoint.parse(cluster.endpoint(id)), Service.MEMBER, 0, 1, party);
+    final SocketStream stream =
+        SocketStream.connect(Endpoint.parse(cluster.endpoint(id)), Service.MEMBER, 0, 1, party);
     resources.add(stream::close);
     cluster.await("a refusal", () -> stream.read(ByteBuffer.allocate(1024)) < 0);
     assertContains("rejects this side's certificate", stream.failure());
