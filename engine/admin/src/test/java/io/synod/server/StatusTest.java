@@ -78,13 +78,15 @@ class StatusTest {
       assertEquals(node.metrics().keySet(), read.keySet());
       for (final Metric metric : Metric.values()) {
         assertEquals(
-            metric.name().startsWith("FEED_") || metric.label().equals("peer")
+            metric.name().startsWith("FEED_")
+                    || metric.name().contains("_EXPIRY_")
+                    || metric.label().equals("peer")
                 ? 0
                 : Math.max(1, metric.labelValues().size()),
             read.keySet().stream()
                 .filter(key -> key.split("[{]", 2)[0].equals(metric.metricName()))
                 .count(),
-            "series of " + metric + " on a node without a feed");
+            "series of " + metric + " on a node without a feed or TLS");
       }
     }
   }

@@ -151,12 +151,12 @@ class AdminServerTest implements AdminSource {
   @ParameterizedTest
   @CsvSource({
     // origin, status without a token, whether the page may read responses
-    "http://peer.example.com:9000, 200, true",
-    "http://127.0.0.1:9000, 200, true",
+    "http://peer.example.com:9001, 200, true",
+    "http://127.0.0.1:9001, 200, true",
     "http://localhost:3000, 403, true",
     "http://peer.example.com, 403, true",
-    "http://peer.example.com.evil.com:9000, 403, false",
-    "http://127.0.0.1.evil.com:9000, 403, false",
+    "http://peer.example.com.evil.com:9001, 403, false",
+    "http://127.0.0.1.evil.com:9001, 403, false",
     "null, 403, false"
   })
   void shouldShareResponsesOnlyWithThePagesOfMembers(

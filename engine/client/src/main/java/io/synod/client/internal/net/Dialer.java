@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 
 /**
@@ -21,10 +22,14 @@ import org.agrona.CloseHelper;
 public final class Dialer {
   private static final int MAX_REMEMBERED = 1024;
 
+  /** If the name service fails or takes longer than this, the last known addresses are used. */
+  private static final long LOOKUP_PATIENCE_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
   /** For each endpoint with several addresses, the index of the address to try first. */
   private static final Map<Endpoint, Integer> FIRST_ADDRESS = new ConcurrentHashMap<>();
 
   private final Endpoint endpoint;
+  private final long startNs = System.nanoTime();
   private CompletableFuture<List<InetAddress>> lookup;
   private List<InetAddress> addresses;
   private int index;
@@ -91,14 +96,18 @@ public final class Dialer {
 
   private boolean resolve() throws UnknownHostException {
     lookup = lookup == null ? HostLookup.start(endpoint) : lookup;
-    if (lookup == null || !lookup.isDone()) {
-      return false;
+    final boolean isDone = lookup != null && lookup.isDone();
+    if (isDone && !lookup.join().isEmpty()) {
+      addresses = lookup.join();
+    } else if (isDone || System.nanoTime() - startNs >= LOOKUP_PATIENCE_NS) {
+      addresses = HostLookup.LAST_KNOWN.get(endpoint.host());
     }
-    if (lookup.join().isEmpty()) {
+    if (addresses == null && isDone) {
       throw new UnknownHostException(
           "the host name " + endpoint.host() + " does not resolve; check the name and DNS");
+    } else if (addresses == null) {
+      return false;
     }
-    addresses = lookup.join();
     index = FIRST_ADDRESS.getOrDefault(endpoint, 0) % addresses.size();
     return true;
   }

@@ -9,19 +9,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 
 /**
- * Resolves the host name of an endpoint without blocking the caller. Each name is looked up on its
- * own short-lived thread, so a slow name does not delay another. One thread uses an instance.
+ * Resolves host names without blocking the caller. Each name is looked up on its own short-lived
+ * thread, so a slow name does not delay another.
  */
 public final class HostLookup {
-  private static final long REFRESH_NS = TimeUnit.SECONDS.toNanos(1);
+  private static final int MAX_REMEMBERED = 1024;
   private static final int MAX_IN_FLIGHT = 64;
 
   /** Shared by all clients of the process, so that a name has at most one thread. */
   private static final Map<String, CompletableFuture<List<InetAddress>>> IN_FLIGHT =
       new ConcurrentHashMap<>();
+
+  /** The last addresses of each name, which bridge an outage of the name service. */
+  static final Map<String, List<InetAddress>> LAST_KNOWN = new ConcurrentHashMap<>();
 
   /** Tests replace the system's name service. */
   static volatile Resolver resolver = host -> List.of(InetAddress.getAllByName(host));
@@ -31,57 +33,7 @@ public final class HostLookup {
     List<InetAddress> resolve(String host) throws UnknownHostException;
   }
 
-  private final Endpoint endpoint;
-  private final boolean isNumeric;
-  private CompletableFuture<List<InetAddress>> pending;
-  private Endpoint address;
-  private boolean hasResult;
-  private long resultNs;
-
-  /**
-   * Prepares the look-up, which starts with the first call of {@link #address}. A numeric address
-   * needs none.
-   */
-  public HostLookup(final Endpoint endpoint) {
-    this.endpoint = endpoint;
-    isNumeric = endpoint.isNumeric();
-    address = isNumeric ? endpoint : null;
-  }
-
-  /**
-   * Returns the last known address, and starts a new look-up if the last one is a second old.
-   *
-   * @param nowNs the monotonic time in nanoseconds.
-   * @return the endpoint with a numeric host, or null if the name has never been resolved.
-   */
-  public Endpoint address(final long nowNs) {
-    if (pending != null && pending.isDone()) {
-      final List<InetAddress> found = pending.join();
-      address = found.isEmpty() ? address : numeric(found.get(0), endpoint.port());
-      pending = null;
-      hasResult = true;
-      resultNs = nowNs;
-    }
-    if (!isNumeric && pending == null && (!hasResult || nowNs - resultNs >= REFRESH_NS)) {
-      pending = start(endpoint);
-    }
-    return address;
-  }
-
-  /**
-   * Returns true if a look-up has finished and no address is known. Returns false while the first
-   * look-up is still running.
-   */
-  public boolean hasFailed() {
-    return hasResult && address == null;
-  }
-
-  /** Describes to the user why no address is known. */
-  public String problem() {
-    return "the host name "
-        + endpoint.host()
-        + (hasResult ? " does not resolve; check the name and DNS" : " is still being resolved");
-  }
+  private HostLookup() {}
 
   /**
    * Returns the URI of a resource on the HTTP server at an endpoint. {@link URI} rejects some valid
@@ -134,7 +86,12 @@ public final class HostLookup {
   private static void resolve(
       final String host, final CompletableFuture<List<InetAddress>> result) {
     try {
-      result.complete(resolver.resolve(host));
+      final List<InetAddress> addresses = resolver.resolve(host);
+      if (LAST_KNOWN.size() >= MAX_REMEMBERED) {
+        LAST_KNOWN.clear();
+      }
+      LAST_KNOWN.put(host, addresses);
+      result.complete(addresses);
     } catch (final UnknownHostException ignored) {
       // Reported as an empty list below.
     } finally {

@@ -22,11 +22,16 @@ public final class TestDns implements AutoCloseable {
   public static TestDns install() {
     final TestDns dns = new TestDns();
     HostLookup.resolver = dns::resolve;
+    HostLookup.LAST_KNOWN.clear();
     return dns;
   }
 
   public void put(final String name, final String... all) {
     addresses.put(name, List.of(all));
+  }
+
+  public void remove(final String name) {
+    addresses.remove(name);
   }
 
   @Override

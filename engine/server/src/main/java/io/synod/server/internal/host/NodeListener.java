@@ -18,6 +18,9 @@ import java.util.stream.Collectors;
 
 /** Sets up a node's {@link Listener} from its settings and its configuration. */
 final class NodeListener {
+  /** A subscriber of the feed sends a keep-alive only once a second. */
+  private static final long MIN_SILENCE_MS = 3_000;
+
   private NodeListener() {}
 
   /**
@@ -32,7 +35,8 @@ final class NodeListener {
         config.feedMaxBytes() > 0 ? config.get(NodeSettings.FEED_CONNECTION_LIMIT).intValue() : 0;
     final int wanted = Math.max(3 * config.sessionLimit(), subscribers) + subscribers + 64;
     final ListenerLimits limits =
-        ListenerLimits.of(wanted, config.get(NodeSettings.SESSION_TIMEOUT_MS));
+        ListenerLimits.of(
+            wanted, Math.max(MIN_SILENCE_MS, config.get(NodeSettings.SESSION_TIMEOUT_MS)));
     if (limits.connections() < config.sessionLimit()) {
       log.onWarning(
           "can serve only "

@@ -536,6 +536,9 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
         agent.onClose();
         ended.complete(null);
       }
+    } finally {
+      // The agent closes the listener, unless the start has failed before the agent's.
+      CloseHelper.quietClose(listener);
     }
   }
 

@@ -156,7 +156,7 @@ class SocketStreamTest {
   }
 
   @Test
-  void shouldTryEveryAddressOfANameAndResolveItAgain() throws Exception {
+  void shouldTryEveryAddressOfANameAndRememberThemDuringAnOutage() throws Exception {
     listen(false);
     final Endpoint named = new Endpoint("node.test", port.endpoint().port());
     try (TestDns dns = TestDns.install()) {
@@ -164,6 +164,8 @@ class SocketStreamTest {
           awaitFailure(port.own(SocketStream.connect(named, SESSION, 0, CLUSTER, null)))
               .contains("does not resolve"));
       dns.put("node.test", "127.0.0.2", "127.0.0.1", "127.0.0.3");
+      await(port.own(SocketStream.connect(named, SESSION, 0, CLUSTER, null))::advance);
+      dns.remove("node.test");
       await(port.own(SocketStream.connect(named, SESSION, 0, CLUSTER, null))::advance);
 
       final Endpoint slow = new Endpoint(TestDns.SLOW, named.port());
