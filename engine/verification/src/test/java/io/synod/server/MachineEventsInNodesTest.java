@@ -161,7 +161,8 @@ class MachineEventsInNodesTest {
       try (SynodClient slow = SynodClient.connect(cluster.clientContext(1).pushListener(pushes))) {
         cluster.await("a connection", () -> slow.poll() >= 0 && pushes.count() == 1);
         command.putLong(0, TickerMachine.TO_ALL);
-        for (int i = 0; i < 3000; i++) {
+        // The kernel's socket buffers fill first.
+        while (cluster.metric(1, Metric.PUSHES_DROPPED) == 0 && client.nextSequence() < 50_000) {
           cluster.await("an accepted offer", () -> client.offer(command, 0, 1024) > 0);
         }
         cluster.await("all replies", () -> !client.hasInFlightCommands());
@@ -169,7 +170,7 @@ class MachineEventsInNodesTest {
 
         cluster.await(
             "all pushes to be received or reported as missed",
-            () -> slow.poll() >= 0 && pushes.count() == 3001);
+            () -> slow.poll() >= 0 && pushes.count() == client.nextSequence());
         assertTrue(pushes.missed > 0 && pushes.orders.size() > 1, "missed=" + pushes.missed);
         assertEquals(1, slow.connectionCount());
       }

@@ -31,11 +31,17 @@ public final class NetworkConnector implements Connector {
       final ClientConfig config, final TlsContext tls, final Map<String, Path> aeronDirectories) {
     this.config = config;
     this.tls = tls;
+    aeronDirectories.forEach(
+        (endpoint, directory) -> {
+          checkAeron();
+          localNodes.put(endpoint, new LocalNode(Endpoint.parse(endpoint), directory));
+        });
+  }
+
+  private static void checkAeron() {
     try {
-      aeronDirectories.forEach(
-          (endpoint, directory) ->
-              localNodes.put(endpoint, new LocalNode(Endpoint.parse(endpoint), directory)));
-    } catch (final NoClassDefFoundError e) {
+      Class.forName("io.aeron.Aeron", false, NetworkConnector.class.getClassLoader());
+    } catch (final ClassNotFoundException e) {
       throw new IllegalStateException(
           "localNode needs Aeron: add the dependency io.aeron:aeron-client", e);
     }
