@@ -71,16 +71,6 @@ public final class TlsContext {
     loaded = load(Pem.certificates(certificate), Pem.certificates(authorities));
   }
 
-  /** Reads the PEM files, and also refuses a certificate that names another cluster. */
-  public TlsContext(
-      final long clusterId, final Path certificate, final Path key, final Path authorities) {
-    this(certificate, key, authorities);
-    if (own().clusterId() != clusterId) {
-      throw new IllegalArgumentException(
-          certificate + " is for cluster " + own().clusterId() + ", not for cluster " + clusterId);
-    }
-  }
-
   /** Reads a directory that {@code synod init} or {@code synod cert issue} has written. */
   public static TlsContext of(final Path directory) {
     return new TlsContext(

@@ -131,6 +131,21 @@ class SecureClusterTest {
   }
 
   @Test
+  void shouldRestartWithAnExpiredCertificateAndTakePartAfterItsRenewal() throws IOException {
+    cluster.stop(2);
+    new ClusterDirectory(root).renew("node-2", -1);
+    deliver("node-2");
+    launch(2, false);
+    cluster.await("a warning", () -> cluster.runner(2).warnings().toString().contains("expired at"));
+    assertEquals(1, add(connect(host("client-app"))));
+    assertFalse(cluster.runner(2).notReadyReason().isEmpty());
+
+    cert(0, "renew node-2");
+    deliver("node-2");
+    cluster.await("node 2", () -> cluster.runner(2).notReadyReason().isEmpty());
+  }
+
+  @Test
   void shouldRotateTheAuthorityUnderLoadWithoutARestart() throws Exception {
     final Path former = copy(host("operator"), temp.resolve("former"));
     final long ballot = cluster.metric(cluster.awaitLeader(), Metric.BALLOT);

@@ -1,4 +1,5 @@
 package io.synod.cli.internal.recover;
+import io.synod.client.internal.tls.Identity;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Real nodes in two sites, with TLS, tokens and a separate admin address. Nodes 1 to 3 bootstrap
+ * Real nodes in two sites, with TLS and a separate admin address. Nodes 1 to 3 bootstrap
  * the cluster, and all others join it.
  */
 @Tag("slow")
@@ -44,7 +45,6 @@ class SecondSiteTest {
   private final int port = CommandRun.freePort();
   private SumCluster cluster;
   private final UnsafeBuffer command = new UnsafeBuffer(new byte[COMMAND_LENGTH]);
-  private Map<String, String> secure;
   private long sum;
 
   @AfterEach
@@ -55,7 +55,7 @@ class SecondSiteTest {
   @Test
   void shouldFeedASecondSiteMoveThereAndSurviveItsLoss() throws IOException {
     cluster = new SumCluster(1, temp, port, 3);
-    secure = new TestSecrets(temp).settings();
+    cluster.useTls();
     IntStream.rangeClosed(1, 3).forEach(this::start);
     try (SynodClient client = connect(1, 1)) {
       add(client, 1);
@@ -107,7 +107,7 @@ class SecondSiteTest {
   private void checkReads(final SynodClient client) {
     try (SynodClient reader =
         SynodClient.connect(
-            new ClientContext().clusterId(1).ingressEndpoints(address(5)).readOnly(true))) {
+            cluster.clientContext(5).readOnly(true))) {
       for (int i = 0; i < 5; i++) {
         add(client, 1);
         assertEquals(
@@ -182,7 +182,7 @@ class SecondSiteTest {
 
   private CommandRun run(final String... arguments) {
     final List<String> all = new ArrayList<>(List.of(arguments));
-    all.add("--token=" + secure.get("admin.token.file"));
+    all.add("--identity=" + cluster.certificate(Identity.Role.OPERATOR, "olga"));
     return CommandRun.of(all.toArray(String[]::new));
   }
 
@@ -232,7 +232,8 @@ class SecondSiteTest {
 
   /** A node always starts with the same settings, which name the first cluster. */
   private void start(final int id) {
-    final Map<String, String> further = new HashMap<>(secure);
+    final Map<String, String> further = new HashMap<>();
+    further.put("admin.bind.address", TestSecrets.ADMIN_HOST);
     further.put("cluster.id", "1");
     further.put("session.timeout.ms", "5m");
     if (id <= 3) {
@@ -245,7 +246,7 @@ class SecondSiteTest {
 
   private SynodClient connect(final long clusterId, final int id) {
     return SynodClient.connect(
-        new ClientContext().clusterId(clusterId).ingressEndpoints(address(id)));
+        cluster.clientContext(place(id)).clusterId(clusterId));
   }
 
   private Path directory(final int id) {
