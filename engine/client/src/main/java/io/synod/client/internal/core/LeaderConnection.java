@@ -241,7 +241,7 @@ final class LeaderConnection {
       link.isRefused = stream.isRefused();
       final String reason = "the connection to " + link.endpoint + " failed: " + stream.failure();
       if (link.isRefused && !isPermanentlyRejected) {
-        noteRejection(reason, !links.knowsMembers() || areAllRefused());
+        noteRejection(reason, areAllRefused());
       }
       close(link, reason);
     } else if (link.isAuthenticated()) {
@@ -263,7 +263,10 @@ final class LeaderConnection {
     close(link, "the node at " + link.endpoint + " sent a malformed frame");
   }
 
-  /** The address of one member may have been reused, which says nothing about the cluster. */
+  /**
+   * One node's address may have been reused, or its certificate may have expired, which says
+   * nothing about the cluster.
+   */
   private boolean areAllRefused() {
     for (int i = 0; i < links.size(); i++) {
       if (!links.get(i).isRefused && !links.get(i).isRelay) {

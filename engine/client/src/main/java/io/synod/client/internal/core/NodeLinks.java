@@ -40,11 +40,6 @@ final class NodeLinks {
     return endpoints;
   }
 
-  /** Returns true if a node has ever authenticated the client. */
-  boolean knowsMembers() {
-    return !members.isEmpty();
-  }
-
   /**
    * Adopts the members of a newer configuration. The seeds stay, because the advertised addresses
    * may not be reachable from this host.

@@ -66,6 +66,18 @@ class ClientCoreTest {
   }
 
   @Test
+  void shouldGiveUpOnlyAfterEverySeedHasRefused() {
+    start("a:1", "b:1").stream.other().refuse("an expired certificate");
+    run(1);
+    assertFalse(core.isPermanentlyRejected());
+
+    run(100);
+    nodes.get("b:1").stream.other().refuse("an expired certificate");
+    run(1);
+    assertTrue(core.isPermanentlyRejected());
+  }
+
+  @Test
   void shouldGiveUpOnARefusalOnlyIfNoNodeHasEverAcceptedIt() {
     start("a:1").stream.other().refuse("another cluster");
     run(1);

@@ -136,7 +136,8 @@ class SecureClusterTest {
     new ClusterDirectory(root).renew("node-2", -1);
     deliver("node-2");
     launch(2, false);
-    cluster.await("a warning", () -> cluster.runner(2).warnings().toString().contains("expired at"));
+    cluster.await(
+        "a warning", () -> cluster.runner(2).warnings().toString().contains("expired at"));
     assertEquals(1, add(connect(host("client-app"))));
     assertFalse(cluster.runner(2).notReadyReason().isEmpty());
 

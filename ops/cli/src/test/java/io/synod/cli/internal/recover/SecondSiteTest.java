@@ -1,5 +1,4 @@
 package io.synod.cli.internal.recover;
-import io.synod.client.internal.tls.Identity;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,8 +7,8 @@ import io.synod.admin.internal.TestSecrets;
 import io.synod.api.ReadConsistency;
 import io.synod.cli.internal.CommandRun;
 import io.synod.cli.internal.SumCluster;
-import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
+import io.synod.client.internal.tls.Identity;
 import io.synod.server.MembershipChange;
 import io.synod.server.internal.datadir.StoredMembership;
 import io.synod.server.internal.host.NodeInternals;
@@ -32,8 +31,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Real nodes in two sites, with TLS and a separate admin address. Nodes 1 to 3 bootstrap
- * the cluster, and all others join it.
+ * Real nodes in two sites, with TLS and a separate admin address. Nodes 1 to 3 bootstrap the
+ * cluster, and all others join it.
  */
 @Tag("slow")
 class SecondSiteTest {
@@ -105,9 +104,7 @@ class SecondSiteTest {
   }
 
   private void checkReads(final SynodClient client) {
-    try (SynodClient reader =
-        SynodClient.connect(
-            cluster.clientContext(5).readOnly(true))) {
+    try (SynodClient reader = SynodClient.connect(cluster.clientContext(5).readOnly(true))) {
       for (int i = 0; i < 5; i++) {
         add(client, 1);
         assertEquals(
@@ -245,8 +242,7 @@ class SecondSiteTest {
   }
 
   private SynodClient connect(final long clusterId, final int id) {
-    return SynodClient.connect(
-        cluster.clientContext(place(id)).clusterId(clusterId));
+    return SynodClient.connect(cluster.clientContext(place(id)).clusterId(clusterId));
   }
 
   private Path directory(final int id) {
