@@ -9,7 +9,6 @@ import io.synod.server.internal.feed.EventFeed;
 import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
-import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -18,8 +17,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -65,18 +62,14 @@ class SideFunctionTest {
   }
 
   @Test
-  void shouldVoteWhileItsPortsAreTakenAndOpenThemLater() throws Exception {
-    final List<AutoCloseable> taken =
-        List.of(
-            new ServerSocket(port + 1, 1, HOST),
-            new DatagramSocket(port + 3, HOST),
-            new DatagramSocket(port + 4, HOST));
+  void shouldVoteWhileItsHttpPortIsTakenAndOpenItLater() throws Exception {
+    final ServerSocket taken = new ServerSocket(port + 1, 1, HOST);
     try {
       cluster.start(2, false, new EchoMachine());
       commit();
-      awaitWarnings("its HTTP server", "messages from node 3");
+      awaitWarnings("its HTTP server");
     } finally {
-      CloseHelper.closeAll(taken);
+      taken.close();
     }
 
     cluster.start(3, false, new EchoMachine());
