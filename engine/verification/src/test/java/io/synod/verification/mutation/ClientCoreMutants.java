@@ -1,4 +1,5 @@
 package io.synod.verification.mutation;
+import io.synod.simulator.internal.plan.Fault;
 
 import static io.synod.verification.mutation.Mutant.mutant;
 
@@ -20,8 +21,7 @@ final class ClientCoreMutants {
           mutant("unreceived replies confirmed", "a client confirms only the replies it has")
               .edit(
                   "CommandStream",
-                  "confirmedThrough = inFlight.first() - 1;",
-                  "confirmedThrough = first - 1;"),
+                  "first, inFlight.first() - 1,", "first, first - 1,"),
           mutant("window of the session ignored", "the leader limits the commands in flight")
               .edit("CommandStream", "inFlight.window(response.window());", ""),
           mutant("queries not resent", "every new connection resends the in-flight queries")
@@ -47,28 +47,20 @@ final class ClientCoreMutants {
               .edit("ClientSessionState", "commands.firstUnsent())", "commands.first())"),
           mutant("generation ignored in epochs", "a newer token has higher epochs than an older")
               .edit(
-                  "ClientCore",
-                  "new ConnectionEpochs(token.generation(),",
-                  "new ConnectionEpochs(0,"),
+                  "SessionToken", "Math.min(generation, MAX_GENERATION)", "0"),
           mutant("resuming client gives up the session", "a client that resumes a session gets it")
-              .edit("LeaderConnection", "if (connectionCount == 0) {", "if (false) {"),
+              .edit("ClientCore", "if (connection.connectionCount() > 0) {", "if (true) {"),
           mutant("fenced client takes the session back", "a replaced client stays replaced")
-              .edit("LeaderConnection", "if (connectionCount == 0) {", "if (true) {"),
-          mutant("own epoch taken for a takeover", "a client recognises its earlier connections")
-              .edit(
-                  "ConnectionEpochs", "return issued.contains(epoch);", "return epoch == highest;"),
+              .edit("ClientCore", "if (connection.connectionCount() > 0) {", "if (false) {"),
           mutant("push delivered twice", "a pushed message is delivered at most once")
               .edit("PushSequencer", "listener != null && number > through", "listener != null"),
-          mutant("missed pushes not reported", "a gap in the pushed messages is reported")
-              .edit("PushSequencer", "listener.onMissed(missed);", ""),
-          mutant("node's signature not checked", "a client accepts only signed messages")
-              .edit(
-                  "EgressAdapter",
-                  "if (signatures.check(stream, buffer, offset, length) != null) {",
-                  "if (signatures.check(stream, buffer, offset, length) == DropReason.REPLAYED"
-                      + " || length < MessageSigner.LENGTH) {"),
-          mutant("node's message replayed", "a client accepts a signed message only once")
-              .edit("EgressAdapter", "signatures.onTaken();", ""));
+          mutant("client waits for TCP's timers", "a silent connection is replaced")
+ .edit("LeaderConnection", "result < 0 || link.hasTimedOut(nowNs)", "result < 0").needs(Fault.CLIENT_CUT),
+ mutant("deposed leader followed", "a client leaves its leader only for a later one")
+ .edit("LeaderConnection", "link.ballot < leader.ballot", "false").edit("LeaderConnection", "(leader == null ? 0 : leader.ballot)", "0")
+ .failsTest("client.internal.core.ClientCoreTest", "shouldFailOverOnAStandbyConnectionWithoutATimeout"),
+ mutant("missed pushes not reported", "a gap in the pushed messages is reported")
+              .edit("PushSequencer", "listener.onMissed(missed);", ""));
 
   private ClientCoreMutants() {}
 }

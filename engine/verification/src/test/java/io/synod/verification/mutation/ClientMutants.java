@@ -8,32 +8,29 @@ import java.util.List;
  * Breaks the rules by which clients and nodes validate each other's messages and deliver replies.
  */
 final class ClientMutants {
-  private static final String CHECKED = "if (!checksum.matches(buffer, offset, length)) {";
-
-  /** Verifies the checksum of every message except those with one template id. */
-  private static final String CHECKED_UNLESS =
-      "if (buffer.getShort(offset + 2) != %d && !checksum.matches(buffer, offset, length)) {";
-
-  private static final int COMMANDS = 7;
-  private static final int REPLIES = 13;
+  private static final String ADMISSION = "server.internal.frontend.SessionAdmissionTest";
+  private static final String HOSTILE = "server.internal.frontend.HostileConnectionTest";
 
   static final List<Mutant> ALL =
       List.of(
-          mutant("checksum of a command not checked", "a corrupt command is dropped")
-              .edit("ClientFrame", CHECKED, CHECKED_UNLESS.formatted(COMMANDS)),
-          mutant("checksum of a reply not checked", "a corrupt reply is dropped")
-              .edit("ClientFrame", CHECKED, CHECKED_UNLESS.formatted(REPLIES)),
-          mutant("another cluster's client accepted", "a node accepts only clients of its cluster")
-              .edit("IngressAdapter", "if (frame.clusterId() != clusterId) {", "if (false) {"),
-          mutant("another cluster's node accepted", "a client accepts only nodes of its cluster")
-              .edit("EgressAdapter", "frame.clusterId() != clusterId", "false"),
-          mutant("commands of a previous stream accepted", "only a client's latest stream counts")
-              .edit("ClientConnection", "return messageStream == stream &&", "return"),
-          mutant("refused reply dropped", "a reply that the stream refuses is kept for later")
-              .edit(
-                  "ReplyBatcher",
-                  "if (!connection.enqueue(batch.buffer(), batch.length(), clock.nanoTime())) {",
-                  "if (false) {"));
+          mutant("rest of a read dropped", "a frame may arrive in pieces")
+              .edit("FrameChannel", "if (at < end && !isClosed) {", "if (false) {"),
+          mutant("rest of a write dropped", "a stream may accept a part of a frame")
+              .edit("FrameChannel", "output.remove(written);", "output.remove(output.size());"),
+          mutant("back-pressured frame dropped", "a frame waits until the node accepts it")
+              .edit("FrameChannel", "at = isBackPressured ? start : at;", ""),
+          mutant("refused reply dropped", "a reply that the queue refuses is resent later")
+              .edit("ReplyBatcher", "connection.replies.resendFrom(firstNumber);", "")
+              .failsTest(HOSTILE, "shouldDeliverEveryReplyInOrderToAClientThatReadsLate"),
+          mutant("new leader stays silent", "a node tells its idle clients that it leads")
+              .edit("ControlPublisher", "connection.isLeaderDue = true;", "")
+              .failsTest(ADMISSION, "shouldTellIdleClientsWhenItLeadsAndAdmittedOnesWhenItStops"),
+          mutant("lower epoch admitted", "a replaced client is not admitted again")
+              .edit("SessionAdmission", "if (connection.request.epoch() < session.epoch()) {", "if (false) {")
+              .failsTest(ADMISSION, "shouldFenceEveryConnectionWithALowerEpoch"),
+          mutant("unread replies ignored", "a client with a backlog is not read")
+              .edit("IngressAdapter", "!connection.isLive() || !connection.replies.isCaughtUp()", "!connection.isLive()")
+              .failsTest(HOSTILE, "shouldStopReadingAndThenEvictAClientThatNeverReads"));
 
   private ClientMutants() {}
 }

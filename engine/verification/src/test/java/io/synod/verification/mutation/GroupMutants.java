@@ -75,7 +75,7 @@ final class GroupMutants {
           mutant("frontend not told of a lost leadership", "a follower redirects its clients")
               .edit(
                   "ReplicaGroup",
-                  "frontend.onFollowing(leader == Replica.NO_LEADER ? transfer.transferee() : leader);",
+                  "frontend.onFollowing();",
                   ""),
           mutant("state hashes never compared", "a node with a wrong state stops")
               .edit("ReplicaGroup", "divergence.doWork(nowNs);", ""),
@@ -118,9 +118,7 @@ final class GroupMutants {
           mutant(
                   "applying not paused for a snapshot",
                   "the state does not change during a snapshot")
-              .edit("SnapshotTask", "replica.pauseApplying();", ""),
-          mutant("signature does not cover the stream", "each stream has its own replay counter")
-              .edit("PeerStream", "(long) id << Integer.SIZE |", ""));
+              .edit("SnapshotTask", "replica.pauseApplying();", ""));
 
   private GroupMutants() {}
 }

@@ -12,19 +12,14 @@ final class PrincipalMutants {
           mutant("session taken over by another", "only its principal resumes a session")
               .edit(
                   "SessionAdmission",
-                  "if (session.principal().equals(connection.principal())) {",
+                  "if (session.principal().equals(connection.principal)) {",
                   "if (true) {"),
-          mutant("client authenticated only once", "every connection epoch is authenticated")
-              .edit("ConnectionAuthenticator", "if (!isRepeated) {", "if (false) {")
-              .edit(
-                  "ConnectionAuthenticator",
-                  "authenticator == Authenticator.ALLOW_ALL\n",
-                  "true\n"),
-          mutant("principal not in the log", "the log records a session's principal")
+          mutant("credentials of another accepted", "credentials must match the certificate")
+ .edit("ConnectionAuthenticator", "&& !name.equals(certified)", "&& false").caughtBy("false credentials"),
+ mutant("principal not in the log", "the log records a session's principal")
               .edit(
                   "SessionAdmission",
-                  "connection.principal())\n            :",
-                  "\"\")\n            :"),
+                  "connection.principal) :", "\"\") :"),
           mutant("principal lost in a snapshot", "principals are a part of every snapshot")
               .edit("SessionTable", ".principalLength(principal.length);", ".principalLength(0);")
               .edit("SessionTable", "if (principal.length > 0) {", "if (false) {"),
@@ -32,12 +27,12 @@ final class PrincipalMutants {
               .edit(
                   "RequestAuthoriser",
                   "if (authoriser == null) {",
-                  "if (authoriser == null || connection.admission().appliedThrough() > 0) {"),
+                  "if (authoriser == null || run.sequence() > 1) {"),
           mutant("principal without a session limit", "one principal cannot use up the sessions")
               .edit(
                   "SessionAdmission",
-                  "count.get() >= settings.sessionLimitPerPrincipal()",
-                  "count.get() > settings.sessionLimitPerPrincipal()")
+                  "clients.size() >= settings.sessionLimitPerPrincipal()",
+                  "clients.size() > settings.sessionLimitPerPrincipal()")
               .needs(Fault.GREEDY_CLIENT)
               .caughtBy("more sessions than its limit"),
           mutant("query not authorised", "a query is authorised before it runs")

@@ -9,32 +9,17 @@ final class RelayMutants {
   static final List<Mutant> ALL =
       List.of(
           mutant("client never relayed", "a client that reaches a follower makes progress")
-              .edit("LeaderConnection", "return config.relay() &&", "return false &&")
+              .edit("NodeLinks", "isUnreachable && config.relay()", "false")
               .caughtBy("no progress"),
           mutant("client relayed too late", "a client that reaches a follower keeps its session")
               .edit(
-                  "LeaderConnection",
-                  "nowNs - leaderLostNs) - relayDelayNs",
-                  "nowNs - leaderLostNs) - 9 * relayDelayNs")
+                  "NodeLink", "nowNs - downNs >= config", "nowNs - downNs >= 9 * config")
               .caughtBy("lost its session"),
           mutant("client stays relayed", "a client returns to the direct path")
               .edit(
-                  "LeaderConnection",
-                  "!isSearching() && !isRelayed(), nowNs",
+                  "NodeLink", "(!isRelay && other.isRelay)", "false",
                   "!isSearching(), nowNs")
-              .caughtBy("still relayed"),
-          mutant("relayed message needs a signature", "the relay checks a client's signature")
-              .edit("IngressAdapter", "signatures == null || isRelayed", "signatures == null"),
-          mutant("relay drops a refused reply", "a relay passes back pressure on")
-              .edit(
-                  "ClientRelay",
-                  "offer(buffer, offset, length) > 0;",
-                  "offer(buffer, offset, length) != 0;"),
-          mutant("gap in a tunnel ignored", "a tunnel delivers a prefix of its messages")
-              .edit(
-                  "Tunnel",
-                  "known = received - segment.position;",
-                  "known = Math.max(0, received - segment.position);"));
+              .caughtBy("still relayed"));
 
   private RelayMutants() {}
 }

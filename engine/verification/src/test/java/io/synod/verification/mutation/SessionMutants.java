@@ -117,7 +117,7 @@ final class SessionMutants {
           mutant("silence about an ended session", "a client of an ended session is rejected")
               .edit(
                   "SessionAdmission",
-                  "reject(connection, RejectCode.SESSION_ENDED);\n      return false;",
+                  "control.reject(connection, RejectCode.SESSION_ENDED, SESSION_ENDED); return false;",
                   "return false;"),
           mutant(
                   "expiry not checked when applied",
