@@ -52,7 +52,7 @@ public final class RequestLoop {
           core.isPermanentlyRejected(),
           core.connectionProblem(),
           core.connectionCount(),
-          core.hasSession() ? core.sessionToken() : null);
+          core.connectionCount() > 0 && core.hasSession() ? core.sessionToken() : null);
     }
 
     private boolean isStale(final ClientCore core) {

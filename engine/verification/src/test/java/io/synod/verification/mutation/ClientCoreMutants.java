@@ -1,8 +1,8 @@
 package io.synod.verification.mutation;
-import io.synod.simulator.internal.plan.Fault;
 
 import static io.synod.verification.mutation.Mutant.mutant;
 
+import io.synod.simulator.internal.plan.Fault;
 import java.util.List;
 
 /** Breaks the rules of the client core. */
@@ -19,9 +19,7 @@ final class ClientCoreMutants {
           mutant("sent command withdrawn", "only an unsent command can be withdrawn")
               .edit("CommandStream", "|| sequence < firstUnsent", ""),
           mutant("unreceived replies confirmed", "a client confirms only the replies it has")
-              .edit(
-                  "CommandStream",
-                  "first, inFlight.first() - 1,", "first, first - 1,"),
+              .edit("CommandStream", "first, inFlight.first() - 1,", "first, first - 1,"),
           mutant("window of the session ignored", "the leader limits the commands in flight")
               .edit("CommandStream", "inFlight.window(response.window());", ""),
           mutant("queries not resent", "every new connection resends the in-flight queries")
@@ -46,8 +44,7 @@ final class ClientCoreMutants {
           mutant("unknown outcome reported as not sent", "a sent command may have been applied")
               .edit("ClientSessionState", "commands.firstUnsent())", "commands.first())"),
           mutant("generation ignored in epochs", "a newer token has higher epochs than an older")
-              .edit(
-                  "SessionToken", "Math.min(generation, MAX_GENERATION)", "0"),
+              .edit("SessionToken", "Math.min(generation, MAX_GENERATION)", "0"),
           mutant("resuming client gives up the session", "a client that resumes a session gets it")
               .edit("ClientCore", "if (connection.connectionCount() > 0) {", "if (true) {"),
           mutant("fenced client takes the session back", "a replaced client stays replaced")
@@ -55,11 +52,15 @@ final class ClientCoreMutants {
           mutant("push delivered twice", "a pushed message is delivered at most once")
               .edit("PushSequencer", "listener != null && number > through", "listener != null"),
           mutant("client waits for TCP's timers", "a silent connection is replaced")
- .edit("LeaderConnection", "result < 0 || link.hasTimedOut(nowNs)", "result < 0").needs(Fault.CLIENT_CUT),
- mutant("deposed leader followed", "a client leaves its leader only for a later one")
- .edit("LeaderConnection", "link.ballot < leader.ballot", "false").edit("LeaderConnection", "(leader == null ? 0 : leader.ballot)", "0")
- .failsTest("client.internal.core.ClientCoreTest", "shouldFailOverOnAStandbyConnectionWithoutATimeout"),
- mutant("missed pushes not reported", "a gap in the pushed messages is reported")
+              .edit("LeaderConnection", "result < 0 || link.hasTimedOut(nowNs)", "result < 0")
+              .needs(Fault.CLIENT_CUT),
+          mutant("deposed leader followed", "a client leaves its leader only for a later one")
+              .edit("LeaderConnection", "link.ballot < leader.ballot", "false")
+              .edit("LeaderConnection", "(leader == null ? 0 : leader.ballot)", "0")
+              .failsTest(
+                  "client.internal.core.ClientCoreTest",
+                  "shouldFailOverOnAStandbyConnectionWithoutATimeout"),
+          mutant("missed pushes not reported", "a gap in the pushed messages is reported")
               .edit("PushSequencer", "listener.onMissed(missed);", ""));
 
   private ClientCoreMutants() {}

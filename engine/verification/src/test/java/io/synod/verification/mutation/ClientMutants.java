@@ -26,10 +26,16 @@ final class ClientMutants {
               .edit("ControlPublisher", "connection.isLeaderDue = true;", "")
               .failsTest(ADMISSION, "shouldTellIdleClientsWhenItLeadsAndAdmittedOnesWhenItStops"),
           mutant("lower epoch admitted", "a replaced client is not admitted again")
-              .edit("SessionAdmission", "if (connection.request.epoch() < session.epoch()) {", "if (false) {")
+              .edit(
+                  "SessionAdmission",
+                  "if (connection.request.epoch() < session.epoch()) {",
+                  "if (false) {")
               .failsTest(ADMISSION, "shouldFenceEveryConnectionWithALowerEpoch"),
           mutant("unread replies ignored", "a client with a backlog is not read")
-              .edit("IngressAdapter", "!connection.isLive() || !connection.replies.isCaughtUp()", "!connection.isLive()")
+              .edit(
+                  "IngressAdapter",
+                  "!connection.isLive() || !connection.replies.isCaughtUp()",
+                  "!connection.isLive()")
               .failsTest(HOSTILE, "shouldStopReadingAndThenEvictAClientThatNeverReads"));
 
   private ClientMutants() {}

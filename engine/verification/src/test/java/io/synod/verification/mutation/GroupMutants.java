@@ -73,10 +73,7 @@ final class GroupMutants {
           mutant("snapshot never offered", "a peer behind the truncated log is offered a snapshot")
               .edit("ReplicaGroup", "snapshots.onNeeded(node);", ""),
           mutant("frontend not told of a lost leadership", "a follower redirects its clients")
-              .edit(
-                  "ReplicaGroup",
-                  "frontend.onFollowing();",
-                  ""),
+              .edit("ReplicaGroup", "frontend.onFollowing();", ""),
           mutant("state hashes never compared", "a node with a wrong state stops")
               .edit("ReplicaGroup", "divergence.doWork(nowNs);", ""),
           mutant(

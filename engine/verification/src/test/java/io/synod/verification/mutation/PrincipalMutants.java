@@ -12,14 +12,13 @@ final class PrincipalMutants {
           mutant("session taken over by another", "only its principal resumes a session")
               .edit(
                   "SessionAdmission",
-                  "if (session.principal().equals(connection.principal)) {",
-                  "if (true) {"),
+                  "if (session.principal().equals(connection.principal)) { return",
+                  "if (true) { return"),
           mutant("credentials of another accepted", "credentials must match the certificate")
- .edit("ConnectionAuthenticator", "&& !name.equals(certified)", "&& false").caughtBy("false credentials"),
- mutant("principal not in the log", "the log records a session's principal")
-              .edit(
-                  "SessionAdmission",
-                  "connection.principal) :", "\"\") :"),
+              .edit("ConnectionAuthenticator", "&& !name.equals(certified)", "&& false")
+              .caughtBy("false credentials"),
+          mutant("principal not in the log", "the log records a session's principal")
+              .edit("SessionAdmission", "connection.principal) :", "\"\") :"),
           mutant("principal lost in a snapshot", "principals are a part of every snapshot")
               .edit("SessionTable", ".principalLength(principal.length);", ".principalLength(0);")
               .edit("SessionTable", "if (principal.length > 0) {", "if (false) {"),

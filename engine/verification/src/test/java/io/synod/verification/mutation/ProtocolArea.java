@@ -96,8 +96,6 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
                   "ReplyCache",
                   "CommandApplier"),
               Map.of(
-                  "SessionAdmission.reject: \"the client's protocol version",
-                      "all simulated clients have the current version",
                   "ReplyCache.maxMemory:", "only the host's memory budget calls it",
                   "ReplyCache.allocatedBytes:", "only tests call it",
                   "ReplyCache.allocate:", "only selects the kind of memory",

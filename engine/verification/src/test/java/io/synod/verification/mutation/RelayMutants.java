@@ -12,13 +12,10 @@ final class RelayMutants {
               .edit("NodeLinks", "isUnreachable && config.relay()", "false")
               .caughtBy("no progress"),
           mutant("client relayed too late", "a client that reaches a follower keeps its session")
-              .edit(
-                  "NodeLink", "nowNs - downNs >= config", "nowNs - downNs >= 9 * config")
+              .edit("NodeLink", "nowNs - downNs >= config", "nowNs - downNs >= 9 * config")
               .caughtBy("lost its session"),
           mutant("client stays relayed", "a client returns to the direct path")
-              .edit(
-                  "NodeLink", "(!isRelay && other.isRelay)", "false",
-                  "!isSearching(), nowNs")
+              .edit("NodeLink", "(!isRelay && other.isRelay)", "false")
               .caughtBy("still relayed"));
 
   private RelayMutants() {}

@@ -4,24 +4,37 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.api.ReadConsistency;
+import io.synod.client.internal.core.ConnectResponse;
+import io.synod.client.internal.core.EgressAdapter;
+import io.synod.client.internal.core.EgressHandler;
+import io.synod.client.internal.core.IngressPublisher;
+import io.synod.client.internal.core.SessionToken;
 import io.synod.client.internal.feed.FeedNodes;
 import io.synod.client.internal.protocol.Greeting.Status;
 import io.synod.codec.internal.feed.RefusalCode;
+import io.synod.codec.internal.frame.CommandEntry;
 import io.synod.codec.internal.frame.EventMessage;
 import io.synod.codec.internal.frame.FeedFrame;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Checks the specification's examples of the greeting and the feed against the codecs. */
+/** Checks the specification's examples against the codecs. */
 class ConnectionVectorsTest {
   private static final Path PAGE = Path.of("../doc/reference/client-protocol.md");
   private static final Pattern VECTOR =
@@ -69,6 +82,79 @@ class ConnectionVectorsTest {
     assertEquals(5, event.number());
     assertEquals(
         "hi", frame.getStringWithoutLengthUtf8(event.payloadOffset(), event.payloadLength()));
+  }
+
+  @Test
+  void shouldEncodeTheRequestsOfASession() throws IOException {
+    final IngressPublisher publisher = new IngressPublisher();
+    final UnsafeBuffer entry = new UnsafeBuffer(new byte[CommandEntry.lengthOf(2)]);
+    CommandEntry.write(entry, 0, new UnsafeBuffer("hi".getBytes(UTF_8)), 0, 2);
+    assertEquals(
+        vectors("requests"),
+        Map.of(
+            "authenticate", sent(to -> publisher.authenticate(to, new byte[0])),
+            "connect",
+                sent(to -> publisher.connect(to, new SessionToken(7, 1, 2, 0, 0), 3, 16, true)),
+            "commands", sent(to -> publisher.commands(to, 5, 4, entry, 0, entry.capacity())),
+            "queries",
+                sent(
+                    to ->
+                        publisher.queries(
+                            to, 1, ReadConsistency.LINEARIZABLE, entry, 0, entry.capacity())),
+            "keep-alive", sent(publisher::keepAlive),
+            "disconnect", sent(publisher::disconnect)));
+  }
+
+  @Test
+  void shouldDecodeTheResponsesOfASession() throws IOException {
+    final Map<String, String> decoded = new HashMap<>();
+    vectors("responses").forEach((name, frame) -> decoded.put(name, received(frame)));
+    assertEquals(
+        Map.of(
+            "challenge", "onChallenge[[-54, -2]]",
+            "cluster", "onCluster[1, 10000, 1, [NodeAddress[id=1, endpoint=a:9, role=server]]]",
+            "leader", "onLeader[1, 7]",
+            "connected", "onConnected[" + new ConnectResponse(9, 7, 4, 3, 0, 64, 16) + "]",
+            "replies", "onReply[COMMAND, 5, 8, ok]",
+            "push", "onPush[1, 8, hi]",
+            "keep-alive-ack", "onAlive[1]",
+            "rejected", "onRejected[FENCED, 6, no]"),
+        decoded);
+  }
+
+  private static ByteBuffer sent(final Consumer<FrameChannel> sender) {
+    final BufferBudget budget = new BufferBudget(0, null);
+    final FrameChannel channel = new FrameChannel(new MemoryStream(), null, 0, budget, budget);
+    sender.accept(channel);
+    return channel.output().view(Integer.MAX_VALUE);
+  }
+
+  /** Describes the call that a frame causes, with its payload as text. */
+  private static String received(final ByteBuffer frame) {
+    final StringBuilder call = new StringBuilder();
+    final InvocationHandler recorder =
+        (proxy, method, values) -> {
+          final int at = values.length - 3;
+          if (at > 0 && values[at] instanceof DirectBuffer buffer) {
+            values[at] =
+                buffer.getStringWithoutLengthUtf8((int) values[at + 1], (int) values[at + 2]);
+            return call.append(method.getName())
+                .append(Arrays.toString(Arrays.copyOf(values, at + 1)));
+          }
+          return call.append(method.getName()).append(Arrays.deepToString(values));
+        };
+    final EgressHandler handler =
+        (EgressHandler)
+            Proxy.newProxyInstance(
+                EgressHandler.class.getClassLoader(),
+                new Class<?>[] {EgressHandler.class},
+                recorder);
+    final int length = frame.order(ByteOrder.LITTLE_ENDIAN).getInt(0);
+    assertEquals(frame.capacity(), FrameChannel.PREFIX_LENGTH + length);
+    assertTrue(
+        new EgressAdapter()
+            .onFrame(new UnsafeBuffer(frame), FrameChannel.PREFIX_LENGTH, length, handler));
+    return call.toString();
   }
 
   private static Map<String, ByteBuffer> vectors(final String name) throws IOException {
