@@ -32,7 +32,7 @@ public final class FeedSubscriber implements AutoCloseable {
 
   /**
    * After this time without an event, another node is asked for newer ones. The followed node may
-   * be cut off from the cluster although it sends heartbeats.
+   * be partitioned from the cluster although it sends heartbeats.
    */
   private static final long SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(250);
 

@@ -21,7 +21,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.openjdk.jmh.annotations.Mode;
 
 /**
  * The engine tests' settings and helpers for an {@link InProcessCluster}. By default the test's

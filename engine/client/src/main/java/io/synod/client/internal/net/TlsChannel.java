@@ -256,7 +256,7 @@ final class TlsChannel {
 
   private static void transfer(final ByteBuffer from, final ByteBuffer to) {
     final int length = Math.min(from.remaining(), to.remaining());
-    to.put(from.array(), from.position(), length);
+    to.put(from.array(), from.arrayOffset() + from.position(), length);
     from.position(from.position() + length);
   }
 }

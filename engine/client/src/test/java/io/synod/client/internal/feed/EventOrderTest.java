@@ -134,7 +134,7 @@ class EventOrderTest {
                     .getOutputStream()
                     .write(Greeting.welcome(Greeting.Status.CLEAR, 1, CLUSTER_ID).encode().array());
                 for (final ByteBuffer frame : frames) {
-                  socket.getOutputStream().write(frame.array());
+                  socket.getOutputStream().write(frame.array(), frame.arrayOffset(), frame.limit());
                 }
                 socket.getInputStream().readAllBytes();
               } catch (final IOException ignored) {

@@ -71,6 +71,7 @@ final class Greeter extends SelectorLoop {
   /** The handshakes that wait for this thread. The first party has the next turn. */
   private final Map<Party, Set<Caller>> runnable = new LinkedHashMap<>();
 
+  private final Consumer<SelectionKey> onReady = this::onReady;
   private volatile long unfinished;
 
   Greeter(final Port port, final ServerSocketChannel server, final Forwarder forwarder)
@@ -89,9 +90,9 @@ final class Greeter extends SelectorLoop {
   @Override
   protected void doWork() throws IOException {
     if (runnable.isEmpty()) {
-      selector.select(this::onReady, TICK_MS);
+      selector.select(onReady, TICK_MS);
     } else {
-      selector.selectNow(this::onReady);
+      selector.selectNow(onReady);
     }
     final long startNs = System.nanoTime();
     while (!runnable.isEmpty() && System.nanoTime() - startNs < SLICE_NS) {
@@ -126,7 +127,9 @@ final class Greeter extends SelectorLoop {
   }
 
   private List<Caller> callers() {
-    return Stream.concat(greetings.items().stream(), handshakes.items().stream()).toList();
+    return greetings.total() + handshakes.total() == 0
+        ? List.of()
+        : Stream.concat(greetings.items().stream(), handshakes.items().stream()).toList();
   }
 
   private void onReady(final SelectionKey key) {
