@@ -102,5 +102,8 @@
       <field name="pendingRoles" id="23" type="uint8" description="Roles that the node gets when its replacement finishes, encoded like roles; 0 if no promotion is pending"/>
       <data name="address" id="21" type="varAsciiEncoding" description="Advertised host:port"/>
     </group>
+    <group name="revoked" id="24" dimensionType="groupSizeEncoding" description="The certificates that every node refuses, in ascending order">
+      <field name="certificate" id="25" type="int64" description="Id of the certificate"/>
+    </group>
   </sbe:message>
 </sbe:messageSchema>

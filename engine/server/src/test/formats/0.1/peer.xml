@@ -252,14 +252,4 @@
     <field name="canLead" id="17" type="Flag" description="YES if the sender has a state machine that is not being saved or loaded"/>
     <field name="disconnectedSlots" id="18" type="int32" description="Bit mask of the slots of the other members to which the sender cannot send"/>
   </sbe:message>
-
-  <sbe:message name="Relay" id="50" description="A segment of a tunnel, which carries one client's connection between a follower and the leader. Each direction is a stream of client messages, each preceded by its length as an int32">
-    <field name="sender" id="1" type="Sender"/>
-    <field name="tunnel" id="2" type="int64" description="Random id, chosen by the follower"/>
-    <field name="nonce" id="3" type="int64" description="Random id of the leader's end; 0 until the follower has learned it"/>
-    <field name="position" id="4" type="int64" description="Position of the first byte in the sender's stream"/>
-    <field name="received" id="5" type="int64" description="The sender has received all bytes of the other stream before this position"/>
-    <field name="window" id="6" type="int32" description="Bytes after the received position that the sender accepts; -1 if it has closed the tunnel"/>
-    <data name="bytes" id="7" type="varDataEncoding" description="The bytes; empty in an acknowledgement"/>
-  </sbe:message>
 </sbe:messageSchema>

@@ -1,0 +1,185 @@
+package io.synod.server.compatibility;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.synod.client.FeedSubscriber;
+import io.synod.client.SynodClient;
+import io.synod.paxos.internal.ClusterTerms;
+import io.synod.server.SynodNode;
+import io.synod.server.TestCluster;
+import io.synod.server.internal.control.ControlCodec;
+import io.synod.server.internal.host.NodeInternals;
+import io.synod.server.internal.metrics.Metric;
+import io.synod.server.internal.startup.RestoredData;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Reads the {@link Fixtures} of every release with this build. If one of these tests fails, the
+ * build breaks the compatibility promise: fix the build, and never the fixtures.
+ */
+@Timeout(120)
+class FrozenFormatsTest {
+  private static final String ALL = "io.synod.server.compatibility.Fixtures#all";
+
+  @TempDir private Path directory;
+
+  @Test
+  void shouldHaveFixturesOfTheHighestFormatVersion() throws IOException {
+    final Set<Long> versions = new HashSet<>();
+    for (final Fixtures fixtures : Fixtures.all()) {
+      versions.add(fixtures.number("formatVersion"));
+    }
+    assertEquals(
+        ClusterTerms.HIGHEST_FORMAT_VERSION,
+        versions.size(),
+        "add fixtures as CONTRIBUTING.md describes");
+  }
+
+  @Test
+  void shouldHaveASampleOfEveryMessage() {
+    for (final String schema : Samples.SCHEMAS) {
+      final Map<Integer, SbeSchema.Block> missing = SbeSchema.current(schema).messages();
+      missing.values().removeIf(block -> block.semanticType().equals(SbeSchema.HEADERLESS));
+      for (final byte[] sample : Samples.of(schema).values()) {
+        missing.remove((int) new UnsafeBuffer(sample).getShort(2, ByteOrder.LITTLE_ENDIAN));
+      }
+      assertEquals(List.of(), missing.values().stream().map(SbeSchema.Block::name).toList());
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(ALL)
+  void shouldOnlyExtendTheSchemas(final Fixtures fixtures) throws IOException {
+    for (final String name : SbeSchema.NAMES) {
+      assertEquals(
+          List.of(),
+          ExtensionRules.violations(fixtures.schema(name), SbeSchema.current(name)),
+          name);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(ALL)
+  void shouldReadEveryMessageLikeItsCurrentEncoding(final Fixtures fixtures) throws IOException {
+    for (final String schema : Samples.SCHEMAS) {
+      final Map<String, byte[]> current = Samples.of(schema);
+      fixtures
+          .samples(schema)
+          .forEach(
+              (name, frozen) -> {
+                final List<String> calls = Readers.read(schema, frozen);
+                assertEquals(IngressSession.MESSAGES.contains(name), calls.isEmpty(), name);
+                assertEquals(Readers.read(schema, current.get(name)), calls, name);
+              });
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(ALL)
+  void shouldReadTheControlMessagesAndRevokeTheSameCertificate(final Fixtures fixtures)
+      throws IOException {
+    final String[] frozen = fixtures.fact("control").split(",", -1);
+    for (int i = 0; i < frozen.length; i++) {
+      final byte[] bytes = HexFormat.of().parseHex(frozen[i]);
+      assertEquals(
+          Samples.CONTROL.get(i),
+          ControlCodec.decode(ByteBuffer.wrap(bytes).position(bytes.length)));
+    }
+    assertEquals(fixtures.number("certificateId"), Samples.CERTIFIED.certificateId());
+  }
+
+  @ParameterizedTest
+  @MethodSource(ALL)
+  void shouldRunOnTheStoppedDirectoryAndServeTheOldClient(final Fixtures fixtures)
+      throws IOException {
+    try (TestCluster cluster = Fixtures.cluster(directory, 1);
+        IngressSession session = new IngressSession(cluster, fixtures.samples("client"))) {
+      recover(cluster, fixtures, Fixtures.STOPPED);
+      session.connect();
+      session.useAndClose(fixtures.number("total"));
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(ALL)
+  @Tag("slow")
+  @Tag("essential")
+  void shouldRecoverTheCrashedDirectoryWithItsSessionAndItsEvents(final Fixtures fixtures)
+      throws IOException {
+    final long sequence = fixtures.number("nextSequence");
+    final long total = fixtures.number("total");
+    final List<Long> events = new ArrayList<>();
+    try (TestCluster cluster = Fixtures.cluster(directory, 1)) {
+      recover(cluster, fixtures, Fixtures.CRASHED);
+      final SynodClient client =
+          cluster.connect(cluster.clientContext(1).resume(fixtures.fact("sessionToken")));
+      cluster.await("the session", client::isConnected);
+      assertEquals(sequence, client.nextSequence());
+
+      try (FeedSubscriber feed =
+          FeedSubscriber.connect(
+              cluster.clientContext(1),
+              1,
+              (number, timeNs, buffer, offset, length) ->
+                  events.add(buffer.getLong(offset, ByteOrder.LITTLE_ENDIAN)))) {
+        cluster.await("every event", () -> feed.poll() >= 0 && events.size() == sequence - 1);
+      }
+      assertEquals(total, events.get(events.size() - 1));
+    }
+  }
+
+  /** A backup is a snapshot file. The node checks the state hash when it loads the snapshot. */
+  @ParameterizedTest
+  @MethodSource(ALL)
+  @Tag("slow")
+  @Tag("essential")
+  void shouldRestoreTheSnapshotAsANewCluster(final Fixtures fixtures) throws IOException {
+    final FixtureMachine machine = new FixtureMachine();
+    try (TestCluster cluster = Fixtures.cluster(directory, 1)) {
+      RestoredData.create(
+          NodeInternals.config(cluster.context(1).clusterId(1)),
+          fixtures.directory().resolve(Fixtures.SNAPSHOT),
+          read -> {});
+      try (SynodNode node =
+          SynodNode.launchOnCallerThread(cluster.context(1).clusterId(1), machine)) {
+        cluster.await(
+            "the state", () -> node.doWork() >= 0 && node.isLeader() && machine.total() != 0);
+        assertEquals(fixtures.number("snapshotTotal"), machine.total());
+      }
+    }
+  }
+
+  private void recover(final TestCluster cluster, final Fixtures fixtures, final String archive)
+      throws IOException {
+    final FixtureMachine machine = new FixtureMachine();
+    fixtures.extract(archive, directory.resolve("node-1"));
+    final SynodNode node = cluster.start(1, false, machine);
+    final long total = fixtures.number("total");
+    cluster.await("the whole log", () -> node.isLeader() && machine.total() == total);
+
+    assertEquals(fixtures.number("stateHash"), cluster.awaitHashes(1).get(0).hash());
+
+    assertEquals(fixtures.number("configuration"), cluster.metric(1, Metric.CONFIGURATION));
+    assertEquals(fixtures.number("fingerprint"), NodeInternals.runner(node).config().fingerprint());
+    assertTrue(cluster.metric(1, Metric.JOURNAL_COMPACTED_INSTANCE) > 0);
+    assertFalse(node.warnings().toString().contains("corrupt"), node.warnings()::toString);
+  }
+}

@@ -1,0 +1,286 @@
+package io.synod.server.compatibility;
+
+import io.synod.client.internal.tls.Identity;
+import io.synod.codec.internal.client.AuthenticateEncoder;
+import io.synod.codec.internal.client.ChallengeEncoder;
+import io.synod.codec.internal.client.ClusterEncoder;
+import io.synod.codec.internal.client.CommandsEncoder;
+import io.synod.codec.internal.client.ConnectEncoder;
+import io.synod.codec.internal.client.ConnectedEncoder;
+import io.synod.codec.internal.client.DisconnectEncoder;
+import io.synod.codec.internal.client.Durability;
+import io.synod.codec.internal.client.KeepAliveAckEncoder;
+import io.synod.codec.internal.client.KeepAliveEncoder;
+import io.synod.codec.internal.client.LeaderEncoder;
+import io.synod.codec.internal.client.MessageHeaderEncoder;
+import io.synod.codec.internal.client.PushEncoder;
+import io.synod.codec.internal.client.QueriesEncoder;
+import io.synod.codec.internal.client.QueryConsistency;
+import io.synod.codec.internal.client.RejectCode;
+import io.synod.codec.internal.client.RejectedEncoder;
+import io.synod.codec.internal.client.ReplyKind;
+import io.synod.codec.internal.feed.RefusalCode;
+import io.synod.codec.internal.frame.CommandEntry;
+import io.synod.codec.internal.frame.EventMessage;
+import io.synod.codec.internal.frame.FeedFrame;
+import io.synod.codec.internal.frame.ReplyBuilder;
+import io.synod.codec.internal.log.EntryKind;
+import io.synod.paxos.internal.ClusterTerms;
+import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.ConfigurationCodec;
+import io.synod.paxos.internal.LeaseTerms;
+import io.synod.paxos.internal.Member;
+import io.synod.paxos.internal.Quorums;
+import io.synod.paxos.internal.Role;
+import io.synod.server.internal.control.ControlMessage;
+import io.synod.server.internal.rsm.BatchBuilder;
+import io.synod.server.internal.rsm.CommandRun;
+import io.synod.server.internal.wire.MessageKind;
+import io.synod.server.internal.wire.Messages;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * One message of every type in the peer, client, feed and log schemas, as this build writes it. The
+ * fixtures of earlier releases hold the same samples, so their values must not change. Add a sample
+ * for each new message.
+ */
+final class Samples {
+  static final List<String> SCHEMAS = List.of("peer", "client", "feed", "log");
+
+  /** The messages between members on TCP, which have no schema. */
+  static final List<ControlMessage> CONTROL =
+      List.of(
+          new ControlMessage.Link(1, 2, null),
+          new ControlMessage.Describe(3, "a:9000", 4),
+          new ControlMessage.Description(
+              5, "ledger", configuration(), configuration(), true, List.of(2), false),
+          new ControlMessage.Unlisted(6, true),
+          new ControlMessage.Bootstrap("ticket"),
+          new ControlMessage.Ticket("ticket", 1, "1=a:9000", 7),
+          new ControlMessage.Refusal("no"));
+
+  /** The log revokes a certificate by an id that is derived from its identity. */
+  static final Identity CERTIFIED = new Identity(5, Identity.Role.CLIENT, "trader", BigInteger.TEN);
+
+  /** The payload of every sample, read as a long. */
+  static final long AMOUNT = 0x0102_0304_0506L;
+
+  private static final long CLIENT_ID = 7;
+  private static final long SESSION_ID = 1 << 20;
+  private static final int LENGTH = Long.BYTES;
+
+  private final Map<String, byte[]> samples = new TreeMap<>();
+  private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[1024]);
+  private final UnsafeBuffer payload = new UnsafeBuffer(new byte[LENGTH]);
+  private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+
+  private Samples() {
+    payload.putLong(0, AMOUNT, ByteOrder.LITTLE_ENDIAN);
+  }
+
+  /** Returns the samples of one of the {@link #SCHEMAS} by name. */
+  static Map<String, byte[]> of(final String schema) {
+    final Samples all = new Samples();
+    switch (schema) {
+      case "peer" -> all.addPeerMessages();
+      case "client" -> {
+        all.addIngress();
+        all.addControlResponses();
+        all.addResults();
+      }
+      case "feed" -> all.addFeedMessages();
+      default -> {
+        all.addBatches();
+        all.samples.put("CHANGE", ConfigurationCodec.encode(configuration()));
+      }
+    }
+    return all.samples;
+  }
+
+  private void addPeerMessages() {
+    for (final MessageKind kind : MessageKind.values()) {
+      samples.put(kind.name(), new Messages().message(kind));
+    }
+  }
+
+  private void addIngress() {
+    add(
+        "AUTHENTICATE",
+        new AuthenticateEncoder()
+            .wrapAndApplyHeader(buffer, 0, header)
+            .putCredentials(payload, 0, LENGTH)
+            .limit());
+    add(
+        "CONNECT",
+        new ConnectEncoder()
+            .wrapAndApplyHeader(buffer, 0, header)
+            .clientId(CLIENT_ID)
+            .nonce(8)
+            .epoch(1)
+            .window(16)
+            .limit());
+    addWithEntry(
+        "COMMANDS",
+        new CommandsEncoder().wrapAndApplyHeader(buffer, 0, header).sequence(1).limit());
+    addWithEntry(
+        "QUERIES",
+        new QueriesEncoder()
+            .wrapAndApplyHeader(buffer, 0, header)
+            .number(1)
+            .kind(QueryConsistency.LINEARIZABLE)
+            .limit());
+    add("KEEP_ALIVE", new KeepAliveEncoder().wrapAndApplyHeader(buffer, 0, header).limit());
+    add("DISCONNECT", new DisconnectEncoder().wrapAndApplyHeader(buffer, 0, header).limit());
+  }
+
+  private void addControlResponses() {
+    add(
+        "CHALLENGE",
+        new ChallengeEncoder()
+            .wrapAndApplyHeader(buffer, 0, header)
+            .putPayload(payload, 0, LENGTH)
+            .limit());
+    add(
+        "CLUSTER",
+        new ClusterEncoder()
+            .wrapAndApplyHeader(buffer, 0, header)
+            .sessionTimeoutMs(9_000)
+            .configuration(4)
+            .nodeId(2)
+            .members("1=a:9000/server,2=[::1]:9000/observer")
+            .limit());
+    add(
+        "LEADER",
+        new LeaderEncoder().wrapAndApplyHeader(buffer, 0, header).ballot(4).leaderId(2).limit());
+    add(
+        "CONNECTED",
+        new ConnectedEncoder()
+            .wrapAndApplyHeader(buffer, 0, header)
+            .sessionId(SESSION_ID)
+            .ballot(4)
+            .appliedThrough(6)
+            .confirmedThrough(5)
+            .pushedThrough(9)
+            .maxCommandLength(100)
+            .window(16)
+            .durability(Durability.DURABLE)
+            .limit());
+    add(
+        "REJECTED",
+        new RejectedEncoder()
+            .wrapAndApplyHeader(buffer, 0, header)
+            .latestEpoch(3)
+            .reason(RejectCode.LIMIT)
+            .text("too many")
+            .limit());
+    add(
+        "KEEP_ALIVE_ACK",
+        new KeepAliveAckEncoder().wrapAndApplyHeader(buffer, 0, header).pushedThrough(9).limit());
+  }
+
+  private void addResults() {
+    add(
+        "PUSH",
+        new PushEncoder()
+            .wrapAndApplyHeader(buffer, 0, header)
+            .number(2)
+            .instance(3)
+            .putPayload(payload, 0, LENGTH)
+            .limit());
+    final ReplyBuilder replies = new ReplyBuilder(1024, LENGTH);
+    for (final ReplyKind kind : ReplyKind.values()) {
+      if (kind != ReplyKind.NULL_VAL) {
+        replies.begin(3, kind);
+        replies.append(1, payload, 0, 5);
+        replies.append(2, payload, 1, 4);
+        add("REPLIES_" + kind, replies.buffer(), replies.length());
+      }
+    }
+  }
+
+  private void addFeedMessages() {
+    final ByteBuffer event = ByteBuffer.allocate(EventMessage.lengthOf(LENGTH));
+    new EventMessage().encode(new UnsafeBuffer(event), 0, 1, 3, payload, 0, LENGTH);
+    Map.of(
+            "FEED_REQUEST", FeedFrame.request(2, true, false, payload.byteArray()),
+            "FEED_KEEP_ALIVE", FeedFrame.keepAlive(),
+            "FEED_CHALLENGE", FeedFrame.challenge(payload.byteArray()),
+            "FEED_REFUSAL", FeedFrame.refusal(RefusalCode.DENIED, "no"),
+            "FEED_MEMBERS", FeedFrame.members(4, "1=a:9000"),
+            "FEED_EVENT", event,
+            "FEED_POSITION", FeedFrame.position(5))
+        .forEach(
+            (name, frame) ->
+                samples.put(name, Arrays.copyOfRange(frame.array(), Integer.BYTES, frame.limit())));
+  }
+
+  private void addBatches() {
+    final BatchBuilder batch = new BatchBuilder(1024, LENGTH);
+    batch.replyCacheBytes(1 << 24);
+    batch.appendOpen(CLIENT_ID, 8, 9_000, 16, 10, "trader");
+    batch.append(SESSION_ID, 3, 5, 4, payload, 0, LENGTH);
+    batch.append(SESSION_ID, 3, 6, 4, payload, 0, 3);
+    CommandEntry.write(buffer, 0, payload, 0, LENGTH);
+    final CommandRun run = new CommandRun();
+    run.wrap(buffer, 0, CommandEntry.lengthOf(LENGTH));
+    run.identify(SESSION_ID, 3, 7, 4, 0);
+    batch.appendRejection(run, "forbidden");
+    batch.appendSessionEvent(EntryKind.SESSION_KEEP_ALIVE, SESSION_ID, 4);
+    batch.appendSessionEvent(EntryKind.SESSION_EXPIRE, SESSION_ID, 0);
+    batch.appendSessionEvent(EntryKind.SESSION_CLOSE, SESSION_ID, 4);
+    batch.finish(1_000);
+    add("BATCH", batch.buffer(), batch.length());
+    batch.clear();
+    batch.appendTime();
+    batch.finish(2_000);
+    add("BATCH_TIME", batch.buffer(), batch.length());
+  }
+
+  private static Configuration configuration() {
+    final List<Member> members =
+        List.of(
+            Member.server(1).withAddress("a:9000").withDiskId(-7),
+            Member.server(3).withSlot(2).withAddress("[::1]:9000"),
+            new Member(9, Set.of(Role.LEARNER), 5, "c:9000", 0, 3));
+    final ClusterTerms terms =
+        ClusterTerms.DEFAULT
+            .withLease(new LeaseTerms(5_000, 3))
+            .withLengths(100, 200)
+            .withApplicationVersion(4)
+            .withRevoked(List.of(-3L, 8L));
+    final List<Member> first =
+        Stream.of(1, 2, 3)
+            .map(id -> Member.server(id).withSlot(id - 1).withAddress("h" + id + ":9000"))
+            .toList();
+    final Configuration origin = Configuration.servers(1, 2, 3);
+    return origin
+        .next(40, first, origin.quorums(), origin.terms(), 76)
+        .next(41, members, new Quorums(2, 1, 2), terms, 77);
+  }
+
+  private void addWithEntry(final String name, final int length) {
+    CommandEntry.write(buffer, length, payload, 0, LENGTH);
+    add(name, length + CommandEntry.lengthOf(LENGTH));
+  }
+
+  private void add(final String name, final int length) {
+    add(name, buffer, length);
+    Arrays.fill(buffer.byteArray(), (byte) 0);
+  }
+
+  private void add(final String name, final DirectBuffer source, final int length) {
+    final byte[] bytes = new byte[length];
+    source.getBytes(0, bytes);
+    samples.put(name, bytes);
+  }
+}
