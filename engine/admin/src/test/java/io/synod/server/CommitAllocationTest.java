@@ -11,7 +11,6 @@ import io.synod.api.ReadConsistency;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
-import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
 import io.synod.server.common.DriverMode;
 import io.synod.server.internal.host.InProcessCluster;
@@ -88,7 +87,7 @@ class CommitAllocationTest {
   private final UnsafeBuffer command = new UnsafeBuffer(new byte[64]);
   private InProcessCluster cluster;
   private final IdleStrategy idle = new YieldingIdleStrategy();
-  private SynodClient scout;
+
   private SynodClient client;
   private long sent;
   private long replied;
@@ -160,8 +159,7 @@ class CommitAllocationTest {
       awaitCleanWindows(send);
     } finally {
       isScraping = false;
-      CloseHelper.closeAll(client, scout);
-      CloseHelper.close(cluster);
+      CloseHelper.closeAll(client, cluster);
     }
   }
 
@@ -247,25 +245,14 @@ class CommitAllocationTest {
       cluster.launch(id, context.config(), new EchoMachine());
     }
     cluster.awaitLeader();
-    final ClientContext context = clientContext();
-    if (driverMode == DriverMode.DEDICATED) {
-      // A scout's standby links allocate twice a second. This one is never polled again, and the
-      // long keep-alive interval keeps the measured client from replacing it.
-      client = scout = SynodClient.connect(clientContext());
-      runUntil(scout::isConnected);
-      context.keepAliveIntervalMs(TIMEOUT_MS / 4).leaderTimeoutMs(TIMEOUT_MS);
-    }
     client =
         SynodClient.connect(
-            context
+            cluster
+                .clientContext(1, 2, 3)
                 .pushListener((instance, buffer, offset, length) -> pushed++)
                 .queryListener((number, instance, buffer, offset, length) -> replied++)
                 .replyListener((sequence, instance, buffer, offset, length) -> replied++));
     runUntil(client::isConnected);
-  }
-
-  private ClientContext clientContext() {
-    return cluster.clientContext(1, 2, 3);
   }
 
   private void run(final LongSupplier send, final int count) {
@@ -289,7 +276,7 @@ class CommitAllocationTest {
   }
 
   private void cycle() {
-    idle.idle((client == null ? 0 : client.poll()) + cluster.doWork());
+    idle.idle(client.poll() + cluster.doWork());
   }
 
   private static final class EchoMachine implements StateMachine {

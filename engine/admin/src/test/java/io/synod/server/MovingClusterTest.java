@@ -14,7 +14,6 @@ import io.synod.client.AsyncClient;
 import io.synod.client.FeedSubscriber;
 import io.synod.client.SynodClient;
 import io.synod.server.internal.metrics.Metric;
-import io.synod.server.internal.transport.UdpRelay;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -85,7 +84,7 @@ class MovingClusterTest {
   @Test
   void shouldKeepSessionsAndEventsAfterAllOriginalNodesAreGone() throws Exception {
     try (TestCluster started = start();
-        UdpRelay mapping = new UdpRelay(MAPPED_PORT, BASE_PORT + 10);
+        TcpProxy mapping = new TcpProxy("127.0.0.1:" + MAPPED_PORT, cluster.endpoint(1));
         AsyncClient mapped =
             AsyncClient.launch(
                 cluster.clientContext().ingressEndpoints("127.0.0.1:" + MAPPED_PORT));
@@ -134,7 +133,7 @@ class MovingClusterTest {
       final List<String> endpoints = Stream.of(4, 5, 6).map(cluster::endpoint).toList();
       cluster.await("the reader's new endpoints", () -> reader.endpoints().equals(endpoints));
       Stream.of(1, 2, 3).forEach(cluster::stop);
-      mapping.drop(datagram -> true);
+      mapping.block(true);
       cluster.stop(cluster.awaitLeader());
       final long target = sent + 100;
       final long liveEvents = feed.liveEvents();

@@ -3,15 +3,16 @@ package io.synod.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.api.Authenticator;
 import io.synod.client.ClientContext;
 import io.synod.client.ConnectionListener;
 import io.synod.client.SynodClient;
 import io.synod.server.internal.host.TestPorts;
-import io.synod.server.internal.metrics.Metric;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
@@ -27,7 +28,6 @@ class ClientFailoverTest implements ConnectionListener {
   private static final int BASE_PORT = TestPorts.reserve();
   private static final long NEVER_MS = TimeUnit.HOURS.toMillis(1);
   private static final long SHORT_MS = 200;
-  private static final int MEMBER_CONNECTIONS = 2;
 
   @TempDir private Path directory;
 
@@ -67,13 +67,11 @@ class ClientFailoverTest implements ConnectionListener {
       cluster.startAll(3);
       final SynodClient client = connect(cluster);
       final int leader = cluster.leader();
-      final int asked = leader % 3 + 1;
-
+      run(cluster, client, 100);
+      final long probes = client.tailLossProbes();
       cluster.pause(leader);
       assertTrue(client.offer(command, 0, 16) > 0);
-      cluster.await(
-          "a standby connection",
-          () -> cluster.metric(asked, Metric.CONNECTIONS) > MEMBER_CONNECTIONS);
+      cluster.await("the reply to be overdue", () -> client.tailLossProbes() > probes);
 
       cluster.resume(leader);
 
@@ -83,7 +81,7 @@ class ClientFailoverTest implements ConnectionListener {
     }
   }
 
-  /** The client is then admitted at once if that node becomes the leader. */
+  /** The client then needs no handshake if that node becomes the leader. */
   @Test
   void shouldIntroduceItselfToANodeThatWasDownForLong() {
     try (TestCluster cluster =
@@ -93,11 +91,15 @@ class ClientFailoverTest implements ConnectionListener {
       final long awayUntilNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(15 * SHORT_MS);
       cluster.await("the client to give it up", () -> System.nanoTime() - awayUntilNs > 0);
 
-      cluster.start(3, true, new EchoMachine());
+      final AtomicBoolean isIntroduced = new AtomicBoolean();
+      final Authenticator noting =
+          (credentials, challenge) -> {
+            isIntroduced.set(true);
+            return new Authenticator.Authenticated("");
+          };
+      cluster.start(3, cluster.context(3).bootstrap(true).authenticator(noting), new EchoMachine());
 
-      cluster.await(
-          "the client to connect",
-          () -> cluster.metric(3, Metric.CONNECTIONS) > MEMBER_CONNECTIONS);
+      cluster.await("a standby connection", isIntroduced::get);
       assertTrue(client.isConnected());
       assertEquals(1, events.size());
     }

@@ -104,16 +104,15 @@ class ClusterTest {
   }
 
   @Test
-  void shouldFollowTheRedirectWhenOnlyAFollowerIsNamed() {
+  void shouldConnectToTheLeaderWhenOnlyAFollowerIsNamed() {
     try (TestCluster cluster = TestCluster.ofServers(directory, BASE_PORT, 3)) {
       final int leader = cluster.awaitLeader();
       final SynodClient client = connect(cluster, leader % 3 + 1);
 
       run(cluster, client, 10, 8);
 
-      cluster.await(
-          "the redirect to be counted",
-          () -> cluster.metric(leader % 3 + 1, Metric.CONNECTIONS) >= 1);
+      assertFalse(client.isRelayed());
+      assertEquals(0, cluster.metric(leader % 3 + 1, Metric.CLIENT_CONNECT_REQUESTS));
     }
   }
 

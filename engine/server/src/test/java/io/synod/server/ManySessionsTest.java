@@ -21,15 +21,15 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests that many concurrent sessions are each served in order and exactly once. Use
- * -Dsynod.test.sessions=1000 for a thousand. One thread polls all clients, so the run time is
+ * Tests that many concurrent sessions are each served in order and exactly once, across a failover.
+ * Use -Dsynod.test.sessions=1000 for a thousand. One thread polls all clients, so the run time is
  * quadratic.
  */
 @Tag("slow")
 class ManySessionsTest {
   private static final int BASE_PORT = 27_500;
   private static final int SESSIONS = Integer.getInteger("synod.test.sessions", 250);
-  private static final int ARRIVING = 50;
+
   private static final int COMMANDS = 4;
   private static final long DEADLINE_NS = TimeUnit.MINUTES.toNanos(3);
 
@@ -57,16 +57,15 @@ class ManySessionsTest {
             "server",
             "server");
     cluster.startAll(3);
-    // Connect in groups. On a loaded host, one thread cannot connect all clients at once before
-    // they time out.
     while (clients.size() < SESSIONS) {
-      for (int i = 0; i < ARRIVING; i++) {
-        clients.add(connect(clients.size()));
-      }
-      await("all to be connected", () -> clients.stream().allMatch(SynodClient::isConnected));
+      clients.add(connect(clients.size()));
     }
+    await("all to be connected", () -> clients.stream().allMatch(SynodClient::isConnected));
 
     for (int n = 0; n < COMMANDS; n++) {
+      if (n == COMMANDS / 2) {
+        cluster.stop(cluster.awaitLeader());
+      }
       for (final SynodClient client : clients) {
         await("an accepted offer", () -> client.offer(command, 0, command.capacity()) > 0);
       }

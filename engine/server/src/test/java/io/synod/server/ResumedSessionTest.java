@@ -109,22 +109,16 @@ class ResumedSessionTest {
     try (TestCluster cluster = TestCluster.ofServers(directory, BASE_PORT, IDS.length);
         SynodClient client = client(cluster, "", 0)) {
       send(cluster, client, 1);
-      final int follower = cluster.awaitLeader() % IDS.length + 1;
-      final ClientContext next = cluster.clientContext(follower).resume(client.sessionToken());
-      try (SynodClient dead = SynodClient.connect(next)) {
-        await(cluster, dead, "an answer", () -> dead.connectionProblem().contains("names node"));
-        awaitRedirection(cluster, follower, client);
-        awaitRedirection(cluster, follower, client);
+      final int leader = cluster.awaitLeader();
+      try (RawClient next = RawClient.authenticated(cluster, leader % IDS.length + 1)) {
+        next.awaitLeader(leader);
+        next.connect(SessionToken.parse(client.sessionToken()), Long.MAX_VALUE);
+        next.awaitLeader(leader);
+
         send(cluster, client, 1);
         assertEquals(1, client.connectionCount());
       }
     }
-  }
-
-  private static void awaitRedirection(
-      final TestCluster cluster, final int node, final SynodClient client) {
-    final long before = cluster.metric(node, Metric.CONNECTIONS);
-    await(cluster, client, "an answer", () -> cluster.metric(node, Metric.CONNECTIONS) > before);
   }
 
   /**
@@ -141,7 +135,6 @@ class ResumedSessionTest {
           SynodClient.connect(
               cluster
                   .clientContext(leader, leader % 3 + 1, (leader + 1) % 3 + 1)
-                  // With a shared driver, the client contacts only the leader.
                   .resume(former.sessionToken()))) {
         await(cluster, next, "the session", next::isConnected);
         cluster.stop(leader);
