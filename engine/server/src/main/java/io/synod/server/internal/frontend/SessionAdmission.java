@@ -166,13 +166,11 @@ final class SessionAdmission implements SessionListener {
           "the node is a witness and has no state to read; connect to a server or an observer");
     } else if (isCatchingUp) {
       control.reject(connection, RejectCode.UNAVAILABLE, "the node has joined and is catching up");
-    } else if (readers >= settings.sessionLimit()) {
+    } else if (readers >= ConnectionLimits.maxConnections(settings.sessionLimit()) / 2) {
       control.reject(
           connection,
           RejectCode.LIMIT,
-          "session.limit="
-              + readers
-              + " read-only clients are connected; close some, or raise the limit");
+          readers + " read-only clients are connected; close some, or raise session.limit");
     } else {
       connection.needsLeader = false;
       connections.transition(connection, State.READ_ONLY);

@@ -218,7 +218,7 @@ public final class SimulatedClients implements SimulatedCluster.EventSource {
         text.append("\n  client ").append(i).append(' ').append(clients.get(i).describe());
       }
     }
-    return text.toString();
+    return text + (readers == null ? "" : readers.describe());
   }
 
   public List<SimulatedClient> all() {

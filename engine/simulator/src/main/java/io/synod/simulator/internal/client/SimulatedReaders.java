@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Applications that only send queries, of every consistency, each to a random node that has a
@@ -80,6 +81,22 @@ public final class SimulatedReaders {
   /** Returns true if all readers have had as many results as they were to ask for. */
   boolean areDone() {
     return readers.stream().allMatch(reader -> reader.budget == 0);
+  }
+
+  /** Describes the clients of the readers that are not done, one on each line. */
+  String describe() {
+    return readers.stream()
+        .filter(reader -> reader.budget > 0)
+        .flatMap(reader -> reader.clients.values().stream())
+        .map(
+            each ->
+                "\n  reader "
+                    + each.client
+                    + " node="
+                    + each.node.id()
+                    + " problem="
+                    + each.core().connectionProblem())
+        .collect(Collectors.joining());
   }
 
   /** Chooses a node that believes it leads as often as any node. There may be several. */
