@@ -60,11 +60,7 @@ final class SteadyTrial extends SituationTrial {
 
   private Heap heap(final int id) throws IOException, InterruptedException {
     final LoopbackCluster cluster = system.cluster();
-    final String metrics =
-        cluster
-            .admin()
-            .forward(cluster.endpoint(id).adminApi(), "GET", "/metrics", new byte[0])
-            .body();
+    final String metrics = cluster.admin().metrics(cluster.endpoint(id).adminApi());
     return new Heap(
         System.nanoTime(),
         cluster.metric(id, Metric.COMMANDS_APPLIED),

@@ -29,9 +29,9 @@ import java.util.regex.Pattern;
  * and the operations under {@code /demo/} that this script uses. It forwards the console's requests
  * to the nodes, because the browser does not trust their certificates.
  *
- * <p>The page gets a token from this server and needs it to reach a node or to kill the leader.
- * Another web site cannot read the token, because no response allows cross-origin access, and
- * because a request must name a loopback host, which defeats DNS rebinding.
+ * <p>The page gets the admin token from this server and needs it to kill the leader. Another web
+ * site cannot read the token, because no response allows cross-origin access, and because a request
+ * must name a loopback host, which defeats DNS rebinding.
  */
 final class DemoServer implements AutoCloseable {
   private static final String HOST = "127.0.0.1";
@@ -111,15 +111,13 @@ final class DemoServer implements AutoCloseable {
     }
     final Matcher node = NODE_PATH.matcher(exchange.getRequestURI().toString());
     if (node.matches() && Integer.parseInt(node.group(1)) <= nodes.size()) {
-      return hasToken(exchange)
-          ? askNode(exchange, nodes.get(Integer.parseInt(node.group(1)) - 1), node.group(2))
-          : unauthorised();
+      return askNode(exchange, nodes.get(Integer.parseInt(node.group(1)) - 1), node.group(2));
     }
     final String request = exchange.getRequestMethod() + " " + exchange.getRequestURI().getPath();
     return switch (request) {
       case "GET /demo/token" -> json(HttpURLConnection.HTTP_OK, Map.of("token", token));
       case "GET /demo/state" -> json(HttpURLConnection.HTTP_OK, state.get());
-      case "POST /demo/kill-leader" -> hasToken(exchange) ? kill(killLeader) : unauthorised();
+      case "POST /demo/kill-leader" -> kill(header(exchange, "Authorization"), killLeader);
       default ->
           request.startsWith("GET /")
               ? file(request.substring("GET /".length()))
@@ -133,7 +131,11 @@ final class DemoServer implements AutoCloseable {
     try {
       final HttpResponse<String> response =
           admin.forward(
-              node, exchange.getRequestMethod(), path, exchange.getRequestBody().readAllBytes());
+              node,
+              exchange.getRequestMethod(),
+              path,
+              exchange.getRequestHeaders().getFirst("Authorization"),
+              exchange.getRequestBody().readAllBytes());
       return AdminResponse.json(response.statusCode(), response.body());
     } catch (final InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -141,18 +143,13 @@ final class DemoServer implements AutoCloseable {
     }
   }
 
-  private boolean hasToken(final HttpExchange exchange) {
-    return MessageDigest.isEqual(
-        header(exchange, "Authorization").getBytes(StandardCharsets.UTF_8),
-        ("Bearer " + token).getBytes(StandardCharsets.UTF_8));
-  }
-
-  private static AdminResponse unauthorised() {
-    return error(
-        HttpURLConnection.HTTP_UNAUTHORIZED, "the token is missing or wrong; reload the page");
-  }
-
-  private static AdminResponse kill(final BooleanSupplier killLeader) {
+  private AdminResponse kill(final String authorization, final BooleanSupplier killLeader) {
+    if (!MessageDigest.isEqual(
+        authorization.getBytes(StandardCharsets.UTF_8),
+        ("Bearer " + token).getBytes(StandardCharsets.UTF_8))) {
+      return error(
+          HttpURLConnection.HTTP_UNAUTHORIZED, "the token is missing or wrong; reload the page");
+    }
     return killLeader.getAsBoolean()
         ? json(HttpURLConnection.HTTP_ACCEPTED, Map.of())
         : error(HttpURLConnection.HTTP_CONFLICT, "wait until the last killed node has caught up");

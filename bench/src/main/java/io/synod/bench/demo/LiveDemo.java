@@ -9,6 +9,7 @@ import io.synod.cli.internal.Termination;
 import io.synod.cli.internal.process.LoopbackCluster;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.client.internal.tls.Identity.Role;
+import io.synod.client.internal.tls.TemporaryAuthority;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -58,7 +59,10 @@ final class LiveDemo {
   /** Returns after a signal has stopped the demo. */
   void run(final CommandSource source, final Path directory, final int port)
       throws IOException, InterruptedException {
+    final String token = DemoAccounts.newSecret();
     final Map<String, String> settings = new HashMap<>();
+    settings.put(
+        "admin.token.file", TemporaryAuthority.write(directory, "admin-token", token).toString());
     settings.put("snapshot.interval.ms", SNAPSHOT_INTERVAL_MS);
     if (hasFix) {
       settings.put("feed.max.bytes", FEED_BYTES);
@@ -66,7 +70,7 @@ final class LiveDemo {
     final int consolePort = port + LoopbackCluster.NODES * LoopbackCluster.PORT_STRIDE;
     out.println(
         "Starting three node processes on loopback, with TLS; data and logs in " + directory);
-    try (DemoServer server = new DemoServer(consolePort, DemoAccounts.newSecret());
+    try (DemoServer server = new DemoServer(consolePort, token);
         LoopbackCluster cluster =
             LoopbackCluster.processesWithTls(directory, port, settings, nodeOptions);
         FlowRun flow = DemoAccounts.connect(cluster, options, out)) {

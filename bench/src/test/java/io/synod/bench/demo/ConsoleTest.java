@@ -62,7 +62,7 @@ class ConsoleTest {
       final String demoAddress = awaitAddress(demo);
       browser.emulate(1280, 900, "light");
       // The page comes from node 1, which later becomes the leader and is killed.
-      browser.driver.get("http://127.0.0.1:" + port + "/");
+      browser.driver.get("https://127.0.0.1:" + (port + 1) + "/");
       signIn(browser);
       checkPanels(browser);
       operate(browser);

@@ -5,12 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpServer;
+import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.UserException;
+import io.synod.client.internal.protocol.Endpoint;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -42,6 +48,38 @@ class DemoServerTest {
       send(202, KILL, "localhost", TOKEN);
       send(409, KILL, "localhost", TOKEN);
       assertThrows(UserException.class, () -> new DemoServer(port, "secret"));
+    }
+  }
+
+  @Test
+  void shouldForwardARequestWithItsOwnTokenAndNoOtherRights() throws IOException {
+    final HttpServer node =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    node.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            final Headers headers = exchange.getRequestHeaders();
+            exchange.sendResponseHeaders(headers.containsKey("Via") ? 409 : 200, 0);
+            final String seen = exchange.getRequestURI() + " " + headers.getFirst("Authorization");
+            exchange.getResponseBody().write(seen.getBytes(StandardCharsets.UTF_8));
+          }
+        });
+    node.start();
+    try (DemoServer server = new DemoServer(0, "secret")) {
+      server.forward(
+          AdminClient.PLAIN, List.of(new Endpoint("127.0.0.1", node.getAddress().getPort())));
+      server.start(Map::of, () -> false);
+      port = URI.create(server.address()).getPort();
+
+      final String request = "GET /demo/node/1/v1/events?after=3";
+      assertTrue(
+          send(409, request, "localhost", TOKEN).endsWith("/v1/events?after=3 Bearer secret"));
+      assertTrue(send(409, request, "localhost", "").endsWith(" null"));
+      send(403, request, "evil.example", TOKEN);
+      send(404, "GET /demo/node/2/v1/status", "localhost", TOKEN);
+    } finally {
+      node.stop(0);
     }
   }
 

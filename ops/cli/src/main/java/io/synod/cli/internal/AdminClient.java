@@ -196,17 +196,39 @@ public final class AdminClient {
             .POST(HttpRequest.BodyPublishers.ofInputStream(() -> body)));
   }
 
-  /** Passes on a request of the console, and returns the response whatever its status is. */
+  /**
+   * Passes on a request as a proxy does, and returns the response whatever its status is. The node
+   * then ignores this client's certificate.
+   *
+   * @param authorization the request's header of that name, or null.
+   */
   public HttpResponse<String> forward(
-      final Endpoint node, final String method, final String path, final byte[] body)
+      final Endpoint node,
+      final String method,
+      final String path,
+      final String authorization,
+      final byte[] body)
       throws IOException, InterruptedException {
-    return send(
-        node,
-        request(node, path, adminToken, TIMEOUT)
+    final HttpRequest.Builder request =
+        request(node, path, null, TIMEOUT)
             .timeout(POST_TIMEOUT)
+            .header("Via", "1.1 synod")
             .header("Content-Type", "application/json")
-            .method(method, HttpRequest.BodyPublishers.ofByteArray(body))
-            .build());
+            .method(method, HttpRequest.BodyPublishers.ofByteArray(body));
+    if (authorization != null) {
+      request.header("Authorization", authorization);
+    }
+    return send(node, request.build());
+  }
+
+  /** Returns a node's metrics in the text format of Prometheus. */
+  public String metrics(final Endpoint node) throws IOException, InterruptedException {
+    final HttpResponse<String> response =
+        send(node, request(node, "/metrics", readToken, TIMEOUT).timeout(TIMEOUT).build());
+    if (response.statusCode() != OK) {
+      throw refusal(node, response, response.body());
+    }
+    return response.body();
   }
 
   /** Describes why a request to a node failed. */
