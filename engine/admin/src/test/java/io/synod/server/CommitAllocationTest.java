@@ -73,10 +73,7 @@ class CommitAllocationTest {
    */
   private static final int IN_A_ROW = 4;
 
-  /**
-   * A generous allowance for the addresses of periodic status messages and keep-alives on all
-   * streams.
-   */
+  /** A generous allowance for the addresses of path probes, each of which comes from a new port. */
   private static final int BYTES_OF_ADDRESSES_PER_MS = 10;
 
   private static final long TIMEOUT_MS = 240_000;
@@ -106,9 +103,8 @@ class CommitAllocationTest {
   }
 
   /**
-   * This is the default driver mode. The JDK allocates a 120-byte address if a datagram has another
-   * sender than the previous one, as the followers' status messages do every few hundred commits
-   * and periodically. Allocating Aeron's iterators would cost 30 bytes per commit.
+   * This is the default driver mode. An address for each change of the sender would cost about a
+   * byte per commit. Allocating Aeron's iterators would cost 30 bytes per commit.
    */
   @Test
   @Timeout(240)
@@ -224,7 +220,7 @@ class CommitAllocationTest {
   }
 
   private long bytesOfAddresses(final long ms) {
-    return driverMode == DriverMode.INVOKER ? WINDOW + BYTES_OF_ADDRESSES_PER_MS * ms : 0;
+    return driverMode == DriverMode.INVOKER ? BYTES_OF_ADDRESSES_PER_MS * ms : 0;
   }
 
   private void start(final Path directory) {

@@ -44,7 +44,7 @@ class JoinTest {
       assertFails("synod members replace 3", () -> cluster.start(3, false, new EchoMachine()));
       assertFails("has already run with node 3", () -> cluster.start(3, true, new EchoMachine()));
       assertFails(
-          "but cluster.id=1",
+          "but cluster.id or",
           () -> cluster.start(3, cluster.joinContext(3, 1).clusterId(1), new EchoMachine()));
       assertFails(
           "runs application EchoMachine",
