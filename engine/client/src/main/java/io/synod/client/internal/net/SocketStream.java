@@ -234,6 +234,11 @@ public final class SocketStream implements ByteStream {
   }
 
   @Override
+  public boolean isConnecting() {
+    return state == State.CONNECTING;
+  }
+
+  @Override
   public String failure() {
     return failure;
   }

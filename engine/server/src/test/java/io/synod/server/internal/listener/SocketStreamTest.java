@@ -25,6 +25,7 @@ import io.synod.client.internal.tls.TestAuthority;
 import io.synod.client.internal.tls.TlsContext;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
@@ -172,6 +173,21 @@ class SocketStreamTest {
       final BlockingStream waiting =
           port.own(new BlockingStream(SocketStream.connect(slow, SESSION, 0, CLUSTER, null)));
       assertThrows(SocketTimeoutException.class, () -> waiting.awaitOpen(20));
+    }
+  }
+
+  /** A client gives up much sooner on a host that does not answer than on a slow handshake. */
+  @Test
+  void shouldBeConnectingOnlyUntilTheHostHasAnswered() throws Exception {
+    listen(false);
+    final Endpoint slow = new Endpoint(TestDns.SLOW, port.endpoint().port());
+    try (TestDns dns = TestDns.install(); ServerSocket mute = new ServerSocket(0)) {
+      assertTrue(port.own(SocketStream.connect(slow, SESSION, 0, CLUSTER, null)).isConnecting());
+
+      dns.put("mute.test", "127.0.0.1");
+      final SocketStream stream = port.own(SocketStream.connect(new Endpoint("mute.test", mute.getLocalPort()), SESSION, 0, CLUSTER, null));
+      await(() -> !stream.advance() && !stream.isConnecting());
+      assertNull(stream.failure());
     }
   }
 
