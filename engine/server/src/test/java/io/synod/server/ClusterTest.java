@@ -339,7 +339,7 @@ class ClusterTest {
 
       assertFalse(client.isPermanentlyRejected());
       cluster.await("a refusal", client::isPermanentlyRejected);
-      assertTrue(client.connectionProblem().contains("another cluster"));
+      assertTrue(client.connectionProblem().contains("not to cluster 1"), client::connectionProblem);
       assertEquals(SynodClient.NOT_CONNECTED, client.offer(command, 0, 8));
     }
   }
@@ -364,9 +364,10 @@ class ClusterTest {
               lazy.poll();
               return lazy.isConnected();
             });
-        for (int i = 0; i < 200; i++) {
-          lazy.offer(command, 0, 64);
-        }
+        // The replies must not fit the buffers of the sockets.
+for (int i = 0; i < 1000; i++) {
+assertTrue(lazy.offer(command, 0, 64) > 0);
+}
         // The client sends its commands and then stops reading.
         for (int i = 0; i < 4; i++) {
           lazy.poll();

@@ -113,13 +113,14 @@ class QueryTest implements QueryListener {
     answers.clear();
     offer(confirmed, "", ReadConsistency.LINEARIZABLE);
     offer(alone, "", ReadConsistency.LINEARIZABLE);
-    cluster.await("a redirect", () -> !confirmed.isConnected() && alone.connectionCount() > 1);
+    cluster.await("the rejections", () -> !confirmed.isConnected() && !alone.isConnected());
     cluster.pause(4);
     IntStream.rangeClosed(1, 3).forEach(cluster::resume);
-    cluster.await("an answer from the other node", () -> answers.size() == 1);
+    // The reader that was given only the observer has learnt the other members from it.
+    cluster.await("answers from other nodes", () -> answers.size() == 2);
 
     cluster.resume(4);
-    cluster.await("an answer from the only node", () -> answers.size() == 2);
+    
     read(stale, ReadConsistency.STALE);
     assertEquals(1, stale.connectionCount());
   }
