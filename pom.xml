@@ -105,7 +105,7 @@
     <test.forks>2</test.forks>
     <!-- The default tests are too short for the optimising compiler. -->
     <test.jvm.compiler>-XX:TieredStopAtLevel=1</test.jvm.compiler>
-    <test.jvm.flags>${jvm.flags.base} ${jvm.flags.newer} ${test.jvm.compiler} -Xmx2g -XX:+UseParallelGC -XX:MetaspaceSize=128m -Daeron.dir.delete.on.start=true</test.jvm.flags>
+    <test.jvm.flags>${jvm.flags.base} ${jvm.flags.newer} ${test.jvm.compiler} -Xmx2g -XX:+UseParallelGC -XX:MetaspaceSize=128m -XX:AutoBoxCacheMax=32768 -Daeron.dir.delete.on.start=true</test.jvm.flags>
     <!-- JUnit interrupts a test that times out. If the test ignores that, its JVM is killed after this time. -->
     <test.jvm.timeout.seconds>3000</test.jvm.timeout.seconds>
   </properties>

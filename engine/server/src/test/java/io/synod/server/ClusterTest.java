@@ -339,7 +339,8 @@ class ClusterTest {
 
       assertFalse(client.isPermanentlyRejected());
       cluster.await("a refusal", client::isPermanentlyRejected);
-      assertTrue(client.connectionProblem().contains("not to cluster 1"), client::connectionProblem);
+      assertTrue(
+          client.connectionProblem().contains("not to cluster 1"), client::connectionProblem);
       assertEquals(SynodClient.NOT_CONNECTED, client.offer(command, 0, 8));
     }
   }
@@ -365,9 +366,9 @@ class ClusterTest {
               return lazy.isConnected();
             });
         // The replies must not fit the buffers of the sockets.
-for (int i = 0; i < 1000; i++) {
-assertTrue(lazy.offer(command, 0, 64) > 0);
-}
+        for (int i = 0; i < 1000; i++) {
+          assertTrue(lazy.offer(command, 0, 64) > 0);
+        }
         // The client sends its commands and then stops reading.
         for (int i = 0; i < 4; i++) {
           lazy.poll();

@@ -120,7 +120,7 @@ class QueryTest implements QueryListener {
     cluster.await("answers from other nodes", () -> answers.size() == 2);
 
     cluster.resume(4);
-    
+
     read(stale, ReadConsistency.STALE);
     assertEquals(1, stale.connectionCount());
   }

@@ -181,11 +181,15 @@ class SocketStreamTest {
   void shouldBeConnectingOnlyUntilTheHostHasAnswered() throws Exception {
     listen(false);
     final Endpoint slow = new Endpoint(TestDns.SLOW, port.endpoint().port());
-    try (TestDns dns = TestDns.install(); ServerSocket mute = new ServerSocket(0)) {
+    try (TestDns dns = TestDns.install();
+        ServerSocket mute = new ServerSocket(0)) {
       assertTrue(port.own(SocketStream.connect(slow, SESSION, 0, CLUSTER, null)).isConnecting());
 
       dns.put("mute.test", "127.0.0.1");
-      final SocketStream stream = port.own(SocketStream.connect(new Endpoint("mute.test", mute.getLocalPort()), SESSION, 0, CLUSTER, null));
+      final SocketStream stream =
+          port.own(
+              SocketStream.connect(
+                  new Endpoint("mute.test", mute.getLocalPort()), SESSION, 0, CLUSTER, null));
       await(() -> !stream.advance() && !stream.isConnecting());
       assertNull(stream.failure());
     }
