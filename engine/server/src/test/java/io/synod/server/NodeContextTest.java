@@ -156,7 +156,7 @@ class NodeContextTest {
         "preferred.leaders=1,9 | names 9, which is not a server",
         "preferred.leaders=one | must be a comma-separated list of node ids",
         "feed.max.bytes=1 | must be 0 or at least 16777216",
-        "feed.channel=own | must be auto, off or an Aeron channel",
+        "feed.channel=own | must be off or an Aeron channel",
         "http.port=base | must be a port, auto or off",
         "bind.address=h:0 | must not have port 0"
       })
@@ -167,10 +167,7 @@ class NodeContextTest {
 
   @Test
   void shouldRefuseAFeedWithoutItsPrerequisites() {
-    final String message =
-        problems(
-            valid().feedMaxBytes(1 << 24).set("http.port", "off").set("feed.channel", "aeron:ipc"));
-    assertContains(message, "feed.max.bytes=16777216 needs http.port");
+    final String message = problems(valid().feedMaxBytes(1 << 24).set("feed.channel", "aeron:ipc"));
     assertContains(message, "feed.channel=aeron:ipc needs feed.aeron.dir");
   }
 

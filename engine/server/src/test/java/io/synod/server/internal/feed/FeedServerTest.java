@@ -177,7 +177,7 @@ class FeedServerTest {
           }
           return asked.size() == 2
               ? new Authenticator.Pending()
-              : new Authenticator.Authenticated("claimed");
+              : new Authenticator.Authenticated("");
         };
     authoriser =
         (operation, principal, buffer, offset, length) ->
