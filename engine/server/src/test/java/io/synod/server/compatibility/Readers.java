@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.synod.client.internal.core.EgressAdapter;
 import io.synod.client.internal.core.EgressHandler;
-import io.synod.codec.internal.client.EventDecoder;
 import io.synod.codec.internal.feed.ChallengeDecoder;
+import io.synod.codec.internal.feed.EventDecoder;
 import io.synod.codec.internal.feed.MembersDecoder;
 import io.synod.codec.internal.feed.RefusalCode;
 import io.synod.codec.internal.feed.RefusalDecoder;
