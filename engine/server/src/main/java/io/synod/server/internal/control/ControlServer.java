@@ -95,7 +95,8 @@ public final class ControlServer implements AutoCloseable {
           putBack(call);
         }
       }
-      if (waiting() == 0) {
+      // A handler that has waited for a lock may have consumed the wake-up of close().
+      if (waiting() == 0 && !isClosed) {
         worker.idle();
       } else {
         LockSupport.parkNanos(POLL_INTERVAL_NS);
