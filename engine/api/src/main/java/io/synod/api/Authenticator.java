@@ -6,6 +6,9 @@ import java.nio.charset.StandardCharsets;
  * Establishes a client's identity when it connects. Every node uses its own authenticator.
  * Followers authenticate too, so that their clients are already known if they become the leader.
  *
+ * <p>With TLS, the name in the client's certificate is its principal, and the authenticator is a
+ * second check. It must return that name or an empty one, or else the client is rejected.
+ *
  * <p>The node's thread makes the call, and commits wait meanwhile. If the decision takes more than
  * a few microseconds, make it on another thread and return {@link Pending} until it is ready.
  */
@@ -26,8 +29,7 @@ public interface Authenticator {
    *
    * @param credentials the bytes that the client sent, or an empty array if it has none.
    * @param challenge the latest challenge of this connection attempt, to which the credentials
-   *     respond. It is empty if no challenge was issued or the node has restarted since; in both
-   *     cases, issue a new one if the scheme needs it.
+   *     respond. It is empty at first. A connection gets at most eight challenges.
    */
   Verdict authenticate(byte[] credentials, byte[] challenge);
 
@@ -90,6 +92,6 @@ public interface Authenticator {
     }
   }
 
-  /** Defers the decision. The client repeats its request with the same credentials after 100 ms. */
+  /** Defers the decision. The node asks again after 100 ms, for up to 5 s. */
   record Pending() implements Verdict {}
 }

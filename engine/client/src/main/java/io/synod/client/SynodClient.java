@@ -257,7 +257,7 @@ public final class SynodClient implements AutoCloseable {
 
   /**
    * Returns how many keep-alives were sent early because a reply or a query result was overdue.
-   * Such a probe speeds up the repair of a lost datagram. An unusually slow reply also causes one.
+   * Such a probe speeds up the repair of a lost segment. An unusually slow reply also causes one.
    */
   public long tailLossProbes() {
     return core.tailLossProbes();

@@ -5,10 +5,10 @@ import java.util.concurrent.TimeUnit;
 /**
  * Decides when the sender of numbered requests should send a tail-loss probe.
  *
- * <p>An Aeron receiver asks for a lost datagram only after a later one has shown the gap. If a
- * request or its response is the last datagram of its stream, that can take 100 ms. A probe is any
- * short message that the receiver answers. It shows a gap on the way there, and its answer shows a
- * gap on the way back.
+ * <p>Aeron and TCP repair a loss quickly only after a later packet has shown the gap. If a request
+ * or its response is the last packet of its stream, that takes 100 ms with Aeron and 200 ms with
+ * TCP. A probe is any short message that the receiver answers. It shows a gap on the way there, and
+ * its answer shows a gap on the way back.
  *
  * <p>The timeout is the probe timeout of RFC 9002, section 6.2. It doubles with each probe, until a
  * request is answered. Requests are never repeated, so every round-trip sample is unambiguous.
