@@ -57,7 +57,7 @@ final class IdleSessionsTrial extends SituationTrial {
       // Each session needs three handshakes.
       Await.until(
           count + " idle sessions",
-          TIMEOUT_S + count / 10,
+          3 * TIMEOUT_S + count / 10,
           () -> {
             holders.forEach(ChildProcess::checkAlive);
             IdlePoller.pollAll(system.connection(), 1);
