@@ -44,7 +44,7 @@ class MembersCommandTest {
     assertEquals(2, CommandRun.of("members", "remove", "3").exitCode());
     fails(2, "two sizes", "members remove 3 --quorums 2");
     fails(2, "NAME=VALUE", "settings set lease.ms");
-    fails(1, "no node answers (" + address(1) + ": down)", "members remove 3");
+    fails(1, "no node answers (" + adminApi(1) + ": down)", "members remove 3");
     assertTrue(CommandRun.of("members", "replace", "--help").out().contains("outcome is unknown"));
   }
 
@@ -56,10 +56,9 @@ class MembersCommandTest {
     cluster = new SumCluster(5, temp, port, 1);
     cluster.start(
         1, cluster.settings(1), Map.of("bootstrap", "true", "admin.token.file", token.toString()));
-    assertTrue(
-        CommandRun.of("members", "add", address(2), "--nodes", address(1))
-            .err()
-            .contains("admin token"));
+    cluster.awaitLeader();
+    final String refusal = CommandRun.of("members", "add", address(2), "--nodes", address(1)).err();
+    assertTrue(refusal.contains("--token"), refusal);
 
     succeeds("added node 2 as observer", "members add " + address(2));
     succeeds("already has this change", "members add " + address(2));
@@ -70,7 +69,7 @@ class MembersCommandTest {
     fails(1, "node 2 does not answer", "settings set lease.ms=100");
     join(2);
     final JsonObject redirect = awaitRedirect(2);
-    assertEquals(address(1), redirect.get("leader").getAsString(), redirect.toString());
+    assertEquals(adminApi(1), redirect.get("leader").getAsString(), redirect.toString());
     fails(1, "configuration 2, not in 1", "members promote 2 --expect 1");
     succeeds("removed node 1, changed node 2 to server", "members promote 2 --remove 1");
     cluster.runner(1).terminationFuture().get();
@@ -107,7 +106,7 @@ class MembersCommandTest {
     final String seeds = address(2) + "," + address(3);
     final CommandRun status = CommandRun.of("status", "--nodes", seeds);
     assertEquals(0, status.exitCode(), status.out());
-    assertFalse(status.out().contains(address(2)), status.out());
+    assertFalse(status.out().contains(adminApi(2)), status.out());
     succeeds("backup in", "backup " + temp.resolve("backup"));
 
     final Path config =
@@ -123,13 +122,16 @@ class MembersCommandTest {
         3, JsonParser.parseString(versions.out()).getAsJsonObject().get("nodeId").getAsInt());
   }
 
+  private String adminApi(final int id) {
+    return Endpoint.parse(address(id)).adminApi().toString();
+  }
+
   private JsonObject awaitRedirect(final int id) throws Exception {
     JsonObject answer;
     do {
       answer =
           new AdminClient(null, null, PrivateFile.token(token))
-              .changeMembers(
-                  Endpoint.parse(address(id)).adminApi(), ChangeRequest.of(0, new Edit.Demote(1)));
+              .changeMembers(Endpoint.parse(adminApi(id)), ChangeRequest.of(0, new Edit.Demote(1)));
       assertEquals("not-leader", answer.get("reason").getAsString());
     } while (!answer.has("leader"));
     return answer;
