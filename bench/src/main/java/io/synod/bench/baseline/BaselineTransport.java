@@ -50,9 +50,7 @@ public final class BaselineTransport implements AutoCloseable {
     final DriverTuning tuning = new DriverTuning(guard, true);
     driver =
         MediaDriver.launch(
-            settings.hasSynodDriverLoop()
-                ? tuning.configure(guard.configure(driverContext))
-                : driverContext);
+            settings.hasSynodDriverLoop() ? tuning.configure(driverContext) : driverContext);
     driverInvoker = driver.sharedAgentInvoker();
     idleStrategy = settings.idle().strategy();
     try {

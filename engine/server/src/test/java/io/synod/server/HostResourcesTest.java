@@ -12,6 +12,7 @@ import io.aeron.exceptions.RegistrationException;
 import io.synod.client.SynodClient;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.transport.DriverGuard;
+import io.synod.server.internal.transport.DriverTuning;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.management.ManagementFactory;
@@ -112,7 +113,8 @@ class HostResourcesTest {
             .clientLivenessTimeoutNs(TimeUnit.HOURS.toNanos(1))
             .publicationUnblockTimeoutNs(TimeUnit.HOURS.toNanos(2))
             .aeronDirectoryName(parent.resolve("aeron").toString());
-    return DriverGuard.launch(new DriverGuard(1 << 20, null).configure(context));
+    return DriverGuard.launch(
+        new DriverTuning(new DriverGuard(1 << 20, null), false).configure(context));
   }
 
   private static Aeron connect(final MediaDriver driver) {

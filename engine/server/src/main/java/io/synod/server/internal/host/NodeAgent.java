@@ -162,7 +162,7 @@ public final class NodeAgent implements Agent {
           new NodeFeed(
               config, listener, () -> group != null && group.health().role().isLeader(), log);
       final SnapshotDirectory snapshots = openSnapshots();
-      final TransportSettings transport = PackageSettings.transport(config, journal.incarnation());
+      final TransportSettings transport = PackageSettings.transport(config);
       runtime = AeronRuntime.launch(transport, log);
       peers = new PeerTransport(runtime, new NodeAccess(), log);
       tcpClients = new TcpClients(feed.admission()::refusal);

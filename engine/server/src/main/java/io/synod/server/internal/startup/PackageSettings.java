@@ -61,13 +61,12 @@ public final class PackageSettings {
         config.applicationName());
   }
 
-  /** Returns the settings of one incarnation. This may block to resolve the bind address. */
-  public static TransportSettings transport(final NodeConfig config, final long incarnation) {
+  /** This may block to resolve the bind address. */
+  public static TransportSettings transport(final NodeConfig config) {
     final Endpoint bindAddress = config.bindAddress();
     return new TransportSettings(
         config.clusterId(),
         config.nodeId(),
-        incarnation,
         config.latestConfiguration(),
         config.fingerprint(),
         config.capabilities().durability(),

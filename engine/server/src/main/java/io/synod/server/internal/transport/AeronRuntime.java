@@ -106,9 +106,7 @@ public final class AeronRuntime implements AutoCloseable {
     final EmbeddedDriverClock clock = new EmbeddedDriverClock();
     MediaDriver driver = null;
     try {
-      driver =
-          launchDriver(
-              settings, guard, tuning, clock, socketBufferBytes, directory.path(), listener);
+      driver = launchDriver(settings, tuning, clock, socketBufferBytes, directory.path(), listener);
       directory.restrict();
       final Aeron.Context client = clock.configure(new Aeron.Context());
       final Aeron aeron =
@@ -242,7 +240,6 @@ public final class AeronRuntime implements AutoCloseable {
 
   private static MediaDriver launchDriver(
       final TransportSettings settings,
-      final DriverGuard guard,
       final DriverTuning tuning,
       final EmbeddedDriverClock clock,
       final int socketBufferBytes,
@@ -276,8 +273,7 @@ public final class AeronRuntime implements AutoCloseable {
             .errorHandler(new ErrorReporter("Aeron's media driver", listener));
     clock.configure(context, TimeUnit.MILLISECONDS.toNanos(settings.limits().clientLivenessMs()));
     try {
-      return DriverGuard.launch(
-          tuning.configure(guard.configure(DriverTuning.withoutLookUpThread(context))));
+      return DriverGuard.launch(tuning.configure(DriverTuning.withoutLookUpThread(context)));
     } catch (final LinkageError ex) {
       throw new TransportException(
           "cannot validate datagrams with Aeron "

@@ -28,13 +28,6 @@ import org.agrona.concurrent.status.CountersReader;
  * limits and counters. It is thread-safe. With an external driver it has no effect.
  */
 public final class DriverGuard {
-  /**
-   * A NAK is repeated after this multiple of the first delay, which is a microsecond. Aeron's
-   * default of 100 is sooner than a sender on a busy host can respond.
-   */
-  private static final long NAK_RETRY_DELAY_RATIO = 1000;
-
-  private static final int MAX_READS = 1024;
 
   private record StreamKey(UdpChannel channel, int streamId, int sessionId) {}
 
@@ -68,7 +61,7 @@ public final class DriverGuard {
   /**
    * Launches a driver after checking that its files fit.
    *
-   * @param context a context that {@link #configure} has prepared.
+   * @param context a context that {@link DriverTuning#configure} has prepared.
    * @throws IllegalStateException if the file system of the driver's directory is too full.
    */
   public static MediaDriver launch(final MediaDriver.Context context) {
@@ -99,8 +92,10 @@ public final class DriverGuard {
     return rejected.get();
   }
 
-  /** Installs the guarded sockets and the log factory, and returns the same context. */
-  public MediaDriver.Context configure(final MediaDriver.Context driverContext) {
+  /**
+   * Installs the log factory, and returns the same context. The sockets are installed separately.
+   */
+  MediaDriver.Context configure(final MediaDriver.Context driverContext) {
     context = driverContext;
     logs = new ReservingLogFactory(context);
     AeronInternals.logFactory(context, logs);
@@ -117,13 +112,7 @@ public final class DriverGuard {
               ? new AdaptiveWindow(mtu, fixed.maxWindowLength())
               : fixed;
         });
-    return context
-        .nakUnicastRetryDelayRatio(NAK_RETRY_DELAY_RATIO)
-        .sendChannelEndpointSupplier(
-            (channel, status, of) -> new SendEndpoint(channel, status, of, this, () -> true))
-        .receiveChannelEndpointSupplier(
-            (channel, dispatcher, status, of) ->
-                new ReceiveEndpoint(channel, dispatcher, status, of, this, MAX_READS));
+    return context;
   }
 
   /** Returns the log factory, or null if the driver is external. */

@@ -5,8 +5,8 @@ import io.aeron.driver.ThreadingMode;
 import org.agrona.concurrent.AgentInvoker;
 
 /**
- * The tuning of one embedded media driver. If it is off, the methods leave the driver's context
- * alone, and the driver runs its stock duty cycle.
+ * Sets up the sockets and the duty cycle of one embedded media driver. If the tuning is off, the
+ * driver runs its stock duty cycle.
  */
 public final class DriverTuning {
   /** The value {@code false} switches the tuning off for all nodes in the JVM. */
@@ -20,6 +20,12 @@ public final class DriverTuning {
 
   /** Opening the streams of a peer causes this many responses of the driver at once. */
   private static final int MAX_RESPONSES = 16;
+
+  /**
+   * A NAK is repeated after this multiple of the first delay, which is a microsecond. Aeron's
+   * default of 100 is sooner than a sender on a busy host can respond.
+   */
+  private static final long NAK_RETRY_DELAY_RATIO = 1000;
 
   private final DriverGuard guard;
 
@@ -65,16 +71,23 @@ public final class DriverTuning {
     return context;
   }
 
-  /** Tunes the driver of a node. Call this after {@link DriverGuard#configure}. */
+  /** Installs the guard and its sockets in a driver's context, and returns the same context. */
   public MediaDriver.Context configure(final MediaDriver.Context context) {
+    guard.configure(context).nakUnicastRetryDelayRatio(NAK_RETRY_DELAY_RATIO);
     if (sockets != null && context.threadingMode() == ThreadingMode.INVOKER) {
       // Only full cycles read status messages, so each must do so even if it has sent data.
-      context
+      return context
           .sendToStatusMessagePollRatio(1)
           .sendChannelEndpointSupplier(sockets::newSendEndpoint)
           .receiveChannelEndpointSupplier(sockets::newPolledEndpoint);
     }
-    return context;
+    return context
+        .sendChannelEndpointSupplier(
+            (channel, status, of) -> new SendEndpoint(channel, status, of, guard, () -> true))
+        .receiveChannelEndpointSupplier(
+            (channel, dispatcher, status, of) ->
+                new ReceiveEndpoint(
+                    channel, dispatcher, status, of, guard, TunedSockets.MAX_READS));
   }
 
   /**

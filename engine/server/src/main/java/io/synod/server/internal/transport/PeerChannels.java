@@ -86,7 +86,7 @@ final class PeerChannels {
   /**
    * Returns the space in bytes that the streams from all peers use once their buffers have filled.
    */
-  static long inboundBytes(final TransportSettings settings, final int peers) {
+  private static long inboundBytes(final TransportSettings settings, final int peers) {
     return (long) TERMS
         * peers
         * ((long) settings.termBytes()

@@ -211,19 +211,6 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
     }
   }
 
-  /** Returns the number of peers to which this node has links. */
-  public int peerCount() {
-    return links.length;
-  }
-
-  /**
-   * Returns how many bytes of the driver's directory client streams must leave free for the streams
-   * of the given number of peers.
-   */
-  public long headroomBytes(final int peers) {
-    return PeerChannels.inboundBytes(settings, peers);
-  }
-
   @Override
   public void flush() {
     if (takeUnflushed()) {

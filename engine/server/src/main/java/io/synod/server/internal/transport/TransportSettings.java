@@ -27,7 +27,6 @@ import java.util.List;
 public record TransportSettings(
     long clusterId,
     int nodeId,
-    long incarnation,
     Configuration configuration,
     int fingerprint,
     Durability durability,

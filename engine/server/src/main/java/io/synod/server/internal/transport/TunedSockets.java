@@ -26,7 +26,7 @@ final class TunedSockets {
   /** After a datagram of this length, the socket is always read again at once. */
   private static final int LONG_DATAGRAM = 1024;
 
-  private static final int MAX_READS = 1024;
+  static final int MAX_READS = 1024;
 
   private final List<PolledReceiveEndpoint> receivers = new ArrayList<>();
   private final ByteBuffer bytes =

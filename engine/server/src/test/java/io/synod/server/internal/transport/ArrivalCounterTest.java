@@ -18,7 +18,7 @@ class ArrivalCounterTest {
               .address(1, new Endpoint("127.0.0.1", 21_990))
               .address(2, new Endpoint("127.0.0.2", 21_990))
               .address(3, new Endpoint("127.0.0.3", 21_990))
-              .build(1),
+              .build(),
           counts,
           listener);
 

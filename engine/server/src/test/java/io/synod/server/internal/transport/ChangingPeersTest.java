@@ -71,7 +71,6 @@ class ChangingPeersTest {
 
       exchange(cluster, 1, 2);
       assertEquals(0, first.counts().reopened());
-      assertEquals(2, first.transport().peerCount());
     }
   }
 

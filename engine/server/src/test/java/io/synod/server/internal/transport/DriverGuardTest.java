@@ -250,7 +250,7 @@ class DriverGuardTest {
             .receiverIdleStrategy(new SleepingMillisIdleStrategy())
             .conductorIdleStrategy(new SleepingMillisIdleStrategy())
             .errorHandler(errors::add);
-    driver = DriverGuard.launch(new DriverTuning(guard, true).configure(guard.configure(context)));
+    driver = DriverGuard.launch(new DriverTuning(guard, true).configure(context));
     aeron =
         Aeron.connect(
             new Aeron.Context()

@@ -51,7 +51,7 @@ class DriverTuningTest {
         new MediaDriver.Context()
             .threadingMode(ThreadingMode.INVOKER)
             .aeronDirectoryName(directory.resolve("aeron").toString());
-    try (MediaDriver driver = DriverGuard.launch(tuning.configure(guard.configure(context)));
+    try (MediaDriver driver = DriverGuard.launch(tuning.configure(context));
         Aeron aeron =
             Aeron.connect(
                 new Aeron.Context()

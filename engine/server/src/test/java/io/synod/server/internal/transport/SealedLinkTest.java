@@ -165,7 +165,7 @@ class SealedLinkTest {
     start(3, s -> {});
     exchange(1, 2);
     exchange(3, 2);
-    final Configuration old = cluster.settings(2, 1).configuration();
+    final Configuration old = cluster.settings(2).configuration();
     final List<Member> remaining = List.of(old.member(2), old.member(3));
 
     cluster.node(2).reconfigure(old.next(1, remaining, Quorums.majority(2), old.terms(), 0));
@@ -286,7 +286,7 @@ class SealedLinkTest {
       throws IOException {
     final long before = dropped(id, reason);
     attacker.send(
-        datagram, new InetSocketAddress("127.0.0.1", cluster.settings(id, 1).bindAddress().port()));
+        datagram, new InetSocketAddress("127.0.0.1", cluster.settings(id).bindAddress().port()));
     cluster.await("it is dropped as " + reason, () -> dropped(id, reason) > before);
   }
 

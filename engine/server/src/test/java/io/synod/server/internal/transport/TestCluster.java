@@ -61,8 +61,8 @@ final class TestCluster implements AutoCloseable {
   }
 
   /** Returns settings with small buffers. A test that needs long values overrides them. */
-  TransportSettings settings(final int id, final long incarnation) {
-    return tuned(id).build(incarnation);
+  TransportSettings settings(final int id) {
+    return tuned(id).build();
   }
 
   private TestSettings tuned(final int id) {
@@ -196,12 +196,12 @@ final class TestCluster implements AutoCloseable {
     private boolean isDeaf;
 
     Node(final TestSettings tuned, final long incarnation, final PeerHandler handler) {
-      settings = tuned.build(incarnation);
+      settings = tuned.build();
       this.handler = handler;
       runtime = AeronRuntime.launch(settings, listener);
       transport = new PeerTransport(runtime, this, listener);
       service = new TestService(settings.bindAddress(), CLUSTER_ID, tuned.tls(), this);
-      encoder = new PeerEncoder(settings.wireConfig(), settings.incarnation(), transport);
+      encoder = new PeerEncoder(settings.wireConfig(), incarnation, transport);
       decoder =
           new PeerDecoder(
               settings.wireConfig(),

@@ -129,11 +129,10 @@ final class TestSettings {
     return this;
   }
 
-  TransportSettings build(final long incarnation) {
+  TransportSettings build() {
     return new TransportSettings(
         TestCluster.CLUSTER_ID,
         nodeId,
-        incarnation,
         withAddresses(),
         0,
         Durability.REPLICATED,
