@@ -1,4 +1,5 @@
 package io.synod.cli.internal.init;
+import io.synod.server.internal.config.NodeSettings;
 
 import static io.synod.server.internal.config.NodeSettings.ADMIN_READ_TOKEN_FILE;
 import static io.synod.server.internal.config.NodeSettings.ADMIN_TOKEN_FILE;
@@ -62,8 +63,9 @@ final class ClusterFiles {
     shared.put(TLS_KEY_FILE.name(), TlsContext.KEY_FILE);
     shared.put(TLS_CA_FILE.name(), TlsContext.AUTHORITIES_FILE);
     shared.put(ADMIN_READ_TOKEN_FILE.name(), ClusterDirectory.READ_TOKEN);
-    if (hasAdminToken) {
-      shared.put(ADMIN_TOKEN_FILE.name(), ClusterDirectory.ADMIN_TOKEN);
+    // One client must not be able to take all sessions.
+    shared.put(NodeSettings.SESSION_LIMIT_PER_PRINCIPAL.name(), "256");
+    if (hasAdminToken) { shared.put(ADMIN_TOKEN_FILE.name(), ClusterDirectory.ADMIN_TOKEN);
     }
     shared.putAll(settings);
   }
