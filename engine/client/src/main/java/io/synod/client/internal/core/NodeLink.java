@@ -49,6 +49,7 @@ final class NodeLink {
   private long retryNs;
   private long openedNs;
   private long sentNs;
+  private long heardNs;
   private long quietSinceNs;
   private long keepAliveNs;
   private boolean awaitsAnswer;
@@ -118,6 +119,7 @@ final class NodeLink {
   }
 
   void onHeard(final long nowNs) {
+    heardNs = nowNs;
     quietSinceNs = nowNs;
     awaitsAnswer = false;
   }
@@ -140,9 +142,12 @@ final class NodeLink {
    */
   boolean pollKeepAlive(final boolean isWaiting, final long idleIntervalNs, final long nowNs) {
     quietSinceNs = isWaiting ? quietSinceNs : nowNs;
-    if (!isAuthenticated
-        || (nowNs - sentNs < Math.min(idleIntervalNs, maxSendIntervalNs)
-            && (awaitsAnswer || nowNs - quietSinceNs < config.keepAliveIntervalNs()))) {
+    final long intervalNs = Math.min(idleIntervalNs, maxSendIntervalNs);
+    // A client that cancels its queries never waits for long, so the node's silence counts in any
+    // case.
+    final boolean isSilent =
+        nowNs - quietSinceNs >= config.keepAliveIntervalNs() || nowNs - heardNs >= intervalNs;
+    if (!isAuthenticated || (nowNs - sentNs < intervalNs && (awaitsAnswer || !isSilent))) {
       return false;
     }
     keepAliveNs = awaitsAnswer ? keepAliveNs : nowNs;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.api.ReadConsistency;
 import io.synod.client.ConnectionListener;
 import io.synod.client.Credentials;
 import io.synod.client.SessionEndedException;
@@ -131,6 +132,19 @@ class ClientCoreTest {
     assertEquals(5, Collections.frequency(leader.received, "KeepAlive"));
     leader.isSilent = true;
     run(1400);
+    assertFalse(core.isConnected());
+  }
+
+  @Test
+  void shouldNoticeSilenceAlthoughItCancelsEachQueryEarly() {
+    start("a:1").lead(1).isSilent = true;
+    for (int i = 0; i < 40 && core.isConnected(); i++) {
+      final long number =
+          core.offerQuery(new UnsafeBuffer(new byte[1]), 0, 1, ReadConsistency.STALE);
+      run(50);
+      core.cancelQuery(number);
+      run(1);
+    }
     assertFalse(core.isConnected());
   }
 

@@ -1,5 +1,4 @@
 package io.synod.cli.internal.init;
-import io.synod.server.internal.config.NodeSettings;
 
 import static io.synod.server.internal.config.NodeSettings.ADMIN_READ_TOKEN_FILE;
 import static io.synod.server.internal.config.NodeSettings.ADMIN_TOKEN_FILE;
@@ -19,6 +18,7 @@ import io.synod.cli.internal.cert.ClusterDirectory;
 import io.synod.cli.internal.cert.PrivateDirectory;
 import io.synod.client.internal.tls.TlsContext;
 import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.config.NodeSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -65,7 +65,8 @@ final class ClusterFiles {
     shared.put(ADMIN_READ_TOKEN_FILE.name(), ClusterDirectory.READ_TOKEN);
     // One client must not be able to take all sessions.
     shared.put(NodeSettings.SESSION_LIMIT_PER_PRINCIPAL.name(), "256");
-    if (hasAdminToken) { shared.put(ADMIN_TOKEN_FILE.name(), ClusterDirectory.ADMIN_TOKEN);
+    if (hasAdminToken) {
+      shared.put(ADMIN_TOKEN_FILE.name(), ClusterDirectory.ADMIN_TOKEN);
     }
     shared.putAll(settings);
   }
