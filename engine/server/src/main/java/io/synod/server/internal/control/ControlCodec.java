@@ -49,11 +49,12 @@ public final class ControlCodec {
 
   /** Returns a message with its length in front. */
   public static ByteBuffer encode(final ControlMessage message) {
-    final ControlCodec out = new ControlCodec(ByteBuffer.allocate(MAX_ANSWER_LENGTH));
+    final byte[] array = new byte[MAX_ANSWER_LENGTH];
+    final ControlCodec out = new ControlCodec(ByteBuffer.wrap(array));
     out.put(0).putFields(message);
     final int length = out.bytes.position();
-    return ByteBuffer.wrap(
-        Arrays.copyOf(out.bytes.putInt(0, length - Integer.BYTES).array(), length));
+    out.bytes.putInt(0, length - Integer.BYTES);
+    return ByteBuffer.wrap(Arrays.copyOf(array, length));
   }
 
   /**

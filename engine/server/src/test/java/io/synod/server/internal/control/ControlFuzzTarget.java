@@ -47,7 +47,9 @@ public final class ControlFuzzTarget implements FuzzTarget {
     }
     if (message != null) {
       final ByteBuffer encoded = ControlCodec.encode(message);
-      assertEquals(encoded, ControlCodec.encode(decode(encoded.array())));
+      assertEquals(
+          encoded,
+          ControlCodec.encode(ControlCodec.decode(encoded.duplicate().position(encoded.limit()))));
     }
     return message != null;
   }

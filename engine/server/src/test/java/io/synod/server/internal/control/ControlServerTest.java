@@ -68,7 +68,7 @@ class ControlServerTest {
   @Test
   void shouldIgnoreTheFieldsOfALaterVersion() throws IOException {
     final byte[] request = ControlCodec.encode(Describe.ANONYMOUS).array();
-    request[0] += 8;
+    request[0] = (byte) (request[0] + 8);
 
     assertEquals(ANSWER, send(ByteBuffer.wrap(Arrays.copyOf(request, request.length + 8))));
   }

@@ -22,6 +22,7 @@ import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.wire.PeerNetwork;
 import io.synod.server.internal.wire.PeerStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
@@ -286,7 +287,9 @@ class SealedLinkTest {
       throws IOException {
     final long before = dropped(id, reason);
     attacker.send(
-        datagram, new InetSocketAddress("127.0.0.1", cluster.settings(id).bindAddress().port()));
+        datagram,
+        new InetSocketAddress(
+            InetAddress.getLoopbackAddress(), cluster.settings(id).bindAddress().port()));
     cluster.await("it is dropped as " + reason, () -> dropped(id, reason) > before);
   }
 
