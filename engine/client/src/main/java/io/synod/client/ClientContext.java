@@ -265,6 +265,7 @@ public final class ClientContext {
   /**
    * Sets whether the client sends only queries. A read-only client has no session, and stays with
    * the first of the {@link #ingressEndpoints} that responds, which may be a follower or observer.
+   * If that node fails, the client moves to any other member that has a state machine.
    */
   public ClientContext readOnly(final boolean value) {
     readOnly = value;

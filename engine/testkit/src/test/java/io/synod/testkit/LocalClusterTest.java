@@ -11,7 +11,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.api.ReadConsistency;
 import io.synod.api.SnapshotOutput;
 import io.synod.client.AsyncClient;
-import io.synod.client.QueryTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,18 +49,20 @@ class LocalClusterTest {
                   .clientContext()
                   .ingressEndpoints(cluster.endpoint(isolated))
                   .readOnly(true))) {
-        assertEquals("1", staleCount(reader, TIMEOUT));
+        assertEquals("1", staleCount(reader));
 
         cluster.isolate(isolated);
         assertNotEquals(isolated, cluster.awaitLeader());
         assertEquals("2", call(client, "add"));
-        assertThrows(QueryTimeoutException.class, () -> staleCount(reader, Duration.ofSeconds(1)));
+
         final long applied = cluster.awaitSameState().appliedThrough();
         assertTrue(cluster.node(isolated).stateHash().join().appliedThrough() < applied);
+        // The isolated node would answer 1, so the reader has had to move to another member.
+        assertEquals("2", staleCount(reader));
 
         cluster.reconnect(isolated);
         cluster.awaitSameState();
-        assertEquals("2", staleCount(reader, TIMEOUT));
+        assertTrue(cluster.node(isolated).stateHash().join().appliedThrough() >= applied);
       }
     }
   }
@@ -195,7 +196,7 @@ class LocalClusterTest {
     return text(client.call(buffer(command), 0, command.length(), TIMEOUT));
   }
 
-  private static String staleCount(final AsyncClient client, final Duration timeout) {
-    return text(client.query(buffer("count"), 0, 5, ReadConsistency.STALE, timeout).buffer());
+  private static String staleCount(final AsyncClient client) {
+    return text(client.query(buffer("count"), 0, 5, ReadConsistency.STALE, TIMEOUT).buffer());
   }
 }
