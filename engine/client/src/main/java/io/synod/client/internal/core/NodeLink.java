@@ -11,7 +11,7 @@ final class NodeLink {
   /** A node may need this many leader timeouts for a handshake, if many clients connect at once. */
   private static final int HANDSHAKE_TIMEOUTS = 20;
 
-  private static final int MAX_CONNECT_DOUBLINGS = 2;
+  private static final int MAX_CONNECT_DOUBLINGS = 3;
 
   /** The first delay before another attempt is this fraction of {@link ClientConfig#paceNs}. */
   private static final int RETRY_DIVISOR = 16;

@@ -16,6 +16,8 @@ import org.agrona.CloseHelper;
  * thread is interrupted, and an {@link IOException} with the stream's failure if the stream ends.
  */
 public final class BlockingStream implements AutoCloseable {
+  private static final long HANDSHAKE_TIMEOUT_MS = 10_000;
+
   private static final long POLL_INTERVAL_MS = 2;
 
   private final SocketStream stream;
@@ -36,11 +38,17 @@ public final class BlockingStream implements AutoCloseable {
     return stream;
   }
 
-  /** Waits until the greeting and the handshake are complete. Reads and writes also do that. */
+  /**
+   * Waits until the greeting and the handshake are complete. Reads and writes also do that.
+   *
+   * @param timeoutMs the time for the node to answer the greeting. It then has at least 10 s for
+   *     the handshake, because a new one would only add to the load of a slow host.
+   */
   public void awaitOpen(final long timeoutMs) throws IOException {
-    final long deadlineNs = deadline(timeoutMs);
+    final long greetingDeadlineNs = deadline(timeoutMs);
+    final long handshakeDeadlineNs = deadline(Math.max(timeoutMs, HANDSHAKE_TIMEOUT_MS));
     while (!stream.advance()) {
-      await(0, deadlineNs);
+      await(0, stream.isConnecting() ? greetingDeadlineNs : handshakeDeadlineNs);
     }
   }
 

@@ -235,7 +235,7 @@ public final class SocketStream implements ByteStream {
 
   @Override
   public boolean isConnecting() {
-    return state == State.CONNECTING;
+    return state == State.CONNECTING || state == State.GREETING;
   }
 
   @Override

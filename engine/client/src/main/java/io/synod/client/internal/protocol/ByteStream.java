@@ -44,7 +44,7 @@ public interface ByteStream extends AutoCloseable {
     return false;
   }
 
-  /** Returns true while the other host has not answered at all. */
+  /** Returns true until the node's process has answered. Its kernel or a proxy does not count. */
   default boolean isConnecting() {
     return false;
   }

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 
 /** The caller's side of a connection to the service for members. */
 public final class ControlClient {
-  /** The limit for each step: the handshake, the request and the answer. */
+  /** The limit for each step: the greeting, the request and the answer. */
   public static final long TIMEOUT_MS = 2_000;
 
   private ControlClient() {}
@@ -21,6 +21,7 @@ public final class ControlClient {
    */
   public static ControlMessage exchange(final BlockingStream stream, final ControlMessage request)
       throws IOException {
+    stream.awaitOpen(TIMEOUT_MS);
     stream.write(ControlCodec.encode(request), TIMEOUT_MS);
     final long startNs = System.nanoTime();
     final ByteBuffer received = ByteBuffer.allocate(ControlCodec.MAX_ANSWER_LENGTH);

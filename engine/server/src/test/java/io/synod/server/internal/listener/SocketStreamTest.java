@@ -178,7 +178,7 @@ class SocketStreamTest {
 
   /** A client gives up much sooner on a host that does not answer than on a slow handshake. */
   @Test
-  void shouldBeConnectingOnlyUntilTheHostHasAnswered() throws Exception {
+  void shouldBeConnectingOnlyUntilTheNodeHasAnswered() throws Exception {
     listen(false);
     final Endpoint slow = new Endpoint(TestDns.SLOW, port.endpoint().port());
     try (TestDns dns = TestDns.install();
@@ -190,8 +190,13 @@ class SocketStreamTest {
           port.own(
               SocketStream.connect(
                   new Endpoint("mute.test", mute.getLocalPort()), SESSION, 0, CLUSTER, null));
-      await(() -> !stream.advance() && !stream.isConnecting());
-      assertNull(stream.failure());
+      await(() -> !stream.advance() && stream.channel() != null && stream.channel().isConnected());
+      assertTrue(stream.isConnecting(), "only the kernel has answered");
+
+      final SocketStream greeted =
+          port.own(SocketStream.connect(port.endpoint(), SESSION, 0, CLUSTER, null));
+      await(greeted::advance);
+      assertFalse(greeted.isConnecting());
     }
   }
 
