@@ -54,8 +54,11 @@ record CertificateAuthority(PrivateKey key, X509Certificate certificate) {
   /** An SSH tunnel reaches a node under these names. They also constrain both kinds of name. */
   private static final List<String> LOOPBACK = List.of("localhost", "127.0.0.1");
 
-  private static final KeyPurposeId[] CLIENT = {KeyPurposeId.id_kp_clientAuth};
-  private static final KeyPurposeId[] BOTH = {KeyPurposeId.id_kp_serverAuth, CLIENT[0]};
+  private static final ExtendedKeyUsage CLIENT =
+      new ExtendedKeyUsage(KeyPurposeId.id_kp_clientAuth);
+  private static final ExtendedKeyUsage BOTH =
+      new ExtendedKeyUsage(
+          new KeyPurposeId[] {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth});
   private static final SecureRandom RANDOM = new SecureRandom();
 
   /** What a certificate says. It is that of an authority if it has no names. */
@@ -65,7 +68,7 @@ record CertificateAuthority(PrivateKey key, X509Certificate certificate) {
       Instant expiry,
       List<GeneralName> names,
       List<GeneralSubtree> permitted,
-      KeyPurposeId[] purposes) {}
+      ExtendedKeyUsage purposes) {}
 
   /** Creates an authority that permits these hosts. */
   static CertificateAuthority create(final long clusterId, final List<String> hosts) {
@@ -186,8 +189,7 @@ record CertificateAuthority(PrivateKey key, X509Certificate certificate) {
 
   private static void addPowers(final X509v3CertificateBuilder builder, final Subject subject)
       throws IOException {
-    builder.addExtension(
-        Extension.extendedKeyUsage, false, new ExtendedKeyUsage(subject.purposes()));
+    builder.addExtension(Extension.extendedKeyUsage, false, subject.purposes());
     if (subject.names().isEmpty()) {
       // The one intermediate that this allows is the endorsement of a successor.
       builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(1));
