@@ -9,6 +9,9 @@ import io.aeron.driver.ThreadingMode;
 import io.aeron.driver.ext.DebugReceiveChannelEndpoint;
 import io.aeron.driver.ext.DebugSendChannelEndpoint;
 import io.aeron.driver.ext.LossGenerator;
+import io.aeron.logbuffer.FrameDescriptor;
+import io.aeron.protocol.DataHeaderFlyweight;
+import io.aeron.protocol.HeaderFlyweight;
 import io.synod.cli.internal.CommandRun;
 import io.synod.cli.internal.process.LoopbackCluster;
 import io.synod.client.AsyncClient;
@@ -35,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class OneWayPartitionTest implements ConnectionListener {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final int CONTROL_STREAM_ID_OFFSET = 12;
   private static final int ELECTION_TIMEOUT_MS = 1_000;
   private static final long PARTED_MS = 2L * ELECTION_TIMEOUT_MS;
 
@@ -129,20 +133,18 @@ class OneWayPartitionTest implements ConnectionListener {
     }
   }
 
-  /**
-   * A node receives from each peer on a separate port, and sends status messages and NAKs back from
-   * that port.
-   */
+  /** The port names the receiver of a stream, and the thousands of the stream id its sender. */
   private LossGenerator loss(final int port, final boolean isAnswer) {
     final int node = (port - basePort) / LoopbackCluster.PORT_STRIDE + 1;
-    final int other = (port - basePort) % LoopbackCluster.PORT_STRIDE - 1;
-    if (port < basePort
-        || node > LoopbackCluster.NODES
-        || other < 1
-        || other > LoopbackCluster.NODES) {
-      return (address, buffer, length) -> false;
-    }
-    return (address, buffer, length) -> isAnswer ? isLost[node][other] : isLost[other][node];
+    return (address, buffer, length) -> {
+      final int type = FrameDescriptor.frameType(buffer, 0);
+      final boolean isControl = isAnswer || type == HeaderFlyweight.HDR_TYPE_RTTM;
+      final int other =
+          buffer.getInt(
+                  isControl ? CONTROL_STREAM_ID_OFFSET : DataHeaderFlyweight.STREAM_ID_FIELD_OFFSET)
+              / 1000;
+      return isAnswer ? isLost[node][other] : isLost[other][node];
+    };
   }
 
   @Override

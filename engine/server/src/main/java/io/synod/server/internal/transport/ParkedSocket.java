@@ -20,6 +20,8 @@ final class ParkedSocket implements AutoCloseable {
   private static final int FIRST_AFTER_STANDARD_STREAMS = 3;
   private static final long POLL_NS = TimeUnit.MICROSECONDS.toNanos(100);
 
+  private static final int MAX_POLLS = 1000;
+
   private final SocketStream stream;
   private final ThreadWorker owner;
   private final int descriptor;
@@ -27,12 +29,12 @@ final class ParkedSocket implements AutoCloseable {
   private volatile boolean isStarted;
   private volatile boolean isClosed;
 
-  /** Takes over a stream that is not registered with a selector. */
+  /** Takes over a stream whose selection keys have been cancelled. */
   ParkedSocket(final SocketStream stream, final String threadName) {
     this.stream = stream;
     owner = new ThreadWorker(threadName);
     descriptor = SystemCalls.descriptorOf(stream.channel());
-    if (descriptor == SystemCalls.NO_DESCRIPTOR) {
+    if (descriptor == SystemCalls.NO_DESCRIPTOR || !awaitDeregistration()) {
       return;
     }
     // An empty range closes nothing. The call loads the classes that the owner will need.
@@ -77,6 +79,16 @@ final class ParkedSocket implements AutoCloseable {
       // An interrupt would make every later park return at once.
       Thread.interrupted();
     }
+  }
+
+  /**
+   * Until a selector has dropped its cancelled key, the JDK would shut the socket down on close.
+   */
+  private boolean awaitDeregistration() {
+    for (int i = 0; i < MAX_POLLS && stream.channel().isRegistered(); i++) {
+      LockSupport.parkNanos(POLL_NS);
+    }
+    return !stream.channel().isRegistered();
   }
 
   private static boolean closeRange(final int first, final int last, final long flags) {

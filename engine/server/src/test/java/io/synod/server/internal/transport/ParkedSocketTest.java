@@ -11,6 +11,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
@@ -53,6 +54,26 @@ class ParkedSocketTest {
       }
       caller.configureBlocking(true);
       assertEquals(-1, caller.read(ByteBuffer.allocate(1)));
+    }
+  }
+
+  @Test
+  @SuppressWarnings("try") // The socket is held while it is open.
+  void shouldNotEndAConnectionThatASelectorStillHolds() throws IOException {
+    try (Selector selector = Selector.open();
+        ServerSocketChannel server =
+            ServerSocketChannel.open()
+                .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        SocketChannel caller = SocketChannel.open(server.getLocalAddress());
+        SocketChannel accepted = server.accept()) {
+      accepted.configureBlocking(false).register(selector, 0).cancel();
+      caller.configureBlocking(false);
+
+      try (ParkedSocket socket =
+          new ParkedSocket(
+              SocketStream.accepted(accepted, null, SocketStream.Owner.NONE), "registered")) {
+        assertEquals(0, caller.read(ByteBuffer.allocate(1)));
+      }
     }
   }
 
