@@ -241,7 +241,7 @@ class SecureClusterTest {
   private void assertRefused(final int id, final TlsContext party) {
     final SocketStream stream =
         SocketStream.connect(Endpoint.parse(cluster.endpoint(id)), Service.MEMBER, 0, 1, party);
-    resources.add(stream::close);
+    resources.add(stream);
     cluster.await("a refusal", () -> stream.read(ByteBuffer.allocate(1024)) < 0);
     assertContains("rejects this side's certificate", stream.failure());
   }
