@@ -156,7 +156,7 @@ public final class AeronClusterSessions implements Connection {
     replies.onReply(buffer.getLong(offset, ByteOrder.LITTLE_ENDIAN), buffer, offset, length);
   }
 
-  private final class Session {
+  private static final class Session {
     private final AeronCluster cluster;
     private long keptAliveNs = System.nanoTime();
 

@@ -24,7 +24,6 @@ import io.synod.examples.exchange.engine.ExchangeMachine;
 import io.synod.examples.exchange.protocol.AccountLimits;
 import io.synod.testkit.LocalCluster;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +39,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the native client against real nodes that authenticate their clients. */
 @Tag("slow")
@@ -53,7 +51,7 @@ class ExchangeClientTest {
   private final List<Account> polled = new ArrayList<>();
   private final AtomicBoolean refusesCommand = new AtomicBoolean();
   private final AtomicBoolean refusesQuery = new AtomicBoolean();
-  @TempDir private Path directory;
+
   private LocalCluster cluster;
   private int sessionsPerPrincipal;
 

@@ -221,7 +221,10 @@ final class Samples {
             "FEED_POSITION", FeedFrame.position(5))
         .forEach(
             (name, frame) ->
-                samples.put(name, Arrays.copyOfRange(frame.array(), Integer.BYTES, frame.limit())));
+                samples.put(
+                    name,
+                    Arrays.copyOfRange(
+                        frame.array(), frame.arrayOffset() + Integer.BYTES, frame.limit())));
   }
 
   private void addBatches() {

@@ -42,7 +42,7 @@ class ExactlyOnceTest {
   private static final long COMMANDS = Long.getLong("synod.exactlyOnce.commands", 20_000);
   private static final long KILL_MS = Long.getLong("synod.exactlyOnce.killMs", 1_500);
   private static final int MIN_KILLS = 2;
-  private static final int MTU = 8192;
+
   private static final long UNITS = 1_000_000_000;
   private static final int PRICE = 100;
   private static final int WINDOW = 64;

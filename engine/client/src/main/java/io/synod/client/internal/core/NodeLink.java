@@ -179,7 +179,8 @@ final class NodeLink {
       downNs = nowNs;
       failures = ageNs(nowNs) > config.paceNs() ? 0 : failures;
     }
-    final long delayNs = config.paceNs() / RETRY_DIVISOR << Math.min(failures, MAX_RETRY_DOUBLINGS);
+    final long delayNs =
+        (config.paceNs() / RETRY_DIVISOR) << Math.min(failures, MAX_RETRY_DOUBLINGS);
     retryNs = failures++ == 0 ? nowNs : nowNs + delayNs;
     isAuthenticated = false;
     awaitsAdmission = false;

@@ -368,6 +368,7 @@ public final class NodeAgent implements Agent {
   }
 
   /** The effective configuration lists the members, and the latest one the revoked certificates. */
+  @SuppressWarnings("ReferenceEquality") // Comparing the contents would allocate.
   private void followConfigurations() {
     if (effective != group.replica().configuration()
         || latest != group.membership().view().latest()) {

@@ -42,7 +42,7 @@ public final class TcpClients implements ClientTransport, AutoCloseable {
 
   private final Queue<SocketStream> accepted = new ConcurrentLinkedQueue<>();
   private final ArrayList<Socket> busy = new ArrayList<>();
-  private final Consumer<SelectionKey> onSelected = key -> ((Socket) key.attachment()).onSelected();
+  private final Consumer<SelectionKey> onSelected = TcpClients::onSelected;
   private final Function<Identity, String> refusals;
   private final Selector selector;
   private ClientFrontend frontend;
@@ -123,6 +123,10 @@ public final class TcpClients implements ClientTransport, AutoCloseable {
     } catch (final IOException e) {
       throw new UncheckedIOException("the selector for clients has failed", e);
     }
+  }
+
+  private static void onSelected(final SelectionKey key) {
+    ((Socket) key.attachment()).onSelected();
   }
 
   private void accept(final SocketStream stream) {

@@ -31,7 +31,7 @@ class SessionTest {
   private final UnsafeBuffer payload = new UnsafeBuffer(new byte[1024]);
   private final Counting machine = new Counting();
   private final List<String> received = new ArrayList<>();
-  private final List<Long> admittedEpochs = new ArrayList<>();
+  private final List<Long> sessionEpochs = new ArrayList<>();
   private final Recorder listener = new Recorder();
   private final CommandApplier applier = new CommandApplier(machine, listener, 1024);
   private long instance;
@@ -95,14 +95,14 @@ class SessionTest {
   }
 
   @Test
-  void shouldNotAdmitAConnectionWithALowerEpoch() {
+  void shouldNeverLowerTheEpochOfASession() {
     final long session = open(1);
     builder.appendSessionEvent(EntryKind.SESSION_KEEP_ALIVE, session, 7);
     builder.appendSessionEvent(EntryKind.SESSION_KEEP_ALIVE, session, 5);
     builder.appendSessionEvent(EntryKind.SESSION_KEEP_ALIVE, session, 8);
     apply();
 
-    assertEquals(List.of(7L, 8L), admittedEpochs);
+    assertEquals(List.of(7L, 7L, 8L), sessionEpochs);
   }
 
   @Test
@@ -419,7 +419,7 @@ class SessionTest {
 
     @Override
     public void onSessionKeepAlive(final ClientSession session, final long epoch) {
-      admittedEpochs.add(epoch);
+      sessionEpochs.add(session.epoch());
     }
 
     @Override

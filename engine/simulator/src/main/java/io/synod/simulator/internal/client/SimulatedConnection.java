@@ -239,7 +239,7 @@ public final class SimulatedConnection {
       for (int left = length; left > 0; ) {
         final ByteBuffer segment = received.peek();
         final int count = Math.min(left, segment.remaining());
-        target.put(segment.array(), segment.position(), count);
+        target.put(segment.slice(segment.position(), count));
         left -= count;
         if (!segment.position(segment.position() + count).hasRemaining()) {
           received.remove();

@@ -119,7 +119,7 @@ class HostileConnectionTest {
       }
     }
     node.pass(3000, node::choose);
-    assertEquals(300, node.applier.commands(), 15);
+    assertEquals(300.0, (double) node.applier.commands(), 15);
     assertEquals(setting.endsWith("principal"), !other.commit(1, 1).take().isEmpty());
 
     node.pass(9000, node::choose);
