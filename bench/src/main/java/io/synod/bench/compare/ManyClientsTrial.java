@@ -83,7 +83,7 @@ final class ManyClientsTrial extends SituationTrial {
     final Load few;
     try (Sessions sessions = open(workload.sessions() / 10)) {
       await("connected", sessions);
-      // The sessions share the window of the busy client, so their commands share datagrams.
+      // The sessions share the window of the busy client, so their commands share writes.
       measureActive(sessions, ", " + WINDOW + " in flight in total", WINDOW);
       few = measureActive(sessions);
     }

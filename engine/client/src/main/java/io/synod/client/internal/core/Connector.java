@@ -16,4 +16,13 @@ public interface Connector {
   default boolean isLocal(final String endpoint) {
     return false;
   }
+
+  /**
+   * Returns false if the process is too busy with handshakes to start another one now.
+   *
+   * @param isStandby true if the client is connected, so that the new connection is not urgent.
+   */
+  default boolean mayOpen(final boolean isStandby) {
+    return true;
+  }
 }

@@ -288,7 +288,7 @@ final class LeaderConnection {
           leader == null && !config.readOnly() && link.leaderId != 0 && link.ballot == 0
               ? links.toLeader(link, nowNs)
               : null;
-      if (next != null) {
+      if (next != null && connector.mayOpen(false)) {
         return work + open(next);
       }
       if (config.readOnly() ? leader == null : link.ballot > (leader == null ? 0 : leader.ballot)) {
@@ -317,11 +317,17 @@ final class LeaderConnection {
     if (nowNs - nextOpenNs < 0) {
       return 0;
     }
+    for (int i = 0; i < links.size(); i++) {
+      if (links.get(i).isHandshaking(nowNs)) {
+        return 0;
+      }
+    }
     final NodeLink next = links.next(leader == null, nowNs);
-    return next == null ? 0 : open(next);
+    return next != null && connector.mayOpen(leader != null) ? open(next) : 0;
   }
 
   private int open(final NodeLink link) {
+    links.onOpening(link);
     final FrameChannel channel =
         new FrameChannel(
             connector.open(link.endpoint, link.isRelay ? link.nodeId : 0),

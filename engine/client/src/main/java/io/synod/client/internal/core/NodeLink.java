@@ -11,6 +11,9 @@ final class NodeLink {
   /** A node may need this many leader timeouts for a handshake, if many clients connect at once. */
   private static final int HANDSHAKE_TIMEOUTS = 20;
 
+  /** A slow handshake keeps the client from starting others for this many paces. */
+  private static final int PATIENT_PACES = 5;
+
   private static final int MAX_CONNECT_DOUBLINGS = 3;
 
   /** The first delay before another attempt is this fraction of {@link ClientConfig#paceNs}. */
@@ -91,6 +94,20 @@ final class NodeLink {
   /** Returns true if no attempt has succeeded for a leader timeout, and one has failed. */
   boolean isUnreachable(final long nowNs) {
     return !isAuthenticated && failures > 0 && nowNs - downNs >= config.leaderTimeoutNs();
+  }
+
+  boolean hasFailed() {
+    return failures > 0;
+  }
+
+  /**
+   * Returns true for a while if the node has answered, but has not authenticated the client yet.
+   */
+  boolean isHandshaking(final long nowNs) {
+    return channel != null
+        && !isAuthenticated
+        && !channel.stream().isConnecting()
+        && ageNs(nowNs) < PATIENT_PACES * config.paceNs();
   }
 
   /** Returns for how long the connection has been open. */

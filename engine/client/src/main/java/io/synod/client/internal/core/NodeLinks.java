@@ -104,11 +104,16 @@ final class NodeLinks {
     for (int i = 1; i <= links.size(); i++) {
       final NodeLink link = links.get((index + i) % links.size());
       if (!link.isRelay && (isSearching || isStandby(link)) && isWorthOpening(link, nowNs)) {
-        index = (index + i) % links.size();
+
         return link;
       }
     }
     return null;
+  }
+
+  /** Continues the round robin after a link. */
+  void onOpening(final NodeLink link) {
+    index = links.indexOf(link);
   }
 
   /** Returns the link to open to reach a leader that a node has named, or null. */
@@ -132,7 +137,9 @@ final class NodeLinks {
       final NodeLink last = links.get(i);
       if (last.isRelay
           && (last.isOpen()
-              || (last.nodeId == leaderId && last.ageNs(nowNs) < config.leaderTimeoutNs()))) {
+              || (last.nodeId == leaderId
+                  && last.hasFailed()
+                  && last.ageNs(nowNs) < config.leaderTimeoutNs()))) {
         return null;
       }
     }

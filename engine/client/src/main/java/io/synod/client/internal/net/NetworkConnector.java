@@ -65,8 +65,19 @@ public final class NetworkConnector implements Connector {
           .get(endpoint)
           .open(config.clusterId(), tls == null ? "" : tls.own().principal());
     }
-    return SocketStream.connect(
-        Endpoint.parse(endpoint), Service.SESSION, nodeId, config.clusterId(), tls);
+    final SocketStream stream =
+        SocketStream.connect(
+            Endpoint.parse(endpoint), Service.SESSION, nodeId, config.clusterId(), tls);
+    if (tls != null) {
+      HandshakeLimit.PROCESS.onStarted(
+          () -> stream.isOpen() || stream.failure() != null, System.nanoTime());
+    }
+    return stream;
+  }
+
+  @Override
+  public boolean mayOpen(final boolean isStandby) {
+    return tls == null || HandshakeLimit.PROCESS.mayStart(isStandby, System.nanoTime());
   }
 
   @Override

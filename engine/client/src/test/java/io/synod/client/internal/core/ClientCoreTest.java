@@ -149,6 +149,15 @@ class ClientCoreTest {
   }
 
   @Test
+  void shouldNotAddToTheLoadOfASlowHandshake() {
+    start("a:1", "b:1").stream.other().isConnecting = false;
+    run(1900);
+    assertEquals(Set.of("a:1"), nodes.keySet());
+    run(200);
+    assertEquals(Set.of("a:1", "b:1"), nodes.keySet());
+  }
+
+  @Test
   void shouldReachTheLeaderThroughALoadBalancerAndLeaveItWhenItCan() {
     start("balancer:1").accept(1).name(2, 0);
     run(450);
