@@ -147,6 +147,14 @@ public final class ClientFrontend implements AutoCloseable {
     connections.onReadable(connection);
   }
 
+  /** Has a connection read ahead of the others. The transport may do this for only a few. */
+  public void onBusy(final ClientConnection connection) {
+    if (!connection.isReadable && connection.isLive()) {
+      connection.isReadable = true;
+      connections.readable.addFirst(connection);
+    }
+  }
+
   /** Ends a connection whose certificate is not acceptable, and tells the client why. */
   public void deny(final ClientConnection connection, final String reason) {
     authenticator.deny(connection, reason);

@@ -47,6 +47,11 @@ public final class TcpClients implements ClientTransport, AutoCloseable {
   private final Selector selector;
   private ClientFrontend frontend;
   private int socketCount;
+
+  /** The sockets that have been selected and not read since. */
+  private int unread;
+
+  private int previousUnread;
   private long nowNs;
   private long selectedNs;
   private volatile boolean isClosed;
@@ -82,16 +87,19 @@ public final class TcpClients implements ClientTransport, AutoCloseable {
     }
     for (int i = busy.size() - 1; i >= 0; i--) {
       final Socket socket = busy.get(i);
-      frontend.onReadable(socket.connection);
+      frontend.onBusy(socket.connection);
       if (nowNs - socket.inputNs > BUSY_NS) {
         socket.isBusy = false;
         ArrayListUtil.fastUnorderedRemove(busy, i);
       }
     }
-    if (nowNs - selectedNs >= selectIntervalNs() || nowNs - selectedNs < 0) {
+    // While the frontend works through the selected sockets, they would only be selected again.
+    final boolean isDraining = unread > 0 && unread < previousUnread;
+    if (!isDraining && (nowNs - selectedNs >= selectIntervalNs() || nowNs - selectedNs < 0)) {
       selectedNs = nowNs;
       select();
     }
+    previousUnread = unread;
   }
 
   /** Ends the connections whose certificates are no longer good. */
@@ -186,13 +194,14 @@ public final class TcpClients implements ClientTransport, AutoCloseable {
         isMuted = true;
         key.interestOps(0);
       }
+      unread += isUnread ? 0 : 1;
       isUnread = true;
       frontend.onReadable(connection);
     }
 
     @Override
     public int read(final ByteBuffer target) {
-      isUnread = false;
+      onRead();
       if (isMuted && key.isValid()) {
         isMuted = false;
         key.interestOps(SelectionKey.OP_READ);
@@ -234,9 +243,15 @@ public final class TcpClients implements ClientTransport, AutoCloseable {
     @Override
     public void close() {
       socketCount--;
+      onRead();
       busy.remove(this);
       key.cancel();
       stream.close();
+    }
+
+    private void onRead() {
+      unread -= isUnread ? 1 : 0;
+      isUnread = false;
     }
   }
 }
