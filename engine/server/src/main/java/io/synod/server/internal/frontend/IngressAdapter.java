@@ -52,6 +52,9 @@ final class IngressAdapter implements FrameChannel.Handler {
   /** The connection that is being read. */
   private ClientConnection connection;
 
+  /** A read handles one Connect, which is expensive and has an answer that no budget limits. */
+  private boolean hasConnected;
+
   IngressAdapter(
       final FrontendSettings settings,
       final ConnectionTable connections,
@@ -111,7 +114,8 @@ final class IngressAdapter implements FrameChannel.Handler {
     return switch (frame.templateId()) {
       case CommandsDecoder.TEMPLATE_ID -> !isThrottled() && onCommands(buffer, offset, length);
       case QueriesDecoder.TEMPLATE_ID -> !isThrottled() && onQueries(buffer, offset, length);
-      case ConnectDecoder.TEMPLATE_ID -> !isThrottled() && onConnect(buffer, offset);
+      case ConnectDecoder.TEMPLATE_ID ->
+          !hasConnected && !isThrottled() && onConnect(buffer, offset);
       case KeepAliveDecoder.TEMPLATE_ID -> onKeepAlive();
       case DisconnectDecoder.TEMPLATE_ID -> onDisconnect();
       default -> skipUnknownType();
@@ -120,6 +124,7 @@ final class IngressAdapter implements FrameChannel.Handler {
 
   private int read() {
     final FrameChannel channel = connection.channel;
+    hasConnected = false;
     final int work = channel.receive(this);
     if (work == FrameChannel.END) {
       connections.close(connection);
@@ -236,6 +241,7 @@ final class IngressAdapter implements FrameChannel.Handler {
         || connect.window() < 0) {
       return rejectMalformed();
     }
+    hasConnected = true;
     counts.connectRequests++;
     connection.quota.onRequests(1, clock.nanoTime());
     admission.onConnect(

@@ -8,8 +8,10 @@ import io.synod.server.internal.rsm.ClientSession;
 import io.synod.server.internal.rsm.CommandProposer;
 import io.synod.server.internal.rsm.SessionListener;
 import io.synod.server.internal.rsm.SessionTable;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
@@ -28,6 +30,10 @@ final class SessionAdmission implements SessionListener {
   private final ControlPublisher control;
   private final SessionTable sessions;
   private final CommandProposer proposer;
+
+  /** The principals of the proposed sessions, which open even if their connections have gone. */
+  private final Map<ClientId, String> opening = new HashMap<>();
+
   private boolean isLeading;
   private boolean isCatchingUp;
 
@@ -66,6 +72,7 @@ final class SessionAdmission implements SessionListener {
   /** Read-only clients are not affected. */
   void onFollowing() {
     isLeading = false;
+    opening.clear();
     for (int i = 0; i < connections.all().size(); i++) {
       final ClientConnection connection = connections.all().get(i);
       if (connection.isAdmitted() || connection.isAdmitting()) {
@@ -94,6 +101,9 @@ final class SessionAdmission implements SessionListener {
     if (!isProposed || connection.state != State.PROPOSING) {
       return 0;
     }
+    if (request.sessionId() == 0) {
+      opening.putIfAbsent(request.client(), connection.principal);
+    }
     connections.transition(connection, State.PROPOSED);
     return 1;
   }
@@ -117,6 +127,7 @@ final class SessionAdmission implements SessionListener {
    */
   @Override
   public void onSessionOpened(final ClientSession session) {
+    opening.remove(ClientId.of(session));
     for (final ClientConnection connection : findProposed(session.clientId(), session.nonce(), 0)) {
       admit(connection, session);
     }
@@ -124,6 +135,7 @@ final class SessionAdmission implements SessionListener {
 
   @Override
   public void onSessionRejected(final long clientId, final long nonce) {
+    opening.remove(new ClientId(clientId, nonce));
     findProposed(clientId, nonce, 0).forEach(this::rejectAtLimit);
   }
 
@@ -211,6 +223,12 @@ final class SessionAdmission implements SessionListener {
     connections
         .findAdmitting(other -> other.principal.equals(connection.principal))
         .forEach(other -> clients.add(other.request.client()));
+    opening.forEach(
+        (client, principal) -> {
+          if (principal.equals(connection.principal)) {
+            clients.add(client);
+          }
+        });
     clients.remove(connection.request.client());
     return clients.size() >= settings.sessionLimitPerPrincipal();
   }

@@ -108,6 +108,39 @@ class HostileConnectionTest {
   }
 
   @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldCountTheProposedSessionsThatAPrincipalHasAbandoned(final boolean reconnects) {
+    node =
+        new ScriptedNode(
+            settings ->
+                settings
+                    .set(NodeSettings.SESSION_LIMIT, 8)
+                    .set(NodeSettings.SESSION_LIMIT_PER_PRINCIPAL, 2));
+    Client greedy = node.client("eve");
+    for (int clientId = 1; clientId <= 8; clientId++) {
+      greedy.connect(clientId, 0, 1);
+      if (reconnects) {
+        greedy.wire.close();
+        greedy = node.client("eve");
+      }
+    }
+    node.choose();
+    assertEquals(2, node.applier.sessions().size());
+    node.admitted("ann", 9);
+  }
+
+  @Test
+  void shouldNotQueueAnAnswerForEachConnectOfAClientThatNeverReads() {
+    final Client deaf = node.client("eve");
+    deaf.stream.other().writeCredit = 0;
+    for (int i = 0; i < 1000; i++) {
+      deaf.wire.connect(1, 0, 1, 0);
+    }
+    node.run();
+    assertEquals(0, deaf.connection.quota.output.used());
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"request.rate.limit", "request.rate.limit.per.principal"})
   void shouldLimitTheRateOverAllConnections(final String setting) {
     node = new ScriptedNode(settings -> settings.set(setting, "100"));
