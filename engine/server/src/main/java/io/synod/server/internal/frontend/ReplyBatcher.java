@@ -182,7 +182,12 @@ final class ReplyBatcher implements ReplySink, QueryApplier.Sink {
     if (!continuesBatch(instance, kind) || recipient.sessionId != sessionId) {
       send();
       final ClientConnection connection = connections.findAdmitted(sessionId);
-      if (connection == null || connection.replies.resendFrom() != 0) {
+      if (connection == null) {
+        return;
+      }
+      if (connection.replies.resendFrom() != 0) {
+        // The retry of an older command can follow the commands of an earlier connection.
+        connection.replies.resendFrom(Math.min(sequence, connection.replies.resendFrom()));
         return;
       }
       begin(connection, instance, kind);

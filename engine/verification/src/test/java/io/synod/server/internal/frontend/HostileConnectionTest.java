@@ -180,6 +180,34 @@ class HostileConnectionTest {
   }
 
   @Test
+  void shouldResendTheOldestReplyIfThoseOfAnEarlierConnectionFillTheQueue() {
+    node =
+        new ScriptedNode(
+            settings ->
+                settings
+                    .set(NodeSettings.MAX_REPLY_LENGTH, 1024)
+                    .set(NodeSettings.REPLY_BUFFER_LENGTH, 4096));
+    final Client earlier = node.admitted(null, 1).commit(1, 1000);
+    final Client client = node.client(null).connect(1, earlier.sessionId(), 1);
+    final long admission = node.replica.tail();
+    earlier.wire.commands(2, 0, Collections.nCopies(7, new byte[1000]));
+    node.run();
+    node.replica.onAccepted(2, 1, node.replica.ballot(), admission, 0, 0);
+    node.run();
+    client.wire.commands(1, 0, Collections.nCopies(8, new byte[1000]));
+    node.run();
+
+    client.stream.other().writeCredit = 0;
+    node.pass(500, node::choose);
+    client.stream.other().writeCredit = Long.MAX_VALUE;
+    node.pass(500, node::choose);
+    final List<String> replies = client.take();
+    assertEquals(
+        IntStream.rangeClosed(1, 8).mapToObj(i -> "COMMAND " + i).toList(),
+        replies.subList(replies.size() - 8, replies.size()));
+  }
+
+  @Test
   void shouldStopReadingAndThenEvictAClientThatNeverReads() {
     final Client deaf = node.admitted("eve", 1);
     final Client other = node.admitted("ann", 2);
