@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.client.SynodClient;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.client.internal.tls.Identity.Role;
 import io.synod.client.internal.tls.TestAuthority;
@@ -17,6 +18,7 @@ import io.synod.server.internal.control.ControlMessage.Describe;
 import io.synod.server.internal.control.ControlMessage.Description;
 import io.synod.server.internal.control.ControlMessage.Link;
 import io.synod.server.internal.control.ControlMessage.Unlisted;
+import io.synod.server.internal.control.ControlServer;
 import io.synod.server.internal.control.TestService;
 import io.synod.server.internal.host.InProcessCluster;
 import io.synod.server.internal.host.InProcessCluster.Mode;
@@ -32,6 +34,8 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -113,6 +117,42 @@ class MemberTlsTest {
   }
 
   @Test
+  void shouldOpenSessionsOnlyForTheCertificatesOfCurrentMembers() {
+    final SynodClient removed = connectAs(3);
+    cluster.await("a session", removed::isConnected);
+    cluster.stop(3);
+
+    change(new MembershipChange().remove(3));
+    cluster.await("a refusal", removed::isPermanentlyRejected);
+
+    change(new MembershipChange().addObserver(cluster.endpoint(4)));
+    cluster.await("a session", connectAs(4)::isConnected);
+  }
+
+  @Test
+  void shouldNotEndBecauseARemovedNodeSaysSo() {
+    final int fingerprint = cluster.runner(1).config().fingerprint();
+    cluster.stop(3);
+    change(new MembershipChange().remove(3));
+    cluster.await("node 1 has followed", () -> cluster.metric(1, Metric.CONFIGURATION) == 2);
+    cluster.stop(2);
+    final AtomicInteger lies = new AtomicInteger();
+    final ControlServer.Handler liar =
+        (request, caller) -> {
+          lies.addAndGet(request instanceof Describe ? 1 : 0);
+          return new Unlisted(fingerprint, true);
+        };
+
+    try (TestService removed =
+        new TestService(
+            Endpoint.parse(cluster.endpoint(3)), CLUSTER_ID, TlsContext.of(certificate(3)), liar)) {
+      final CompletableFuture<?> end = cluster.runner(1).terminationFuture();
+      cluster.await("questions to " + removed.endpoint(), () -> lies.get() > 5 || end.isDone());
+      assertFalse(end.isDone());
+    }
+  }
+
+  @Test
   void shouldCutOffAMemberWhoseCertificateIsRevoked() {
     final int victim = cluster.awaitLeader() % 3 + 1;
     final String id =
@@ -155,6 +195,15 @@ class MemberTlsTest {
     cluster.change(NodeInternals.request(change));
   }
 
+  private SynodClient connectAs(final int id) {
+    return cluster.connect(cluster.clientContext(1, 2).tls(certificate(id)));
+  }
+
+  private Path certificate(final int id) {
+    return certificates.computeIfAbsent(
+        id, place -> authority.issue(Role.MEMBER, cluster.endpoint(place)));
+  }
+
   private ControlMessage ask(final int caller, final ControlMessage request) throws IOException {
     return TestService.ask(
         Endpoint.parse(cluster.endpoint(1)), TlsContext.of(certificates.get(caller)), request);
@@ -165,10 +214,7 @@ class MemberTlsTest {
         NodeConfig.builder().set("profile", "small").set("http.port", "off");
     required.forEach(builder::set);
     builder.set("aeron.dir", cluster.directory().resolve("aeron-" + id).toString());
-    TestAuthority.settingsOf(
-            certificates.computeIfAbsent(
-                id, place -> authority.issue(Role.MEMBER, cluster.endpoint(place))))
-        .forEach(builder::set);
+    TestAuthority.settingsOf(certificate(id)).forEach(builder::set);
     return builder;
   }
 }

@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
 
-/** Connects a node to its {@link EventFeed}. If the feed is disabled, every method does nothing. */
+/** Connects a node to its {@link EventFeed}, which may be disabled. */
 public final class NodeFeed implements AutoCloseable {
   private final NodeConfig config;
   private final EventFeed feed;
@@ -63,8 +63,9 @@ public final class NodeFeed implements AutoCloseable {
 
   /** Passes on the number of the last published event, and decides about a new subscriber. */
   void doWork(final long published, final Configuration current) {
+    // Sessions need the configuration even if there is no feed.
+    newest = current;
     if (feed != null) {
-      newest = current;
       feed.onPublished(published);
       admission.doWork();
     }
@@ -90,7 +91,7 @@ public final class NodeFeed implements AutoCloseable {
   private boolean isAccepted(final Identity peer) {
     return !config.tls().revocations().isRevoked(peer)
         && (peer.role() != Identity.Role.MEMBER
-            || newest.peers().stream()
+            || newest.members().stream()
                 .anyMatch(member -> MemberService.names(peer, member, config)));
   }
 

@@ -1,6 +1,7 @@
 package io.synod.server.internal.startup;
 
 import io.synod.client.internal.protocol.Endpoint;
+import io.synod.client.internal.tls.Identity;
 import io.synod.paxos.internal.Member;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.control.ControlMessage.Describe;
@@ -90,7 +91,7 @@ public final class ConfigurationSearch implements AutoCloseable {
         membership.onDiscovered(found.latest(), found.isSettled());
       } else if (answer.message() instanceof Unlisted unlisted
           && unlisted.fingerprint() == config.fingerprint()) {
-        if (unlisted.isRemoved()) {
+        if (unlisted.isRemoved() && isMember(answer.sender())) {
           membership.onReleased();
         }
       } else if ((answer.isRunning() || answer.isOfOtherCluster(config))
@@ -103,5 +104,12 @@ public final class ConfigurationSearch implements AutoCloseable {
                 + " synod node --join, and all nodes must be restored from the same backup");
       }
     }
+  }
+
+  /** A removed node is still asked and has a valid certificate, but must not end this node. */
+  private boolean isMember(final Identity sender) {
+    return sender != null
+        && group.membership().view().confirmed().members().stream()
+            .anyMatch(member -> MemberService.names(sender, member, config));
   }
 }

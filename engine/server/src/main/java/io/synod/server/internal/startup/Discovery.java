@@ -5,6 +5,7 @@ import io.synod.client.internal.net.SocketStream;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.client.internal.protocol.Greeting;
 import io.synod.client.internal.protocol.Service;
+import io.synod.client.internal.tls.Identity;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
 import io.synod.server.internal.config.NodeConfig;
@@ -47,8 +48,10 @@ public final class Discovery {
    *
    * @param welcome null if the node has not greeted.
    * @param message null if there is a problem.
+   * @param sender the party that has sent the message, or null without TLS or without a message.
    */
-  record Answer(Endpoint node, Greeting welcome, ControlMessage message, String problem) {
+  record Answer(
+      Endpoint node, Greeting welcome, ControlMessage message, Identity sender, String problem) {
     /** Returns null unless the node has described its cluster. */
     Description description() {
       return message instanceof Description description ? description : null;
@@ -111,7 +114,7 @@ public final class Discovery {
         answers.add(pending.get(node).get(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS));
         pending.remove(node);
       } catch (final TimeoutException | ExecutionException e) {
-        answers.add(new Answer(node, null, null, SILENT));
+        answers.add(new Answer(node, null, null, null, SILENT));
       }
     }
     return answers;
@@ -168,12 +171,12 @@ public final class Discovery {
                   + ", which this node's certificate names: run synod members add, or synod members"
                   + " replace ID if this node takes the place of another"
               : "";
-      return new Answer(node, stream.welcome(), message, problem);
+      return new Answer(node, stream.welcome(), message, stream.peer(), problem);
     } catch (final SocketTimeoutException e) {
-      return new Answer(node, stream.welcome(), null, SILENT);
+      return new Answer(node, stream.welcome(), null, null, SILENT);
     } catch (final IOException e) {
       final String prefix = stream.welcome() == null && !stream.isRefused() ? SILENT + ": " : "";
-      return new Answer(node, stream.welcome(), null, prefix + e.getMessage());
+      return new Answer(node, stream.welcome(), null, null, prefix + e.getMessage());
     }
   }
 
