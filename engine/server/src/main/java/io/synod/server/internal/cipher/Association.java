@@ -2,6 +2,7 @@ package io.synod.server.internal.cipher;
 
 import java.nio.ByteOrder;
 import java.security.Provider;
+import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -27,13 +28,19 @@ final class Association {
 
   final int id;
   final int peerId;
+  final BooleanSupplier isTrusted;
   final long createdNs = System.nanoTime();
   private final Lane[] lanes = new Lane[DatagramCipher.LANES];
 
   /** Whether the peer has used this key. */
   volatile boolean hasOpened;
 
-  Association(final Provider provider, final int peerId, final KeyOffer offer) {
+  Association(
+      final Provider provider,
+      final int peerId,
+      final KeyOffer offer,
+      final BooleanSupplier isTrusted) {
+    this.isTrusted = isTrusted;
     this.peerId = peerId;
     id = offer.associationId();
     for (int i = 0; i < lanes.length; i++) {

@@ -5,6 +5,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * The keys of one node, which exist only in memory. This class is thread-safe, and its look-ups
@@ -30,8 +31,12 @@ public final class KeyRing {
       this.peerSlot = peerSlot;
     }
 
-    /** Creates a key for the datagrams from the peer, which is valid from now on. */
-    public KeyOffer offer() {
+    /**
+     * Creates a key for the datagrams from the peer, which is valid from now on.
+     *
+     * @param isTrusted tells whether the certificate that receives the key is still the peer's.
+     */
+    public KeyOffer offer(final BooleanSupplier isTrusted) {
       final byte[] key = new byte[KeyOffer.KEY_LENGTH];
       random.nextBytes(key);
       synchronized (KeyRing.this) {
@@ -47,15 +52,17 @@ public final class KeyRing {
               keys.get(0).hasOpened && keys.stream().skip(1).noneMatch(each -> each.hasOpened);
           keys.remove(isOldestInUse ? 1 : 0);
         }
-        keys.add(new Association(provider, peerId, offer));
+        keys.add(new Association(provider, peerId, offer, isTrusted));
         inbound = keys.toArray(Association[]::new);
         return offer;
       }
     }
 
     /** Seals all further datagrams to the peer with a key that it has just offered. */
-    public void accept(final KeyOffer offer) {
-      outbound = new Association(provider, peerId, offer);
+    public void accept(final KeyOffer offer, final BooleanSupplier isTrusted) {
+      synchronized (KeyRing.this) {
+        outbound = new Association(provider, peerId, offer, isTrusted);
+      }
     }
 
     /** Returns true if datagrams to the peer can be sealed. */
@@ -71,11 +78,14 @@ public final class KeyRing {
           || System.nanoTime() - key.createdNs >= maxAgeNs;
     }
 
-    /** Forgets the keys of both directions. */
-    public void clear() {
+    /** Forgets the keys of both directions that are known to a party that is no longer trusted. */
+    public void forgetUntrusted() {
       synchronized (KeyRing.this) {
-        inbound = new Association[0];
-        outbound = null;
+        inbound =
+            Arrays.stream(inbound)
+                .filter(key -> key.isTrusted.getAsBoolean())
+                .toArray(Association[]::new);
+        outbound = outbound != null && outbound.isTrusted.getAsBoolean() ? outbound : null;
       }
     }
 

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
 
 /**
@@ -56,9 +57,6 @@ final class ControlConnection implements AutoCloseable {
 
   /** Null if datagrams are not sealed. */
   private final KeyRing.Link keys;
-
-  /** The certificate that the peer has shown in the latest exchange of keys. */
-  private Identity identity;
 
   private ParkedSocket parked;
   private long calledNs;
@@ -135,7 +133,7 @@ final class ControlConnection implements AutoCloseable {
     }
     failures = 0;
     worker.wake();
-    return ownLink();
+    return ownLink(caller);
   }
 
   /** Parks the socket of a call that has been answered, and closes that of the previous call. */
@@ -162,7 +160,9 @@ final class ControlConnection implements AutoCloseable {
   private void run() {
     final long intervalMs = settings.limits().reopenMs();
     while (!isClosed) {
-      forgetKeysIfRevoked();
+      if (keys != null) {
+        keys.forgetUntrusted();
+      }
       if (address != null && isCallDue(intervalMs)) {
         call();
       }
@@ -197,7 +197,7 @@ final class ControlConnection implements AutoCloseable {
       unused = next;
       next.awaitOpen(ControlClient.TIMEOUT_MS);
       verify(stream.peer());
-      if (!(ControlClient.exchange(next, ownLink()) instanceof Link answer)) {
+      if (!(ControlClient.exchange(next, ownLink(stream.peer())) instanceof Link answer)) {
         throw new ProtocolException("it does not know node " + settings.nodeId() + " as a member");
       }
       adopt(answer, stream.peer());
@@ -229,8 +229,12 @@ final class ControlConnection implements AutoCloseable {
     }
   }
 
-  private Link ownLink() {
-    return new Link(settings.nodeId(), peer.id(), keys == null ? null : keys.offer());
+  private Link ownLink(final Identity shown) {
+    return new Link(settings.nodeId(), peer.id(), keys == null ? null : keys.offer(trustIn(shown)));
+  }
+
+  private BooleanSupplier trustIn(final Identity shown) {
+    return () -> access.isCertificateOf(peer, shown);
   }
 
   private void verify(final Identity shown) throws ProtocolException {
@@ -255,15 +259,7 @@ final class ControlConnection implements AutoCloseable {
           "only one of the two nodes seals datagrams: use the same network.encrypted on all nodes");
     }
     if (keys != null) {
-      identity = shown;
-      keys.accept(link.offer());
-    }
-  }
-
-  private synchronized void forgetKeysIfRevoked() {
-    if (identity != null && !access.isCertificateOf(peer, identity)) {
-      identity = null;
-      keys.clear();
+      keys.accept(link.offer(), trustIn(shown));
     }
   }
 

@@ -38,8 +38,8 @@ class DatagramCipherTest {
 
   @BeforeEach
   void exchangeKeys() {
-    toSecond.accept(toFirst.offer());
-    toFirst.accept(toSecond.offer());
+    toSecond.accept(toFirst.offer(() -> true), () -> true);
+    toFirst.accept(toSecond.offer(() -> true), () -> true);
   }
 
   /** Test case 15 of McGrew and Viega, "The Galois/Counter Mode of Operation". */
@@ -154,14 +154,14 @@ class DatagramCipherTest {
   void shouldKeepTheKeyInUseWhileOffersAreLostAndForgetItLater() {
     assertEquals(1, open(second, seal(DATA_LANE)));
     for (int i = 0; i < 2 * KeyRing.MAX_INBOUND_KEYS; i++) {
-      toFirst.offer();
+      toFirst.offer(() -> true);
     }
     assertEquals(1, open(second, seal(DATA_LANE)));
 
     final byte[] old = seal(DATA_LANE);
     for (int i = 0; i < KeyRing.MAX_INBOUND_KEYS; i++) {
       final byte[] underWay = seal(DATA_LANE);
-      toSecond.accept(toFirst.offer());
+      toSecond.accept(toFirst.offer(() -> true), () -> true);
       assertEquals(1, open(second, seal(DATA_LANE)));
       assertEquals(1, open(second, underWay));
     }

@@ -28,7 +28,7 @@ public final class DatagramFuzzTarget implements FuzzTarget {
   public DatagramFuzzTarget() {
     final KeyRing first = new KeyRing(AesGcm.chooseProvider(warning -> {}));
     final KeyRing second = new KeyRing(AesGcm.chooseProvider(warning -> {}));
-    first.open(2, 1).accept(second.open(1, 0).offer());
+    first.open(2, 1).accept(second.open(1, 0).offer(() -> true), () -> true);
     sender = new DatagramCipher(first);
     receiver = new DatagramFilter(new DriverGuard(0, second), DatagramFilter.Side.RECEIVER);
   }

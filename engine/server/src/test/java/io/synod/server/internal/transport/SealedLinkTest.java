@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.internal.protocol.Endpoint;
+import io.synod.client.internal.tls.Identity;
 import io.synod.client.internal.tls.Identity.Role;
 import io.synod.client.internal.tls.TestAuthority;
 import io.synod.client.internal.tls.TlsContext;
@@ -14,8 +15,10 @@ import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.Quorums;
 import io.synod.server.common.DriverMode;
+import io.synod.server.internal.cipher.AesGcm;
 import io.synod.server.internal.cipher.DatagramCipher;
 import io.synod.server.internal.cipher.KeyOffer;
+import io.synod.server.internal.cipher.KeyRing;
 import io.synod.server.internal.control.ControlMessage.Link;
 import io.synod.server.internal.control.TestService;
 import io.synod.server.internal.host.TestPorts;
@@ -39,6 +42,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -179,6 +183,23 @@ class SealedLinkTest {
     cluster.await("node 3 is cut off", () -> !cluster.node(3).transport().isConnected(2));
   }
 
+  @Test
+  void shouldWithdrawTheKeyOfARevokedCertificateThatTheMemberHasReplaced() throws IOException {
+    start(2, s -> {});
+    exchange(1, 2);
+    cluster.stop(1);
+    final TlsContext stolen = contexts.get(1);
+    final Identity former = stolen.own();
+    final IntSupplier thief = sealerOf(stolen);
+    final IntSupplier member = sealerOf(authority.context(Role.MEMBER, former.name()));
+    assertEquals(1, thief.getAsInt());
+
+    cluster.node(2).revoked.add(former.serial());
+
+    cluster.await("the key is withdrawn", () -> thief.getAsInt() == DatagramCipher.UNKNOWN_KEY);
+    assertEquals(1, member.getAsInt());
+  }
+
   @ParameterizedTest
   @CsvSource({"50, 3600000", "1000000000, 50"})
   void shouldReplaceKeysWithoutLosingADatagram(final long datagrams, final long ms) {
@@ -294,12 +315,25 @@ class SealedLinkTest {
   }
 
   /** Asks node 2 for the keys of node 1. */
-  private void assertRefused(final TlsContext caller, final String reason) {
+  private KeyOffer askForKey(final TlsContext caller) throws IOException {
     final Link request = new Link(1, 2, new KeyOffer(1, new byte[KeyOffer.KEY_LENGTH]));
-    final Endpoint node = new Endpoint("127.0.0.1", insidePort);
+    return ((Link) TestService.ask(new Endpoint("127.0.0.1", insidePort), caller, request)).offer();
+  }
 
-    final IOException refusal =
-        assertThrows(IOException.class, () -> TestService.ask(node, caller, request));
+  /** Obtains a key. The supplier seals a datagram with it, and has node 2 open that. */
+  private IntSupplier sealerOf(final TlsContext caller) throws IOException {
+    final KeyRing ring = new KeyRing(AesGcm.chooseProvider(warning -> {}));
+    ring.open(2, 1).accept(askForKey(caller), () -> true);
+    final DatagramCipher sender = new DatagramCipher(ring);
+    final DatagramCipher receiver = new DatagramCipher(cluster.node(2).runtime().keys());
+    return () ->
+        receiver.open(
+            ByteBuffer.allocate(DatagramCipher.OVERHEAD)
+                .put(sender.seal(2, DatagramCipher.DATA_LANE, ByteBuffer.allocate(0))));
+  }
+
+  private void assertRefused(final TlsContext caller, final String reason) {
+    final IOException refusal = assertThrows(IOException.class, () -> askForKey(caller));
     assertTrue(refusal.getMessage().contains(reason), refusal.getMessage());
   }
 
