@@ -51,7 +51,11 @@ public final class RawClient implements AutoCloseable {
 
   /** Returns a connection that the node has authenticated. */
   static RawClient authenticated(final TestCluster cluster, final int id) {
-    final RawClient client = new RawClient(cluster, id, null);
+    return authenticated(cluster, id, null);
+  }
+
+  static RawClient authenticated(final TestCluster cluster, final int id, final TlsContext tls) {
+    final RawClient client = new RawClient(cluster, id, tls);
     client.publisher.authenticate(client.channel, new byte[0]);
     client.take(ClusterDecoder.TEMPLATE_ID);
     return client;

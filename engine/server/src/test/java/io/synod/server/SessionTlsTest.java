@@ -12,6 +12,7 @@ import io.synod.client.internal.tls.TlsContext;
 import io.synod.codec.internal.client.MessageHeaderDecoder;
 import io.synod.codec.internal.client.RejectCode;
 import io.synod.codec.internal.client.RejectedDecoder;
+import io.synod.server.internal.frontend.ConnectionLimits;
 import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("essential")
 class SessionTlsTest {
   private static final int BASE_PORT = TestPorts.reserve();
+  private static final int SESSION_LIMIT = 4;
   private static final int REPLY_LENGTH = 64 << 10;
 
   /** The replies to this many commands do not fit the buffers of the sockets and of the node. */
@@ -56,7 +58,10 @@ class SessionTlsTest {
         new TestCluster(
             directory,
             BASE_PORT,
-            node -> node.maxReplyLength(REPLY_LENGTH).sessionTimeoutMs(12_000),
+            node ->
+                node.maxReplyLength(REPLY_LENGTH)
+                    .sessionTimeoutMs(12_000)
+                    .set("session.limit", SESSION_LIMIT),
             "server");
     cluster.useTls();
     cluster.start(1, true, new EchoMachine().replyLength(REPLY_LENGTH));
@@ -120,6 +125,21 @@ class SessionTlsTest {
     cluster.await("a refusal", bob::isPermanentlyRejected);
     assertFalse(bob.isConnected());
     assertRefused(context("bob"), "certificate");
+  }
+
+  @Test
+  void shouldAdmitAClientWhileAnotherHoldsAllConnectionsThatItCan() {
+    final TlsContext eve = TlsContext.of(cluster.certificate(Role.CLIENT, "eve"));
+    final List<RawClient> flood = new ArrayList<>();
+    try {
+      for (int i = 0; i <= ConnectionLimits.maxConnections(SESSION_LIMIT); i++) {
+        flood.add(RawClient.authenticated(cluster, 1, eve));
+        ann.poll();
+      }
+      call(cluster.connect(context("bob")));
+    } finally {
+      flood.forEach(RawClient::close);
+    }
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.synod.paxos.internal.Member;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.datadir.StoredMembership;
+import io.synod.server.internal.frontend.ConnectionLimits;
 import io.synod.server.internal.listener.Listener;
 import io.synod.server.internal.listener.ListenerLimits;
 import io.synod.server.internal.runtime.ErrorLog;
@@ -30,10 +31,12 @@ final class NodeListener {
    */
   static Listener open(final NodeConfig config, final ErrorLog log) {
     checkCertificate(config);
-    // As many read-only clients as sessions, and as many again that replace a broken connection.
     final int subscribers =
         config.feedMaxBytes() > 0 ? config.get(NodeSettings.FEED_CONNECTION_LIMIT).intValue() : 0;
-    final int wanted = Math.max(3 * config.sessionLimit(), subscribers) + subscribers + 64;
+    // The frontend must reach its limit first, because only it can make room for another principal.
+    final int clients =
+        ConnectionLimits.maxConnections(config.sessionLimit()) + config.sessionLimit();
+    final int wanted = Math.max(clients, subscribers) + subscribers + 64;
     final ListenerLimits limits =
         ListenerLimits.of(
             wanted, Math.max(MIN_SILENCE_MS, config.get(NodeSettings.SESSION_TIMEOUT_MS)));
