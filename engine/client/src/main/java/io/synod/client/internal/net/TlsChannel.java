@@ -38,6 +38,9 @@ final class TlsChannel {
    */
   private static final int MAX_CONTROL_LENGTH = 512;
 
+  /** A longer record without data may hold many key updates, so it ends the connection. */
+  private static final int MAX_TOLERATED_CONTROL_LENGTH = 64;
+
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
   private final ByteChannel channel;
@@ -169,7 +172,7 @@ final class TlsChannel {
     }
     if (produced == 0) {
       isAbused = mustHoldData;
-      limitControlRecords();
+      limitControlRecords(length > MAX_TOLERATED_CONTROL_LENGTH && !engine.getUseClientMode());
       respond(buffers);
       return false;
     }
@@ -188,10 +191,10 @@ final class TlsChannel {
     return result.bytesProduced();
   }
 
-  private void limitControlRecords() throws SSLException {
+  private void limitControlRecords(final boolean isTooLong) throws SSLException {
     final long nowNs = System.nanoTime();
     controlDueNs = (controlDueNs - nowNs < 0 ? nowNs : controlDueNs) + CONTROL_INTERVAL_NS;
-    if (isAbused || controlDueNs - nowNs > CONTROL_BURST * CONTROL_INTERVAL_NS) {
+    if (isTooLong || controlDueNs - nowNs > CONTROL_BURST * CONTROL_INTERVAL_NS) {
       throw new SSLException("the peer sends too many key updates or empty records");
     }
   }

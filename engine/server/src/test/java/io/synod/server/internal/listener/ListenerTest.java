@@ -304,7 +304,7 @@ class ListenerTest {
           final SSLSocket socket = test.secure(plain);
           socket.startHandshake();
           final SocketStream served = port.take();
-          send(socket, lastType);
+          send(socket, 3200, lastType);
           final long startNs = System.nanoTime();
           awaitFailure(served);
           System.out.println(
@@ -314,13 +314,28 @@ class ListenerTest {
           final SocketStream again = port.connect(SESSION, 0, test.client);
           assertTrue(awaitFailure(again).contains("rejects"), again.failure());
         }
-        transfer(
-            port.open(SESSION, 0, test.authority.context(Role.CLIENT, "app")), port.take(), 1000);
+        test.client = test.authority.context(Role.CLIENT, "app");
+        sendJustBelowTheBan(test, port);
+        transfer(port.open(SESSION, 0, test.client), port.take(), 1000);
       }
     }
 
-    private static void send(final SSLSocket socket, final byte lastType) throws Exception {
-      final byte[] updates = new byte[5 * 3200];
+    private static void sendJustBelowTheBan(final ListenerTest test, final TestPort port)
+        throws Exception {
+      final Socket plain = port.socket(1);
+      greet(plain, HELLO);
+      final SSLSocket socket = test.secure(plain);
+      socket.startHandshake();
+      final SocketStream served = port.take();
+      send(socket, 90, (byte) 24);
+      socket.getOutputStream().write(1);
+      await(() -> served.read(ByteBuffer.allocate(1024)) != 0);
+      assertTrue(String.valueOf(served.failure()).contains("too many key updates"));
+    }
+
+    private static void send(final SSLSocket socket, final int count, final byte lastType)
+        throws Exception {
+      final byte[] updates = new byte[5 * count];
       for (int i = 0; i < updates.length; i += 5) {
         updates[i] = i + 5 < updates.length ? 24 : lastType;
         updates[i + 3] = 1;
