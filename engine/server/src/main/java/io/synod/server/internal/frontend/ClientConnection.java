@@ -58,6 +58,10 @@ public final class ClientConnection {
   long stateSinceNs;
   long lastHeardNs;
   long lastFrameNs;
+
+  /** True if the last read had so many frames that the next one must wait for its turn. */
+  boolean isFlooding;
+
   Quota quota;
 
   // Authentication.

@@ -149,7 +149,9 @@ public final class ClientFrontend implements AutoCloseable {
 
   /** Has a connection read ahead of the others. The transport may do this for only a few. */
   public void onBusy(final ClientConnection connection) {
-    if (!connection.isReadable && connection.isLive()) {
+    if (connection.isFlooding) {
+      connections.onReadable(connection);
+    } else if (!connection.isReadable && connection.isLive()) {
       connection.isReadable = true;
       connections.readable.addFirst(connection);
     }

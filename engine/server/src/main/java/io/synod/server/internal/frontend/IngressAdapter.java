@@ -28,6 +28,9 @@ final class IngressAdapter implements FrameChannel.Handler {
 
   private static final int MAX_FRAMES_PER_CYCLE = 1024;
 
+  /** The few connections that are read ahead of the others must leave frames for those. */
+  private static final int MAX_FRAMES_AHEAD = MAX_FRAMES_PER_CYCLE / 8;
+
   private final ClientFrame frame = new ClientFrame();
   private final AuthenticateDecoder authenticate = new AuthenticateDecoder();
   private final ConnectDecoder connect = new ConnectDecoder();
@@ -126,6 +129,7 @@ final class IngressAdapter implements FrameChannel.Handler {
     final FrameChannel channel = connection.channel;
     hasConnected = false;
     final int work = channel.receive(this);
+    connection.isFlooding = work > MAX_FRAMES_AHEAD;
     if (work == FrameChannel.END) {
       connections.close(connection);
     } else if (work == FrameChannel.TOO_LONG) {

@@ -130,6 +130,18 @@ class HostileConnectionTest {
   }
 
   @Test
+  void shouldReadOthersWhileABusyClientUsesUpEveryCycle() {
+    final Client flood = node.client("eve");
+    node.admitted("ann", 1).wire.commands(1, 0, List.of(new byte[1]));
+    for (int cycle = 0; cycle < 5; cycle++) {
+      IntStream.range(0, 2000).forEach(i -> flood.wire.keepAlive());
+      node.frontend.onBusy(flood.connection);
+      node.frontend.poll();
+    }
+    assertEquals(1, node.frontend.counts().commands);
+  }
+
+  @Test
   void shouldNotQueueAnAnswerForEachConnectOfAClientThatNeverReads() {
     final Client deaf = node.client("eve");
     deaf.stream.other().writeCredit = 0;
