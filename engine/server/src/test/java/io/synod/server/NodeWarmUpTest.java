@@ -93,7 +93,8 @@ class NodeWarmUpTest {
     assertTrue(Thread.interrupted());
     assertTrue(before.containsAll(temporaryDirectories()));
 
-    final NodeContext again = context(sequence -> {}).set("warm.up.timeout.ms", 1);
+    final NodeContext again =
+        context(sequence -> {}).set("warm.up", "always").set("warm.up.timeout.ms", 1);
     try (SynodNode node = SynodNode.launch(again, echo.createStateMachine())) {
       assertTrue(log(node).contains("warm.up.timeout.ms has passed"), log(node));
     }

@@ -12,6 +12,7 @@ import io.synod.server.internal.journal.tools.JournalCorruption;
 import io.synod.server.internal.journal.tools.JournalReader;
 import io.synod.server.internal.journal.tools.JournalRecord;
 import io.synod.server.internal.journal.tools.JournalVisitor;
+import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -91,6 +92,9 @@ class RepairTest {
         // Wait for each reply, so that each command has its own instance.
         cluster.await("a reply", () -> replies == expected);
       }
+      // A client that reconnects would change the state of its session.
+      cluster.disconnect(client);
+      cluster.await("the session to end", () -> cluster.metric(1, Metric.SESSIONS) == 0);
       final StateHash before = cluster.awaitHashes(1, 2, 3).get(0);
       final int victim = cluster.leader() % 3 + 1;
       final Path data = directory.resolve("node-" + victim);

@@ -251,6 +251,12 @@ public class InProcessCluster implements AutoCloseable {
     }
   }
 
+  /** Closes a client, which ends its session. */
+  public void disconnect(final SynodClient client) {
+    clients.remove(client);
+    client.close();
+  }
+
   /** Returns the nodes that are not stopped, paused or isolated. */
   public List<Integer> connectedIds() {
     return nodes.keySet().stream()

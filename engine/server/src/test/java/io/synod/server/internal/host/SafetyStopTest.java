@@ -18,6 +18,7 @@ import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,7 +58,11 @@ class SafetyStopTest {
       cluster.stop(wiped);
       IoUtil.delete(cluster.context(wiped).dataDirectory().toFile(), false);
 
+      // The bootstrap would be refused if another node answered.
+      final List<Integer> others = List.of(other, other % 3 + 1);
+      others.forEach(id -> cluster.isolate(id, true));
       cluster.start(wiped, true, new EchoMachine());
+      others.forEach(id -> cluster.isolate(id, false));
       assertThrows(SafetyViolationException.class, () -> cluster.await("the stop", () -> false));
       cluster.stop(wiped);
 
