@@ -209,12 +209,24 @@ class SimulationTest {
 
   @Test
   void shouldShowCommandsWithTheUsersFormatter() {
+    // A leader writes its replies after the check, so only a follower's failure can show one.
+    final AtomicInteger made = new AtomicInteger();
+    final Set<CounterMachine> checked = new HashSet<>();
     final String message =
         failure(
-            Simulation.of(CounterMachine::new)
+            Simulation.of(
+                    () -> {
+                      final CounterMachine machine = new CounterMachine();
+                      if (made.incrementAndGet() % 2 == 0) {
+                        checked.add(machine);
+                      }
+                      return machine;
+                    })
                 .commands((random, client, sequence) -> new byte[] {7})
                 .formatter(bytes -> bytes.length == 1 ? "ADD " + bytes[0] : "SUM")
-                .invariant("never above 10", machine -> machine.count <= 10));
+                .invariant(
+                    "never above 10",
+                    machine -> machine.count <= 10 || !checked.contains(machine)));
 
     assertNames(message, "\\d+/\\d+: ADD 7");
     assertNames(message, "\\d+/\\d+ -> SUM");
