@@ -447,8 +447,8 @@ public final class NodeSettings {
       add(
           text("admin.bind.address", "host", "", NodeSettings::checkAdminBindAddress),
           "The only local address on which the admin API, the metrics and the console are"
-              + " served, at http.port. The address of bind.address then serves only the probes and"
-              + " the pages for other nodes and feed subscribers. If empty, it serves everything.");
+              + " served, at http.port. The address of bind.address then serves only the probes."
+              + " If empty, it serves everything.");
 
   public static final Setting<String> ADMIN_TOKEN_FILE =
       add(

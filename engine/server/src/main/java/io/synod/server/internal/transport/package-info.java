@@ -4,6 +4,6 @@
  * io.synod.server.internal.transport.PeerTransport} uses it to send encoded messages, and passes
  * received ones to the decoder. Both belong to the node's thread.
  *
- * <p>Messages are never encrypted, and are authenticated only if the cluster has a key file.
+ * <p>With TLS, the embedded media driver seals every datagram. This package sees only plain text.
  */
 package io.synod.server.internal.transport;
