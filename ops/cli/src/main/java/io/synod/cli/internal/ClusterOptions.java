@@ -132,15 +132,16 @@ public final class ClusterOptions {
   }
 
   /**
-   * Returns the cluster id: the override if it is not null, or else that of the settings file or
-   * the default.
+   * Returns the cluster id: the override if it is not null, or else that of the settings file, that
+   * of the {@link IdentityOption} or the default.
    */
   public long clusterId(final Long override) {
     if (override != null) {
       return override;
     }
     if (!hasSettings()) {
-      return DEFAULT_CLUSTER_ID;
+      final Path party = IdentityOption.settingsOf(spec);
+      return party == null ? DEFAULT_CLUSTER_ID : of(party).clusterId(null);
     }
     return stored().map(NodeConfig::clusterId).orElseGet(() -> setting(NodeSettings.CLUSTER_ID));
   }

@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
 
 class ClusterOptionsTest {
   @TempDir private Path directory;
@@ -30,6 +32,24 @@ class ClusterOptionsTest {
         assertThrows(UserException.class, options("cluster.id=7")::endpoints).getMessage();
     assertTrue(message.contains("members is required"), message);
     assertThrows(UserException.class, options("members=1=no-port")::endpoints);
+  }
+
+  @Test
+  void shouldTakeTheClusterIdFromTheIdentityIfOnlyTheAddressesAreGiven() throws IOException {
+    Files.write(
+        directory.resolve(IdentityOption.SETTINGS_FILE),
+        List.of("cluster.id=7", "members=1=a:9000"));
+    final Options options =
+        CommandLine.populateCommand(new Options(), "--identity=" + directory, "--nodes=proxy:7000");
+
+    assertEquals(List.of(new Endpoint("proxy", 7000)), options.cluster.endpoints());
+    assertEquals(7, options.cluster.clusterId(null));
+    assertEquals(8, options.cluster.clusterId(8L));
+  }
+
+  static final class Options {
+    @Mixin ClusterOptions cluster;
+    @Mixin IdentityOption identity;
   }
 
   private ClusterOptions options(final String... lines) throws IOException {

@@ -46,7 +46,7 @@ public final class FeedCommand implements Callable<Integer> {
   @Option(
       names = "--cluster",
       paramLabel = "ID",
-      description = "The cluster's id (default: the settings file's, or the demo's).")
+      description = "The cluster's id (default: that of CONFIG or --identity, or else 1).")
   private Long clusterId;
 
   @Option(
