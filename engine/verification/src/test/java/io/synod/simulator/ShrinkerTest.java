@@ -46,7 +46,7 @@ class ShrinkerTest {
         Simulation.of(ForgetfulMachine::new)
             .commands((random, client, sequence) -> new byte[1])
             .queries((random, client, sequence) -> new byte[1]);
-    final SimulationPlan drawn = StandardWorkload.plan(14);
+    final SimulationPlan drawn = StandardWorkload.plan(4);
     final List<String> steps = new ArrayList<>();
 
     final SimulationPlan small =

@@ -178,10 +178,11 @@ final class IngressAdapter implements FrameChannel.Handler {
         commands.confirmedThrough(),
         connection.acceptedThrough);
     final long first = run.sequence();
+    final long allowance = connection.quota.allowance(clock.nanoTime());
     // A client resends its in-flight commands even if the limit has been lowered meanwhile.
     final boolean isAccepted =
-        run.maxLength() > maxCommandLength
-            ? authoriser.offerEach(connection.principal, run)
+        run.maxLength() > maxCommandLength || allowance != Quota.UNLIMITED
+            ? authoriser.offerEach(connection.principal, run, allowance)
             : authoriser.offerCommands(connection.principal, run);
     counts.commands += run.sequence() - first;
     counts.commandBytes += isAccepted ? run.payloadBytes() : 0;
@@ -205,7 +206,8 @@ final class IngressAdapter implements FrameChannel.Handler {
     }
     run.identify(connection.id, 0, queries.number(), 0, connection.acceptedThrough);
     final long first = run.sequence();
-    while (!run.isEmpty() && offerNextQuery(queries.kind())) {
+    final long allowance = connection.quota.allowance(clock.nanoTime());
+    while (!run.isEmpty() && run.sequence() - first < allowance && offerNextQuery(queries.kind())) {
       run.advance();
     }
     return onAccepted(run.isEmpty(), first);

@@ -5,10 +5,12 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The resources of one principal on this node, or of all clients together. The rate of requests is
- * limited by the generic cell rate algorithm: a frame is accepted whole, and later ones wait until
- * it has been paid for.
+ * limited by the generic cell rate algorithm: requests wait while those of one burst have not been
+ * paid for.
  */
 final class Quota {
+  static final long UNLIMITED = Long.MAX_VALUE;
+
   /** The requests of this period may arrive at once. */
   private static final long BURST_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -45,6 +47,15 @@ final class Quota {
   boolean isThrottled(final long nowNs) {
     return (rate > 0 && paidThroughNs - nowNs > BURST_NS)
         || (total != null && total.isThrottled(nowNs));
+  }
+
+  /** Returns the number of requests that may be accepted now, if the quota is not throttled. */
+  long allowance(final long nowNs) {
+    final long own =
+        rate == 0
+            ? UNLIMITED
+            : 1 + (BURST_NS - Math.max(0, paidThroughNs - nowNs)) * rate / SECOND_NS;
+    return total == null ? own : Math.min(own, total.allowance(nowNs));
   }
 
   void onRequests(final long count, final long nowNs) {

@@ -40,16 +40,16 @@ final class RequestAuthoriser {
     if (authoriser == null) {
       return proposer.offer(run);
     }
-    return offerEach(principal, run);
+    return offerEach(principal, run, Quota.UNLIMITED);
   }
 
   /**
-   * Like {@link #offerCommands}, but also rejects the commands that exceed the agreed limit. If
-   * such a command was applied before the limit was lowered, its rejection is a duplicate in the
-   * log, and the client gets the first reply.
+   * Like {@link #offerCommands}, but stops after a number of commands, and also rejects those that
+   * exceed the agreed limit. If such a command was applied before the limit was lowered, its
+   * rejection is a duplicate in the log, and the client gets the first reply.
    */
-  boolean offerEach(final String principal, final CommandRun run) {
-    while (!run.isEmpty()) {
+  boolean offerEach(final String principal, final CommandRun run, final long maxCount) {
+    for (long count = 0; count < maxCount && !run.isEmpty(); count++) {
       final boolean isTooLong = run.length() > maxCommandLength;
       final String reason = isTooLong ? tooLong(run) : checkCommand(principal, run);
       if (!(reason == null ? proposer.offerNext(run) : proposer.rejectNext(run, reason))) {
@@ -57,7 +57,7 @@ final class RequestAuthoriser {
       }
       counts.authorisationFailures += reason == null || isTooLong ? 0 : 1;
     }
-    return true;
+    return run.isEmpty();
   }
 
   /** Sets the agreed limit on commands, in bytes. */

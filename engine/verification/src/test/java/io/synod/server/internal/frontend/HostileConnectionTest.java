@@ -172,6 +172,20 @@ class HostileConnectionTest {
   }
 
   @Test
+  void shouldNotLetOneFrameUseUpTheRateOfAllClients() {
+    node =
+        new ScriptedNode(
+            settings ->
+                settings
+                    .set("request.rate.limit", "100")
+                    .set("request.rate.limit.per.principal", "10"));
+    final Client other = node.admitted("ann", 1);
+    node.admitted("eve", 2).wire.commands(1, 0, Collections.nCopies(1000, new byte[0]));
+    node.pass(500, node::choose);
+    assertEquals(List.of("COMMAND 1"), other.commit(1, 1).take());
+  }
+
+  @Test
   void shouldDeliverEveryReplyInOrderToAClientThatReadsLate() {
     node =
         new ScriptedNode(
