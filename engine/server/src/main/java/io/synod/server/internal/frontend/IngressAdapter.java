@@ -181,7 +181,7 @@ final class IngressAdapter implements FrameChannel.Handler {
     final long allowance = connection.quota.allowance(clock.nanoTime());
     // A client resends its in-flight commands even if the limit has been lowered meanwhile.
     final boolean isAccepted =
-        run.maxLength() > maxCommandLength || allowance != Quota.UNLIMITED
+        (run.maxLength() > maxCommandLength || allowance != Quota.UNLIMITED)
             ? authoriser.offerEach(connection.principal, run, allowance)
             : authoriser.offerCommands(connection.principal, run);
     counts.commands += run.sequence() - first;
