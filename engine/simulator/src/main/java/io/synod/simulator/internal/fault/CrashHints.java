@@ -145,14 +145,17 @@ public final class CrashHints {
     hintAll(leader);
     final long limitNs = detectionLimitNs();
     final boolean isEarly = cluster.runUntil(() -> elections(followers) > elections, limitNs);
+    // After a long lease, the ordinary timeouts start the election, and those are not staggered.
+    final boolean isHintFirst = limitNs < plan.electionNs() - plan.heartbeatNs();
     // In a run with changes, a supervisor may restart the node in time to answer a ping.
-    if (!isEarly && !leader.isUp() && limitNs < plan.electionNs() - plan.heartbeatNs()) {
+    if (!isEarly && !leader.isUp() && isHintFirst) {
       throw new SimulationFailure(
           "a true crash hint caused no early election: node=" + leader.id());
     }
     cluster.runUntil(() -> cluster.leader() != null, plan.electionNs());
     // With shorter timeouts, the second proposer may start before the Prepare of the first arrives.
     if (isEarly
+        && isHintFirst
         && plan.electionNs() / 10 > 3 * plan.retryNs() + 2 * ROUND_TRIP_NS
         && elections(followers) > elections + 1) {
       throw new SimulationFailure("a true crash hint caused a duel: node=" + leader.id());
