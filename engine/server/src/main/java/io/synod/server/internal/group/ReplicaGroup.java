@@ -235,6 +235,7 @@ public final class ReplicaGroup implements AutoCloseable {
   public void doSlowWork(final long nowNs) {
 
     replicaMetrics.doSlowWork(nowNs);
+    clusterClock.isConfirmed(isLatestConfirmed());
     clusterClock.doWork();
     replica.reachesQuorum(peerClocks.reachesQuorum());
     crashes.doSlowWork(nowNs);
@@ -365,6 +366,7 @@ public final class ReplicaGroup implements AutoCloseable {
     // Clients never return to an earlier configuration, so they must not hear a false one.
     frontend.reconfigure(replica.confirmedConfiguration());
     clusterClock.reconfigure(latest);
+    clusterClock.isConfirmed(isLatestConfirmed());
     applicationCheck.reconfigure(latest);
     snapshots.reconfigure(latest);
     divergence.reconfigure(latest);
@@ -383,6 +385,10 @@ public final class ReplicaGroup implements AutoCloseable {
       crashes.onReply(from, originNs);
     }
     peerClocks.onClockProbe(from, isReply, originNs, wallNs);
+  }
+
+  private boolean isLatestConfirmed() {
+    return replica.latestConfiguration().number() == replica.confirmedConfiguration().number();
   }
 
   private int answerQueries() {

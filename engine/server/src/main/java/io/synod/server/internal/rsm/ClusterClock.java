@@ -29,6 +29,7 @@ public final class ClusterClock implements EpochNanoClock {
   private final long maxSkewNs;
   private final LongSupplier appliedNs;
   private final ClockWarnings warnings;
+  private boolean isConfirmed = true;
   private boolean hadMajority;
   private boolean isKnown;
   private long offsetNs;
@@ -75,6 +76,14 @@ public final class ClusterClock implements EpochNanoClock {
     updateDueNs = 0;
   }
 
+  /**
+   * Sets whether the node's own log confirms the configuration. One that a peer only claims could
+   * make a single wrong clock a majority, so cluster time does not follow its clocks.
+   */
+  public void isConfirmed(final boolean value) {
+    isConfirmed = value;
+  }
+
   /** Returns one sentence for each current clock problem. Any thread may call this method. */
   public List<String> warnings() {
     return warnings.current();
@@ -109,13 +118,13 @@ public final class ClusterClock implements EpochNanoClock {
 
     final long logOffsetNs = appliedNs.getAsLong() - nowNs;
     offsetNs = Math.max(offsetNs, logOffsetNs);
-    if (clocks.hasMajority()) {
+    if (isConfirmed && clocks.hasMajority()) {
       hadMajority = true;
       offsetNs = agreedOffsetNs(Math.max(logOffsetNs, agreedNs - nowNs));
       agreedNs = nowNs + offsetNs;
     }
     // With flexible quorums, a leader that can commit must continue without a majority.
-    isKnown = clocks.hasMajority() || (hadMajority && clocks.hasPhase2Quorum());
+    isKnown = hadMajority && (clocks.hasMajority() || clocks.hasPhase2Quorum());
     warnings.update(nowNs, logOffsetNs);
   }
 

@@ -54,6 +54,18 @@ class ClusterClockTest {
   }
 
   @Test
+  void shouldNotFollowTheClocksOfAConfigurationThatIsOnlyClaimed() {
+    start(3);
+    node(2).errorNs = YEAR;
+    pass(2 * SECOND);
+    node(1).clock.reconfigure(Configuration.servers(2));
+    node(1).clock.isConfirmed(false);
+    pass(2 * SECOND);
+
+    assertEquals(trueNs(), appliedNs);
+  }
+
+  @Test
   void shouldUseTheLeadersClockIfItIsWithinTheSkew() {
     start(3);
     node(1).errorNs = SKEW_NS - MS;
