@@ -105,5 +105,8 @@
     <group name="revoked" id="24" dimensionType="groupSizeEncoding" description="The certificates that every node refuses, in ascending order">
       <field name="certificate" id="25" type="int64" description="Id of the certificate"/>
     </group>
+    <group name="retired" id="26" dimensionType="groupSizeEncoding" description="The addresses of former members that no member has, the newest last">
+      <field name="addressHash" id="27" type="int32" description="Java's String.hashCode of the lower-case host:port"/>
+    </group>
   </sbe:message>
 </sbe:messageSchema>

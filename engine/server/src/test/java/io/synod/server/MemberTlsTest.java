@@ -11,6 +11,9 @@ import io.synod.client.internal.protocol.Endpoint;
 import io.synod.client.internal.tls.Identity.Role;
 import io.synod.client.internal.tls.TestAuthority;
 import io.synod.client.internal.tls.TlsContext;
+import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.Member;
+import io.synod.paxos.internal.Quorums;
 import io.synod.server.internal.cipher.KeyOffer;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.control.ControlMessage;
@@ -33,6 +36,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -132,9 +136,7 @@ class MemberTlsTest {
   @Test
   void shouldNotEndBecauseARemovedNodeSaysSo() {
     final int fingerprint = cluster.runner(1).config().fingerprint();
-    cluster.stop(3);
-    change(new MembershipChange().remove(3));
-    cluster.await("node 1 has followed", () -> cluster.metric(1, Metric.CONFIGURATION) == 2);
+    removeNode3();
     cluster.stop(2);
     final AtomicInteger lies = new AtomicInteger();
     final ControlServer.Handler liar =
@@ -150,6 +152,57 @@ class MemberTlsTest {
       cluster.await("questions to " + removed.endpoint(), () -> lies.get() > 5 || end.isDone());
       assertFalse(end.isDone());
     }
+  }
+
+  @Test
+  void shouldNotBelieveTheConfigurationOfARemovedNode() {
+    final NodeConfig config = cluster.runner(1).config();
+    removeNode3();
+    cluster.stop(2);
+    final Configuration claimed =
+        new Configuration(
+            9,
+            List.of(
+                Member.server(1).withAddress(cluster.endpoint(1)),
+                Member.server(7).withAddress(cluster.endpoint(3))),
+            Quorums.majority(2));
+    final AtomicInteger lies = new AtomicInteger();
+    final ControlServer.Handler liar =
+        (request, caller) -> {
+          lies.addAndGet(request instanceof Describe ? 1 : 0);
+          return new Description(
+              CLUSTER_ID,
+              config.applicationName(),
+              config.configuration(),
+              claimed,
+              true,
+              List.of(),
+              true);
+        };
+
+    try (TestService removed =
+        new TestService(
+            Endpoint.parse(cluster.endpoint(3)), CLUSTER_ID, TlsContext.of(certificate(3)), liar)) {
+      cluster.await(
+          "questions to " + removed.endpoint(),
+          () -> {
+            assertEquals(2, cluster.runner(1).knownMembership().number());
+            return lies.get() > 3;
+          });
+    }
+    assertTrue(cluster.runner(1).isRetired(TlsContext.of(certificate(3)).own()));
+    assertFalse(cluster.runner(1).isRetired(TlsContext.of(certificate(2)).own()));
+  }
+
+  @Test
+  void shouldGiveARemovedNodeNoKeysAfterARestart() {
+    removeNode3();
+    cluster.stop(1);
+    cluster.stop(2);
+    cluster.launch(1, settings(1, cluster.settings(1)).build(), new EchoMachine());
+
+    final KeyOffer offer = new KeyOffer(1, new byte[KeyOffer.KEY_LENGTH]);
+    assertThrows(ProtocolException.class, () -> ask(3, new Link(3, 1, offer)));
   }
 
   @Test
@@ -189,6 +242,14 @@ class MemberTlsTest {
       final long bytes = files.mapToLong(file -> file.toFile().length()).sum();
       assertTrue(bytes < 48 << 20, "bytes=" + bytes);
     }
+  }
+
+  private void removeNode3() {
+    cluster.stop(3);
+    change(new MembershipChange().remove(3));
+    cluster.await(
+        "node 1 has released it",
+        () -> cluster.runner(1).isRetired(TlsContext.of(certificate(3)).own()));
   }
 
   private void change(final MembershipChange change) {

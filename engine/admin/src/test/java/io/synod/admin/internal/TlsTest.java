@@ -120,6 +120,22 @@ class TlsTest {
   }
 
   @Test
+  void shouldRefuseAFormerMember() throws Exception {
+    start();
+    server.serve(
+        new AdminServerTest() {
+          @Override
+          public boolean isRetired(final Identity party) {
+            return party.name().equals("old:9000");
+          }
+        },
+        Map.of());
+
+    assertEquals(403, status(tls(authority.context(MEMBER, "old:9000").sslContext()), READ));
+    assertEquals(200, status(tls(authority.context(MEMBER, "new:9000").sslContext()), READ));
+  }
+
+  @Test
   void shouldRefuseARevokedOperatorOnAnOpenConnection() throws Exception {
     start();
     final TlsContext operator = authority.context(OPERATOR, "olga");

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -23,6 +24,8 @@ import java.util.stream.Stream;
  *     index.
  * @param removed the members of the previous configuration that this one has removed. They keep
  *     their slots, and serve the log until this configuration has chosen a value.
+ * @param retired the hash codes of the lower-case addresses that former members had and no member
+ *     has, the newest last. A member's certificate names its address, and outlasts its membership.
  * @param quorums the quorum sizes, which count only the acceptors.
  * @param terms the settings on which all members must agree.
  * @param highestId the highest id that any member has ever had.
@@ -34,12 +37,16 @@ public record Configuration(
     long instance,
     List<Member> members,
     List<Member> removed,
+    List<Integer> retired,
     Quorums quorums,
     ClusterTerms terms,
     int highestId,
     long requestId) {
   /** The maximum number of members in a cluster, including those that were just removed. */
   public static final int MAX_MEMBERS = 32;
+
+  /** The number of retired addresses that a configuration remembers. */
+  public static final int MAX_RETIRED = 128;
 
   /**
    * Validates the configuration and copies the lists.
@@ -51,6 +58,8 @@ public record Configuration(
   public Configuration {
     members = List.copyOf(members);
     removed = List.copyOf(removed);
+    retired =
+        List.copyOf(retired.subList(Math.max(0, retired.size() - MAX_RETIRED), retired.size()));
     if (number < 1 || number > Ballot.MAX_CONFIGURATION) {
       throw new IllegalArgumentException(
           "the configuration number must be at least 1 and at most "
@@ -74,6 +83,7 @@ public record Configuration(
         0,
         inSlots(members),
         List.of(),
+        List.of(),
         quorums,
         ClusterTerms.DEFAULT,
         members.stream().mapToInt(Member::id).max().orElse(0),
@@ -89,13 +99,13 @@ public record Configuration(
   /** Returns this configuration with other terms. Use {@link #next} to change a running cluster. */
   public Configuration withTerms(final ClusterTerms value) {
     return new Configuration(
-        number, instance, members, removed, quorums, value, highestId, requestId);
+        number, instance, members, removed, retired, quorums, value, highestId, requestId);
   }
 
   /** Returns this first configuration for a cluster that starts from the identified backup. */
   public Configuration restoredFrom(final long backupId) {
     return new Configuration(
-        number, instance, members, removed, quorums, terms, highestId, backupId);
+        number, instance, members, removed, retired, quorums, terms, highestId, backupId);
   }
 
   /**
@@ -128,6 +138,10 @@ public record Configuration(
         at,
         sorted,
         members.stream().filter(member -> indexOf(sorted, member.id()) < 0).toList(),
+        Stream.concat(retired.stream(), hashes(members))
+            .distinct()
+            .filter(hash -> hashes(sorted).noneMatch(hash::equals))
+            .toList(),
         nextQuorums,
         nextTerms,
         sorted.stream().mapToInt(Member::id).reduce(highestId, Math::max),
@@ -147,6 +161,11 @@ public record Configuration(
    */
   public boolean hasRemoved(final int id) {
     return id <= highestId && indexOf(id) < 0;
+  }
+
+  /** Returns true if a former member had an address, and no member has it now. */
+  public boolean hasRetired(final String address) {
+    return retired.contains(hash(address));
   }
 
   /** Returns the index of a node in {@link #members()}, or -1 if the node is not a member. */
@@ -175,6 +194,14 @@ public record Configuration(
       }
     }
     return -1;
+  }
+
+  private static Stream<Integer> hashes(final List<Member> members) {
+    return members.stream().map(member -> hash(member.address()));
+  }
+
+  private static int hash(final String address) {
+    return address.toLowerCase(Locale.ROOT).hashCode();
   }
 
   private void checkSuccessor(final Member next) {

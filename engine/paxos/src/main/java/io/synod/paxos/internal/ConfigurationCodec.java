@@ -77,6 +77,9 @@ public final class ConfigurationCodec {
     }
     final ChangeEncoder.RevokedEncoder revoked = change.revokedCount(terms.revoked().size());
     terms.revoked().forEach(certificate -> revoked.next().certificate(certificate));
+    final ChangeEncoder.RetiredEncoder retired =
+        change.retiredCount(configuration.retired().size());
+    configuration.retired().forEach(hash -> retired.next().addressHash(hash));
     return Arrays.copyOf(buffer.byteArray(), change.limit());
   }
 
@@ -123,12 +126,14 @@ public final class ConfigurationCodec {
                   node.upstream(),
                   new Predecessor(node.predecessorId(), roles(node.pendingRoles()))));
     }
+    final List<Long> revoked = readRevoked(change);
     final int acceptors = (int) members.stream().filter(Member::isAcceptor).count();
     return new Configuration(
         change.number(),
         change.instance(),
         members,
         removed,
+        readRetired(change),
         new Quorums(acceptors, change.phase1(), change.phase2()),
         new ClusterTerms(
             new LeaseTerms(change.leaseNs(), change.leaseDriftPercent()),
@@ -137,7 +142,7 @@ public final class ConfigurationCodec {
             change.maxValueLength(),
             change.applicationVersion(),
             change.formatVersion(),
-            readRevoked(change)),
+            revoked),
         change.highestId(),
         change.requestId());
   }
@@ -151,6 +156,17 @@ public final class ConfigurationCodec {
     final List<Long> revoked = new ArrayList<>();
     entries.forEach(entry -> revoked.add(entry.certificate()));
     return revoked;
+  }
+
+  private static List<Integer> readRetired(final ChangeDecoder change) {
+    final int length = change.buffer().capacity();
+    require(change.limit() + ChangeDecoder.RetiredDecoder.sbeHeaderSize() <= length);
+    final ChangeDecoder.RetiredDecoder entries = change.retired();
+    require(entries.actingBlockLength() >= ChangeDecoder.RetiredDecoder.sbeBlockLength());
+    require(change.limit() + (long) entries.count() * entries.actingBlockLength() <= length);
+    final List<Integer> retired = new ArrayList<>();
+    entries.forEach(entry -> retired.add(entry.addressHash()));
+    return retired;
   }
 
   /** Checks a length explicitly, because Agrona's bounds checks can be disabled. */

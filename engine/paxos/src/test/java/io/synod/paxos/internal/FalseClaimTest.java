@@ -21,6 +21,7 @@ class FalseClaimTest {
           FAR,
           List.of(Member.server(3)),
           List.of(),
+          List.of(),
           Quorums.majority(1),
           ClusterTerms.DEFAULT,
           3,

@@ -47,6 +47,13 @@ final class ClockMutants {
               .edit("ClusterClock", "Math.min(nowNs, lastUptimeNs + pauseNs)", "lastUptimeNs")
               .needs(Fault.WRONG_CLOCK)
               .caughtBy(LEFT),
+          mutant(
+                  "claimed clocks move time",
+                  "only a confirmed configuration has a majority of clocks")
+              .edit("ClusterClock", "isConfirmed && clocks.hasMajority()", "clocks.hasMajority()")
+              .failsTest(
+                  "server.internal.rsm.ClusterClockTest",
+                  "shouldNotFollowTheClocksOfAConfigurationThatIsOnlyClaimed"),
           mutant("wrong clock is not reported", "a node reports its wrong clock")
               .edit("ClusterClock", "    warnings.update(nowNs, logOffsetNs);\n", "")
               .needs(Fault.WRONG_CLOCK));

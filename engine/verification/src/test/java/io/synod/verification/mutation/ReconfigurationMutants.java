@@ -282,6 +282,19 @@ final class ReconfigurationMutants {
                   "Journal",
                   "sync(); writeSeal(() -> directory.seal().write(",
                   "writeSeal(() -> directory.seal().write("),
+          mutant("unsynced seal vouched for", "the manifest names only a durable seal")
+              .edit(
+                  "JournalDirectory",
+                  "withSealed(seal.durableNumber())",
+                  "withSealed(seal.number())")
+              .failsTest(
+                  "server.internal.journal.SealFileTest",
+                  "shouldNotVouchForASealThatCouldNotBeSynced"),
+          mutant("address retired for ever", "an address is believed again when a member has it")
+              .edit("Configuration", "hashes(sorted).noneMatch(hash::equals)", "true")
+              .failsTest(
+                  "paxos.internal.ConfigurationTest",
+                  "shouldRetireAnAddressUntilAMemberHasItAgain"),
           mutant("seal not synced", "a seal is on disk before the node takes its new roles")
               .edit("SealFile", "disk.sync(file, channel);", ""));
 

@@ -18,14 +18,9 @@ public final class Revocations {
     source = ids;
   }
 
-  /** Returns the current ids, by which the owner of open connections notices a change. */
-  public List<Long> ids() {
-    return source.get();
-  }
-
   /** Returns true if a party's certificate is revoked. This allocates unless none is. */
   public boolean isRevoked(final Identity party) {
-    final List<Long> ids = ids();
+    final List<Long> ids = source.get();
     return isBanned(party) || (!ids.isEmpty() && ids.contains(party.certificateId()));
   }
 

@@ -1,5 +1,6 @@
 package io.synod.server.internal.admin;
 
+import io.synod.client.internal.tls.Identity;
 import io.synod.server.common.Membership;
 import io.synod.server.common.StateHash;
 import io.synod.server.internal.latency.LatencyInterval;
@@ -121,6 +122,11 @@ public interface AdminSource {
 
   /** Returns the latest configuration that the node knows, at once and without any status. */
   Membership knownMembership();
+
+  /** Returns true if a verified certificate belongs to a former member. */
+  default boolean isRetired(final Identity party) {
+    return false;
+  }
 
   /** Requests the latest configuration with the status of each member that answers a probe. */
   CompletableFuture<Membership> membership();

@@ -26,8 +26,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class SealFile {
   public static final String FILE_NAME = "seal";
 
-  /** The distance between slots in bytes. The longest configuration takes about 9 KiB. */
-  public static final int SLOT_LENGTH = 16 * 1024;
+  /** The distance between slots in bytes. The longest configuration takes about 18 KiB. */
+  public static final int SLOT_LENGTH = 20 * 1024;
 
   private static final int BLOCK_LENGTH = 4096;
   private static final int GENERATIONS = 2;
@@ -37,6 +37,7 @@ public final class SealFile {
   private final Path file;
   private Configuration newest;
   private int generation;
+  private int durableNumber;
 
   private SealFile(final Path directory) {
     file = directory.resolve(FILE_NAME);
@@ -53,7 +54,8 @@ public final class SealFile {
     final SealFile seal = new SealFile(directory);
     if (manifest.membership().sealed() > 0) {
       seal.readSlots();
-      seal.require(manifest.membership().sealed(), manifest.nodeId());
+      seal.durableNumber = manifest.membership().sealed();
+      seal.require(seal.durableNumber, manifest.nodeId());
     }
     return seal;
   }
@@ -88,11 +90,18 @@ public final class SealFile {
     }
   }
 
-  /** Syncs the file, because a killed process may have written a seal without syncing it. */
-  public void sync(final Disk disk) throws IOException {
-    if (newest != null) {
-      disk.sync(file);
-    }
+  /** Returns the highest number that is certainly on stable storage, or 0. */
+  public int durableNumber() {
+    return durableNumber;
+  }
+
+  /**
+   * Writes the newest seal again to its own slots, and syncs it. The previous process may have been
+   * killed before its fsync. If that fsync failed instead, Linux has marked the pages as clean, and
+   * another fsync alone would not write them.
+   */
+  public void rewrite(final Disk disk) throws IOException {
+    write(disk, newest, generation);
   }
 
   /** Creates the file with the first configuration, and syncs it and its directory entry. */
@@ -101,26 +110,32 @@ public final class SealFile {
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       disk.write(file, channel, ByteBuffer.allocate(SLOTS * SLOT_LENGTH), 0);
     }
-    write(disk, origin);
     disk.sync(file.getParent());
+    write(disk, origin);
   }
 
   /** Overwrites the older seal, and syncs the file before returning. */
   public void write(final Disk disk, final Configuration configuration) throws IOException {
+    write(disk, configuration, (generation + 1) % GENERATIONS);
+  }
+
+  private void write(final Disk disk, final Configuration configuration, final int target)
+      throws IOException {
     final byte[] encoded = ConfigurationCodec.encode(configuration);
     // Whole blocks are written, so the kernel need not first read a block that may be unreadable.
     final ByteBuffer bytes =
         ByteBuffer.allocate(BitUtil.align(HEADER_LENGTH + encoded.length, BLOCK_LENGTH));
     bytes.putInt(0).putInt(encoded.length).put(encoded).putInt(0, checksum(bytes, encoded.length));
-    final int next = (generation + 1) % GENERATIONS;
+
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-      for (long slot = next; slot < SLOTS; slot += GENERATIONS) {
+      for (long slot = target; slot < SLOTS; slot += GENERATIONS) {
         disk.write(file, channel, bytes.clear(), slot * SLOT_LENGTH);
       }
       disk.sync(file, channel);
     }
     newest = configuration;
-    generation = next;
+    generation = target;
+    durableNumber = configuration.number();
   }
 
   private void readSlots() throws IOException {

@@ -13,6 +13,7 @@ import io.synod.server.internal.listener.ListenerLimits;
 import io.synod.server.internal.runtime.ErrorLog;
 import io.synod.server.internal.startup.EndpointCheck;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -93,10 +94,10 @@ final class NodeListener {
     }
   }
 
-  /** Makes the node refuse the certificates that its latest configuration revokes. */
-  static void followRevocations(final NodeConfig config, final Supplier<Configuration> latest) {
+  /** Makes the node refuse the certificates that its cluster has revoked. */
+  static void followRevocations(final NodeConfig config, final Supplier<List<Long>> revoked) {
     if (config.tls() != null) {
-      config.tls().revocations().follow(() -> latest.get().terms().revoked());
+      config.tls().revocations().follow(revoked);
     }
   }
 

@@ -2,6 +2,7 @@ package io.synod.server.internal.host;
 
 import io.synod.api.StateMachine;
 import io.synod.client.internal.protocol.Service;
+import io.synod.client.internal.tls.Identity;
 import io.synod.server.common.BackgroundAgent;
 import io.synod.server.common.DriverMode;
 import io.synod.server.common.Membership;
@@ -116,7 +117,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       settings = config.asText();
       // The ports are checked before anything is written, so a failed start can be repeated.
       EndpointCheck.check(config, log);
-      NodeListener.followRevocations(config, config::latestConfiguration);
+      NodeListener.followRevocations(config, () -> config.latestConfiguration().terms().revoked());
       openPort(config).identify(config.nodeId(), config.clusterId());
       agent =
           new NodeAgent(
@@ -499,6 +500,13 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   }
 
   @Override
+  public boolean isRetired(final Identity party) {
+    // A removed node still reports its own status until it ends.
+    return MemberService.isRetired(party, watch().view(), config)
+        && !party.name().equals(config.tls().own().name());
+  }
+
+  @Override
   public Membership knownMembership() {
     // A node that has failed or stalled while it led must not present itself as the leader.
     final int leaderId =
@@ -652,7 +660,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   }
 
   private void startServices() {
-    NodeListener.followRevocations(config, () -> watch().view().latest());
+    NodeListener.followRevocations(config, () -> watch().view().revoked());
     warnings =
         new NodeWarnings(
             PackageSettings.health(config),

@@ -531,12 +531,12 @@ public final class Journal implements LogStore, AutoCloseable {
     return directory.manifest().membership();
   }
 
-  private void recoverSeal() throws IOException {
+  private void recoverSeal() {
     final SealFile seal = directory.seal();
     if (seal.number() > 0) {
       // A node promises only in a configuration that it has sealed.
       seal.require(Ballot.configuration(state.promised), settings.nodeId());
-      onDisk(() -> seal.sync(host.disk()));
+      writeSeal(() -> seal.rewrite(host.disk()));
       state.configuration = seal.number();
     }
   }

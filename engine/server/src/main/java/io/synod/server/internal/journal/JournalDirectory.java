@@ -123,7 +123,7 @@ public final class JournalDirectory implements AutoCloseable {
 
   /** Replaces the manifest. It records the seal's number too, which exposes an outdated seal. */
   void manifest(final NodeManifest changed) {
-    final NodeManifest next = changed.with(changed.membership().withSealed(seal.number()));
+    final NodeManifest next = changed.with(changed.membership().withSealed(seal.durableNumber()));
     next.write(disk, directory);
     manifest = next;
   }

@@ -70,6 +70,24 @@ public final class MembershipWatch {
       return latest.peers().stream()
           .anyMatch(peer -> !hasReleased(peer.id()) && matcher.test(peer));
     }
+
+    /**
+     * Returns true if the node at an address has left the cluster, and must no longer be believed.
+     * A node that this view does not know at all may be a newer member.
+     *
+     * @param isAtAddress tests whether a member has that address now.
+     */
+    public boolean hasRetired(final String address, final Predicate<Member> isAtAddress) {
+      return confirmed.hasRetired(address) && !lists(isAtAddress);
+    }
+
+    /** Returns the revoked certificates. A peer's claim can add to them, but not undo one. */
+    public List<Long> revoked() {
+      return confirmed.number() == latest.number()
+          ? confirmed.terms().revoked()
+          : Stream.concat(confirmed.terms().revoked().stream(), latest.terms().revoked().stream())
+              .toList();
+    }
   }
 
   private record Discovered(Configuration configuration, boolean isSettled) {}

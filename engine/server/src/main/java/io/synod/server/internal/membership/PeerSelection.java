@@ -40,8 +40,9 @@ public final class PeerSelection {
   public void doWork(final long nowNs) {
     final Configuration latest = replica.latestConfiguration();
     if (!latest.equals(connected)) {
+      // A restart must not let a member back in that has already been released.
+      isLingering = !latest.removed().isEmpty() && (connected != null || !replica.isSettled());
       connected = latest;
-      isLingering = !latest.removed().isEmpty();
       unsettledNs = nowNs;
       connect();
     }

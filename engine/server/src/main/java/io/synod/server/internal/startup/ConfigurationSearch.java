@@ -4,6 +4,7 @@ import io.synod.client.internal.protocol.Endpoint;
 import io.synod.client.internal.tls.Identity;
 import io.synod.paxos.internal.Member;
 import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.config.Remedies;
 import io.synod.server.internal.control.ControlMessage.Describe;
 import io.synod.server.internal.control.ControlMessage.Description;
 import io.synod.server.internal.control.ControlMessage.Unlisted;
@@ -30,7 +31,7 @@ public final class ConfigurationSearch implements AutoCloseable {
   private final NodeLogger log;
   private final ThreadWorker worker;
 
-  /** The nodes of other clusters that have been reported. */
+  /** The ignored nodes that have been reported. */
   private final Set<Endpoint> strangers = new HashSet<>();
 
   /** Starts the thread, which runs until the node has ended or this object is closed. */
@@ -86,7 +87,9 @@ public final class ConfigurationSearch implements AutoCloseable {
             membership.view().confirmed().number());
     for (final Discovery.Answer answer : discovery.ask(nodes, request, TIMEOUT_MS)) {
       final Description found = answer.description();
-      if (found != null && Discovery.isOfCluster(found, config)) {
+      if (MemberService.isRetired(answer.sender(), membership.view(), config)) {
+        reportRetired(answer);
+      } else if (found != null && Discovery.isOfCluster(found, config)) {
         strangers.remove(answer.node());
         membership.onDiscovered(found.latest(), found.isSettled());
       } else if (answer.message() instanceof Unlisted unlisted
@@ -103,6 +106,18 @@ public final class ConfigurationSearch implements AutoCloseable {
                 + " restored from a different backup; a new or wiped node must be started with"
                 + " synod node --join, and all nodes must be restored from the same backup");
       }
+    }
+  }
+
+  private void reportRetired(final Discovery.Answer answer) {
+    if (answer.description() != null
+        && answer.description().latest().number() > group.membership().view().latest().number()
+        && strangers.add(answer.node())) {
+      log.onWarning(
+          "ignores the newer configuration of the node at "
+              + answer.node()
+              + ", because a member with that address was removed; if it was added again and this node finds no other member, "
+              + Remedies.replace(config.nodeId()));
     }
   }
 

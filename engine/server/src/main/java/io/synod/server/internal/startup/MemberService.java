@@ -46,6 +46,14 @@ public final class MemberService implements ControlServer.Handler {
             || identity.name().equalsIgnoreCase(config.located(member).address()));
   }
 
+  /** Returns true if a certificate belongs to a former member. The identity may be null. */
+  public static boolean isRetired(
+      final Identity identity, final MembershipWatch.View view, final NodeConfig config) {
+    return identity != null
+        && identity.role() == Identity.Role.MEMBER
+        && view.hasRetired(identity.name(), member -> names(identity, member, config));
+  }
+
   @Override
   public ControlMessage answer(final ControlMessage request, final Identity caller) {
     if (request instanceof Link link) {

@@ -11,7 +11,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.paxos.internal.Ballot;
+import io.synod.paxos.internal.ClusterTerms;
 import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.Member;
+import io.synod.paxos.internal.Quorums;
 import io.synod.server.internal.datadir.JournalException;
 import io.synod.server.internal.datadir.NodeManifest;
 import io.synod.server.internal.datadir.SealFile;
@@ -22,6 +25,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -69,9 +74,62 @@ class SealFileTest {
       disk.clearEvents();
       journal.prepareSeal();
       assertEquals(
-          List.of("synced seal", "synced data", "synced manifest.new", "synced data"),
+          List.of("synced data", "synced seal", "synced manifest.new", "synced data"),
           disk.events().stream().filter(event -> event.startsWith("synced")).toList());
     }
+  }
+
+  @Test
+  void shouldNotVouchForASealThatCouldNotBeSynced() throws IOException {
+    final Path killed = temp.resolve("killed");
+    try (Journal journal = bootstrap(data())) {
+      choose(journal, 1, 2);
+      journal.seal(SECOND);
+      JournalFiles.copy(data(), killed);
+    }
+    try (WorstDisk disk = new WorstDisk()) {
+      disk.fail(path -> path.endsWith(SealFile.FILE_NAME));
+      assertThrows(JournalException.class, () -> Held.opened(settings(killed), new Held(), disk));
+    }
+    assertEquals(1, NodeManifest.read(killed).membership().sealed());
+  }
+
+  @Test
+  void shouldWriteTheNewestSealAgainAtEveryStart() throws IOException {
+    writeTwoSeals();
+    JournalFiles.flip(data().resolve(SealFile.FILE_NAME), SealFile.SLOT_LENGTH, 1);
+    reopen(data(), new Held()).close();
+    JournalFiles.flip(data().resolve(SealFile.FILE_NAME), 3 * SealFile.SLOT_LENGTH, 1);
+    assertEquals(THIRD, StoredMembership.read(data()).sealed());
+  }
+
+  @Test
+  void shouldHoldTheLongestConfiguration() {
+    final List<Member> members =
+        IntStream.range(0, Configuration.MAX_MEMBERS)
+            .mapToObj(
+                slot ->
+                    Member.server(slot + 1)
+                        .withSlot(slot)
+                        .withAddress("a".repeat(Member.MAX_ADDRESS_LENGTH)))
+            .toList();
+    final Configuration longest =
+        new Configuration(
+            2,
+            2,
+            members,
+            List.of(),
+            IntStream.range(0, Configuration.MAX_RETIRED).boxed().toList(),
+            Quorums.majority(members.size()),
+            ClusterTerms.DEFAULT.withRevoked(
+                LongStream.range(0, ClusterTerms.MAX_REVOKED).boxed().toList()),
+            members.size(),
+            0);
+    try (Journal journal = bootstrap(data())) {
+      choose(journal, 1, 2);
+      journal.seal(longest);
+    }
+    assertEquals(longest, StoredMembership.read(data()).sealed());
   }
 
   @Test

@@ -167,6 +167,7 @@ final class TestSettings {
             .map(member -> member.withAddress(String.valueOf(address(member.id()))))
             .toList(),
         configuration.removed(),
+        configuration.retired(),
         configuration.quorums(),
         configuration.terms(),
         configuration.highestId(),

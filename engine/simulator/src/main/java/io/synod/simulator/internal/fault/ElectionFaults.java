@@ -74,6 +74,7 @@ public final class ElectionFaults {
             FALSE_INSTANCE,
             List.of(only),
             List.of(),
+            List.of(),
             Quorums.majority(1),
             real.terms().withFormatVersion(FALSE_NUMBER),
             real.highestId(),

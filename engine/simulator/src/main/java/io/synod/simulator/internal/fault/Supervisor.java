@@ -211,6 +211,11 @@ public final class Supervisor {
     final Configuration known = watchOf(node).view().latest();
     final MembershipWatch.View answer = asked.view();
     asked.onAsked(listed(node), watchOf(node).view().confirmed().number());
+    final String address = cluster.node(askedId).address();
+    if (plan.membersUseTls()
+        && watchOf(node).view().hasRetired(address, member -> member.address().equals(address))) {
+      return;
+    }
     if (!plan.membersUseTls() || answer.lists(member -> member.id() == node.id())) {
       watchOf(node).onDiscovered(answer.confirmed(), answer.isConfirmedSettled());
     } else if (answer.hasReleased(node.id())) {

@@ -206,7 +206,15 @@ class SnapshotManagerTest {
     final Configuration origin = Configuration.servers(2, 3);
     final Configuration joined =
         new Configuration(
-            2, 7, CONFIGURATION.members(), List.of(), Quorums.majority(3), origin.terms(), 3, 0);
+            2,
+            7,
+            CONFIGURATION.members(),
+            List.of(),
+            List.of(),
+            Quorums.majority(3),
+            origin.terms(),
+            3,
+            0);
     final UnsafeBuffer change = new UnsafeBuffer(ConfigurationCodec.encode(joined));
     final CommandApplier applier = new CommandApplier(machine, new NoReplies(), 1);
     final List<Long> taken = new ArrayList<>();
