@@ -12,8 +12,6 @@ import io.synod.client.internal.tls.Identity.Role;
 import io.synod.client.internal.tls.TestAuthority;
 import io.synod.client.internal.tls.TlsContext;
 import io.synod.paxos.internal.Configuration;
-import io.synod.paxos.internal.Member;
-import io.synod.paxos.internal.Quorums;
 import io.synod.server.internal.cipher.KeyOffer;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.control.ControlMessage;
@@ -159,13 +157,11 @@ class MemberTlsTest {
     final NodeConfig config = cluster.runner(1).config();
     removeNode3();
     cluster.stop(2);
+    final Configuration first = config.configuration();
     final Configuration claimed =
-        new Configuration(
-            9,
-            List.of(
-                Member.server(1).withAddress(cluster.endpoint(1)),
-                Member.server(7).withAddress(cluster.endpoint(3))),
-            Quorums.majority(2));
+        first
+            .next(1_000, first.members(), first.quorums(), first.terms(), 0)
+            .next(2_000, first.members(), first.quorums(), first.terms(), 0);
     final AtomicInteger lies = new AtomicInteger();
     final ControlServer.Handler liar =
         (request, caller) -> {
