@@ -13,6 +13,7 @@ import io.synod.codec.internal.frame.EventMessage;
 import io.synod.codec.internal.frame.FeedFrame;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.agrona.CloseHelper;
 
 /**
@@ -43,6 +44,7 @@ public final class FeedSubscriber implements AutoCloseable {
   private final EventRequests requests;
   private final EventRequests probes;
   private final EventOrder order;
+  private final Predicate<FeedFrame> onLiveFrame = this::onLiveFrame;
 
   /** Null while no node is followed. */
   private FeedConnection live;
@@ -52,6 +54,8 @@ public final class FeedSubscriber implements AutoCloseable {
   private long requestedNs;
   private int refusals;
   private long liveEvents;
+  private int liveFrames;
+  private long polledNs;
 
   private FeedSubscriber(
       final ClientContext context, final long from, final FeedListener listener) {
@@ -151,15 +155,12 @@ public final class FeedSubscriber implements AutoCloseable {
   /** After a gap, the next frame waits until the missing events are fetched or reported as lost. */
   private int pollLive(final long nowNs) {
     live.send(nowNs);
-    int work = 0;
-    while (work < FRAME_LIMIT && !order.isMissing()) {
-      final FeedFrame frame = live.peek(nowNs);
-      if (frame == null || !take(frame, nowNs)) {
-        break;
-      }
-      live.consume();
-      work++;
+    liveFrames = 0;
+    polledNs = nowNs;
+    if (!order.isMissing()) {
+      live.receive(onLiveFrame, nowNs);
     }
+
     if (live.failure() != null) {
       problem = live.failure();
       requests.onFailed(live);
@@ -167,16 +168,22 @@ public final class FeedSubscriber implements AutoCloseable {
       live = null;
       order.ask(true);
     }
-    return work;
+    return liveFrames;
   }
 
-  private boolean take(final FeedFrame frame, final long nowNs) {
+  private boolean onLiveFrame(final FeedFrame frame) {
+    final boolean isTaken = liveFrames < FRAME_LIMIT && take(frame);
+    liveFrames += isTaken ? 1 : 0;
+    return isTaken;
+  }
+
+  private boolean take(final FeedFrame frame) {
     final long position = frame.next();
     if (position > 0) {
       return order.reach(position - 1);
     }
     final long before = order.next();
-    heardNs = nowNs;
+    heardNs = polledNs;
     final boolean isTaken = order.take(frame.buffer(), frame.offset(), frame.length());
     liveEvents += order.next() - before;
     return isTaken;

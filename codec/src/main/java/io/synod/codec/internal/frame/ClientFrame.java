@@ -19,9 +19,22 @@ public final class ClientFrame {
   public static final int BATCH_LENGTH = 16 << 10;
 
   private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+  private final int schemaId;
   private DirectBuffer buffer;
   private int blockEnd;
   private int end;
+
+  /** Creates a checker for the messages of a session. */
+  public ClientFrame() {
+    this(MessageHeaderDecoder.SCHEMA_ID);
+  }
+
+  /**
+   * Creates a checker for another schema. All schemas on a client's connection share the header.
+   */
+  ClientFrame(final int schemaId) {
+    this.schemaId = schemaId;
+  }
 
   /** Wraps a message, and returns false unless it has a header of this schema and its block. */
   public boolean wrap(final DirectBuffer message, final int offset, final int length) {
@@ -32,7 +45,7 @@ public final class ClientFrame {
     buffer = message;
     blockEnd = offset + MessageHeaderDecoder.ENCODED_LENGTH + header.blockLength();
     end = offset + length;
-    return header.schemaId() == MessageHeaderDecoder.SCHEMA_ID && blockEnd <= end;
+    return header.schemaId() == schemaId && blockEnd <= end;
   }
 
   /** Returns the SBE template id, which identifies the message type. */

@@ -46,7 +46,10 @@ public final class EventMessage {
    * @return the frame's length, or 0 if the buffer does not start with a complete event.
    */
   public int wrap(final DirectBuffer frames, final int at, final int available) {
-    if (frame.wrap(frames, at, available) <= 0 || frame.templateId() != EventDecoder.TEMPLATE_ID) {
+    final int length = available < Integer.BYTES ? 0 : frames.getInt(at, EventEncoder.BYTE_ORDER);
+    if (length > available - Integer.BYTES
+        || !frame.wrap(frames, at + Integer.BYTES, length)
+        || frame.templateId() != EventDecoder.TEMPLATE_ID) {
       return 0;
     }
     decoder = frame.asEvent();

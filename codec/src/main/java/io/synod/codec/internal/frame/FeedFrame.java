@@ -27,9 +27,6 @@ import org.agrona.concurrent.UnsafeBuffer;
  * encode all frames except events, for which see {@link EventMessage}.
  */
 public final class FeedFrame {
-  /** The result of {@link #wrap} if the bytes are no frame of the feed. */
-  public static final int MALFORMED = -1;
-
   /** The longest frame that a subscriber may send, with its length field. */
   public static final int MAX_REQUEST_LENGTH = 8 << 10;
 
@@ -41,7 +38,7 @@ public final class FeedFrame {
 
   static final int BLOCK_OFFSET = Integer.BYTES + MessageHeaderDecoder.ENCODED_LENGTH;
 
-  private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+  private final ClientFrame message = new ClientFrame(EventDecoder.SCHEMA_ID);
   private final RequestDecoder request = new RequestDecoder();
   private final EventDecoder event = new EventDecoder();
   private DirectBuffer buffer;
@@ -106,49 +103,42 @@ public final class FeedFrame {
   }
 
   /**
-   * Wraps the first frame in a buffer. A frame with an unknown template is valid.
-   *
-   * @return the frame's length with its length field, 0 if it is incomplete, or {@link #MALFORMED}.
+   * Wraps the message of a frame, which follows the length field, and returns false if it is
+   * malformed. A message with an unknown template is valid.
    */
-  public int wrap(final DirectBuffer frames, final int at, final int available) {
-    if (available < Integer.BYTES) {
-      return 0;
-    }
-    final long whole = Integer.BYTES + (long) frames.getInt(at, LITTLE_ENDIAN);
-    if (whole < BLOCK_OFFSET || whole > MAX_LENGTH) {
-      return MALFORMED;
-    } else if (whole > available) {
-      return 0;
-    }
+  public boolean wrap(final DirectBuffer frames, final int at, final int messageLength) {
     buffer = frames;
-    offset = at;
-    length = (int) whole;
-    header.wrap(frames, at + Integer.BYTES);
-    return header.schemaId() == EventDecoder.SCHEMA_ID && isComplete() ? length : MALFORMED;
+    offset = at - Integer.BYTES;
+    length = Integer.BYTES + messageLength;
+    return message.wrap(frames, at, messageLength) && isComplete();
   }
 
   public int templateId() {
-    return header.templateId();
+    return message.templateId();
   }
 
   public DirectBuffer buffer() {
     return buffer;
   }
 
+  /** Returns the offset of the length field. */
   public int offset() {
     return offset;
   }
 
+  /** Returns the length of the frame, with its length field. */
   public int length() {
     return length;
   }
 
   public RequestDecoder asRequest() {
-    return request.wrap(buffer, offset + BLOCK_OFFSET, header.blockLength(), header.version());
+    return request.wrap(
+        buffer, offset + BLOCK_OFFSET, message.header().blockLength(), message.header().version());
   }
 
   EventDecoder asEvent() {
-    return event.wrap(buffer, offset + BLOCK_OFFSET, header.blockLength(), header.version());
+    return event.wrap(
+        buffer, offset + BLOCK_OFFSET, message.header().blockLength(), message.header().version());
   }
 
   /** Returns the number in a Position, or 0 if this frame is another message. */
@@ -173,32 +163,25 @@ public final class FeedFrame {
 
   /** Returns a copy of the data of a message that has such a field. */
   public byte[] data() {
-    final int at = offset + BLOCK_OFFSET + header.blockLength();
+    final int at = offset + BLOCK_OFFSET + message.header().blockLength();
     final byte[] data = new byte[buffer.getInt(at, LITTLE_ENDIAN)];
     buffer.getBytes(at + Integer.BYTES, data);
     return data;
   }
 
   private boolean isComplete() {
-    return switch (header.templateId()) {
-      case RequestDecoder.TEMPLATE_ID -> hasBlock(RequestDecoder.BLOCK_LENGTH) && hasData();
-      case ChallengeDecoder.TEMPLATE_ID -> hasData();
-      case RefusalDecoder.TEMPLATE_ID -> hasBlock(RefusalDecoder.BLOCK_LENGTH) && hasData();
-      case MembersDecoder.TEMPLATE_ID -> hasBlock(MembersDecoder.BLOCK_LENGTH) && hasData();
-      case EventDecoder.TEMPLATE_ID -> hasBlock(EventDecoder.BLOCK_LENGTH) && hasData();
-      case PositionDecoder.TEMPLATE_ID -> hasBlock(PositionDecoder.BLOCK_LENGTH);
+    return switch (templateId()) {
+      case RequestDecoder.TEMPLATE_ID -> hasData(RequestDecoder.BLOCK_LENGTH);
+      case ChallengeDecoder.TEMPLATE_ID -> hasData(ChallengeDecoder.BLOCK_LENGTH);
+      case RefusalDecoder.TEMPLATE_ID -> hasData(RefusalDecoder.BLOCK_LENGTH);
+      case MembersDecoder.TEMPLATE_ID -> hasData(MembersDecoder.BLOCK_LENGTH);
+      case EventDecoder.TEMPLATE_ID -> hasData(EventDecoder.BLOCK_LENGTH);
+      case PositionDecoder.TEMPLATE_ID -> message.hasBlock(PositionDecoder.BLOCK_LENGTH);
       default -> true;
     };
   }
 
-  private boolean hasBlock(final int known) {
-    return header.blockLength() >= known && BLOCK_OFFSET + header.blockLength() <= length;
-  }
-
-  private boolean hasData() {
-    final int start = BLOCK_OFFSET + header.blockLength() + Integer.BYTES;
-    return start <= length
-        && Integer.toUnsignedLong(buffer.getInt(offset + start - Integer.BYTES, LITTLE_ENDIAN))
-            <= length - start;
+  private boolean hasData(final int blockLength) {
+    return message.hasBlockAndData(blockLength, MAX_LENGTH);
   }
 }

@@ -1,6 +1,6 @@
 package io.synod.server.compatibility;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.internal.core.EgressAdapter;
 import io.synod.client.internal.core.EgressHandler;
@@ -91,7 +91,7 @@ final class Readers {
     bytes.putInt(0, message.capacity(), ByteOrder.LITTLE_ENDIAN);
     bytes.putBytes(Integer.BYTES, message.byteArray());
     final FeedFrame frame = new FeedFrame();
-    assertEquals(bytes.capacity(), frame.wrap(bytes, 0, bytes.capacity()));
+    assertTrue(frame.wrap(bytes, Integer.BYTES, message.capacity()));
     final EventMessage event = new EventMessage();
     switch (frame.templateId()) {
       case RequestDecoder.TEMPLATE_ID ->

@@ -61,7 +61,7 @@ final class LeaderConnection {
   private static final int MAX_READ_LENGTH = 64 << 10;
   private static final byte[] NO_CHALLENGE = {};
 
-  private final BufferBudget budget = new BufferBudget(Long.MAX_VALUE, null);
+  private final BufferBudget budget = BufferBudget.unlimited();
   private final EgressAdapter adapter = new EgressAdapter();
   private final Frames frames = new Frames();
   private final ClientConfig config;

@@ -42,10 +42,14 @@ public final class EventRequests implements AutoCloseable {
 
   private final FeedNodes nodes;
   private final Map<FeedNodes.Node, FeedConnection> idle = new HashMap<>();
+  private final Predicate<FeedFrame> onFrame = this::onFrame;
   private ByteBuffer page = ByteBuffer.allocateDirect(0);
   private FeedConnection pending;
   private boolean isReused;
   private long from;
+  private long end;
+  private boolean isComplete;
+  private boolean isTooLong;
   private long requestedNs = System.nanoTime();
 
   /** The node that the current or next request goes to, or null if none has been chosen. */
@@ -135,6 +139,8 @@ public final class EventRequests implements AutoCloseable {
     from = first;
     requestedNs = System.nanoTime();
     page.clear();
+    isComplete = false;
+    isTooLong = false;
     isReused = idle.containsKey(node);
     pending = isReused ? idle.remove(node) : new FeedConnection(nodes, node);
     pending.request(from, false, requestedNs);
@@ -144,17 +150,17 @@ public final class EventRequests implements AutoCloseable {
   Answer poll() {
     final long nowNs = System.nanoTime();
     pending.send(nowNs);
-    for (FeedFrame frame = pending.peek(nowNs); frame != null; frame = pending.peek(nowNs)) {
-      pending.consume();
-      if (frame.templateId() == PositionDecoder.TEMPLATE_ID) {
-        final long next = frame.next();
-        return next > 0 ? finish(next, "") : finish(0, "node " + node.endpoint + " is not ready");
-      } else if (!append(frame)) {
-        return finish(
-            0, "node " + node.endpoint + " responded with more than " + MAX_BYTES + " bytes");
-      }
-    }
-    if (pending.failure() != null && isReused && pending.hasEnded()) {
+    int before;
+    do {
+      before = page.position();
+      pending.receive(onFrame, nowNs);
+    } while (!isComplete && pending.failure() == null && page.position() > before);
+    if (isTooLong) {
+      return finish(
+          0, "node " + node.endpoint + " responded with more than " + MAX_BYTES + " bytes");
+    } else if (isComplete) {
+      return end > 0 ? finish(end, "") : finish(0, "node " + node.endpoint + " is not ready");
+    } else if (pending.failure() != null && isReused && pending.hasEnded()) {
       // A node closes a connection that has been idle.
       ask(from);
     } else if (pending.failure() != null) {
@@ -165,15 +171,24 @@ public final class EventRequests implements AutoCloseable {
     return null;
   }
 
-  private boolean append(final FeedFrame event) {
-    final int length = page.position() + event.length();
-    if (length > MAX_BYTES) {
+  /** A position ends the page. */
+  private boolean onFrame(final FeedFrame frame) {
+    if (isComplete) {
+      return false;
+    } else if (frame.templateId() == PositionDecoder.TEMPLATE_ID) {
+      end = frame.next();
+      isComplete = true;
+      return true;
+    }
+    final int length = page.position() + frame.length();
+    isTooLong = length > MAX_BYTES;
+    if (isTooLong) {
       return false;
     }
     if (length > page.capacity()) {
       page = ByteBuffer.allocateDirect(Math.min(MAX_BYTES, 2 * length)).put(page.flip());
     }
-    page.put(event.buffer().byteArray(), event.offset(), event.length());
+    page.put(frame.buffer().byteArray(), frame.offset(), frame.length());
     return true;
   }
 

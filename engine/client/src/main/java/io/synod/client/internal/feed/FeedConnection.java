@@ -3,7 +3,9 @@ package io.synod.client.internal.feed;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.synod.client.internal.net.SocketStream;
+import io.synod.client.internal.protocol.BufferBudget;
 import io.synod.client.internal.protocol.Endpoint;
+import io.synod.client.internal.protocol.FrameChannel;
 import io.synod.client.internal.protocol.Greeting;
 import io.synod.codec.internal.feed.ChallengeDecoder;
 import io.synod.codec.internal.feed.EventDecoder;
@@ -14,13 +16,15 @@ import io.synod.codec.internal.feed.RefusalDecoder;
 import io.synod.codec.internal.frame.FeedFrame;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.agrona.DirectBuffer;
 
 /**
  * One connection to the feed of a node. It answers challenges and passes on the list of members, so
  * that its user sees only events and positions. It never blocks.
  */
 public final class FeedConnection implements AutoCloseable {
-  private static final int INITIAL_LENGTH = 64 << 10;
+  private static final int READ_LENGTH = 64 << 10;
   private static final long CONNECT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
   private static final long KEEP_ALIVE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -29,12 +33,18 @@ public final class FeedConnection implements AutoCloseable {
 
   private final FeedNodes nodes;
   private final FeedNodes.Node node;
-  private final FrameInput input = new FrameInput(INITIAL_LENGTH, FeedFrame.MAX_LENGTH);
-  private final ByteBuffer keepAlive = FeedFrame.keepAlive();
+  private final FrameChannel.Scratch scratch =
+      new FrameChannel.Scratch(ByteBuffer.allocate(READ_LENGTH));
+  private final FrameChannel.Handler onFrame = this::onFrame;
+  private final FeedFrame frame = new FeedFrame();
+  private final byte[] keepAlive = FeedFrame.keepAlive().array();
+  private FrameChannel channel;
+  private Predicate<FeedFrame> receiver;
+  private RuntimeException receiverFailure;
   private SocketStream stream;
   private boolean isForwarded;
   private boolean hasTriedBothRoutes;
-  private ByteBuffer output = ByteBuffer.allocate(0);
+
   private long from;
   private boolean follows;
   private boolean isAdmitted;
@@ -61,45 +71,35 @@ public final class FeedConnection implements AutoCloseable {
 
   /** Sends what is due. Call it also while no frames are taken. */
   public void send(final long nowNs) {
-    if (follows && !output.hasRemaining() && nowNs - sentNs >= KEEP_ALIVE_INTERVAL_NS) {
-      output = keepAlive.clear();
+    if (follows && channel.output().isEmpty() && nowNs - sentNs >= KEEP_ALIVE_INTERVAL_NS) {
+      channel.send(keepAlive);
       sentNs = nowNs;
     }
-    if (output.hasRemaining()) {
-      stream.write(output);
-    }
-    stream.flush();
+    channel.flush();
   }
 
   /**
-   * Returns the next event or position, or null if none has arrived. It returns the same frame
-   * until {@link #consume} is called.
+   * Reads at most once, and passes on the events and positions that have arrived. If the receiver
+   * returns false or throws, the next call starts with the same frame.
    */
-  public FeedFrame peek(final long nowNs) {
-    boolean hasRead = false;
-    while (failure == null) {
-      final FeedFrame frame = input.peek();
-      if (frame != null) {
-        if (frame.templateId() == EventDecoder.TEMPLATE_ID
-            || frame.templateId() == PositionDecoder.TEMPLATE_ID) {
-          onAdmitted();
-          return frame;
-        }
-        onControl(frame);
-        input.consume();
-      } else if (input.isMalformed()) {
-        failure = "it sent a malformed frame";
-      } else if (hasRead || !read(nowNs)) {
-        return null;
-      } else {
-        hasRead = true;
-      }
+  public void receive(final Predicate<FeedFrame> frameReceiver, final long nowNs) {
+    receiver = frameReceiver;
+    receiverFailure = null;
+    final int work = channel.receive(onFrame);
+    if (receiverFailure != null) {
+      throw receiverFailure;
+    } else if (failure != null) {
+      return;
     }
-    return null;
-  }
-
-  public void consume() {
-    input.consume();
+    if (work > 0 || channel.isBackPressured()) {
+      heardNs = nowNs;
+    } else if (work == FrameChannel.TOO_LONG) {
+      failure = "it sent a frame that is too long";
+    } else if (work == FrameChannel.END) {
+      onFailure(stream.failure(), nowNs);
+    } else if (nowNs - heardNs >= (stream.welcome() == null ? CONNECT_TIMEOUT_NS : TIMEOUT_NS)) {
+      onFailure("timed out", nowNs);
+    }
   }
 
   /** Returns why the connection is of no more use, or null. */
@@ -136,18 +136,34 @@ public final class FeedConnection implements AutoCloseable {
     isForwarded = forwarded;
     final Endpoint endpoint = Endpoint.parse(forwarded ? nodes.gatewayTo(node) : node.endpoint);
     stream = nodes.access().connector().apply(endpoint, forwarded ? node.id : Greeting.ANY_NODE);
+    // The length of a frame and of a read bound the queues.
+    final BufferBudget unlimited = BufferBudget.unlimited();
+    channel =
+        new FrameChannel(
+            stream,
+            scratch,
+            FeedFrame.MAX_LENGTH - FrameChannel.PREFIX_LENGTH,
+            unlimited,
+            unlimited);
   }
 
-  private boolean read(final long nowNs) {
-    final int length = input.fill(stream);
-    if (length > 0) {
-      heardNs = nowNs;
-    } else if (length == SocketStream.END) {
-      onFailure(stream.failure(), nowNs);
-    } else if (nowNs - heardNs >= (stream.welcome() == null ? CONNECT_TIMEOUT_NS : TIMEOUT_NS)) {
-      onFailure("timed out", nowNs);
+  private boolean onFrame(final DirectBuffer buffer, final int offset, final int length) {
+    if (!frame.wrap(buffer, offset, length)) {
+      failure = "it sent a malformed frame";
+    } else if (frame.templateId() == EventDecoder.TEMPLATE_ID
+        || frame.templateId() == PositionDecoder.TEMPLATE_ID) {
+      onAdmitted();
+      try {
+        return receiver.test(frame);
+      } catch (final RuntimeException e) {
+        // The channel would consume the frame if the exception passed through it.
+        receiverFailure = e;
+        return false;
+      }
+    } else {
+      onControl();
     }
-    return length > 0;
+    return failure == null;
   }
 
   /** A member that cannot be reached one way is tried the other way: directly, or forwarded. */
@@ -159,6 +175,7 @@ public final class FeedConnection implements AutoCloseable {
       heardNs = nowNs;
       stream.close();
       connect(!isForwarded);
+      sendRequest(new byte[0]);
       return;
     }
     isRefused = stream.isRefused();
@@ -178,10 +195,10 @@ public final class FeedConnection implements AutoCloseable {
     }
   }
 
-  private void onControl(final FeedFrame frame) {
+  private void onControl() {
     switch (frame.templateId()) {
       case ChallengeDecoder.TEMPLATE_ID -> {
-        if (isAdmitted || output.hasRemaining()) {
+        if (isAdmitted || !channel.output().isEmpty()) {
           failure = "it sent a challenge out of turn";
         } else {
           sendRequest(frame.data());
@@ -202,6 +219,6 @@ public final class FeedConnection implements AutoCloseable {
   private void sendRequest(final byte[] challenge) {
     final FeedAccess access = nodes.access();
     final byte[] credentials = isAdmitted ? challenge : access.credentials().respond(challenge);
-    output = FeedFrame.request(from, follows, access.isMember(), credentials);
+    channel.send(FeedFrame.request(from, follows, access.isMember(), credentials).array());
   }
 }

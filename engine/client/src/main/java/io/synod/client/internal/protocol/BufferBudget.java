@@ -15,6 +15,11 @@ public final class BufferBudget {
     this.total = total;
   }
 
+  /** Returns a budget without a limit, for queues that their owner bounds by other means. */
+  public static BufferBudget unlimited() {
+    return new BufferBudget(Long.MAX_VALUE, null);
+  }
+
   /** Returns the bytes in use. */
   public long used() {
     return used;

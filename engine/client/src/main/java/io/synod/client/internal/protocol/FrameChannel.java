@@ -6,14 +6,15 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Exchanges length-prefixed frames over a {@link ByteStream}, for both a client and a node.
+ * Exchanges length-prefixed frames over a {@link ByteStream}, for sessions and for the event feed,
+ * in both a client and a node.
  *
  * <p>Frames are delivered in place from a scratch buffer that many channels share. A channel keeps
  * only the bytes that it could not deliver, so an idle one needs almost no memory. If its budget is
  * scarce, it reads only what it can keep, and TCP's flow control slows down the sender.
  */
 public final class FrameChannel {
-  /** Receives frames without their length prefix. */
+  /** Receives frames without their length prefix, which precedes them in the buffer. */
   @FunctionalInterface
   public interface Handler {
     /**
@@ -130,6 +131,12 @@ public final class FrameChannel {
   /** Queues a frame that starts at offset 0 of a buffer. {@link #flush} sends it. */
   public void send(final DirectBuffer frame, final int length) {
     send(frame, length, frame, 0, 0);
+  }
+
+  /** Queues a frame that fills an array and already starts with its prefix. */
+  public void send(final byte[] frame) {
+    output.buffer().putBytes(output.claim(frame.length), frame);
+    isFlushed = false;
   }
 
   /** Queues a frame that consists of a head at offset 0 and a body. */

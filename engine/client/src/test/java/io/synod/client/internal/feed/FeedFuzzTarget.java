@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.client.internal.protocol.BufferBudget;
 import io.synod.client.internal.protocol.ByteStream;
 import io.synod.client.internal.protocol.Endpoint;
+import io.synod.client.internal.protocol.FrameChannel;
 import io.synod.codec.internal.feed.ChallengeDecoder;
 import io.synod.codec.internal.feed.MembersDecoder;
 import io.synod.codec.internal.feed.RefusalCode;
@@ -65,27 +67,36 @@ public final class FeedFuzzTarget implements FuzzTarget {
 
   @Override
   public boolean run(final byte[] bytes) {
-    final FrameInput input = new FrameInput(16, FeedFrame.MAX_REQUEST_LENGTH);
-    final ByteStream stream = new ShortReads(ByteBuffer.wrap(bytes));
-    int decoded = 0;
-    while (!input.isMalformed() && input.fill(stream) != ByteStream.END) {
-      for (FeedFrame frame = input.peek(); frame != null; frame = input.peek()) {
-        // The copy ends with the frame, so a read beyond it fails.
-        final UnsafeBuffer copy = new UnsafeBuffer(new byte[frame.length()]);
-        copy.putBytes(0, frame.buffer(), frame.offset(), frame.length());
-        assertEquals(
-            ByteBuffer.wrap(bytes, decoded, frame.length()), ByteBuffer.wrap(copy.byteArray()));
-        decode(copy);
-        decoded += frame.length();
-        input.consume();
-      }
+    final BufferBudget budget = new BufferBudget(2L * FeedFrame.MAX_REQUEST_LENGTH, null);
+    final FrameChannel channel =
+        new FrameChannel(
+            new ShortReads(ByteBuffer.wrap(bytes)),
+            new FrameChannel.Scratch(ByteBuffer.allocate(FeedFrame.MAX_REQUEST_LENGTH)),
+            FeedFrame.MAX_REQUEST_LENGTH - FrameChannel.PREFIX_LENGTH,
+            budget,
+            budget);
+    final ByteBuffer rest = ByteBuffer.wrap(bytes);
+    final FrameChannel.Handler handler =
+        (buffer, offset, length) -> {
+          // The copy ends with the frame, so a read beyond it fails.
+          final byte[] copy = new byte[FrameChannel.PREFIX_LENGTH + length];
+          buffer.getBytes(offset - FrameChannel.PREFIX_LENGTH, copy);
+          assertEquals(rest.slice(rest.position(), copy.length), ByteBuffer.wrap(copy));
+          final boolean isValid = decode(new UnsafeBuffer(copy), length);
+          rest.position(rest.position() + (isValid ? copy.length : 0));
+          return isValid;
+        };
+    while (channel.receive(handler) > 0) {
+      assertTrue(budget.used() < FeedFrame.MAX_REQUEST_LENGTH);
     }
-    return decoded == bytes.length;
+    return !rest.hasRemaining();
   }
 
-  private void decode(final UnsafeBuffer bytes) {
+  private boolean decode(final UnsafeBuffer bytes, final int length) {
     final FeedFrame frame = new FeedFrame();
-    assertEquals(bytes.capacity(), frame.wrap(bytes, 0, bytes.capacity()));
+    if (!frame.wrap(bytes, FrameChannel.PREFIX_LENGTH, length)) {
+      return false;
+    }
     switch (frame.templateId()) {
       case RequestDecoder.TEMPLATE_ID -> {
         frame.asRequest().flags().follow();
@@ -107,5 +118,6 @@ public final class FeedFuzzTarget implements FuzzTarget {
       assertTrue(event.payloadLength() >= 0);
       assertTrue(event.payloadOffset() + event.payloadLength() <= bytes.capacity());
     }
+    return true;
   }
 }

@@ -5,6 +5,7 @@ import io.synod.api.Authenticator.Verdict;
 import io.synod.client.internal.feed.EventOrder;
 import io.synod.client.internal.feed.FeedNodes;
 import io.synod.client.internal.net.SocketStream;
+import io.synod.client.internal.protocol.FrameChannel;
 import io.synod.client.internal.protocol.Service;
 import io.synod.codec.internal.feed.RefusalCode;
 import io.synod.codec.internal.feed.RequestDecoder;
@@ -15,6 +16,7 @@ import io.synod.server.internal.listener.SelectorLoop;
 import io.synod.server.internal.runtime.ErrorLog;
 import io.synod.server.internal.runtime.FairShare;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +26,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.agrona.DirectBuffer;
 
 /**
  * Sends stored and live events to subscribers, on a thread of its own, so that no subscriber delays
@@ -47,6 +50,13 @@ final class FeedServer extends SelectorLoop {
   private final FairShare<Subscriber> shares = new FairShare<>();
   private final List<Subscriber> subscribers = new ArrayList<>();
   private final Consumer<SelectionKey> onReady = this::onReady;
+  private final FrameChannel.Handler onFrame = this::onFrame;
+  private final FrameChannel.Scratch scratch =
+      new FrameChannel.Scratch(ByteBuffer.allocate(FeedFrame.MAX_REQUEST_LENGTH));
+  private final FeedFrame frame = new FeedFrame();
+
+  /** The subscriber whose frames are being delivered. */
+  private Subscriber sender;
 
   /** The first subscriber in the list that may have the next page of history. */
   private int turn;
@@ -112,7 +122,7 @@ final class FeedServer extends SelectorLoop {
       selector.select(onReady, TICK_MS);
     }
     for (int i = 0; i < limit && !arrivals.isEmpty(); i++) {
-      final Subscriber arrival = new Subscriber(arrivals.remove());
+      final Subscriber arrival = new Subscriber(arrivals.remove(), scratch);
       subscribers.add(arrival);
       charge(arrival, "");
       receive(arrival);
@@ -161,26 +171,25 @@ final class FeedServer extends SelectorLoop {
   }
 
   private void receive(final Subscriber subscriber) {
-    subscriber.input.fill(subscriber.stream);
-    while (subscriber.state != State.CLOSED) {
-      final FeedFrame frame = subscriber.input.peek();
-      if (frame == null) {
-        break;
-      }
-      // Nothing extends the time for the admission.
-      subscriber.heardNs = subscriber.isAdmitted ? System.nanoTime() : subscriber.heardNs;
-      if (frame.templateId() == RequestDecoder.TEMPLATE_ID) {
-        onRequest(subscriber, frame);
-      }
-      subscriber.input.consume();
-    }
-    if (subscriber.input.isMalformed()) {
-      refuse(subscriber, RefusalCode.MALFORMED, "a frame is malformed or too long");
+    sender = subscriber;
+    if (subscriber.channel.receive(onFrame) == FrameChannel.TOO_LONG) {
+      refuse(subscriber, RefusalCode.MALFORMED, "a frame is too long");
     }
     watch(subscriber);
   }
 
-  private void onRequest(final Subscriber subscriber, final FeedFrame frame) {
+  private boolean onFrame(final DirectBuffer buffer, final int offset, final int length) {
+    // Nothing extends the time for the admission.
+    sender.heardNs = sender.isAdmitted ? System.nanoTime() : sender.heardNs;
+    if (!frame.wrap(buffer, offset, length)) {
+      refuse(sender, RefusalCode.MALFORMED, "a frame is malformed");
+    } else if (frame.templateId() == RequestDecoder.TEMPLATE_ID) {
+      onRequest(sender);
+    }
+    return true;
+  }
+
+  private void onRequest(final Subscriber subscriber) {
     final RequestDecoder request = frame.asRequest();
     if (subscriber.state != State.IDLE
         || !subscriber.isBetweenFrames()
@@ -395,6 +404,6 @@ final class FeedServer extends SelectorLoop {
   private void close(final Subscriber subscriber) {
     subscriber.state = State.CLOSED;
     shares.remove(subscriber);
-    subscriber.stream.close();
+    subscriber.channel.close();
   }
 }

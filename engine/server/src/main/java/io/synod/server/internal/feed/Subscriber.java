@@ -1,15 +1,15 @@
 package io.synod.server.internal.feed;
 
 import io.synod.api.Authenticator.Verdict;
-import io.synod.client.internal.feed.FrameInput;
 import io.synod.client.internal.net.SocketStream;
+import io.synod.client.internal.protocol.BufferBudget;
+import io.synod.client.internal.protocol.FrameChannel;
 import io.synod.codec.internal.frame.FeedFrame;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 
 /** One connection to a node's feed: what it has asked for, and how much of that has been sent. */
 final class Subscriber {
-  private static final int INITIAL_INPUT_LENGTH = 64;
 
   enum State {
     /** Has no request that is unanswered. */
@@ -23,7 +23,7 @@ final class Subscriber {
   }
 
   final SocketStream stream;
-  final FrameInput input = new FrameInput(INITIAL_INPUT_LENGTH, FeedFrame.MAX_REQUEST_LENGTH);
+  final FrameChannel channel;
   State state = State.IDLE;
   boolean follows;
   boolean claimsMembership;
@@ -49,32 +49,38 @@ final class Subscriber {
 
   private final ByteBuffer position = FeedFrame.position(0);
 
-  /** A frame other than an event, which is sent before any further event. */
-  private ByteBuffer control = ByteBuffer.allocate(0);
-
   /** How many bytes of the next event's frame have been sent. */
   private int sentBytes;
 
-  Subscriber(final SocketStream stream) {
+  Subscriber(final SocketStream stream, final FrameChannel.Scratch scratch) {
     this.stream = stream;
+    // A queue grows freely only within half of its budget, so the input holds at most one request.
+    final BufferBudget input = new BufferBudget(2L * FeedFrame.MAX_REQUEST_LENGTH, null);
+    // The output holds one control frame at most. Events bypass it, and are sent from their page.
+    final BufferBudget output = BufferBudget.unlimited();
+    channel =
+        new FrameChannel(
+            stream,
+            scratch,
+            FeedFrame.MAX_REQUEST_LENGTH - FrameChannel.PREFIX_LENGTH,
+            input,
+            output);
   }
 
   /** Sends the rest of a control frame. Returns true if the socket has taken all bytes so far. */
   boolean flush() {
-    if (control.hasRemaining()) {
-      stream.write(control);
-    }
-    isBlocked = !stream.flush() || control.hasRemaining();
+    channel.flush();
+    isBlocked = !stream.flush() || !channel.output().isEmpty();
     return !isBlocked;
   }
 
   boolean isBetweenFrames() {
-    return sentBytes == 0 && !control.hasRemaining();
+    return sentBytes == 0 && channel.output().isEmpty();
   }
 
   /** Sends a control frame. The subscriber must be {@linkplain #isBetweenFrames between frames}. */
   boolean send(final ByteBuffer frame) {
-    control = frame;
+    channel.send(frame.array());
     return flush();
   }
 

@@ -236,13 +236,37 @@ class FeedServerTest {
   }
 
   @Test
+  void shouldDeliverALiveEventAgainAfterTheListenerHasThrown() throws Exception {
+    final Node node = start(false);
+    publish(node, 1, 1, 8);
+    final List<Long> numbers = new ArrayList<>();
+    final FeedListener listener =
+        (number, timeNs, buffer, offset, length) -> {
+          numbers.add(number);
+          if (numbers.size() == 2) {
+            throw new ArithmeticException();
+          }
+        };
+    final FeedSubscriber feed =
+        node.port.own(FeedSubscriber.connect(context("app", node), 1, listener));
+    poll(feed, () -> numbers.size() == 1);
+    publish(node, 2, 2, 8);
+    assertThrows(ArithmeticException.class, () -> poll(feed, () -> false));
+    // Only the connection can still supply the event.
+    nodes.remove(0).feed.close();
+    poll(feed, () -> numbers.size() == 3);
+    node.port.close();
+    assertEquals(List.of(1L, 2L, 2L), numbers);
+  }
+
+  @Test
   void shouldRefuseGarbageAndOversizedFrames() throws Exception {
     final Node node = start(false);
     publish(node, 1, 10, 8);
     final BlockingStream oversized = open(node, null);
     oversized.write(
         FeedFrame.request(1, true, false, new byte[2 * FeedFrame.MAX_REQUEST_LENGTH]), TIMEOUT_MS);
-    node.port.awaitWarning("malformed or too long");
+    node.port.awaitWarning("a frame is too long");
     final Random random = new Random(1);
     for (int i = 0; i < 300; i++) {
       final ByteBuffer frame = FeedFrame.request(1, random.nextBoolean(), false, new byte[4]);

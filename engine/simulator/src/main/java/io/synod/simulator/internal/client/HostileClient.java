@@ -141,7 +141,7 @@ public final class HostileClient implements ClientNetwork.Receiver {
   }
 
   private static FrameChannel channelOf(final ByteStream stream) {
-    final BufferBudget budget = new BufferBudget(Long.MAX_VALUE, null);
+    final BufferBudget budget = BufferBudget.unlimited();
     return new FrameChannel(
         stream,
         new FrameChannel.Scratch(ByteBuffer.allocate(READ_LENGTH)),
