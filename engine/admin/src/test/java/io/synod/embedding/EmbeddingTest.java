@@ -59,7 +59,7 @@ class EmbeddingTest {
           AdminServer.class);
   private static final Pattern LIBRARIES =
       Pattern.compile(
-          "(aeron-client|aeron-driver|affinity|agrona|asm|chronicle|commons-cli|compiler"
+          "(aeron-(annotations|client|driver)|affinity|agrona|asm|chronicle|commons-cli|compiler"
               + "|gson|HdrHistogram|prometheus|jetty|jffi|jna|jnr|posix|slf4j)-.*[.]jar");
 
   @TempDir private Path directory;
