@@ -31,6 +31,9 @@ final class IngressAdapter implements FrameChannel.Handler {
   /** The few connections that are read ahead of the others must leave frames for those. */
   private static final int MAX_FRAMES_AHEAD = MAX_FRAMES_PER_CYCLE / 8;
 
+  private static final String NEEDS_REQUESTS =
+      " must end with whole requests: an int32 length, the int32 2, the payload, and padding to 8 bytes";
+
   private final ClientFrame frame = new ClientFrame();
   private final AuthenticateDecoder authenticate = new AuthenticateDecoder();
   private final ConnectDecoder connect = new ConnectDecoder();
@@ -108,9 +111,7 @@ final class IngressAdapter implements FrameChannel.Handler {
       return false;
     }
     connection.lastFrameNs = clock.nanoTime();
-    if (!frame.wrap(buffer, offset, length)) {
-      return rejectMalformed();
-    }
+    if (rejectUnless(frame.wrap(buffer, offset, length), "a frame needs a message header with schemaId 7002, and then blockLength bytes")) { return true; }
     if (!connection.isAuthenticated()) {
       return onAuthenticate(buffer, offset);
     }
@@ -150,19 +151,19 @@ final class IngressAdapter implements FrameChannel.Handler {
   }
 
   private boolean onAuthenticate(final DirectBuffer buffer, final int offset) {
-    if (frame.templateId() != AuthenticateDecoder.TEMPLATE_ID
-        || !frame.hasBlockAndData(AuthenticateDecoder.BLOCK_LENGTH, Credentials.MAX_LENGTH)) {
-      return rejectMalformed();
+    if (rejectUnless(frame.templateId() == AuthenticateDecoder.TEMPLATE_ID, "only Authenticate may be sent before Cluster has arrived")
+        || rejectUnless(frame.hasBlockAndData(AuthenticateDecoder.BLOCK_LENGTH, Credentials.MAX_LENGTH), "Authenticate.credentials is incomplete or too long")) {
+      return true;
     }
     authenticate.wrapAndApplyHeader(buffer, offset, frame.header());
     return authenticator.authenticate(connection, authenticate, clock.nanoTime());
   }
 
   private boolean onCommands(final DirectBuffer buffer, final int offset, final int length) {
-    if (!frame.hasBlock(CommandsDecoder.BLOCK_LENGTH)
-        || commands.wrapAndApplyHeader(buffer, offset, frame.header()).sequence() < 1
-        || !run.wrap(buffer, commands.limit(), offset + length)) {
-      return rejectMalformed();
+    if (rejectUnless(frame.hasBlock(CommandsDecoder.BLOCK_LENGTH), "Commands.blockLength is too small")
+        || rejectUnless(commands.wrapAndApplyHeader(buffer, offset, frame.header()).sequence() > 0, "Commands.sequence must be positive")
+        || rejectUnless(run.wrap(buffer, commands.limit(), offset + length), "Commands" + NEEDS_REQUESTS)) {
+      return true;
     }
     if (run.maxLength() > commandCapacity) {
       return rejectTooLong();
@@ -190,12 +191,11 @@ final class IngressAdapter implements FrameChannel.Handler {
   }
 
   private boolean onQueries(final DirectBuffer buffer, final int offset, final int length) {
-    if (!frame.hasBlock(QueriesDecoder.BLOCK_LENGTH)
-        || queries.wrapAndApplyHeader(buffer, offset, frame.header()).number() < 1
-        || queries.kindRaw() < QueryConsistency.LINEARIZABLE.value()
-        || queries.kindRaw() > QueryConsistency.STALE.value()
-        || !run.wrap(buffer, queries.limit(), offset + length)) {
-      return rejectMalformed();
+    if (rejectUnless(frame.hasBlock(QueriesDecoder.BLOCK_LENGTH), "Queries.blockLength is too small")
+        || rejectUnless(queries.wrapAndApplyHeader(buffer, offset, frame.header()).number() > 0, "Queries.number must be positive")
+        || rejectUnless(queries.kindRaw() >= QueryConsistency.LINEARIZABLE.value() && queries.kindRaw() <= QueryConsistency.STALE.value(), "Queries.kind must be 1, 2 or 3")
+        || rejectUnless(run.wrap(buffer, queries.limit(), offset + length), "Queries" + NEEDS_REQUESTS)) {
+      return true;
     }
     if (!connection.isConnected()) {
       return onAccepted(true, run.sequence());
@@ -242,10 +242,10 @@ final class IngressAdapter implements FrameChannel.Handler {
   }
 
   private boolean onConnect(final DirectBuffer buffer, final int offset) {
-    if (!frame.hasBlock(ConnectDecoder.BLOCK_LENGTH)
-        || connect.wrapAndApplyHeader(buffer, offset, frame.header()).epoch() < 1
-        || connect.window() < 0) {
-      return rejectMalformed();
+    if (rejectUnless(frame.hasBlock(ConnectDecoder.BLOCK_LENGTH), "Connect.blockLength is too small")
+        || rejectUnless(connect.wrapAndApplyHeader(buffer, offset, frame.header()).epoch() > 0, "Connect.epoch must be positive")
+        || rejectUnless(connect.window() >= 0, "Connect.window must not be negative")) {
+      return true;
     }
     hasConnected = true;
     counts.connectRequests++;
@@ -282,13 +282,13 @@ final class IngressAdapter implements FrameChannel.Handler {
     return true;
   }
 
-  private boolean rejectMalformed() {
-    counts.malformed++;
-    control.reject(
-        connection,
-        RejectCode.MALFORMED,
-        "a frame is malformed or was sent before authentication; see the specification of the client protocol");
-    return true;
+  /** Returns true if the frame is malformed, and its connection has therefore been rejected. */
+  private boolean rejectUnless(final boolean isValid, final String problem) {
+    if (!isValid) {
+      counts.malformed++;
+      control.reject(connection, RejectCode.MALFORMED, problem + "; see the specification of the client protocol");
+    }
+    return !isValid;
   }
 
   private boolean rejectTooLong() {

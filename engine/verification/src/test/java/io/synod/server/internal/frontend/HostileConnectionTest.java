@@ -9,10 +9,12 @@ import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.frontend.ScriptedNode.Client;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that a hostile client gets a refusal and harms no other. */
@@ -20,9 +22,30 @@ class HostileConnectionTest {
   private ScriptedNode node =
       new ScriptedNode(settings -> settings.set(NodeSettings.SESSION_LIMIT, 8));
 
-  @Test
-  void shouldAcceptNoFrameBeforeAuthentication() {
-    assertEquals(List.of("MALFORMED"), node.accept(null).connect(1, 0, 1).take());
+  @ParameterizedTest
+  @CsvSource({
+    "false, 0000 0500 5a1b 0000, only Authenticate",
+    "false, 0000 0100 5a1b 0000 01000000, Authenticate.credentials",
+    "true, 0000 0500 5d1b 0000, schemaId 7002",
+    "true, 0000 0200 5a1b 0000, Connect.blockLength",
+    "true, 2500 0200 5a1b 0000 ONE ONE ONE ZERO 10000000 01, Connect.epoch",
+    "true, 2500 0200 5a1b 0000 ONE ONE ONE ONE ffffffff 01, Connect.window",
+    "true, 0800 0300 5a1b 0000 ONE, Commands.blockLength",
+    "true, 1000 0300 5a1b 0000 ZERO ZERO 00000000 02000000, Commands.sequence",
+    "true, 1000 0300 5a1b 0000 ONE ZERO 01000000 02000000 68, Commands must end with whole",
+    "true, 0800 0400 5a1b 0000 ONE, Queries.blockLength",
+    "true, 1000 0400 5a1b 0000 ZERO ONE 00000000 02000000, Queries.number",
+    "true, 1000 0400 5a1b 0000 ONE ZERO 00000000 02000000, Queries.kind",
+    "true, 1000 0400 5a1b 0000 ONE ONE, Queries must end with whole"
+  })
+  void shouldNameWhatIsMalformed(final boolean isAuthenticated, final String frame, final String problem) {
+    final Client client = isAuthenticated ? node.client(null) : node.accept(null);
+    client.take();
+    final String hex = frame.replace("ONE", "0100000000000000").replace("ZERO", "0".repeat(16));
+    client.wire.send(HexFormat.of().parseHex(hex.replace(" ", "")));
+    node.run();
+    assertEquals(List.of("MALFORMED"), client.take());
+    assertTrue(client.rejection.contains(problem), client.rejection);
   }
 
   @Test
