@@ -249,7 +249,7 @@ public final class AdminClient {
 
   private static String describeTls(final String reason) {
     if (reason.contains("fatal alert")) {
-      return "it refuses this command's certificate (" + reason + "): see synod cert list";
+      return "it refuses this command's certificate: " + (reason.contains("certificate") ? TlsContext.explainAlert(reason) : reason);
     }
     return reason.contains("certificate")
         ? reason

@@ -54,6 +54,9 @@ public final class SocketStream implements ByteStream {
     CLOSED
   }
 
+  private static final String NEEDS_CERTIFICATE =
+      "give this side a certificate of the cluster (--identity for a synod command)";
+
   private final String remoteHost;
   private final TlsContext tlsContext;
   private final Owner owner;
@@ -317,7 +320,8 @@ public final class SocketStream implements ByteStream {
               + welcome.clusterId()
               + ", not to cluster "
               + hello.clusterId()
-              + "; correct the cluster id or the address",
+              + (tlsContext == null ? "; if it uses TLS, " + NEEDS_CERTIFICATE + ", or else" : ";")
+ + " correct the cluster id or the address",
           true);
     } else if (status == Status.BUSY) {
       end("the node has too many connections; try again later", false);
@@ -329,9 +333,7 @@ public final class SocketStream implements ByteStream {
         || (hello.nodeId() != Greeting.ANY_NODE && hello.nodeId() != welcome.nodeId())) {
       end("node " + welcome.nodeId() + " cannot forward to node " + hello.nodeId(), false);
     } else if (status == Status.TLS && tlsContext == null) {
-      end(
-          "the node requires TLS; give this side a certificate of the cluster (see synod cert issue)",
-          true);
+      end("the node requires TLS; " + NEEDS_CERTIFICATE, true);
     } else if (status == Status.CLEAR && tlsContext != null) {
       end(
           "the node does not use TLS, but this side does; set up TLS on both sides or on neither",
@@ -368,13 +370,14 @@ public final class SocketStream implements ByteStream {
     }
   }
 
-  private static String explain(final SSLException fault) {
+  private String explain(final SSLException fault) {
     final String text = String.valueOf(fault.getMessage());
-    return text.contains("fatal alert") && text.matches(".*(certificate|unknown_ca).*")
-        ? "the other side rejects this side's certificate ("
-            + text
-            + "); it must be neither expired nor revoked, and it must come from an authority of the same cluster (see synod cert)"
-        : "TLS failed: " + text;
+    if (!text.contains("fatal alert") || !text.matches(".*(certificate|unknown_ca).*")) {
+      return "TLS failed: " + text;
+    }
+    final String refusal = hello == null ? "its own error names the cause" : tlsContext.refusal();
+    return "the other side rejects this side's certificate: "
+        + (refusal.isEmpty() ? TlsContext.explainAlert(text) : refusal);
   }
 
   private void end(final String reason, final boolean isRefusal) {

@@ -136,17 +136,32 @@ class SocketStreamTest {
   void shouldRefuseAnExpiredOrForeignCertificate() throws Exception {
     listen(true);
     final Path expired = authority.issue(Role.CLIENT, "old", Duration.ofDays(-1));
-    assertRefused(
-        port.connect(SESSION, 0, TlsContext.of(expired)), "rejects this side's certificate");
+    assertRefused(port.connect(SESSION, 0, TlsContext.of(expired)), "client old expired at");
     port.awaitWarning("expired");
 
-    final Path foreign =
-        new TestAuthority(directory.resolve("other"), CLUSTER).issue(Role.CLIENT, "app");
+    final TestAuthority other = new TestAuthority(directory.resolve("other"), CLUSTER);
+ final Path foreign = other.issue(Role.CLIENT, "app");
     assertRefused(port.connect(SESSION, 0, TlsContext.of(foreign)), "TLS failed");
     TestAuthority.write(foreign, TlsContext.AUTHORITIES_FILE, authority.certificate());
-    assertRefused(
-        port.connect(SESSION, 0, TlsContext.of(foreign)), "rejects this side's certificate");
+    assertRefused(port.connect(SESSION, 0, TlsContext.of(foreign)), "not valid under the trusted");
+    TestAuthority.write(foreign, TlsContext.AUTHORITIES_FILE, authority.certificate() + other.certificate());
+    assertRefused(port.connect(SESSION, 0, TlsContext.of(foreign)), "does not trust its authority");
     assertNull(port.accepted.poll());
+  }
+
+  @Test
+  void shouldTellACallerThatItsCertificateIsRevoked() throws Exception {
+    client = authority.context(Role.CLIENT, "app");
+    final TlsContext node = authority.context(Role.MEMBER, "a:1");
+    node.revocations().follow(() -> List.of(client.own().certificateId()));
+    port = new TestPort(1, node, ROOMY);
+    assertRefused(port.connect(SESSION, 0, client), "certificate: it is revoked");
+  }
+
+  @Test
+  void shouldSuggestACertificateToACallerThatAlsoLacksTheClusterId() throws Exception {
+    listen(true);
+    assertRefused(port.own(SocketStream.connect(port.endpoint(), SESSION, 0, 1, null)), "if it uses TLS, give this side a certificate");
   }
 
   @Test
