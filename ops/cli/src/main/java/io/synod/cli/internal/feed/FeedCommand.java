@@ -1,5 +1,7 @@
 package io.synod.cli.internal.feed;
 
+import java.nio.file.Path;
+import io.synod.cli.internal.IdentityOption;
 import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.AdminOptions;
 import io.synod.cli.internal.ApplicationLoader;
@@ -80,14 +82,10 @@ public final class FeedCommand implements Callable<Integer> {
     }
   }
 
-  /** Asks the nodes for their application. Returns an empty name if none answers. */
+  /** Returns the application that the nodes or else the settings name, or an empty string. */
   private String applicationName() {
-    final AdminClient client = admin.client(cluster.config());
-    if (client.identity() != null) {
-      // A client's certificate does not open the admin API.
-      return SettingsSources.read(cluster.config()).parse(NodeSettings.APPLICATION_NAME);
-    }
     try {
+    final AdminClient client = admin.client(cluster.config());
       for (final Endpoint node : cluster.adminEndpoints()) {
         final String name = NodeStatus.of(client, node).settings().get("application.name");
         if (name != null) {
@@ -95,9 +93,11 @@ public final class FeedCommand implements Callable<Integer> {
         }
       }
     } catch (final InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-    return "";
+      Thread.currentThread().interrupt(); } catch (final UserException ignored) {
+ // The admin API is disabled, or it is not open to a client's certificate.
+ }
+ final Path config = cluster.config() == null ? IdentityOption.settingsOf(spec) : cluster.config();
+ return SettingsSources.read(config).parse(NodeSettings.APPLICATION_NAME);
   }
 
   private int follow(final ClientContext context, final ApplicationLoader loader)
