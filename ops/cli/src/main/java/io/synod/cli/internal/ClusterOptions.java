@@ -71,8 +71,8 @@ public final class ClusterOptions {
     if (source == null && !hasSettings()) {
       throw new ParameterException(
           spec.commandLine(),
-          "specify the cluster with --nodes=HOST:PORT[,HOST:PORT...], --identity=DIR or CONFIG, the"
-              + " settings file of one of its nodes");
+          "specify the cluster with --nodes=HOST:PORT[,HOST:PORT...], with an --identity that has a "
+ + IdentityOption.SETTINGS_FILE + ", or with CONFIG, the settings file of one of its nodes");
     }
     if (hasSettings()) {
       return configuredEndpoints();

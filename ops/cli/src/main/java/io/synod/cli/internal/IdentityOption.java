@@ -1,6 +1,7 @@
 package io.synod.cli.internal;
 
 import io.synod.client.ClientContext;
+import io.synod.client.internal.tls.Identity;
 import io.synod.client.internal.tls.TlsContext;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
@@ -26,9 +27,36 @@ public final class IdentityOption {
               + " SYNOD_IDENTITY). It also names the cluster if nothing else does.")
   private Path directory;
 
-  /** A variable that is set but empty arrives as the empty path. */
   private Path directory() {
-    return directory == null || directory.toString().isEmpty() ? null : directory;
+    return checked(directory);
+  }
+
+  /** A variable that is set but empty arrives as the empty path. */
+  private static Path checked(final Path given) {
+    if (given == null || given.toString().isEmpty()) {
+      return null;
+    }
+    if (Files.isRegularFile(given) || Files.notExists(given.resolve(TlsContext.CERTIFICATE_FILE))) {
+      throw new UserException(
+          NAME + "=" + given + " is not a directory with a tls.crt: name that of one party, such as operator or client-app inside the directory that synod init has created");
+    }
+    return given;
+  }
+
+  /**
+   * Throws a {@link UserException} if the nodes would refuse a certificate for an admin command.
+   *
+   * @param tls may be null.
+   * @param hasToken a token gives access whatever the certificate's role is.
+   */
+  public static void checkAdmin(final TlsContext tls, final boolean hasToken) {
+    if (tls != null && !tls.refusal().isEmpty()) {
+      throw new UserException(tls.refusal());
+    }
+    if (tls != null && !hasToken && tls.own().role() == Identity.Role.CLIENT) {
+      throw new UserException(
+          "a client's certificate does not allow this command: name an operator's directory with " + NAME);
+    }
   }
 
   /** Gives a client the certificate in {@link #directory(Path)}, if there is one. */
@@ -71,8 +99,8 @@ public final class IdentityOption {
    */
   public static Path settingsOf(final CommandSpec command) {
     final OptionSpec option = command == null ? null : command.findOption(NAME);
-    final Path given = option == null ? null : option.getValue();
-    if (given == null || given.toString().isEmpty() || SettingsSources.isClusterInEnvironment()) {
+    final Path given = option == null ? null : checked(option.getValue());
+    if (given == null || SettingsSources.isClusterInEnvironment()) {
       return null;
     }
     return Files.exists(given.resolve(SETTINGS_FILE)) ? given.resolve(SETTINGS_FILE) : null;

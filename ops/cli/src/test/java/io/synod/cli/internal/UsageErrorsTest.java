@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.util.List;
+import io.synod.client.internal.tls.Identity;
+import io.synod.client.internal.tls.TestAuthority;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -82,6 +85,21 @@ class UsageErrorsTest {
     final CommandRun run = CommandRun.of((command + " --help").split(" ", -1));
     assertEquals(0, run.exitCode());
     assertTrue(run.out().contains("Usage: synod " + command), run.out());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"status", "feed", "bootstrap", "members list", "status --nodes=a:1"})
+  void shouldNameAnIdentityThatIsNoPartysDirectory(final String command) throws IOException {
+    final Path file = Files.createFile(directory.resolve("file"));
+    for (final Path slip : List.of(directory, file, directory.resolve("none"))) {
+      oneLine(slip + " is not a directory with a tls.crt", (command + " --identity=" + slip).split(" ", -1));
+    }
+  }
+
+  @Test
+  void shouldRefuseAClientsIdentityBeforeItCallsANode() {
+    final Path client = new TestAuthority(directory, 7).issue(Identity.Role.CLIENT, "app");
+    oneLine("name an operator's directory", "members", "remove", "3", "--nodes=a:1", "--identity=" + client);
   }
 
   @Test

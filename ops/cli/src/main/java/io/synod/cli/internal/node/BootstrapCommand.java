@@ -40,19 +40,19 @@ public final class BootstrapCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     final NodeConfig config = SupervisedSettings.ofFirstMember(identity.secure(settings.builder()));
-    final ClusterBootstrap bootstrap = new ClusterBootstrap(config);
+    IdentityOption.checkAdmin(config.tls(), false);
+final ClusterBootstrap bootstrap = new ClusterBootstrap(config);
     final long startNs = System.nanoTime();
     long reports = 0;
     for (String obstacle = step(bootstrap); !obstacle.isEmpty(); obstacle = step(bootstrap)) {
       final Duration waited = Duration.ofNanos(System.nanoTime() - startNs);
       if (waited.compareTo(timeout) >= 0) {
         throw new UserException(
-            "gave up after --timeout, because "
+            "gave up after --timeout: " + obstacle
                 + (bootstrap.hasOrdered()
-                    ? "not all members have started; see their logs: "
-                    : "not all members wait in synod node --supervised, without data and with the"
-                        + " same settings: ")
-                + obstacle);
+                    ? ". Not all members have started; see their logs"
+                    : ". All members must wait in synod node --supervised, without data and with the"
+                        + " same settings"));
       }
       if (waited.dividedBy(REPORT_INTERVAL) > reports) {
         reports = waited.dividedBy(REPORT_INTERVAL);

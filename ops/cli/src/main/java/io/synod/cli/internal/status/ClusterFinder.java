@@ -33,6 +33,7 @@ public final class ClusterFinder {
   private final List<ClusterView> views = new ArrayList<>();
   private final Map<Endpoint, String> problems = new LinkedHashMap<>();
   private ClusterView first;
+ private boolean isRefused;
 
   public ClusterFinder(final AdminClient client, final List<Endpoint> seeds) {
     this.client = client;
@@ -118,7 +119,7 @@ public final class ClusterFinder {
    */
   public ClusterView find() throws InterruptedException {
     if (!refresh()) {
-      throw new UserException(describeProblems() + ": name a running member with --nodes");
+      throw new UserException(describeProblems() + (isRefused ? "" : ": name a running member with --nodes"));
     }
     return newest();
   }
@@ -166,7 +167,8 @@ public final class ClusterFinder {
         problems.entrySet().stream()
             .map(each -> each.getKey() + ": " + each.getValue())
             .collect(Collectors.joining(", ", " (", ")"));
-    return (ofCluster().isEmpty() ? "no node answers" : "no node that answers is the leader")
+    final String none = isRefused ? "the request has failed at every node" : "no node answers";
+ return (ofCluster().isEmpty() ? none : "no node that answers is the leader")
         + (problems.isEmpty() ? "" : silent);
   }
 
@@ -178,6 +180,7 @@ public final class ClusterFinder {
   private void askAll() throws InterruptedException {
     views.clear();
     problems.clear();
+ isRefused = false;
     final Set<Endpoint> asked = new LinkedHashSet<>();
     while (!asked.containsAll(known)) {
       ask(known.stream().filter(asked::add).toList());
@@ -206,6 +209,7 @@ public final class ClusterFinder {
         views.add(request.getValue().get());
         first = first == null ? views.get(0) : first;
       } catch (final ExecutionException e) {
+ isRefused |= e.getCause() instanceof IOException cause && !NodeStatus.isDown(cause);
         problems.put(
             request.getKey(),
             e.getCause() instanceof IOException cause

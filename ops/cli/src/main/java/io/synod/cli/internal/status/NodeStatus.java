@@ -74,10 +74,7 @@ public record NodeStatus(
           answer.get("notReadyReason").getAsString(),
           false);
     } catch (final IOException e) {
-      final String problem = AdminClient.describe(e);
-      final boolean isDown =
-          problem.equals("down") || problem.contains(WAITING) || e instanceof HttpTimeoutException;
-      return unavailable(endpoint, problem, !isDown);
+      return unavailable(endpoint, AdminClient.describe(e), !isDown(e));
     } catch (final RuntimeException e) {
       return unavailable(endpoint, "is not a Synod node", true);
     }
@@ -169,6 +166,12 @@ public record NodeStatus(
         metric(Metric.IS_LEADER) == 1,
         metric(Metric.BALLOT),
         isCurrent());
+  }
+
+  /** Returns true if a request has failed because no node runs there, and not by a refusal. */
+  static boolean isDown(final IOException error) {
+    final String problem = AdminClient.describe(error);
+    return problem.equals("down") || problem.contains(WAITING) || error instanceof HttpTimeoutException;
   }
 
   private static NodeStatus unavailable(

@@ -88,6 +88,9 @@ class SecureClusterTest {
                 + root
                 + " --config="
                 + host("node-1").resolve("node.properties")));
+    final String refusal = synod(1, "members list --nodes=" + cluster.endpoint(1));
+    assertContains("only with TLS", refusal);
+    assertFalse(refusal.contains("no node answers") || refusal.contains("--nodes"), refusal);
     assertContains("node 2 uses one of these", cert(1, "revoke node-2"));
     assertContains("this command uses one of these", cert(1, "revoke operator"));
 

@@ -81,7 +81,7 @@ class SupervisedNodeTest {
     assertFalse(Files.exists(data(1)));
     Files.writeString(Path.of(settings(3)), third);
     start(3);
-    assertRun(1, "that of client ann", "bootstrap", client, "--timeout=1s");
+    assertRun(1, "name an operator's directory", "bootstrap", client);
     assertRun(0, "created cluster 7", "bootstrap", operator);
     assertRun(0, "caught up", "members", "wait", operator);
 
@@ -89,7 +89,7 @@ class SupervisedNodeTest {
     stopAll();
     IoUtil.delete(data(3).toFile(), false);
     start(3);
-    assertRun(1, "not all members wait", "bootstrap", settings(3), "--timeout=1s");
+    assertRun(1, "All members must wait", "bootstrap", settings(3), "--timeout=1s");
     stop(3);
     start(1, 2, 3);
     assertRun(0, "nothing was changed", "bootstrap", settings(3));
