@@ -10,6 +10,12 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.exceptions.RegistrationException;
 import io.synod.client.SynodClient;
+import io.synod.client.internal.core.SessionToken;
+import io.synod.client.internal.net.SocketStream;
+import io.synod.client.internal.protocol.Endpoint;
+import io.synod.client.internal.protocol.Service;
+import io.synod.client.internal.tls.Identity.Role;
+import io.synod.client.internal.tls.TlsContext;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.transport.DriverGuard;
 import io.synod.server.internal.transport.DriverTuning;
@@ -55,6 +61,11 @@ class HostResourcesTest {
   }
 
   @Test
+  void shouldAdmitAnotherPrincipalDuringAFloodWithFewDescriptors() throws Exception {
+    runChild(List.of(), "ulimit -n 1024", "flood");
+  }
+
+  @Test
   void shouldNotBlameSpaceForADeletedAeronDirectory() {
     try (MediaDriver driver = launch(directory);
         Aeron aeron = connect(driver)) {
@@ -68,6 +79,8 @@ class HostResourcesTest {
   public static void main(final String[] args) throws IOException {
     if (args[0].equals("memory")) {
       exhaustSharedMemory(Path.of(args[1]));
+    } else if (args[0].equals("flood")) {
+      flood(Path.of(args[1]));
     } else {
       exhaustDescriptors(Path.of(args[1]));
     }
@@ -103,6 +116,41 @@ class HostResourcesTest {
         Aeron aeron = connect(driver)) {
       assertRefused("allow this process 192 Aeron streams; raise ulimit -n", aeron);
       Files.readAllLines(Path.of("/proc/self/limits"));
+    }
+  }
+
+  /** The port has room for 192 connections. One principal asks for more, of every kind. */
+  private static void flood(final Path directory) {
+    try (TestCluster cluster =
+        new TestCluster(
+            directory,
+            BASE_PORT,
+            node -> node.sessionTimeoutMs(600_000).set("session.limit.per.principal", 256),
+            "server")) {
+      cluster.useTls();
+      cluster.start(1, true, new EchoMachine());
+      cluster.awaitLeader();
+      final TlsContext eve = TlsContext.of(cluster.certificate(Role.CLIENT, "eve"));
+      final List<Object> held = new ArrayList<>();
+      for (int i = 1; i <= 200; i++) {
+        final RawClient session = new RawClient(cluster, 1, eve);
+        held.add(session);
+        session.authenticate();
+        session.connect(new SessionToken(cluster.clusterId(), i, i, 0, 0), 1);
+        session.isTolerated();
+      }
+      for (int i = 0; i < 100; i++) {
+        final SocketStream subscriber =
+            SocketStream.connect(
+                Endpoint.parse(cluster.endpoint(1)), Service.FEED, 0, cluster.clusterId(), eve);
+        held.add(subscriber);
+        cluster.await("a handshake", () -> subscriber.advance() || subscriber.failure() != null);
+      }
+
+      final SynodClient bob =
+          cluster.connect(cluster.clientContext(1).tls(cluster.certificate(Role.CLIENT, "bob")));
+      cluster.await("a session beside " + held.size() + " attempts", bob::isConnected);
+      assertEquals(0, cluster.metric(1, Metric.CONNECTIONS_REFUSED));
     }
   }
 

@@ -56,9 +56,13 @@ public final class RawClient implements AutoCloseable {
 
   static RawClient authenticated(final TestCluster cluster, final int id, final TlsContext tls) {
     final RawClient client = new RawClient(cluster, id, tls);
-    client.publisher.authenticate(client.channel, new byte[0]);
+    client.authenticate();
     client.take(ClusterDecoder.TEMPLATE_ID);
     return client;
+  }
+
+  void authenticate() {
+    publisher.authenticate(channel, new byte[0]);
   }
 
   /** Asks for admission. */

@@ -33,8 +33,8 @@ final class TlsChannel {
   private static final int CONTROL_BURST = 16;
 
   /**
-   * A node expects one key update in a record, with a little padding. The JDK performs all that a
-   * record holds in one call, and a record's type is not known before that call.
+   * A node expects one key update in a record, with a little padding. The JDK parses all that a
+   * record holds before {@link KeyUpdateLimit} can stop it, so a peer must not repeat a long one.
    */
   private static final int MAX_CONTROL_LENGTH = 512;
 
@@ -184,7 +184,7 @@ final class TlsChannel {
   }
 
   private int unwrap(final ByteBuffer in, final ByteBuffer target) throws SSLException {
-    final SSLEngineResult result = engine.unwrap(in, target);
+    final SSLEngineResult result = KeyUpdateLimit.unwrap(engine, in, target);
     if (result.bytesConsumed() == 0 && result.getHandshakeStatus() != NEED_WRAP) {
       throw new SSLException("cannot read a record: " + result.getStatus());
     }

@@ -4,10 +4,10 @@ import io.synod.client.internal.net.SocketStream;
 import io.synod.client.internal.tls.Identity;
 import io.synod.server.internal.control.ControlMessage.Link;
 import io.synod.server.internal.control.ControlMessage.Refusal;
+import io.synod.server.internal.runtime.FairShare;
 import io.synod.server.internal.runtime.ThreadWorker;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
-import java.util.Queue;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -16,7 +16,7 @@ import java.util.concurrent.locks.LockSupport;
  * other. The connections are few and short, so the thread polls them while there are any.
  */
 public final class ControlServer implements AutoCloseable {
-  /** If more callers wait, one is dropped. A correct caller is served within a round trip. */
+  /** If more callers wait, the party with the most loses its oldest call. */
   static final int MAX_CALLERS = 64;
 
   private static final long TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(ControlClient.TIMEOUT_MS);
@@ -44,6 +44,10 @@ public final class ControlServer implements AutoCloseable {
     ControlMessage answer;
     ByteBuffer unsent;
 
+    // The server's lock guards these two fields.
+    boolean isBeingServed;
+    boolean isDropped;
+
     Call(final SocketStream stream) {
       this.stream = stream;
     }
@@ -53,7 +57,7 @@ public final class ControlServer implements AutoCloseable {
   private final ThreadWorker worker = new ThreadWorker("synod-control");
 
   /** Guarded by this server's lock, which the handler is never called with. */
-  private final Queue<Call> calls = new ArrayDeque<>();
+  private final FairShare<Call> calls = new FairShare<>();
 
   private volatile boolean isClosed;
 
@@ -69,10 +73,15 @@ public final class ControlServer implements AutoCloseable {
       stream.close();
       return;
     }
-    if (calls.size() >= MAX_CALLERS) {
-      calls.remove().stream.close();
+    calls.put(new Call(stream), partyOf(stream), 1);
+    if (calls.total() > MAX_CALLERS) {
+      final Call victim = calls.victim();
+      calls.remove(victim);
+      victim.isDropped = true;
+      if (!victim.isBeingServed) {
+        victim.stream.close();
+      }
     }
-    calls.add(new Call(stream));
     worker.wake();
   }
 
@@ -82,21 +91,31 @@ public final class ControlServer implements AutoCloseable {
     worker.wake();
     worker.join();
     synchronized (this) {
-      calls.forEach(call -> call.stream.close());
-      calls.clear();
+      for (final Call call : calls.items()) {
+        calls.remove(call);
+        call.stream.close();
+      }
     }
+  }
+
+  /** Clients will only be refused, so all of them are one party. */
+  private static Object partyOf(final SocketStream stream) {
+    final Identity peer = stream.peer();
+    if (peer == null) {
+      return FairShare.partyOf(stream.channel().socket().getInetAddress());
+    }
+    return peer.role() == Identity.Role.CLIENT ? peer.role() : peer.uri();
   }
 
   private void run() {
     while (!isClosed) {
-      for (int count = waiting(); count > 0; count--) {
-        final Call call = next();
-        if (!serve(call)) {
-          putBack(call);
+      for (final Call call : waiting()) {
+        if (begin(call)) {
+          end(call, serveOrClose(call));
         }
       }
       // A handler that has waited for a lock may have consumed the wake-up of close().
-      if (waiting() == 0 && !isClosed) {
+      if (waiting().isEmpty() && !isClosed) {
         worker.idle();
       } else {
         LockSupport.parkNanos(POLL_INTERVAL_NS);
@@ -104,16 +123,35 @@ public final class ControlServer implements AutoCloseable {
     }
   }
 
-  private synchronized int waiting() {
-    return calls.size();
+  private synchronized List<Call> waiting() {
+    return calls.items();
   }
 
-  private synchronized Call next() {
-    return calls.remove();
+  private synchronized boolean begin(final Call call) {
+    call.isBeingServed = true;
+    return !call.isDropped;
   }
 
-  private synchronized void putBack(final Call call) {
-    calls.add(call);
+  private synchronized void end(final Call call, final boolean hasEnded) {
+    call.isBeingServed = false;
+    if (hasEnded) {
+      calls.remove(call);
+    } else if (call.isDropped) {
+      call.stream.close();
+    }
+  }
+
+  /** No failure of one call may end the thread. */
+  private boolean serveOrClose(final Call call) {
+    try {
+      return serve(call);
+    } catch (final RuntimeException | Error e) {
+      call.stream.close();
+      Thread.currentThread()
+          .getUncaughtExceptionHandler()
+          .uncaughtException(Thread.currentThread(), e);
+      return true;
+    }
   }
 
   /** Advances a call, and returns true if it has ended. */

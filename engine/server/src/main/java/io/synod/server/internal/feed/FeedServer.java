@@ -80,8 +80,7 @@ final class FeedServer extends SelectorLoop {
     super("synod-feed-server", listener::isIsolated, log);
     this.listener = listener;
     this.admission = admission;
-    // Subscribers must not take the descriptors that sessions need.
-    this.limit = Math.min(limit, listener.limits().connections() / 2);
+    this.limit = limit;
     this.order = order;
     this.members = members;
     this.log = log;

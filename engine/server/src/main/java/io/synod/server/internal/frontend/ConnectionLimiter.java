@@ -47,8 +47,7 @@ final class ConnectionLimiter {
           connection,
           "this principal has too many connections for session.limit.per.principal="
               + settings.sessionLimitPerPrincipal());
-    } else if (connections.all().size()
-        > ConnectionLimits.maxConnections(settings.sessionLimit())) {
+    } else if (connections.all().size() > settings.maxConnections()) {
       ClientConnection weakest = connection;
       for (int i = 0; i < connections.all().size(); i++) {
         final ClientConnection other = connections.all().get(i);
@@ -149,7 +148,13 @@ final class ConnectionLimiter {
 
   private void refuse(final ClientConnection connection, final String reason) {
     counts.overLimit++;
-    control.reject(connection, RejectCode.LIMIT, reason + "; close some, or raise the limit");
+    control.reject(
+        connection,
+        RejectCode.LIMIT,
+        reason
+            + (settings.maxConnections() < ConnectionLimits.maxConnections(settings.sessionLimit())
+                ? "; close some, or raise the node's limit on open files (ulimit -n)"
+                : "; close some, or raise the limit"));
     connection.channel.flush();
     connections.close(connection);
   }

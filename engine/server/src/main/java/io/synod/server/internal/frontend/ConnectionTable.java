@@ -129,10 +129,9 @@ final class ConnectionTable {
 
   /** Returns true if the principal of a connection has more connections than it may. */
   boolean isOverPrincipalLimit(final ClientConnection connection) {
-    final int limit = settings.sessionLimitPerPrincipal();
-    return limit > 0
+    return settings.sessionLimitPerPrincipal() > 0
         && connection.quota != strangers
-        && connection.quota.connections > ConnectionLimits.maxConnections(limit);
+        && connection.quota.connections > settings.maxConnectionsPerPrincipal();
   }
 
   void transition(final ClientConnection connection, final State next) {

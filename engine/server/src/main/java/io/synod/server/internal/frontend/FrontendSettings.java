@@ -15,6 +15,7 @@ import java.util.function.Function;
  * @param members the members of the latest configuration at the start.
  * @param endpoints gives the endpoint at which clients reach a member.
  * @param authoriser null if every client may do everything.
+ * @param maxConnections is less than the session limit calls for if descriptors are scarce.
  * @param sessionWindow the maximum number of commands that one client may have in flight.
  * @param rateLimit the requests per second of all clients together, or 0 for no limit.
  * @param rateLimitPerPrincipal the requests per second of one principal, or 0 for no limit.
@@ -30,6 +31,7 @@ public record FrontendSettings(
     int maxReplyLength,
     int replyBufferLength,
     long replyCacheBytes,
+    int maxConnections,
     int sessionLimit,
     int sessionLimitPerPrincipal,
     int sessionWindow,
@@ -39,5 +41,14 @@ public record FrontendSettings(
     long electionTimeoutMs) {
   public int nodeId() {
     return self.id();
+  }
+
+  /** Returns the connections that one principal may have, if it has a limit on sessions. */
+  int maxConnectionsPerPrincipal() {
+    final long wanted = ConnectionLimits.maxConnections(sessionLimitPerPrincipal);
+    final long share = wanted * maxConnections / ConnectionLimits.maxConnections(sessionLimit);
+    return (int)
+        Math.min(
+            wanted, Math.max(share, maxConnections / ConnectionLimits.PRINCIPAL_SHARE_DIVISOR));
   }
 }

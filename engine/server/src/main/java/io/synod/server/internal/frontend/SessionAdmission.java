@@ -178,7 +178,7 @@ final class SessionAdmission implements SessionListener {
           "the node is a witness and has no state to read; connect to a server or an observer");
     } else if (isCatchingUp) {
       control.reject(connection, RejectCode.UNAVAILABLE, "the node has joined and is catching up");
-    } else if (readers >= ConnectionLimits.maxConnections(settings.sessionLimit()) / 2) {
+    } else if (readers >= settings.maxConnections() / 2) {
       control.reject(
           connection,
           RejectCode.LIMIT,

@@ -168,7 +168,10 @@ public final class NodeAgent implements Agent {
       tcpClients = new TcpClients(feed.admission()::refusal);
       group =
           new ReplicaGroup(
-              PackageSettings.group(config, transport.wireConfig()),
+              PackageSettings.group(
+                  config,
+                  transport.wireConfig(),
+                  NodeListener.clientRoom(config, listener.limits())),
               stateMachine,
               environment(snapshots));
 

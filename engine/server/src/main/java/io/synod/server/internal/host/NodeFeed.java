@@ -42,7 +42,12 @@ public final class NodeFeed implements AutoCloseable {
         new FeedAdmission(config.authenticator(), config.authoriser(), this::isAccepted, log);
     feed =
         config.hasFeed()
-            ? new EventFeed(settings(config), listener, admission, isLeader, log)
+            ? new EventFeed(
+                settings(config, NodeListener.feedRoom(config, listener.limits())),
+                listener,
+                admission,
+                isLeader,
+                log)
             : null;
     if (feed == null) {
       listener.decline(Service.FEED);
@@ -95,7 +100,7 @@ public final class NodeFeed implements AutoCloseable {
                 .anyMatch(member -> MemberService.names(peer, member, config)));
   }
 
-  private static FeedSettings settings(final NodeConfig config) {
+  private static FeedSettings settings(final NodeConfig config, final int connections) {
     return new FeedSettings(
         config.clusterId(),
         config.dataDirectory().resolve(EventFeed.DIRECTORY),
@@ -104,7 +109,7 @@ public final class NodeFeed implements AutoCloseable {
         config.maxReplyLength(),
         config.feedChannel().equals(NodeSettings.OFF) ? "" : config.feedChannel(),
         Path.of(config.feedAeronDirectory()),
-        config.get(NodeSettings.FEED_CONNECTION_LIMIT).intValue(),
+        connections,
         members(config, config.latestConfiguration()));
   }
 

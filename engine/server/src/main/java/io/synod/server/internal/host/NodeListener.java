@@ -23,6 +23,12 @@ final class NodeListener {
   /** A subscriber of the feed sends a keep-alive only once a second. */
   private static final long MIN_SILENCE_MS = 3_000;
 
+  /** The connections that have been accepted, but not yet judged by their service. */
+  private static final int MAX_ARRIVING = 64;
+
+  /** The other members need this many connections to fetch events. */
+  private static final int MIN_SUBSCRIBERS = 8;
+
   private NodeListener() {}
 
   /**
@@ -32,19 +38,17 @@ final class NodeListener {
    */
   static Listener open(final NodeConfig config, final ErrorLog log) {
     checkCertificate(config);
-    final int subscribers =
-        config.feedMaxBytes() > 0 ? config.get(NodeSettings.FEED_CONNECTION_LIMIT).intValue() : 0;
-    // The frontend must reach its limit first, because only it can make room for another principal.
+    final int subscribers = subscribers(config);
     final int clients =
         ConnectionLimits.maxConnections(config.sessionLimit()) + config.sessionLimit();
-    final int wanted = Math.max(clients, subscribers) + subscribers + 64;
+    final int wanted = Math.max(clients, subscribers) + subscribers + MAX_ARRIVING;
     final ListenerLimits limits =
         ListenerLimits.of(
             wanted, Math.max(MIN_SILENCE_MS, config.get(NodeSettings.SESSION_TIMEOUT_MS)));
-    if (limits.connections() < config.sessionLimit()) {
+    if (clientRoom(config, limits) < config.sessionLimit()) {
       log.onWarning(
           "can serve only "
-              + limits.connections()
+              + clientRoom(config, limits)
               + " clients although session.limit="
               + config.sessionLimit()
               + ": raise the limit on open files (ulimit -n)");
@@ -56,6 +60,31 @@ final class NodeListener {
     } catch (final IOException e) {
       throw EndpointCheck.cannotListen(config, "TCP", config.bindAddress(), e);
     }
+  }
+
+  /** Returns the feed's limit on connections. If descriptors are scarce, it gets at most half. */
+  static int feedRoom(final NodeConfig config, final ListenerLimits limits) {
+    final long wanted = subscribers(config);
+    final long share =
+        wanted * room(limits) / (wanted + ConnectionLimits.maxConnections(config.sessionLimit()));
+    return (int)
+        Math.min(wanted, Math.max(MIN_SUBSCRIBERS, Math.min(share, limits.connections() / 2)));
+  }
+
+  /** Returns the number of connections that the port has left for the frontend. */
+  static int clientRoom(final NodeConfig config, final ListenerLimits limits) {
+    return room(limits) - feedRoom(config, limits);
+  }
+
+  /** The services must be full before the port, because only they can make room for a principal. */
+  private static int room(final ListenerLimits limits) {
+    return limits.connections() - Math.min(MAX_ARRIVING, limits.connections() / 8);
+  }
+
+  private static int subscribers(final NodeConfig config) {
+    return config.feedMaxBytes() > 0
+        ? config.get(NodeSettings.FEED_CONNECTION_LIMIT).intValue()
+        : 0;
   }
 
   /**

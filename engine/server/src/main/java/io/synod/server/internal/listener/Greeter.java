@@ -280,8 +280,9 @@ final class Greeter extends SelectorLoop {
   }
 
   private boolean isFull(final Service service) {
-    final int room = service == Service.MEMBER ? ListenerLimits.MEMBER_ROOM : 0;
-    return port.served.get() >= port.limits.connections() + room;
+    return service == Service.MEMBER
+        ? port.servedMembers.get() >= ListenerLimits.MEMBER_ROOM
+        : port.served.get() >= port.limits.connections();
   }
 
   private void handshake(final Caller caller) {
@@ -304,7 +305,7 @@ final class Greeter extends SelectorLoop {
       return;
     }
     forget(caller);
-    caller.ticket.count();
+    caller.ticket.count(caller.party.service());
     try {
       handler.accept(caller.stream);
     } catch (final RuntimeException e) {

@@ -112,7 +112,7 @@ public final class Listener implements AutoCloseable {
 
   /** Returns the number of connections that the services hold. */
   public int connections() {
-    return port.served.get();
+    return port.served.get() + port.servedMembers.get();
   }
 
   /** Returns what an operator should know about the TLS files, or an empty string. */

@@ -1,5 +1,6 @@
 package io.synod.server.internal.listener;
 
+import io.synod.client.internal.net.KeyUpdateLimit;
 import io.synod.client.internal.net.SocketStream;
 import io.synod.client.internal.protocol.Greeting;
 import io.synod.client.internal.protocol.Service;
@@ -30,7 +31,11 @@ final class Port {
   final ErrorLog log;
   final Map<Service, Consumer<SocketStream>> handlers = new ConcurrentHashMap<>();
   final Set<Service> declined = ConcurrentHashMap.newKeySet();
+
+  /** The connections that sessions and subscribers hold. */
   final AtomicInteger served = new AtomicInteger();
+
+  final AtomicInteger servedMembers = new AtomicInteger();
   final AtomicLong refused = new AtomicLong();
   final Ticket uncounted = new Ticket();
 
@@ -42,11 +47,11 @@ final class Port {
 
   /** Ties one stream to the port, which counts it from {@link #count} until it is closed. */
   final class Ticket implements SocketStream.Owner {
-    private boolean isCounted;
+    private AtomicInteger counter;
 
-    void count() {
-      isCounted = true;
-      served.incrementAndGet();
+    void count(final Service service) {
+      counter = service == Service.MEMBER ? servedMembers : served;
+      counter.incrementAndGet();
     }
 
     @Override
@@ -64,8 +69,8 @@ final class Port {
 
     @Override
     public void release(final SocketChannel channel) {
-      if (isCounted) {
-        served.decrementAndGet();
+      if (counter != null) {
+        counter.decrementAndGet();
       }
       close(channel);
     }
@@ -73,6 +78,9 @@ final class Port {
 
   Port(final TlsContext tls, final ListenerLimits limits, final int adminPort, final ErrorLog log) {
     this.tls = tls;
+    if (tls != null) {
+      KeyUpdateLimit.install();
+    }
     certificates = tls == null ? null : new CertificateWatch(tls, log);
     this.limits = limits;
     this.adminPort = adminPort;

@@ -12,6 +12,7 @@ import io.synod.server.internal.config.Profile;
 import io.synod.server.internal.datadir.Enrollment;
 import io.synod.server.internal.datadir.Host;
 import io.synod.server.internal.datadir.StoredMembership;
+import io.synod.server.internal.frontend.ConnectionLimits;
 import io.synod.server.internal.frontend.FrontendSettings;
 import io.synod.server.internal.group.GroupConfig;
 import io.synod.server.internal.health.HealthSettings;
@@ -86,14 +87,17 @@ public final class PackageSettings {
             : TransportSettings.Limits.DEFAULT);
   }
 
-  public static GroupConfig group(final NodeConfig config, final WireConfig wire) {
+  /** Returns the settings of a group whose port has room for a number of clients' connections. */
+  public static GroupConfig group(
+      final NodeConfig config, final WireConfig wire, final int clientRoom) {
     return group(
         config,
         config.replicaSettings(),
         snapshots(config),
         wire,
         config.batchLength(),
-        SESSION_WINDOW);
+        SESSION_WINDOW,
+        clientRoom);
   }
 
   /** Returns the settings of a group with values that no setting offers, such as tiny batches. */
@@ -103,9 +107,10 @@ public final class PackageSettings {
       final SnapshotSettings snapshots,
       final WireConfig wire,
       final int batchLength,
-      final int sessionWindow) {
+      final int sessionWindow,
+      final int clientRoom) {
     return new GroupConfig(
-        frontend(config, sessionWindow),
+        frontend(config, sessionWindow, clientRoom),
         replica,
         snapshots,
         wire,
@@ -120,10 +125,11 @@ public final class PackageSettings {
   }
 
   public static FrontendSettings frontend(final NodeConfig config) {
-    return frontend(config, SESSION_WINDOW);
+    return frontend(config, SESSION_WINDOW, Integer.MAX_VALUE);
   }
 
-  private static FrontendSettings frontend(final NodeConfig config, final int sessionWindow) {
+  private static FrontendSettings frontend(
+      final NodeConfig config, final int sessionWindow, final int clientRoom) {
     return new FrontendSettings(
         config.self().member(),
         config.latestConfiguration().members(),
@@ -135,6 +141,7 @@ public final class PackageSettings {
         config.maxReplyLength(),
         config.replyBufferLength(),
         config.replyCacheBytes(),
+        Math.min(clientRoom, ConnectionLimits.maxConnections(config.sessionLimit())),
         config.sessionLimit(),
         config.get(NodeSettings.SESSION_LIMIT_PER_PRINCIPAL).intValue(),
         sessionWindow,

@@ -138,7 +138,8 @@ final class ControlConnection implements AutoCloseable {
 
   /** Parks the socket of a call that has been answered, and closes that of the previous call. */
   void keep(final SocketStream stream) {
-    final ParkedSocket next = new ParkedSocket(stream, "synod-parked-" + peer.id());
+    final ParkedSocket next =
+        new ParkedSocket(stream, new ThreadWorker("synod-parked-" + peer.id()));
     final ParkedSocket unused;
     synchronized (this) {
       unused = isClosed ? next : parked;

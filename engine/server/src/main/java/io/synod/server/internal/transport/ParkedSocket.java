@@ -1,7 +1,7 @@
 package io.synod.server.internal.transport;
 
 import io.synod.client.internal.net.SocketStream;
-import io.synod.server.internal.runtime.ThreadWorker;
+import io.synod.server.internal.runtime.Worker;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.CloseHelper;
@@ -12,7 +12,8 @@ import org.agrona.CloseHelper;
  * <p>Linux frees the memory of a dead process before it closes the process's files, which takes
  * tens of milliseconds for a JVM. Only the last thread to exit does that work. The socket therefore
  * moves to a thread that has a file descriptor table of its own, which the kernel closes as soon as
- * that thread exits. Without {@code close_range} (Linux 5.9), the socket stays in the shared table.
+ * that thread exits. Without {@code close_range} (Linux 5.9) or a thread, the socket stays in the
+ * shared table.
  */
 final class ParkedSocket implements AutoCloseable {
   private static final long SYS_CLOSE_RANGE = 436;
@@ -23,23 +24,27 @@ final class ParkedSocket implements AutoCloseable {
   private static final int MAX_POLLS = 1000;
 
   private final SocketStream stream;
-  private final ThreadWorker owner;
+  private final Worker owner;
   private final int descriptor;
   private volatile boolean hasOwnTable;
   private volatile boolean isStarted;
   private volatile boolean isClosed;
 
-  /** Takes over a stream whose selection keys have been cancelled. */
-  ParkedSocket(final SocketStream stream, final String threadName) {
+  /** Takes over a stream whose selection keys have been cancelled, and starts its owner. */
+  ParkedSocket(final SocketStream stream, final Worker owner) {
     this.stream = stream;
-    owner = new ThreadWorker(threadName);
+    this.owner = owner;
     descriptor = SystemCalls.descriptorOf(stream.channel());
     if (descriptor == SystemCalls.NO_DESCRIPTOR || !awaitDeregistration()) {
       return;
     }
     // An empty range closes nothing. The call loads the classes that the owner will need.
     closeRange(1, 0, 0);
-    owner.start(this::own);
+    try {
+      owner.start(this::own);
+    } catch (final OutOfMemoryError noThread) {
+      return;
+    }
     while (!isStarted) {
       LockSupport.parkNanos(POLL_NS);
     }

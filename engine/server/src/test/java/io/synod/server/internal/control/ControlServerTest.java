@@ -3,28 +3,40 @@ package io.synod.server.internal.control;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.internal.net.BlockingStream;
+import io.synod.client.internal.net.SocketStream;
 import io.synod.client.internal.protocol.ByteStream;
+import io.synod.client.internal.protocol.Greeting;
+import io.synod.client.internal.protocol.Service;
+import io.synod.client.internal.tls.Identity.Role;
+import io.synod.client.internal.tls.TestAuthority;
+import io.synod.client.internal.tls.TlsContext;
 import io.synod.server.internal.control.ControlMessage.Describe;
 import io.synod.server.internal.control.ControlMessage.Refusal;
 import io.synod.server.internal.control.ControlMessage.Unlisted;
+import io.synod.server.internal.listener.TestPort;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 class ControlServerTest {
@@ -49,6 +61,56 @@ class ControlServerTest {
     assertEquals(ANSWER, TestService.ask(service.endpoint(), null, Describe.ANONYMOUS));
     for (final BlockingStream stream : streams) {
       assertEquals(ByteStream.END, stream.poll(ByteBuffer.allocate(1), TIMEOUT_MS));
+    }
+  }
+
+  /** The calls reach the server together, so that slow handshakes cause no timeout. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldNotDropAMembersCallForSilentCallers(
+      final boolean hasTls, @TempDir final Path directory) throws Exception {
+    final TestAuthority authority = new TestAuthority(directory, 7);
+    final TlsContext member = hasTls ? authority.context(Role.MEMBER, "a:1") : null;
+    final TlsContext client = hasTls ? authority.context(Role.CLIENT, "eve") : null;
+    try (TestPort port = new TestPort(1, member, TestPort.ROOMY);
+        ControlServer server = new ControlServer((request, caller) -> ANSWER)) {
+      final BlockingStream honest = port.own(TestService.connect(port.endpoint(), member));
+      honest.awaitOpen(TIMEOUT_MS);
+      final List<SocketStream> calls = new ArrayList<>(List.of(port.take()));
+      for (int i = 0; i < ControlServer.MAX_CALLERS + 8; i++) {
+        if (hasTls) {
+          port.own(TestService.connect(port.endpoint(), client)).awaitOpen(TIMEOUT_MS);
+        } else {
+          port.socket(2)
+              .getOutputStream()
+              .write(Greeting.hello(Service.MEMBER, 0, 7).encode().array());
+        }
+        calls.add(port.take());
+      }
+
+      calls.forEach(server::accept);
+
+      assertTrue(port.listener.connections() <= ControlServer.MAX_CALLERS + 1);
+      assertEquals(ANSWER, ControlClient.exchange(honest, Describe.ANONYMOUS));
+    }
+  }
+
+  @Test
+  void shouldOutliveAnErrorInOneCall() throws IOException {
+    final AtomicBoolean hasFailed = new AtomicBoolean();
+    try (TestService faulty =
+        new TestService(
+            7,
+            null,
+            (request, caller) -> {
+              if (!hasFailed.getAndSet(true)) {
+                throw new OutOfMemoryError("expected by the test");
+              }
+              return ANSWER;
+            })) {
+      assertThrows(
+          IOException.class, () -> TestService.ask(faulty.endpoint(), null, Describe.ANONYMOUS));
+      assertEquals(ANSWER, TestService.ask(faulty.endpoint(), null, Describe.ANONYMOUS));
     }
   }
 

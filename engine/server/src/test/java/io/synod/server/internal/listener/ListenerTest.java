@@ -15,6 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
 import io.synod.client.internal.net.SocketStream;
 import io.synod.client.internal.protocol.Greeting;
 import io.synod.client.internal.protocol.Greeting.Status;
@@ -23,6 +24,7 @@ import io.synod.client.internal.tls.TestAuthority;
 import io.synod.client.internal.tls.TlsContext;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -149,7 +151,8 @@ class ListenerTest {
     assertFalse(surplus.isRefused());
     port.take();
     port.open(MEMBER, 0, null);
-    port.take().close();
+    port.take();
+    // The member's connection takes no room from clients either.
     first.close();
     port.open(SESSION, 0, null);
   }
@@ -243,7 +246,7 @@ class ListenerTest {
   }
 
   @Test
-  void shouldBanACertificateThatPacksKeyUpdatesIntoOneRecord() throws Exception {
+  void shouldInterruptAndBanACertificateThatPacksKeyUpdatesIntoOneRecord() throws Exception {
     runChild(PackedKeyUpdates.class);
   }
 
@@ -305,10 +308,15 @@ class ListenerTest {
           socket.startHandshake();
           final SocketStream served = port.take();
           send(socket, 3200, lastType);
+          final ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+          final long before = threads.getCurrentThreadAllocatedBytes();
           final long startNs = System.nanoTime();
           awaitFailure(served);
+          final long allocated = threads.getCurrentThreadAllocatedBytes() - before;
           System.out.println(
               "packed key updates took " + (System.nanoTime() - startNs) / 1_000_000 + " ms");
+          // Allocation measures the work, whatever the load. Each update takes several kilobytes.
+          assertTrue(allocated < 3200 * 1024, allocated + " bytes");
           port.awaitWarning("certificate of client attacker-" + lastType);
           assertTrue(awaitFailure(sibling).contains("banned"));
           final SocketStream again = port.connect(SESSION, 0, test.client);

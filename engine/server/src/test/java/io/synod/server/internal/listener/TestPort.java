@@ -109,14 +109,14 @@ public final class TestPort implements ErrorLog, AutoCloseable {
     return blocking.stream();
   }
 
-  SocketStream take() throws InterruptedException {
+  public SocketStream take() throws InterruptedException {
     final SocketStream stream = accepted.poll(TIMEOUT_MS, TimeUnit.MILLISECONDS);
     assertNotNull(stream);
     return stream;
   }
 
   /** Connects a plain socket from the address 127.0.0.{@code host}. */
-  Socket socket(final int host) throws IOException {
+  public Socket socket(final int host) throws IOException {
     final InetAddress from = InetAddress.getByAddress(new byte[] {127, 0, 0, (byte) host});
     final Socket socket =
         own(new Socket(InetAddress.getLoopbackAddress(), listener.localPort(), from, 0));

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.synod.client.internal.net.SocketStream;
+import io.synod.server.internal.runtime.ThreadWorker;
+import io.synod.server.internal.runtime.Worker;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -40,7 +42,7 @@ class ParkedSocketTest {
       locked.lock();
       final SocketStream stream =
           SocketStream.accepted(server.accept(), null, SocketStream.Owner.NONE);
-      try (ParkedSocket socket = new ParkedSocket(stream, THREAD)) {
+      try (ParkedSocket socket = new ParkedSocket(stream, new ThreadWorker(THREAD))) {
         assumeTrue(socket.hasOwnTable(), "close_range is not available");
 
         final List<Path> files = list(ownerTask().resolve("fd"));
@@ -71,9 +73,45 @@ class ParkedSocketTest {
 
       try (ParkedSocket socket =
           new ParkedSocket(
-              SocketStream.accepted(accepted, null, SocketStream.Owner.NONE), "registered")) {
+              SocketStream.accepted(accepted, null, SocketStream.Owner.NONE),
+              new ThreadWorker("registered"))) {
         assertEquals(0, caller.read(ByteBuffer.allocate(1)));
       }
+    }
+  }
+
+  @Test
+  void shouldHoldTheSocketIfTheProcessHasNoThreadLeft() throws IOException {
+    final Worker unstartable =
+        new Worker() {
+          @Override
+          public void start(final Runnable loop) {
+            throw new OutOfMemoryError("unable to create native thread");
+          }
+
+          @Override
+          public void wake() {}
+
+          @Override
+          public void await() {}
+
+          @Override
+          public void join() {}
+
+          @Override
+          public void idle() {}
+        };
+    try (ServerSocketChannel server =
+            ServerSocketChannel.open()
+                .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        SocketChannel caller = SocketChannel.open(server.getLocalAddress())) {
+      final SocketStream stream =
+          SocketStream.accepted(server.accept(), null, SocketStream.Owner.NONE);
+      try (ParkedSocket socket = new ParkedSocket(stream, unstartable)) {
+        assertFalse(socket.hasOwnTable());
+        assertTrue(stream.channel().isOpen());
+      }
+      assertEquals(-1, caller.read(ByteBuffer.allocate(1)));
     }
   }
 

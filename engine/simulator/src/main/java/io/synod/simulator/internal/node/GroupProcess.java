@@ -77,7 +77,8 @@ public final class GroupProcess implements NodeProcess, ErrorLog, CommitTracer {
                 plan.snapshots(id),
                 node.peers().config(),
                 plan.batchLength(),
-                plan.clientWindow()),
+                plan.clientWindow(),
+                Integer.MAX_VALUE),
             machine,
             new Environment(
                 node::monotonicNs,
