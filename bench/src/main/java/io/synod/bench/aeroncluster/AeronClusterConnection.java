@@ -14,9 +14,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
- * The client of Aeron Cluster in a comparison. Its media driver runs on the polling thread, as that
- * of Synod's client does. Commands are written with {@code tryClaim}. Their first 8 bytes hold the
- * sequence number, which the echo service returns.
+ * The client of Aeron Cluster in a comparison. Its media driver runs on the polling thread, which
+ * saves a hand-over between threads. Commands are written with {@code tryClaim}. Their first 8
+ * bytes hold the sequence number, which the echo service returns.
  *
  * <p>Aeron Cluster drops the commands in flight if its leader fails, so this client sends them
  * again to the new leader. The echo service needs only their sequence numbers and their length.

@@ -34,7 +34,7 @@ public final class AeronClusterSessions implements Connection {
   /** A leader that reads one datagram per duty cycle would lose the requests of more sessions. */
   private static final int MAX_CONNECTING = 32;
 
-  /** All sessions share one socket, as Synod's do, so their egress streams need different ids. */
+  /** All sessions share one socket, so their egress streams need different ids. */
   private final int egressPort = freePort();
 
   private final MediaDriver driver =

@@ -15,7 +15,7 @@ import org.openjdk.jmh.runner.options.VerboseMode;
 
 /** The JMH benchmarks, grouped by the names that {@code synod bench} accepts. */
 public enum JmhSuite {
-  CODEC("Encode, decode, checksum and sign messages", CodecBenchmark.class),
+  CODEC("Encode, decode and checksum messages", CodecBenchmark.class),
   JOURNAL("Append and read votes, against a plain mapped file", JournalBenchmark.class),
   ORDER_BOOK("Apply order flows to the exchange, and hash the state", ExchangeBenchmark.class),
   ORDER_MIX("Apply the commands of 100 accounts to the exchange", MatchingBenchmark.class),

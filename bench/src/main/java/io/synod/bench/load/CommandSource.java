@@ -25,24 +25,6 @@ public interface CommandSource {
     return 1;
   }
 
-  /** Returns a source that ends after the first {@code count} commands of this one. */
-  default CommandSource first(final long count) {
-    final CommandSource all = this;
-    return new CommandSource() {
-      private long given;
-
-      @Override
-      public int next(final MutableDirectBuffer buffer, final int offset) {
-        return given++ < count ? all.next(buffer, offset) : 0;
-      }
-
-      @Override
-      public double gap() {
-        return all.gap();
-      }
-    };
-  }
-
   /**
    * Returns an endless source of identical, evenly spaced commands for an echo service. The bytes
    * are written only once, so the caller must not modify the buffer.

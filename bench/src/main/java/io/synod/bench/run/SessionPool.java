@@ -65,11 +65,6 @@ public final class SessionPool implements AutoCloseable {
     return connections;
   }
 
-  /** Returns the number of sessions that are connected. Only the polling thread may call this. */
-  public int connectedCount() {
-    return (int) connections.stream().filter(each -> each.client().isConnected()).count();
-  }
-
   /**
    * Returns one connection that uses all sessions round-robin. It is not thread-safe, and is closed
    * with this pool.

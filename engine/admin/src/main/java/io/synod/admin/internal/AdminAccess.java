@@ -164,7 +164,7 @@ final class AdminAccess {
   }
 
   /** Checks that a request without a token does not come from another web site. */
-  AdminResponse checkSite(
+  private AdminResponse checkSite(
       final Request request, final CrossSitePolicy.Origin origin, final AdminSource node) {
     if (origin != CrossSitePolicy.Origin.OWN) {
       return refuse(

@@ -1,7 +1,6 @@
 package io.synod.admin.internal;
 
 import io.synod.client.internal.tls.TlsContext;
-import io.synod.server.internal.admin.AdminResponse;
 import io.synod.server.internal.admin.AdminService;
 import io.synod.server.internal.admin.AdminSource;
 import java.io.IOException;
@@ -11,10 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLEngine;
 import org.agrona.CloseHelper;
@@ -140,14 +137,13 @@ public final class AdminServer implements AdminService {
             new AdminSettings(loopback, loopback, 0, null, null, null, List.of()),
             line -> {},
             line -> {});
-    server.serve(node, Map.of());
+    server.serve(node);
     return server;
   }
 
   @Override
-  public void serve(
-      final AdminSource node, final Map<String, Function<String, AdminResponse>> dataPages) {
-    dispatcher.serve(node, dataPages);
+  public void serve(final AdminSource node) {
+    dispatcher.serve(node);
   }
 
   @Override

@@ -15,7 +15,7 @@ import java.util.List;
 /**
  * The part of a node's settings that an {@link AdminServer} needs.
  *
- * @param nodeAddress the local address at which peers and subscribers reach the node.
+ * @param nodeAddress the local address of the node, at which it answers probes.
  * @param adminAddress the local address at which operators reach it.
  * @param port the TCP port, or 0 to let the operating system choose one.
  * @param tls null if the server does not speak TLS.

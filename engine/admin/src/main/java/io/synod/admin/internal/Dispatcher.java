@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
@@ -30,8 +29,8 @@ import org.eclipse.jetty.util.Callback;
  * Handles every request of an {@link AdminServer}. It finds the route in {@link Routes}, lets
  * {@link AdminAccess} check the caller, and calls the route's handler.
  *
- * <p>The probes and the data pages are served on every connection, with or without TLS, so that
- * supervisors, other nodes and feed subscribers do not depend on the admin settings.
+ * <p>The probes are served on every connection, with or without TLS, so that supervisors do not
+ * depend on the admin settings.
  */
 final class Dispatcher extends Handler.Abstract {
   private static final Set<String> PROBES = Set.of("/health", "/ready");
@@ -44,7 +43,6 @@ final class Dispatcher extends Handler.Abstract {
   private final AdminAccess access;
   private final Consumer<String> audit;
   private final Consumer<String> warn;
-  private volatile Map<String, Function<String, AdminResponse>> dataPages = Map.of();
   private volatile AdminSource source;
 
   Dispatcher(
@@ -64,8 +62,7 @@ final class Dispatcher extends Handler.Abstract {
     access = new AdminAccess(settings, warn);
   }
 
-  void serve(final AdminSource node, final Map<String, Function<String, AdminResponse>> pages) {
-    dataPages = pages;
+  void serve(final AdminSource node) {
     source = node;
   }
 
@@ -82,7 +79,7 @@ final class Dispatcher extends Handler.Abstract {
       final CrossSitePolicy.Origin origin = access.share(request, node, response.getHeaders());
       final AdminResponse answer =
           route == null
-              ? answerWithoutRoute(request, response, origin, node)
+              ? answerWithoutRoute(request, response, origin)
               : check(request, route, origin, node);
       if (answer != null) {
         exchange.send(answer);
@@ -166,17 +163,8 @@ final class Dispatcher extends Handler.Abstract {
   }
 
   private AdminResponse answerWithoutRoute(
-      final Request request,
-      final Response response,
-      final CrossSitePolicy.Origin origin,
-      final AdminSource node) {
+      final Request request, final Response response, final CrossSitePolicy.Origin origin) {
     final String path = String.valueOf(request.getHttpURI().getPath());
-    final boolean isGet = request.getMethod().equals("GET");
-    final Function<String, AdminResponse> page = isGet ? dataPages.get(path) : null;
-    if (page != null) {
-      final AdminResponse refusal = access.checkSite(request, origin, node);
-      return refusal == null ? page.apply(request.getHttpURI().getQuery()) : refusal;
-    }
     final String methods = routes.methods(path);
     if (!methods.isEmpty()) {
       // A load balancer may probe with OPTIONS, and must not mistake a preflight for readiness.
@@ -189,11 +177,8 @@ final class Dispatcher extends Handler.Abstract {
       response.getHeaders().put(HttpHeader.ALLOW, methods);
       return JsonResponses.error(METHOD_NOT_ALLOWED_405, "the methods of this path are " + methods);
     }
-    // The data pages are not known yet, and 404 would tell a subscriber that there is no feed.
-    return node == null
-        ? withoutNode()
-        : JsonResponses.error(
-            NOT_FOUND_404, "there is no such path; /v1/openapi.yaml lists the paths");
+    return JsonResponses.error(
+        NOT_FOUND_404, "there is no such path; /v1/openapi.yaml lists the paths");
   }
 
   private AdminResponse withoutNode() {

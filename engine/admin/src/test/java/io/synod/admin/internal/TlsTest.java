@@ -113,7 +113,7 @@ class TlsTest {
   @Test
   void shouldNameTheOperatorInTheAuditLog() throws Exception {
     start();
-    server.serve(new AdminServerTest(), Map.of());
+    server.serve(new AdminServerTest());
 
     assertEquals(200, status(tls(authority.context(OPERATOR, "olga").sslContext()), CHANGE));
     assertEquals(List.of("admin request " + CHANGE + " {} from operator olga at 127.0.0.1"), audit);
@@ -128,8 +128,7 @@ class TlsTest {
           public boolean isRetired(final Identity party) {
             return party.name().equals("old:9000");
           }
-        },
-        Map.of());
+        });
 
     assertEquals(403, status(tls(authority.context(MEMBER, "old:9000").sslContext()), READ));
     assertEquals(200, status(tls(authority.context(MEMBER, "new:9000").sslContext()), READ));

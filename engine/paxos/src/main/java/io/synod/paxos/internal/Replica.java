@@ -334,13 +334,6 @@ public final class Replica implements PeerHandler {
     return leader.proposeChange(next, successor);
   }
 
-  /**
-   * Returns the node to which this leader resigned when its change was chosen, or {@link
-   * #NO_LEADER}. This is meant for {@link ReplicaListener#onFollowing}.
-   */
-  public int changeSuccessor() {
-    return leader.successor();
-  }
 
   /**
    * Sets a check that sees each chosen configuration before it is sealed. If the check throws, the

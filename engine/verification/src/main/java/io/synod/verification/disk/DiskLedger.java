@@ -116,11 +116,6 @@ final class DiskLedger {
     return truncatedThrough;
   }
 
-  /** Whether a fault has occurred that entitles the node to suspect lost votes. */
-  boolean mayRecoverVotes() {
-    return mayRecoverVotes;
-  }
-
   /** Whether a fault has occurred that may have made a record unreadable. */
   boolean mayBeFaulty() {
     return mayBeFaulty;
@@ -137,14 +132,6 @@ final class DiskLedger {
 
   Collection<Entry> newest() {
     return newest.values();
-  }
-
-  /**
-   * Returns the newest record of an instance that was lost although later records survived, or
-   * null.
-   */
-  Entry lostBeforeOthers(final long instance) {
-    return lostBeforeOthers.get(instance);
   }
 
   Collection<Entry> lostBeforeOthers() {

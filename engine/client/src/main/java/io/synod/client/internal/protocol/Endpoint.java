@@ -1,7 +1,5 @@
 package io.synod.client.internal.protocol;
 
-import java.util.List;
-
 /**
  * A validated host and port. Only characters that cannot change the meaning of an Aeron channel URI
  * are accepted, so an endpoint from the network cannot inject channel parameters.
@@ -10,11 +8,6 @@ import java.util.List;
  * @param port from 0 to 65535. With 0, the operating system chooses the port.
  */
 public record Endpoint(String host, int port) {
-  /** The longest list of endpoints that a node sends, in characters. */
-  public static final int MAX_LIST_LENGTH = 4096;
-
-  /** No cluster has more members. */
-  private static final int MAX_LIST_SIZE = 32;
 
   private static final int MAX_HOST_LENGTH = 253;
   private static final int MAX_PORT = 0xFFFF;
@@ -52,27 +45,6 @@ public record Endpoint(String host, int port) {
       throw new IllegalArgumentException("expected host:port: endpoint=" + text, e);
     }
     return new Endpoint(text.substring(0, colon), port);
-  }
-
-  /** Joins endpoints with commas. Those that would exceed {@link #MAX_LIST_LENGTH} are left out. */
-  public static String join(final List<String> endpoints) {
-    final String all = String.join(",", endpoints);
-    return all.length() <= MAX_LIST_LENGTH
-        ? all
-        : all.substring(0, all.lastIndexOf(',', MAX_LIST_LENGTH));
-  }
-
-  /** Splits a list that came from the network. The result is empty if the list is not valid. */
-  public static List<String> split(final String text) {
-    final List<String> endpoints = List.of(text.split(",", -1));
-    try {
-      final boolean isValid =
-          endpoints.size() <= MAX_LIST_SIZE
-              && endpoints.stream().allMatch(each -> parse(each).port() > 0);
-      return isValid ? endpoints : List.of();
-    } catch (final IllegalArgumentException e) {
-      return List.of();
-    }
   }
 
   /** Returns the default address of the admin API of the node at this address: the next port. */

@@ -60,11 +60,6 @@ public final class Account {
     return openOrders;
   }
 
-  /** Returns the sum of price times open quantity of the open orders, in units of 0.0001. */
-  public long openNotional() {
-    return openNotional;
-  }
-
   /** Returns the shares bought minus the shares sold. */
   public long netQuantity(final Instrument instrument) {
     final Position position = positions[instrument.index];

@@ -177,7 +177,7 @@ public final class NodeConfig {
     }
 
     /**
-     * Validates the settings and reads the key, clients and token files.
+     * Validates the settings and reads the certificate, key and token files.
      *
      * @throws IllegalArgumentException with one line for each problem.
      */

@@ -132,13 +132,6 @@ public final class TransferCoordinator {
     }
   }
 
-  /**
-   * The successor of the running transfer or of a chosen change, or {@link #ANY} if there is none.
-   */
-  public int transferee() {
-    return running == null ? replica.changeSuccessor() : transferee;
-  }
-
   /** Fails the pending request. */
   public void close() {
     final Request request = requested.get();

@@ -1,14 +1,11 @@
 package io.synod.server.internal.host;
 
 import io.synod.server.internal.admin.AdminProvider;
-import io.synod.server.internal.admin.AdminResponse;
 import io.synod.server.internal.admin.AdminService;
 import io.synod.server.internal.admin.AdminSource;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.runtime.NodeLogger;
 import io.synod.server.internal.runtime.SideFunction;
-import java.util.Map;
-import java.util.function.Function;
 import org.agrona.CloseHelper;
 
 /** A node's HTTP server, which starts as soon as its port and address are usable. */
@@ -17,7 +14,6 @@ final class NodeHttp implements AdminService {
   private volatile AdminService server;
   private String notReadyReason = "is starting";
   private AdminSource node;
-  private Map<String, Function<String, AdminResponse>> pages;
 
   NodeHttp(final NodeConfig config, final NodeLogger log) {
     final AdminProvider provider = AdminProvider.find().orElseThrow();
@@ -27,12 +23,11 @@ final class NodeHttp implements AdminService {
   }
 
   @Override
-  public synchronized void serve(
-      final AdminSource source, final Map<String, Function<String, AdminResponse>> dataPages) {
+  public synchronized void serve(final AdminSource source) {
     node = source;
-    pages = dataPages;
+
     if (server != null) {
-      server.serve(node, pages);
+      server.serve(node);
     }
   }
 
@@ -58,7 +53,7 @@ final class NodeHttp implements AdminService {
   private synchronized void onStarted(final AdminService started) {
     started.notReady(notReadyReason);
     if (node != null) {
-      started.serve(node, pages);
+      started.serve(node);
     }
     server = started;
   }

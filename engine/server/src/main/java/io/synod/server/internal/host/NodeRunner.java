@@ -8,7 +8,6 @@ import io.synod.server.common.DriverMode;
 import io.synod.server.common.Membership;
 import io.synod.server.common.StateHash;
 import io.synod.server.internal.admin.AdminProvider;
-import io.synod.server.internal.admin.AdminResponse;
 import io.synod.server.internal.admin.AdminService;
 import io.synod.server.internal.admin.AdminSource;
 import io.synod.server.internal.admin.Promoter;
@@ -50,7 +49,6 @@ import io.synod.server.internal.startup.Promotion;
 import io.synod.server.internal.transport.PeerTransport;
 import java.nio.file.Path;
 import java.util.BitSet;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -685,9 +683,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   private void startAdminServer() {
     if (!config.httpPort().equals(NodeSettings.OFF)) {
       promotion = new Promotion(config, () -> watch().view().latest(), this::onPromoted);
-      final Map<String, Function<String, AdminResponse>> pages = new HashMap<>();
-
-      adminServer.serve(this, pages);
+      adminServer.serve(this);
     }
   }
 

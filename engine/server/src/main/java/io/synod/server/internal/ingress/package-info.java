@@ -1,6 +1,5 @@
 /**
- * The Aeron streams between a node and its clients: subscriptions, fragment assembly, response
- * channels, and the limits on unauthenticated streams. The client protocol itself is in {@code
- * io.synod.server.internal.frontend}.
+ * The sockets and the shared memory of a node's clients, which the node's thread polls. The client
+ * protocol itself is in {@code io.synod.server.internal.frontend}.
  */
 package io.synod.server.internal.ingress;

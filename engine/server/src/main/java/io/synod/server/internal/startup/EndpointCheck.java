@@ -3,7 +3,6 @@ package io.synod.server.internal.startup;
 import io.aeron.CommonContext;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.server.common.DriverMode;
-import io.synod.server.internal.config.ClusterMember;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.runtime.NodeLogger;
@@ -53,13 +52,6 @@ public final class EndpointCheck {
   public static int httpPort(final NodeConfig config) {
     return config.httpPort().equals(NodeSettings.AUTO)
         ? config.bindAddress().adminApi().port()
-        : Integer.parseInt(config.httpPort());
-  }
-
-  /** The advertised HTTP port of a member, assuming that it has the same setting. */
-  public static int httpPort(final NodeConfig config, final ClusterMember member) {
-    return config.httpPort().equals(NodeSettings.AUTO)
-        ? member.endpoint().adminApi().port()
         : Integer.parseInt(config.httpPort());
   }
 

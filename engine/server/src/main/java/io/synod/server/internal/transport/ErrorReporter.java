@@ -4,19 +4,11 @@ import io.aeron.exceptions.AeronException;
 import io.synod.server.internal.runtime.ErrorLog;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Pattern;
 import org.agrona.ErrorHandler;
 
 /** Logs each distinct Aeron error once, so that a repeating error does not bury the others. */
 final class ErrorReporter implements ErrorHandler {
   private static final int MAX_DISTINCT = 256;
-
-  /**
-   * The driver's errors if a client closes its stream while the node opens the reply stream.
-   * Clients do that routinely, when another node admits them first.
-   */
-  private static final Pattern CLIENT_LEFT =
-      Pattern.compile("image\\.correlationId=\\d+ not found|ERROR - unknown publication: \\d+");
 
   private final Set<String> seen = ConcurrentHashMap.newKeySet();
   private final String where;
@@ -29,9 +21,6 @@ final class ErrorReporter implements ErrorHandler {
 
   @Override
   public void onError(final Throwable throwable) {
-    if (CLIENT_LEFT.matcher(String.valueOf(throwable.getMessage())).matches()) {
-      return;
-    }
     final String words = where + ": " + reason(throwable);
     if (seen.size() < MAX_DISTINCT && seen.add(words)) {
       if (throwable instanceof AeronException ex && ex.category() == AeronException.Category.WARN) {

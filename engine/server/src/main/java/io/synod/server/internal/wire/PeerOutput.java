@@ -35,7 +35,7 @@ public interface PeerOutput {
    * Reserves space for one message. If this succeeds, {@link #commit} must be the next call.
    *
    * @param to the receiver's node id, {@link #ALL} or {@link #FOLLOWERS}.
-   * @param headLength in bytes, including the signature.
+   * @param headLength in bytes.
    * @param valueLength in bytes; 0 if the message has no value.
    * @return the offset of the head in {@link #claimedBuffer}, or {@link #REFUSED}.
    */

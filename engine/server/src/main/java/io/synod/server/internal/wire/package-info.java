@@ -1,5 +1,5 @@
 /**
- * Encodes, signs, validates and decodes the messages between nodes. This package is deterministic
- * and does not allocate.
+ * Encodes, validates and decodes the messages between nodes. This package is deterministic and does
+ * not allocate.
  */
 package io.synod.server.internal.wire;

@@ -2,8 +2,6 @@ package io.synod.server.internal.transport;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.aeron.ErrorCode;
-import io.aeron.exceptions.ControlProtocolException;
 import io.synod.server.internal.runtime.ErrorLog;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class ErrorReporterTest {
   @Test
-  void shouldNotReportAClientThatLeavesWhileItsReplyStreamIsOpened() {
+  void shouldReportEachDistinctErrorOnce() {
     final List<String> errors = new ArrayList<>();
     final ErrorReporter reporter =
         new ErrorReporter(
@@ -26,11 +24,10 @@ class ErrorReporterTest {
               }
             });
 
-    reporter.onError(new IllegalArgumentException("image.correlationId=14 not found"));
-    reporter.onError(
-        new ControlProtocolException(ErrorCode.UNKNOWN_PUBLICATION, "unknown publication: 15"));
+    reporter.onError(new IllegalStateException("first"));
+    reporter.onError(new IllegalStateException("first"));
     reporter.onError(new IllegalStateException("other"));
 
-    assertEquals(List.of("driver: other"), errors);
+    assertEquals(List.of("driver: first", "driver: other"), errors);
   }
 }

@@ -78,10 +78,6 @@ public final class SimulatedConnection {
     network.scheduler.schedule(delayNs(), () -> establish(firstTimeoutNs()));
   }
 
-  int node() {
-    return node;
-  }
-
   String certifiedName() {
     return certifiedName;
   }

@@ -67,8 +67,8 @@ public final class SimulatedNetwork {
     List<Member> peers();
 
     /**
-     * Returns a correctly signed copy of a message that names another cluster, configuration or
-     * node.
+     * Returns a copy of a message, with a correct checksum, that names another cluster,
+     * configuration or node.
      */
     MessageCorruptor.Flawed stray(byte[] bytes, SeededRandom random);
   }

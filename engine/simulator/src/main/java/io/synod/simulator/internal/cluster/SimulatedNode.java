@@ -8,8 +8,6 @@ import io.synod.paxos.internal.ReplicaSettings;
 import io.synod.paxos.internal.Role;
 import io.synod.paxos.internal.ValueView;
 import io.synod.simulator.internal.plan.SeededRandom;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
@@ -43,7 +41,6 @@ public final class SimulatedNode {
   private final LongSupplier trueClock;
   private final SeededRandom random;
   private final SimulatedClock clock = new SimulatedClock();
-  private final List<byte[]> applied = new ArrayList<>();
   private Replica replica;
   private PeerEndpoint peers;
   private NodeProcess process;
@@ -204,14 +201,6 @@ public final class SimulatedNode {
     return (SimulatedStore) disk;
   }
 
-  /**
-   * Returns the values applied since the last start, in order, beginning at instance 1 or after a
-   * snapshot.
-   */
-  public List<byte[]> applied() {
-    return applied;
-  }
-
   /** Returns false between a crash and the next start. */
   public boolean isUp() {
     return up;
@@ -290,7 +279,7 @@ public final class SimulatedNode {
 
   void start(final NodeProcess.Factory processes, final SimulatedNetwork network) {
     disk.opened();
-    applied.clear();
+
     appliedThrough = 0;
     diskId = disk.diskId();
     peers = new PeerEndpoint(network, this);
@@ -329,7 +318,7 @@ public final class SimulatedNode {
     appliedThrough = instance;
     final byte[] bytes = new byte[value.length()];
     value.buffer().getBytes(value.offset(), bytes);
-    applied.add(bytes);
+
     listener.onApplied(this, instance, ballot, bytes);
   }
 

@@ -218,10 +218,6 @@ public final class SimulationRun {
     return clients;
   }
 
-  public SimulationPlan plan() {
-    return plan;
-  }
-
   /** Returns the clients' history so far. */
   public History history() {
     return history;
