@@ -7,7 +7,6 @@ import io.synod.bench.run.FlowRun;
 import io.synod.bench.run.LoadOptions;
 import io.synod.cli.internal.Termination;
 import io.synod.cli.internal.process.LoopbackCluster;
-import io.synod.client.internal.protocol.Endpoint;
 import io.synod.client.internal.tls.Identity.Role;
 import io.synod.client.internal.tls.TemporaryAuthority;
 import java.io.IOException;
@@ -88,8 +87,7 @@ final class LiveDemo {
           LoadRun load = flow.start(source, Idle.BACK_OFF)) {
         final Failover failover =
             new Failover(cluster, flow.connection(), load.generator(), out::println);
-        server.forward(
-            cluster.admin(), cluster.endpoints().stream().map(Endpoint::adminApi).toList());
+        server.forward(cluster.admin(), cluster.adminApis());
         server.start(
             () -> Map.of("book", book.view(), "failover", failover.view()), failover::request);
         if (gateway != null) {

@@ -1,6 +1,6 @@
 package io.synod.bench.flow;
 
-import java.util.Locale;
+import io.synod.cli.internal.Choice;
 
 /** The mix of commands in a generated flow. The shares are given per thousand commands. */
 public enum FlowProfile {
@@ -56,6 +56,6 @@ public enum FlowProfile {
 
   @Override
   public String toString() {
-    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    return Choice.word(this);
   }
 }

@@ -59,16 +59,13 @@ public final class HostInfo {
 
   /** Returns the lower of the kernel's limits on socket buffers in bytes, or 0 if it is unknown. */
   public static long socketBufferLimit() {
-    return Math.min(procValue("sys/net/core/rmem_max", ""), procValue("sys/net/core/wmem_max", ""));
+    return Math.min(networkSetting("rmem_max"), networkSetting("wmem_max"));
   }
 
-  /** Reads the number after a key in a file below {@code /proc}; 0 if there is no such line. */
-  private static long procValue(final String file, final String key) {
+  /** Returns 0 if the kernel does not report the setting. */
+  private static long networkSetting(final String name) {
     try {
-      return Files.readAllLines(Path.of("/proc", file)).stream()
-          .filter(line -> line.startsWith(key))
-          .mapToLong(line -> Long.parseLong(line.replaceAll("[^0-9]", "")))
-          .sum();
+      return Long.parseLong(Files.readAllLines(Path.of("/proc/sys/net/core", name)).get(0));
     } catch (final IOException e) {
       return 0;
     }

@@ -5,9 +5,7 @@ import io.synod.cli.internal.UserException;
 import io.synod.cli.internal.process.Shell;
 import io.synod.server.internal.runtime.OwnedDirectory;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import org.agrona.CloseHelper;
 
 /**
  * A private temporary directory that is deleted on close. If the process is killed, the next one
@@ -23,18 +21,12 @@ public final class WorkDirectory implements AutoCloseable {
 
   /** Creates a directory whose name contains {@code name}, or throws a {@link UserException}. */
   public WorkDirectory(final Path parent, final String name) {
-    OwnedDirectory owned = null;
     try {
-      owned = OwnedDirectory.unique(parent, name);
-      OwnedDirectory.make(owned.path());
-    } catch (final IOException | UncheckedIOException e) {
-      CloseHelper.quietClose(owned);
-      final IOException cause =
-          e instanceof UncheckedIOException unchecked ? unchecked.getCause() : (IOException) e;
+      directory = OwnedDirectory.temporary(parent, name);
+    } catch (final IOException e) {
       throw new UserException(
-          "a directory in " + parent + " cannot be created: " + FileProblem.describe(cause), e);
+          "a directory in " + parent + " cannot be created: " + FileProblem.describe(e), e);
     }
-    directory = owned;
   }
 
   /** Creates a directory after the disk has written what the previous trial left or deleted. */

@@ -6,6 +6,7 @@ import io.synod.api.StateMachine;
 import io.synod.api.StateMachineException;
 import io.synod.client.RejectedException;
 import io.synod.client.internal.ClientJvmFlags;
+import io.synod.codec.internal.frame.Bytes;
 import io.synod.codec.internal.log.EntryKind;
 import io.synod.paxos.internal.ClusterTerms;
 import io.synod.paxos.internal.Configuration;
@@ -562,9 +563,7 @@ public final class StateMachineHarness<M extends StateMachine> {
   }
 
   private static DirectBuffer copy(final DirectBuffer buffer, final int offset, final int length) {
-    final byte[] bytes = new byte[length];
-    buffer.getBytes(offset, bytes);
-    return new UnsafeBuffer(bytes);
+    return new UnsafeBuffer(Bytes.copy(buffer, offset, length));
   }
 
   /** Records what a node would send to its clients. */

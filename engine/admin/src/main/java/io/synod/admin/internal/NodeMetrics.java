@@ -21,7 +21,6 @@ import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import org.HdrHistogram.Histogram;
@@ -146,7 +145,7 @@ public final class NodeMetrics {
   private String role() {
     return node.knownMembership()
         .member(nodeId)
-        .map(member -> member.role().name().toLowerCase(Locale.ROOT).replace('_', '-'))
+        .map(member -> JsonResponses.name(member.role()))
         .orElse("removed");
   }
 

@@ -2,6 +2,7 @@ package io.synod.client.internal;
 
 import io.synod.api.ReadConsistency;
 import io.synod.client.QueryResult;
+import io.synod.codec.internal.frame.Bytes;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -76,8 +77,6 @@ public final class Request<T> {
   }
 
   private static UnsafeBuffer copy(final DirectBuffer buffer, final int offset, final int length) {
-    final byte[] bytes = new byte[length];
-    buffer.getBytes(offset, bytes);
-    return new UnsafeBuffer(bytes);
+    return new UnsafeBuffer(Bytes.copy(buffer, offset, length));
   }
 }

@@ -334,7 +334,6 @@ public final class Replica implements PeerHandler {
     return leader.proposeChange(next, successor);
   }
 
-
   /**
    * Sets a check that sees each chosen configuration before it is sealed. If the check throws, the
    * node must stop, and meets the same configuration again after a restart.

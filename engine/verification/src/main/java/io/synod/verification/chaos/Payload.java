@@ -1,5 +1,6 @@
 package io.synod.verification.chaos;
 
+import io.synod.codec.internal.frame.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.agrona.DirectBuffer;
@@ -33,8 +34,7 @@ record Payload(int client, String text) {
 
   static Payload decode(
       final DirectBuffer buffer, final int offset, final int length, final long sequence) {
-    final byte[] bytes = new byte[length];
-    buffer.getBytes(offset, bytes);
+    final byte[] bytes = Bytes.copy(buffer, offset, length);
     final int textLength = Math.min(Byte.toUnsignedInt(bytes[1]), length - HEADER_LENGTH);
     final Payload payload =
         new Payload(

@@ -13,7 +13,6 @@ import io.synod.client.internal.tls.TlsContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -34,6 +33,7 @@ final class Testbed extends ProcessCluster {
   static final long CLUSTER_ID = 29;
 
   private static final int PORT = 9000;
+  private static final String ADMIN_TOKEN_FILE = "admin-token";
   private static final int BRIDGE_ID = 254;
 
   /** With the writers, these are more sessions than a node reads without its selector. */
@@ -105,7 +105,7 @@ final class Testbed extends ProcessCluster {
     final boolean hasTls = topology.hasTls || plan.isExchange();
     authority = hasTls ? new TemporaryAuthority(scratch, CLUSTER_ID) : null;
     final String token = UUID.randomUUID().toString();
-    writePrivate(adminTokenFile(), token);
+    TemporaryAuthority.write(scratch, ADMIN_TOKEN_FILE, token);
     admin =
         hasTls
             ? new AdminClient(TlsContext.of(operatorDirectory()), null, null)
@@ -316,8 +316,9 @@ final class Testbed extends ProcessCluster {
   }
 
   private void addGateway(final int id) throws IOException, InterruptedException {
-    final Path settings = output.resolve("gateway-" + id + ".cfg");
-    writePrivate(settings, Venue.gatewaySettings(id, this::clientDirectory));
+    final Path settings =
+        TemporaryAuthority.write(
+            output, "gateway-" + id + ".cfg", Venue.gatewaySettings(id, this::clientDirectory));
     addHost(id, "gateway", List.of());
     disks.put(id, new Disk(scratch.resolve(id + "/disk"), plan.hasLoopDevices()));
     final List<String> arguments = new ArrayList<>(List.of("exchange", "gateway"));
@@ -339,7 +340,7 @@ final class Testbed extends ProcessCluster {
   }
 
   private Path adminTokenFile() {
-    return scratch.resolve("admin-token");
+    return scratch.resolve(ADMIN_TOKEN_FILE);
   }
 
   private Path settingsFile(final int node) {
@@ -356,10 +357,5 @@ final class Testbed extends ProcessCluster {
 
   private Path operatorDirectory() {
     return authority.directory(Role.OPERATOR, "admin");
-  }
-
-  private static void writePrivate(final Path file, final String text) throws IOException {
-    Files.writeString(file, text);
-    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
   }
 }

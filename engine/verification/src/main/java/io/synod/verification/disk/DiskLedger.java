@@ -1,5 +1,6 @@
 package io.synod.verification.disk;
 
+import io.synod.codec.internal.frame.Bytes;
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.VoteStore;
 import io.synod.simulator.SimulationFailure;
@@ -158,8 +159,7 @@ final class DiskLedger {
       final DirectBuffer value,
       final int offset,
       final int length) {
-    final byte[] bytes = new byte[length];
-    value.getBytes(offset, bytes);
+    final byte[] bytes = Bytes.copy(value, offset, length);
     lastValue = bytes;
     begin(kind, instance, ballot, bytes);
   }

@@ -6,7 +6,6 @@ import io.synod.codec.internal.journal.RecordEncoder;
 import io.synod.paxos.internal.Ballot;
 import io.synod.simulator.CommandSource;
 import java.util.random.RandomGenerator;
-import java.util.zip.CRC32C;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -64,9 +63,8 @@ final class ForgedRecords implements CommandSource {
             .instance(instance)
             .ballot(BALLOT)
             .highestInstance(instance);
-    final CRC32C crc = new CRC32C();
-    crc.update(frame, Integer.BYTES, RECORD_LENGTH - Integer.BYTES);
-    record.headerChecksum((int) crc.getValue());
+    record.headerChecksum(
+        SegmentRecords.checksum(frame, Integer.BYTES, RECORD_LENGTH - Integer.BYTES));
     return frame;
   }
 }

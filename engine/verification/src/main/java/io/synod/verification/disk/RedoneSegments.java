@@ -13,7 +13,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.zip.CRC32C;
 
 /**
  * Computes the segments as the next start will see them, after replaying the redo log. It parses
@@ -184,8 +183,6 @@ final class RedoneSegments {
   }
 
   private static int checksum(final byte[] log, final int at, final int length) {
-    final CRC32C crc = new CRC32C();
-    crc.update(log, at + 4, HEAD_LENGTH - 4 + length);
-    return (int) crc.getValue();
+    return SegmentRecords.checksum(log, at + 4, HEAD_LENGTH - 4 + length);
   }
 }

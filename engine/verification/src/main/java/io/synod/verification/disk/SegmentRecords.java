@@ -148,7 +148,7 @@ final class SegmentRecords {
         && checksum(bytes, at + HEAD_LENGTH, length) == record.bodyChecksum();
   }
 
-  private static int checksum(final byte[] bytes, final int offset, final int length) {
+  static int checksum(final byte[] bytes, final int offset, final int length) {
     final CRC32C crc = new CRC32C();
     crc.update(bytes, offset, length);
     return (int) crc.getValue();

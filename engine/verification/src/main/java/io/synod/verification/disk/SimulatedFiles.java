@@ -1,5 +1,6 @@
 package io.synod.verification.disk;
 
+import io.synod.server.internal.datadir.Directories;
 import io.synod.simulator.internal.plan.SeededRandom;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -177,7 +177,7 @@ final class SimulatedFiles implements AutoCloseable {
           image.channel().close();
         }
       }
-      delete(root);
+      Directories.delete(root);
     } catch (final IOException ex) {
       throw new UncheckedIOException(ex);
     }
@@ -189,14 +189,6 @@ final class SimulatedFiles implements AutoCloseable {
       return Files.exists(file) ? Files.readAllBytes(file) : null;
     } catch (final IOException ex) {
       throw new UncheckedIOException(ex);
-    }
-  }
-
-  static void delete(final Path tree) throws IOException {
-    try (Stream<Path> paths = Files.walk(tree)) {
-      for (final Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(path);
-      }
     }
   }
 

@@ -7,7 +7,6 @@ import io.synod.codec.internal.snapshot.SnapshotEndDecoder;
 import io.synod.codec.internal.snapshot.SnapshotHeaderDecoder;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -32,8 +31,8 @@ record SnapshotImage(long instance, byte[] state, byte[] file) {
     final UnsafeBuffer buffer = new UnsafeBuffer(file);
     final SnapshotEndDecoder mark = new SnapshotEndDecoder();
     mark.wrap(buffer, end + HEAD_LENGTH, SnapshotEndDecoder.BLOCK_LENGTH, 0);
-    if (mark.contentChecksum() != checksum(file, 0, end)
-        || mark.checksum() != checksum(file, end, END_LENGTH - Integer.BYTES)) {
+    if (mark.contentChecksum() != SegmentRecords.checksum(file, 0, end)
+        || mark.checksum() != SegmentRecords.checksum(file, end, END_LENGTH - Integer.BYTES)) {
       return null;
     }
     final SnapshotHeaderDecoder header = new SnapshotHeaderDecoder();
@@ -56,11 +55,5 @@ record SnapshotImage(long instance, byte[] state, byte[] file) {
             .put(sessions.toByteArray())
             .array(),
         file);
-  }
-
-  private static int checksum(final byte[] bytes, final int offset, final int length) {
-    final CRC32C crc = new CRC32C();
-    crc.update(bytes, offset, length);
-    return (int) crc.getValue();
   }
 }

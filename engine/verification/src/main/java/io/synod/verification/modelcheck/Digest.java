@@ -2,6 +2,7 @@ package io.synod.verification.modelcheck;
 
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.VoteRanges;
+import io.synod.simulator.internal.plan.SeededRandom;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
@@ -32,11 +33,13 @@ final class Digest {
   }
 
   Value value() {
-    return new Value(mix(high ^ Long.rotateLeft(low, 32)), mix(low + high * LOW_FACTOR));
+    return new Value(
+        SeededRandom.mix(high ^ Long.rotateLeft(low, 32)),
+        SeededRandom.mix(low + high * LOW_FACTOR));
   }
 
   Digest add(final long number) {
-    high = mix(high ^ number) * HIGH_FACTOR;
+    high = SeededRandom.mix(high ^ number) * HIGH_FACTOR;
     low = Long.rotateLeft(low ^ (number * LOW_FACTOR), 29) * HIGH_FACTOR + number;
     return this;
   }
@@ -121,11 +124,5 @@ final class Digest {
       accessors[i].setAccessible(true);
     }
     return accessors;
-  }
-
-  private static long mix(final long value) {
-    long mixed = (value ^ (value >>> 30)) * 0xBF58476D1CE4E5B9L;
-    mixed = (mixed ^ (mixed >>> 27)) * 0x94D049BB133111EBL;
-    return mixed ^ (mixed >>> 31);
   }
 }

@@ -1,5 +1,6 @@
 package io.synod.verification.modelcheck;
 
+import io.synod.codec.internal.frame.Bytes;
 import io.synod.paxos.internal.ConfigurationCodec;
 import java.nio.charset.StandardCharsets;
 import org.agrona.DirectBuffer;
@@ -10,7 +11,7 @@ final class Values {
   private Values() {}
 
   static String text(final DirectBuffer buffer, final int offset, final int length) {
-    return text(copy(buffer, offset, length));
+    return text(Bytes.copy(buffer, offset, length));
   }
 
   static String text(final byte[] value) {
@@ -23,11 +24,5 @@ final class Values {
 
   static boolean isChange(final String text) {
     return ConfigurationCodec.isChange(new UnsafeBuffer(bytes(text)), 0, text.length());
-  }
-
-  static byte[] copy(final DirectBuffer buffer, final int offset, final int length) {
-    final byte[] bytes = new byte[length];
-    buffer.getBytes(offset, bytes);
-    return bytes;
   }
 }

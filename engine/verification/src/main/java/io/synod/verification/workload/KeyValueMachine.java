@@ -5,6 +5,7 @@ import io.synod.api.QueryContext;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
+import io.synod.codec.internal.frame.Bytes;
 import io.synod.simulator.internal.history.Text;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -32,17 +33,14 @@ public final class KeyValueMachine implements StateMachine {
   @Override
   public void onCommand(
       final CommandContext context, final DirectBuffer buffer, final int offset, final int length) {
-    final byte[] command = new byte[length];
-    buffer.getBytes(offset, command);
-    final byte[] reply = Text.encode(execute(command));
+    final byte[] reply = Text.encode(execute(Bytes.copy(buffer, offset, length)));
     context.reply(new UnsafeBuffer(reply), 0, reply.length);
   }
 
   @Override
   public void onQuery(
       final QueryContext context, final DirectBuffer buffer, final int offset, final int length) {
-    final byte[] query = new byte[length];
-    buffer.getBytes(offset, query);
+    final byte[] query = Bytes.copy(buffer, offset, length);
     final String[] words = Text.words(query);
     if (!words[0].equals("get/1") && !words[0].equals("read/2")) {
       throw new IllegalArgumentException("not a query: " + words[0]);

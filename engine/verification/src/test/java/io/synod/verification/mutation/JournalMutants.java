@@ -73,14 +73,11 @@ final class JournalMutants {
           mutant("manifest not replaced atomically", "the manifest is replaced atomically")
               .failsTest(
                   JOURNAL + "FsyncFailureTest", "shouldKeepTheOldManifestIfTheNewOneCannotBeSynced")
-              .edit(
-                  "NodeManifest",
-                  "final Path fresh = directory.resolve(NEW_FILE_NAME);",
-                  "final Path fresh = directory.resolve(FILE_NAME);"),
+              .edit("Directories", "file.resolveSibling(file.getFileName() + \".new\")", "file"),
           mutant("manifest renamed before its fsync", "a file is synced before it gets its name")
-              .edit("NodeManifest", "disk.sync(fresh, channel);", ""),
+              .edit("Directories", "disk.sync(fresh, channel);", ""),
           mutant("name of the manifest not synced", "an earlier promise is not forgotten")
-              .edit("NodeManifest", "disk.sync(directory);", ""),
+              .edit("Directories", "disk.sync(file.getParent());", ""),
           mutant("name of a directory not synced", "a directory's name is synced before its files")
               .edit("Directories", "disk.sync(parent);", ""),
           mutant("incarnation used again", "every start has an incarnation of its own")
@@ -230,12 +227,12 @@ final class JournalMutants {
               .edit("PreviousSegments", "disk.sync(incarnation);", ""),
           mutant("mark renamed before its fsync", "a mark is synced before it gets its name")
               .failsTest(JOURNAL + "TruncationTest", "shouldKeepTheMarkInAHostCrash")
-              .edit("TruncationMark", "disk.sync(fresh, channel);", ""),
+              .edit("Directories", "disk.sync(fresh, channel);", ""),
           mutant(
                   "name of the mark not synced",
                   "the truncation mark is durable before segments are deleted")
               .failsTest(JOURNAL + "TruncationTest", "shouldKeepTheMarkInAHostCrash")
-              .edit("TruncationMark", "disk.sync(directory);", ""));
+              .edit("Directories", "disk.sync(file.getParent());", ""));
 
   private JournalMutants() {}
 }

@@ -1,5 +1,6 @@
 package io.synod.cli.internal;
 
+import io.synod.codec.internal.frame.Bytes;
 import java.util.HexFormat;
 import org.agrona.DirectBuffer;
 
@@ -26,9 +27,7 @@ public final class MessageText {
   }
 
   public static String hex(final DirectBuffer buffer, final int offset, final int length) {
-    final byte[] bytes = new byte[length];
-    buffer.getBytes(offset, bytes);
-    return HexFormat.of().formatHex(bytes);
+    return HexFormat.of().formatHex(Bytes.copy(buffer, offset, length));
   }
 
   /** Returns the bytes as text, with a dot for each byte that is not printable. */

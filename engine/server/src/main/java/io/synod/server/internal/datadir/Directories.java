@@ -2,12 +2,16 @@ package io.synod.server.internal.datadir;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.List;
@@ -74,6 +78,30 @@ public final class Directories {
     Disk.SYSTEM.sync(target);
     movePrivately(staging.resolve(last), target);
     Disk.SYSTEM.sync(target);
+  }
+
+  /**
+   * Replaces a small file atomically, through a sibling whose name ends in {@code .new}, and syncs
+   * it before returning.
+   *
+   * @throws IOException if that fails. The file then holds either the old or the new text.
+   */
+  static void replace(final Disk disk, final Path file, final String text) throws IOException {
+    final Path fresh = file.resolveSibling(file.getFileName() + ".new");
+    try (FileChannel channel =
+        FileChannel.open(
+            fresh,
+            StandardOpenOption.CREATE,
+            StandardOpenOption.TRUNCATE_EXISTING,
+            StandardOpenOption.WRITE)) {
+      final ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.ISO_8859_1));
+      while (bytes.hasRemaining()) {
+        channel.write(bytes);
+      }
+      disk.sync(fresh, channel);
+    }
+    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    disk.sync(file.getParent());
   }
 
   /** Unlike the staging directory, an existing target may be readable by others. */

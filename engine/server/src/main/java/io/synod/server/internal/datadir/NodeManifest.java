@@ -4,13 +4,9 @@ import io.synod.api.Durability;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.config.Remedies;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
@@ -54,7 +50,7 @@ public record NodeManifest(
     String application) {
 
   public static final String FILE_NAME = NodeSettings.MANIFEST_FILE_NAME;
-  public static final String NEW_FILE_NAME = "manifest.new";
+  public static final String NEW_FILE_NAME = FILE_NAME + ".new";
 
   private static final int FORMAT = 3;
   private static final String FORMAT_KEY = "synodFormat";
@@ -170,26 +166,13 @@ public record NodeManifest(
    * @throws JournalException if that fails. The file then holds either the old or the new manifest.
    */
   public void write(final Disk disk, final Path directory) {
-    final Path fresh = directory.resolve(NEW_FILE_NAME);
+
     final Path file = directory.resolve(FILE_NAME);
     // A FileChannel closes itself if its thread is interrupted, and a thread that closes a node
     // often is.
     final boolean isInterrupted = Thread.interrupted();
     try {
-      try (FileChannel channel =
-          FileChannel.open(
-              fresh,
-              StandardOpenOption.CREATE,
-              StandardOpenOption.TRUNCATE_EXISTING,
-              StandardOpenOption.WRITE)) {
-        final ByteBuffer bytes = ByteBuffer.wrap(format().getBytes(StandardCharsets.ISO_8859_1));
-        while (bytes.hasRemaining()) {
-          channel.write(bytes);
-        }
-        disk.sync(fresh, channel);
-      }
-      Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-      disk.sync(directory);
+      Directories.replace(disk, file, format());
     } catch (final IOException ex) {
       throw new JournalException(
           "the manifest cannot be written: file=" + file + " reason=" + Directories.reason(ex), ex);

@@ -2,13 +2,9 @@ package io.synod.server.internal.datadir;
 
 import io.synod.server.internal.config.Remedies;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -28,7 +24,6 @@ public record TruncationMark(long firstSegment, long firstRecord, long through, 
   /** The mark of a journal that has never been compacted. */
   static final TruncationMark NONE = new TruncationMark(0, 1, 0, 0);
 
-  private static final String NEW_FILE_NAME = "truncated.new";
   private static final int MAX_LENGTH = 1024;
 
   /** A later version may append further pairs, which are ignored. */
@@ -96,26 +91,7 @@ public record TruncationMark(long firstSegment, long firstRecord, long through, 
             + through
             + " promised="
             + promised;
-    final Path fresh = directory.resolve(NEW_FILE_NAME);
-    try (FileChannel channel =
-        FileChannel.open(
-            fresh,
-            StandardOpenOption.CREATE,
-            StandardOpenOption.TRUNCATE_EXISTING,
-            StandardOpenOption.WRITE)) {
-      final ByteBuffer bytes =
-          ByteBuffer.wrap(
-              (text + " crc32c=" + Checksum.of(text) + "\n").getBytes(StandardCharsets.ISO_8859_1));
-      while (bytes.hasRemaining()) {
-        channel.write(bytes);
-      }
-      disk.sync(fresh, channel);
-    }
-    Files.move(
-        fresh,
-        directory.resolve(FILE_NAME),
-        StandardCopyOption.ATOMIC_MOVE,
-        StandardCopyOption.REPLACE_EXISTING);
-    disk.sync(directory);
+    Directories.replace(
+        disk, directory.resolve(FILE_NAME), text + " crc32c=" + Checksum.of(text) + "\n");
   }
 }

@@ -17,7 +17,6 @@ import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.runtime.NodeLogger;
 import io.synod.server.internal.runtime.OwnedDirectory;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -114,12 +113,11 @@ public class InProcessCluster implements AutoCloseable {
       final int size,
       final int maxSize) {
     final PortRange ports = PortRange.reserve(lowestPort, maxSize * ClusterMember.PORTS);
-    OwnedDirectory owned = null;
+    final OwnedDirectory owned;
     try {
-      owned = OwnedDirectory.unique(parent, name);
-      OwnedDirectory.make(owned.path());
-    } catch (final IOException | UncheckedIOException e) {
-      CloseHelper.quietCloseAll(owned, ports);
+      owned = OwnedDirectory.temporary(parent, name);
+    } catch (final IOException e) {
+      ports.close();
       throw new IllegalStateException("cannot create a directory in " + parent + ": " + e, e);
     }
     final long clusterId = ThreadLocalRandom.current().nextLong() >>> 1;

@@ -1,6 +1,7 @@
 package io.synod.server.internal.rsm;
 
 import io.synod.api.EventContext;
+import io.synod.codec.internal.frame.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -64,7 +65,7 @@ final class RecordedCalls extends ForwardingContext {
     if (first == null) {
       super.reply(buffer, offset, length);
     }
-    add("reply", List.of(), bytes(buffer, offset, length), true);
+    add("reply", List.of(), Bytes.copy(buffer, offset, length), true);
   }
 
   @Override
@@ -91,7 +92,7 @@ final class RecordedCalls extends ForwardingContext {
     if (first == null) {
       super.push(sessionId, buffer, offset, length);
     }
-    add("push", List.of(sessionId), bytes(buffer, offset, length), true);
+    add("push", List.of(sessionId), Bytes.copy(buffer, offset, length), true);
   }
 
   @Override
@@ -99,7 +100,7 @@ final class RecordedCalls extends ForwardingContext {
     if (first == null) {
       super.publish(buffer, offset, length);
     }
-    add("publish", List.of(), bytes(buffer, offset, length), true);
+    add("publish", List.of(), Bytes.copy(buffer, offset, length), true);
     return length <= MAX_EVENT_LENGTH;
   }
 
@@ -110,11 +111,5 @@ final class RecordedCalls extends ForwardingContext {
 
   private String at(final int index) {
     return index < calls.size() ? calls.get(index).toString() : "nothing";
-  }
-
-  private static byte[] bytes(final DirectBuffer buffer, final int offset, final int length) {
-    final byte[] bytes = new byte[length];
-    buffer.getBytes(offset, bytes);
-    return bytes;
   }
 }

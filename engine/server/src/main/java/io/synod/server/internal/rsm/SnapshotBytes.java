@@ -3,6 +3,7 @@ package io.synod.server.internal.rsm;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
+import io.synod.codec.internal.frame.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
@@ -57,9 +58,7 @@ public final class SnapshotBytes {
     final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     source.accept(
         (buffer, offset, length) -> {
-          final byte[] part = new byte[length];
-          buffer.getBytes(offset, part);
-          bytes.writeBytes(part);
+          bytes.writeBytes(Bytes.copy(buffer, offset, length));
         });
     return bytes.toByteArray();
   }

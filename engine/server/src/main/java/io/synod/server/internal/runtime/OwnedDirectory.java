@@ -79,6 +79,23 @@ public final class OwnedDirectory implements AutoCloseable {
   }
 
   /**
+   * Acquires a directory as {@link #unique} does, and creates it for its owner only.
+   *
+   * @throws IOException if the directory cannot be created.
+   */
+  public static OwnedDirectory temporary(final Path parent, final String name) throws IOException {
+    OwnedDirectory owned = null;
+    try {
+      owned = unique(parent, name);
+      make(owned.path);
+      return owned;
+    } catch (final IOException | UncheckedIOException e) {
+      CloseHelper.quietClose(owned);
+      throw e instanceof UncheckedIOException unchecked ? unchecked.getCause() : (IOException) e;
+    }
+  }
+
+  /**
    * Creates a directory that only its owner can access, and any missing parents.
    *
    * @throws IOException if the directory cannot be created or already exists.
@@ -126,14 +143,25 @@ public final class OwnedDirectory implements AutoCloseable {
 
   /** Releases the lock without deleting the directory. */
   public void release() {
-    release(lockPath, lock);
+    try {
+      Files.deleteIfExists(lockPath);
+    } catch (final IOException ignore) {
+      // The file remains unlocked, and the next start removes it.
+    }
+    unlock();
   }
 
   /** Deletes the directory and releases the lock. */
   @Override
   public void close() {
     delete(path);
-    release();
+    if (Files.exists(path)) {
+      // A thread or a child process is still writing there. Keep the lock file, so that the next
+      // start tries again.
+      unlock();
+    } else {
+      release();
+    }
   }
 
   private static OwnedDirectory lock(final Path path) {
@@ -182,46 +210,24 @@ public final class OwnedDirectory implements AutoCloseable {
     try (DirectoryStream<Path> locks =
         Files.newDirectoryStream(parent, prefix() + "*" + LOCK_SUFFIX)) {
       for (final Path lockPath : locks) {
-        removeIfDead(parent, lockPath);
+        removeIfDead(lockPath);
       }
     } catch (final IOException ex) {
       throw new UncheckedIOException("cannot list a directory: directory=" + parent, ex);
     }
   }
 
-  private static void removeIfDead(final Path parent, final Path lockPath) {
-    final FileChannel lock;
+  private static void removeIfDead(final Path lockPath) {
+    final String name = lockPath.getFileName().toString();
     try {
-      lock = tryLock(lockPath);
+      CloseHelper.close(
+          lock(lockPath.resolveSibling(name.substring(0, name.length() - LOCK_SUFFIX.length()))));
     } catch (final UncheckedIOException ignore) {
       // This process may not open the lock file, so it must not remove the directory.
-      return;
-    }
-    if (lock == null) {
-      return;
-    }
-    final String name = lockPath.getFileName().toString();
-    final Path path = parent.resolve(name.substring(0, name.length() - LOCK_SUFFIX.length()));
-    delete(path);
-    if (Files.exists(path)) {
-      // A child of the dead process is still writing there. Keep the lock file, so that the next
-      // start tries again.
-      unlock(lockPath, lock);
-    } else {
-      release(lockPath, lock);
     }
   }
 
-  private static void release(final Path lockPath, final FileChannel lock) {
-    try {
-      Files.deleteIfExists(lockPath);
-    } catch (final IOException ignore) {
-      // The file remains unlocked, and the next start removes it.
-    }
-    unlock(lockPath, lock);
-  }
-
-  private static void unlock(final Path lockPath, final FileChannel lock) {
+  private void unlock() {
     CloseHelper.quietClose(lock);
     HELD_LOCKS.remove(lockPath);
   }

@@ -29,16 +29,6 @@ public record SnapshotMetadata(
     String application,
     int applicationVersion,
     int formatVersion) {
-  /** Creates the metadata of a snapshot that precedes all changes and has the first versions. */
-  public SnapshotMetadata(
-      final long clusterId,
-      final long instance,
-      final long clusterTimeNs,
-      final long logBytes,
-      final long stateHash,
-      final String application) {
-    this(clusterId, null, instance, clusterTimeNs, logBytes, stateHash, 1, application, 1, 1);
-  }
 
   /** Whether the named application may load the snapshot. Any may, if it records no name. */
   public boolean isUsableBy(final String name) {

@@ -7,6 +7,7 @@ import io.synod.server.internal.transport.PeerMonitor.Route;
 import io.synod.server.internal.wire.PeerStream;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 
@@ -58,27 +59,17 @@ final class PeerLink implements AutoCloseable {
     final TransportSettings settings = runtime.settings();
 
     final long retryNs = TimeUnit.MILLISECONDS.toNanos(settings.limits().reopenMs());
-    broadcast =
-        new PeerPublication(
-            runtime,
-            StreamIds.of(settings.nodeId(), peer.slot(), PeerStream.BROADCAST),
-            retryNs,
-            counts,
-            listener);
-    control =
-        new PeerPublication(
-            runtime,
-            StreamIds.of(settings.nodeId(), peer.slot(), PeerStream.CONTROL),
-            retryNs,
-            counts,
-            listener);
-    bulk =
-        new PeerPublication(
-            runtime,
-            StreamIds.of(settings.nodeId(), peer.slot(), PeerStream.BULK),
-            retryNs,
-            counts,
-            listener);
+    final Function<PeerStream, PeerPublication> publication =
+        stream ->
+            new PeerPublication(
+                runtime,
+                StreamIds.of(settings.nodeId(), peer.slot(), stream),
+                retryNs,
+                counts,
+                listener);
+    broadcast = publication.apply(PeerStream.BROADCAST);
+    control = publication.apply(PeerStream.CONTROL);
+    bulk = publication.apply(PeerStream.BULK);
     publications = new PeerPublication[] {broadcast, control, bulk};
     connection = new ControlConnection(settings, peer, access, runtime.keys(), activity);
     monitor = new PeerMonitor(settings, runtime.keys(), peer, activity, connection, listener);

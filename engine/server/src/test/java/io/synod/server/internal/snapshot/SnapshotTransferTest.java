@@ -1,6 +1,7 @@
 package io.synod.server.internal.snapshot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.paxos.internal.Configuration;
@@ -70,7 +71,7 @@ class SnapshotTransferTest {
     final byte[] state = new byte[STATE_LENGTH];
     new Random(1).nextBytes(state);
     source.save(
-        new SnapshotMetadata(CLUSTER, INSTANCE, 2, 3, 4, ""),
+        new SnapshotMetadata(CLUSTER, null, INSTANCE, 2, 3, 4, 1, "", 1, 1),
         output -> output.write(new UnsafeBuffer(state), 0, state.length),
         output -> {});
     total = Files.size(source.file(INSTANCE));

@@ -171,7 +171,10 @@ class NodeEntryTest {
     final Path host = Files.createTempDirectory(directory, "host");
     final Path backup = host.resolve("backup");
     new SnapshotDirectory(backup, 6, 1)
-        .save(new SnapshotMetadata(6, instance, 1, 1, stateHash, "test"), state -> {}, none -> {});
+        .save(
+            new SnapshotMetadata(6, null, instance, 1, 1, stateHash, 1, "test", 1, 1),
+            state -> {},
+            none -> {});
     final NodeConfig config =
         bootstrap()
             .set("bootstrap", "false")

@@ -7,6 +7,7 @@ import io.synod.api.SessionCloseReason;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
+import io.synod.codec.internal.frame.Bytes;
 import io.synod.server.internal.metrics.ApplicationMetrics;
 import io.synod.server.internal.rsm.ForwardingContext;
 import io.synod.server.internal.rsm.SnapshotBytes;
@@ -145,8 +146,7 @@ public final class SimulatedMachine implements StateMachine {
     check.onCommand(node, context.sessionId(), context.principal());
     executing = true;
     lastTimeNs = context.clusterTimeNs();
-    lastCommand = new byte[length];
-    buffer.getBytes(offset, lastCommand);
+    lastCommand = Bytes.copy(buffer, offset, length);
     try {
       current.onCommand(watched.of(context), buffer, offset, length);
     } catch (final RuntimeException ex) {
@@ -208,8 +208,7 @@ public final class SimulatedMachine implements StateMachine {
   @Override
   public void onQuery(
       final QueryContext context, final DirectBuffer buffer, final int offset, final int length) {
-    final byte[] query = new byte[length];
-    buffer.getBytes(offset, query);
+    final byte[] query = Bytes.copy(buffer, offset, length);
     // A flood repeats one query, and hashing the state is slow.
     final boolean isChecked =
         context.instance() != queriedInstance || !Arrays.equals(query, lastQuery);
@@ -235,9 +234,7 @@ public final class SimulatedMachine implements StateMachine {
     current.saveSnapshot(
         SnapshotBytes.versioned(
             (buffer, offset, length) -> {
-              final byte[] bytes = new byte[length];
-              buffer.getBytes(offset, bytes);
-              content.update(bytes);
+              content.update(Bytes.copy(buffer, offset, length));
               output.write(buffer, offset, length);
             },
             output.applicationVersion()));

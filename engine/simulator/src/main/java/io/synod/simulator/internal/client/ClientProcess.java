@@ -10,6 +10,7 @@ import io.synod.client.SessionEndedException;
 import io.synod.client.internal.core.ClientConfig;
 import io.synod.client.internal.core.ClientCore;
 import io.synod.client.internal.core.ClientListeners;
+import io.synod.codec.internal.frame.Bytes;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.plan.ClientFeature;
 import java.util.List;
@@ -168,12 +169,6 @@ class ClientProcess implements ConnectionListener {
     return new SimulationFailure(violation + " client=" + client);
   }
 
-  static byte[] copy(final DirectBuffer buffer, final int offset, final int length) {
-    final byte[] bytes = new byte[length];
-    buffer.getBytes(offset, bytes);
-    return bytes;
-  }
-
   private int completeQuery(final long number, final boolean isAnswered) {
     final Query query = queries.remove(number);
     if (query == null) {
@@ -202,7 +197,7 @@ class ClientProcess implements ConnectionListener {
         final int offset,
         final int length) {
       final int operation = completeQuery(number, true);
-      environment.recorder().onAnswer(operation, instance, copy(buffer, offset, length));
+      environment.recorder().onAnswer(operation, instance, Bytes.copy(buffer, offset, length));
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.synod.api.Authenticator;
 import io.synod.api.Authoriser;
 import io.synod.api.Authoriser.Operation;
 import io.synod.client.Credentials;
+import io.synod.codec.internal.frame.Bytes;
 import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import java.nio.charset.StandardCharsets;
@@ -98,8 +99,7 @@ public final class Principals {
       final DirectBuffer buffer,
       final int offset,
       final int length) {
-    final byte[] bytes = new byte[length];
-    buffer.getBytes(offset, bytes);
+    final byte[] bytes = Bytes.copy(buffer, offset, length);
     return isForbidden(operation, principal, bytes) ? principal + " may not" : null;
   }
 

@@ -6,6 +6,7 @@ import io.synod.client.ReplyListener;
 import io.synod.client.SessionEndedException;
 import io.synod.client.internal.core.SessionToken;
 import io.synod.codec.internal.client.PushDecoder;
+import io.synod.codec.internal.frame.Bytes;
 import io.synod.paxos.internal.Member;
 import io.synod.simulator.internal.plan.ClientFeature;
 import io.synod.simulator.internal.plan.SimulationPlan;
@@ -201,7 +202,7 @@ public final class SessionProcess extends ClientProcess implements ReplyListener
       }
       environment.note(ClientFeature.COMMAND_RESENT, core().resentCommands() > 0);
       environment.note(ClientFeature.FORWARDED_REPLY, core().isRelayed());
-      final byte[] reply = copy(buffer, offset, length);
+      final byte[] reply = Bytes.copy(buffer, offset, length);
       environment.recorder().onReply(client, node, session.id(), sequence, instance, reply);
     }
   }
@@ -233,7 +234,7 @@ public final class SessionProcess extends ClientProcess implements ReplyListener
       throw failure("a pushed message is repeated, or a gap is misreported: number=" + number);
     }
     pushedThrough = number;
-    environment.recorder().onPush(client, session.id(), number, copy(buffer, offset, length));
+    environment.recorder().onPush(client, session.id(), number, Bytes.copy(buffer, offset, length));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.synod.simulator.internal.cluster;
 
+import io.synod.codec.internal.frame.Bytes;
 import io.synod.server.internal.rsm.BatchReader;
 import io.synod.server.internal.rsm.MalformedBatchException;
 import java.util.LinkedHashMap;
@@ -38,9 +39,8 @@ public final class BatchCommands {
                 0,
                 value.length,
                 (instance, timeNs, session, sequence, buffer, offset, length) -> {
-                  final byte[] command = new byte[length];
-                  buffer.getBytes(offset, command);
-                  commands.put(new Subject.Command(session, sequence), command);
+                  commands.put(
+                      new Subject.Command(session, sequence), Bytes.copy(buffer, offset, length));
                 });
       } catch (final MalformedBatchException ex) {
         // The malformed batch may be the violation, so show the commands that precede the error.

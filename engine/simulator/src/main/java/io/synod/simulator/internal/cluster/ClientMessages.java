@@ -8,6 +8,7 @@ import io.synod.codec.internal.client.QueriesDecoder;
 import io.synod.codec.internal.client.RepliesDecoder;
 import io.synod.codec.internal.client.ReplyDecoder;
 import io.synod.codec.internal.client.ReplyKind;
+import io.synod.codec.internal.frame.Bytes;
 import io.synod.codec.internal.log.EntryDecoder;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -111,8 +112,6 @@ public final class ClientMessages {
   }
 
   public byte[] bytes(final int offset, final int length) {
-    final byte[] bytes = new byte[length];
-    buffer.getBytes(offset, bytes);
-    return bytes;
+    return Bytes.copy(buffer, offset, length);
   }
 }

@@ -1,5 +1,6 @@
 package io.synod.simulator.internal.cluster;
 
+import io.synod.codec.internal.frame.Bytes;
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.ValueView;
@@ -592,9 +593,7 @@ public class SimulatedStore implements SimulatedDisk {
       final DirectBuffer value,
       final int offset,
       final int length) {
-    final byte[] bytes = new byte[length];
-    value.getBytes(offset, bytes);
-    return new Entry(kind, instance, ballot, bytes);
+    return new Entry(kind, instance, ballot, Bytes.copy(value, offset, length));
   }
 
   private long append(final Entry entry) {

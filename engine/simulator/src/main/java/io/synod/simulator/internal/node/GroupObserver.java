@@ -1,6 +1,7 @@
 package io.synod.simulator.internal.node;
 
 import io.synod.codec.internal.client.RejectCode;
+import io.synod.codec.internal.frame.Bytes;
 import io.synod.paxos.internal.Replica;
 import io.synod.paxos.internal.ReplicaCounter;
 import io.synod.paxos.internal.ReplicaListener;
@@ -148,8 +149,7 @@ final class GroupObserver implements Interceptor {
       final DirectBuffer buffer,
       final int offset,
       final int length) {
-    final byte[] event = new byte[length];
-    buffer.getBytes(offset, event);
+    final byte[] event = Bytes.copy(buffer, offset, length);
     checker.feed().onPublished(node.id(), number, clusterTimeNs, event);
   }
 
@@ -306,8 +306,7 @@ final class GroupObserver implements Interceptor {
         final DirectBuffer buffer,
         final int offset,
         final int length) {
-      final byte[] reply = new byte[length];
-      buffer.getBytes(offset, reply);
+      final byte[] reply = Bytes.copy(buffer, offset, length);
       if (machine.isExecuting()) {
         checker
             .executions()

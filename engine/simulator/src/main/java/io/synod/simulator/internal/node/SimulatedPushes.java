@@ -1,5 +1,6 @@
 package io.synod.simulator.internal.node;
 
+import io.synod.codec.internal.frame.Bytes;
 import io.synod.server.internal.rsm.ClientSession;
 import io.synod.server.internal.rsm.PushSink;
 import io.synod.server.internal.rsm.SessionTable;
@@ -57,8 +58,7 @@ final class SimulatedPushes implements PushSink {
       final DirectBuffer buffer,
       final int offset,
       final int length) {
-    final byte[] message = new byte[length];
-    buffer.getBytes(offset, message);
+    final byte[] message = Bytes.copy(buffer, offset, length);
     check.onPushed(node, session.id(), sessions.get().pushedThrough(session), instance, message);
   }
 }

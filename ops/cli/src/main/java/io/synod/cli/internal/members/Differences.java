@@ -1,5 +1,6 @@
 package io.synod.cli.internal.members;
 
+import io.synod.cli.internal.Choice;
 import io.synod.server.common.Membership;
 import io.synod.server.common.Membership.Member;
 import java.util.ArrayList;
@@ -41,7 +42,7 @@ final class Differences {
 
   private static void describe(final Member before, final Member after, final List<String> lines) {
     final String node = "node " + after.id();
-    final String role = ListCommand.name(after.role());
+    final String role = Choice.word(after.role());
     if (before == null) {
       lines.add("added " + node + " as " + role + " at " + after.address());
     } else if (before.role() != after.role()) {

@@ -9,7 +9,6 @@ import io.synod.client.internal.protocol.Endpoint;
 import io.synod.server.common.Membership;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -45,10 +44,5 @@ abstract class ListCommand implements Callable<Integer> {
       throw new UserException(
           endpoint + " did not list the members (" + AdminClient.describe(e) + "): try again", e);
     }
-  }
-
-  /** Returns a constant as the admin API spells it. */
-  static String name(final Enum<?> constant) {
-    return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 }

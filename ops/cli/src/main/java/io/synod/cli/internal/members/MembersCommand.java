@@ -1,6 +1,7 @@
 package io.synod.cli.internal.members;
 
 import io.synod.cli.internal.Arguments;
+import io.synod.cli.internal.Choice;
 import io.synod.cli.internal.UserException;
 import io.synod.cli.internal.status.ClusterView;
 import io.synod.server.common.Membership;
@@ -58,7 +59,7 @@ public final class MembersCommand {
             FORMAT,
             member.id(),
             member.address() + " ",
-            name(member.role()),
+            Choice.word(member.role()),
             member.upstream() == 0 ? "-" : member.upstream(),
             status == null ? "-" : status.storedThrough(),
             status == null ? "-" : status.lag(),

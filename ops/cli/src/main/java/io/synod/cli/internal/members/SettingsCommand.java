@@ -1,6 +1,7 @@
 package io.synod.cli.internal.members;
 
 import io.synod.cli.internal.Arguments;
+import io.synod.cli.internal.Choice;
 import io.synod.server.common.Membership;
 import io.synod.server.internal.membership.Edit;
 import java.io.PrintWriter;
@@ -35,7 +36,7 @@ public final class SettingsCommand {
             FORMAT,
             member.id(),
             member.address() + " ",
-            status == null ? NO_ANSWER : name(status.durability()),
+            status == null ? NO_ANSWER : Choice.word(status.durability()),
             status == null ? "-" : status.maxCommandLength());
       }
     }

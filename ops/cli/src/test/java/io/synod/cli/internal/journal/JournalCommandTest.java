@@ -437,7 +437,8 @@ class JournalCommandTest {
   private Path snapshotOfHalf() {
     final SnapshotDirectory snapshots = new SnapshotDirectory(directory.resolve("snapshots"), 5, 1);
     snapshots.save(
-        new SnapshotMetadata(5, INSTANCES / 2, TIME_NS + INSTANCES / 2, 0, toHalf.stateHash(), ""),
+        new SnapshotMetadata(
+            5, null, INSTANCES / 2, TIME_NS + INSTANCES / 2, 0, toHalf.stateHash(), 1, "", 1, 1),
         half::saveSnapshot,
         toHalf.systemState()::save);
     return snapshots.file(INSTANCES / 2);
