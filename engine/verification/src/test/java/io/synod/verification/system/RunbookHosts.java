@@ -173,7 +173,9 @@ final class RunbookHosts extends ProcessCluster {
 
   /** Returns the cluster that is running now. */
   ClusterView cluster() throws InterruptedException {
-    return new ClusterFinder(AdminClient.PLAIN, List.copyOf(endpoints.values())).find();
+    return new ClusterFinder(
+            AdminClient.PLAIN, endpoints.values().stream().map(Endpoint::adminApi).toList())
+        .find();
   }
 
   @Override
