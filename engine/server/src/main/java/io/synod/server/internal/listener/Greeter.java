@@ -173,7 +173,10 @@ final class Greeter extends SelectorLoop {
       caller.channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
       caller.key = caller.channel.register(selector, SelectionKey.OP_READ, caller);
       join(caller, null);
-      serve(caller);
+      // An isolation may have begun since the selector returned.
+      if (!port.isIsolated) {
+        serve(caller);
+      }
     } catch (final IOException e) {
       drop(caller);
     }

@@ -140,11 +140,12 @@ class SocketStreamTest {
     port.awaitWarning("expired");
 
     final TestAuthority other = new TestAuthority(directory.resolve("other"), CLUSTER);
- final Path foreign = other.issue(Role.CLIENT, "app");
+    final Path foreign = other.issue(Role.CLIENT, "app");
     assertRefused(port.connect(SESSION, 0, TlsContext.of(foreign)), "TLS failed");
     TestAuthority.write(foreign, TlsContext.AUTHORITIES_FILE, authority.certificate());
     assertRefused(port.connect(SESSION, 0, TlsContext.of(foreign)), "not valid under the trusted");
-    TestAuthority.write(foreign, TlsContext.AUTHORITIES_FILE, authority.certificate() + other.certificate());
+    TestAuthority.write(
+        foreign, TlsContext.AUTHORITIES_FILE, authority.certificate() + other.certificate());
     assertRefused(port.connect(SESSION, 0, TlsContext.of(foreign)), "does not trust its authority");
     assertNull(port.accepted.poll());
   }
@@ -161,7 +162,9 @@ class SocketStreamTest {
   @Test
   void shouldSuggestACertificateToACallerThatAlsoLacksTheClusterId() throws Exception {
     listen(true);
-    assertRefused(port.own(SocketStream.connect(port.endpoint(), SESSION, 0, 1, null)), "if it uses TLS, give this side a certificate");
+    assertRefused(
+        port.own(SocketStream.connect(port.endpoint(), SESSION, 0, 1, null)),
+        "if it uses TLS, give this side a certificate");
   }
 
   @Test
@@ -277,6 +280,30 @@ class SocketStreamTest {
     port.listener.isolate(false);
     await(() -> served.read(ByteBuffer.allocate(1)) == 1);
     awaitFailure(doomed);
+  }
+
+  @Test
+  void shouldGreetNobodyAfterAnIsolationThatBeginsBetweenTwoAccepts() throws Exception {
+    listen(false);
+    port.listener.isolate(true);
+    port.listener.serve(
+        SESSION,
+        stream -> {
+          port.listener.isolate(true);
+          port.accepted.add(port.own(stream));
+        });
+    final byte[] hello = Greeting.hello(SESSION, 0, CLUSTER).encode().array();
+    port.socket(1).getOutputStream().write(hello);
+    final Socket second = port.socket(1);
+    second.getOutputStream().write(hello);
+
+    port.listener.isolate(false);
+    port.take();
+    second.setSoTimeout(200);
+    assertThrows(SocketTimeoutException.class, () -> second.getInputStream().read());
+
+    port.listener.isolate(false);
+    port.take();
   }
 
   private static void assertRefused(final SocketStream stream, final String reason) {
