@@ -11,6 +11,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.ServiceLoader;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLEngine;
@@ -24,7 +28,6 @@ import org.eclipse.jetty.server.SecureRequestCustomizer;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.server.SslConnectionFactory;
-import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
@@ -45,9 +48,11 @@ public final class AdminServer implements AdminService {
   private static final int SEND_BUFFER_BYTES = 256 * 1024;
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(40);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration STUCK_INTERVAL = Duration.ofMillis(200);
 
   private final Routes routes = new Routes();
   private final ConnectionBudget budget = new ConnectionBudget();
+  private final Set<Thread> busyThreads = ConcurrentHashMap.newKeySet();
   private final TlsContext tls;
   private final Dispatcher dispatcher;
   private final HealthRoutes health = new HealthRoutes();
@@ -153,7 +158,11 @@ public final class AdminServer implements AdminService {
 
   /** Returns the TCP port that the server listens on. */
   public int port() {
-    return ((ServerConnector) server.getConnectors()[0]).getLocalPort();
+    return connector().getLocalPort();
+  }
+
+  ServerConnector connector() {
+    return (ServerConnector) server.getConnectors()[0];
   }
 
   Routes routes() {
@@ -164,21 +173,45 @@ public final class AdminServer implements AdminService {
   public void close() {
     // Jetty cannot wait for its threads if the interrupt flag is set.
     final boolean wasInterrupted = Thread.interrupted();
-    // Jetty 12.1 can wait forever if it cancels a response whose write fails at the same time.
-    // Stopping the thread pools interrupts that wait. A normal stop cancels this task.
-    server
-        .getScheduler()
-        .schedule(
-            () -> List.of(adminThreads, server.getThreadPool()).forEach(LifeCycle::stop),
-            STOP_TIMEOUT);
+    endStuckWaits();
     CloseHelper.quietClose(server::stop);
     if (wasInterrupted) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private static QueuedThreadPool newThreads(final String name, final int min, final int max) {
-    final QueuedThreadPool threads = new QueuedThreadPool(max, min);
+  /**
+   * Jetty 12.1 can wait forever on a latch if it cancels a response whose write fails at the same
+   * time. That can happen once for each connection, so this repeats until the scheduler stops.
+   * Other waits must not be interrupted, because an interrupted selector never completes the stop.
+   */
+  private void endStuckWaits() {
+    final Runnable check =
+        () -> {
+          busyThreads.stream().filter(AdminServer::awaitsLatch).forEach(Thread::interrupt);
+          endStuckWaits();
+        };
+    server.getScheduler().schedule(check, STUCK_INTERVAL);
+  }
+
+  private static boolean awaitsLatch(final Thread thread) {
+    final Object blocker = LockSupport.getBlocker(thread);
+    return blocker != null && CountDownLatch.class.equals(blocker.getClass().getEnclosingClass());
+  }
+
+  private QueuedThreadPool newThreads(final String name, final int min, final int max) {
+    final QueuedThreadPool threads =
+        new QueuedThreadPool(max, min) {
+          @Override
+          protected void runJob(final Runnable job) {
+            busyThreads.add(Thread.currentThread());
+            try {
+              job.run();
+            } finally {
+              busyThreads.remove(Thread.currentThread());
+            }
+          }
+        };
     threads.setName(name);
     threads.setDaemon(true);
     threads.setReservedThreads(0);

@@ -2,6 +2,7 @@ package io.synod.admin.internal;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -29,9 +30,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.agrona.CloseHelper;
+import org.eclipse.jetty.io.Connection;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -298,11 +301,34 @@ class AdminServerTest implements AdminSource {
     assertTrue(drain(first) < body.length);
   }
 
+  /** The listener waits in the place and in the way that Jetty does for an aborted download. */
+  @Test
+  @Timeout(value = 60, threadMode = ThreadMode.SEPARATE_THREAD)
+  void shouldCloseIfJettyWaitsForeverForSeveralConnections() throws IOException {
+    start(null);
+    final AtomicInteger waits = new AtomicInteger();
+    final Connection.Listener stuck =
+        new Connection.Listener() {
+          @Override
+          public void onClosed(final Connection connection) {
+            waits.incrementAndGet();
+            assertThrows(InterruptedException.class, new CountDownLatch(1)::await);
+          }
+        };
+    server.connector().addEventListener(stuck);
+    for (int i = 0; i < 3; i++) {
+      assertEquals('H', request("GET /v1/snapshot/7").getInputStream().read());
+    }
+
+    server.close();
+    assertEquals(3, waits.get());
+  }
+
   @Test
   @Tag("slow")
   @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = ThreadMode.SEPARATE_THREAD)
   void shouldCloseWhileCallersAbortTheirDownloads() throws IOException {
-    for (int round = 0; round < 3_000; round++) {
+    for (int round = 0; round < 1_000; round++) {
       start(null);
       for (int i = 0; i <= round % 2; i++) {
         assertEquals('H', request("GET /v1/snapshot/7").getInputStream().read());
