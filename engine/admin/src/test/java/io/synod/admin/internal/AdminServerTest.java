@@ -34,7 +34,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.agrona.CloseHelper;
-import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.ManagedSelector;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -301,23 +301,20 @@ class AdminServerTest implements AdminSource {
     assertTrue(drain(first) < body.length);
   }
 
-  /** The listener waits in the place and in the way that Jetty does for an aborted download. */
+  /** The selector waits in the place and in the way that it does for an aborted download. */
   @Test
   @Timeout(value = 60, threadMode = ThreadMode.SEPARATE_THREAD)
-  void shouldCloseIfJettyWaitsForeverForSeveralConnections() throws IOException {
+  void shouldCloseIfJettyWaitsForeverForSeveralConnections() {
     start(null);
     final AtomicInteger waits = new AtomicInteger();
-    final Connection.Listener stuck =
-        new Connection.Listener() {
-          @Override
-          public void onClosed(final Connection connection) {
-            waits.incrementAndGet();
-            assertThrows(InterruptedException.class, new CountDownLatch(1)::await);
-          }
-        };
-    server.connector().addEventListener(stuck);
+    final ManagedSelector selector =
+        server.connector().getSelectorManager().getBean(ManagedSelector.class);
     for (int i = 0; i < 3; i++) {
-      assertEquals('H', request("GET /v1/snapshot/7").getInputStream().read());
+      selector.submit(
+          ignored -> {
+            assertThrows(InterruptedException.class, new CountDownLatch(1)::await);
+            waits.incrementAndGet();
+          });
     }
 
     server.close();
