@@ -98,7 +98,7 @@ class KilledNodesTest {
       cluster.start(1);
       // The restarted node has no snapshot, so it replays the whole log.
       StateHashes.await(cluster.admin(), cluster.adminApis(), cluster::checkAlive, text -> {});
-      final Endpoint first = cluster.endpoints().get(0);
+      final Endpoint first = cluster.adminApis().get(0);
       assertEquals(
           offered, NodeStatus.of(AdminClient.PLAIN, first).metric(Metric.COMMANDS_APPLIED));
     }

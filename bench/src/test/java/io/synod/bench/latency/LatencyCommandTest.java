@@ -90,7 +90,7 @@ class LatencyCommandTest {
   void shouldSayWhatIsWrongWhenThereIsNothingToShow() throws IOException {
     final CommandRun down = CommandRun.of("latency", "--nodes=127.0.0.1:1");
     assertEquals(1, down.exitCode());
-    assertTrue(down.err().contains("no node reports latencies: 127.0.0.1:1 down"), down.err());
+    assertTrue(down.err().contains("no node reports latencies: 127.0.0.1:2 down"), down.err());
     final Path text = Files.writeString(directory.resolve("text"), "hello\n");
     final CommandRun strange = CommandRun.of("latency", "compare", text.toString(), "none");
     assertEquals(1, strange.exitCode());

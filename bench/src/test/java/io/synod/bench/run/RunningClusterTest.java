@@ -89,7 +89,7 @@ class RunningClusterTest {
       assertEquals(1, other.exitCode(), other.out());
       assertTrue(
           other.err().contains("check --cluster")
-              && other.err().contains("the node belongs to another cluster"),
+              && other.err().contains("the node belongs to cluster 1, not to cluster 77"),
           other.err());
 
       int taken = 0;
@@ -158,7 +158,7 @@ class RunningClusterTest {
     final List<Socket> unfinished = new ArrayList<>();
     try {
       for (int i = 0; i < 8; i++) {
-        final Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.port());
+        final Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.adminApi().port());
         unfinished.add(socket);
         socket.getOutputStream().write("GET /v1/status HTTP/1.1\r\nHost".getBytes(US_ASCII));
       }
