@@ -61,6 +61,7 @@
     <!-- aeron-all bundles Agrona, so this must be the version that Aeron uses. -->
     <agrona.version>2.4.1</agrona.version>
     <archunit.version>1.5.0</archunit.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <batik.version>1.19</batik.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <byte-buddy.version>1.18.17</byte-buddy.version>
@@ -93,6 +94,7 @@
     <spotbugs.version>4.0.2</spotbugs.version>
     <uplot.version>1.6.30</uplot.version>
     <xchart.version>4.0.3</xchart.version>
+    <zstd-jni.version>1.5.7-9</zstd-jni.version>
 
     <!-- The JVM flags that Aeron, Agrona and Chronicle need. ops/synod and the tests read them from here. -->
     <jvm.flags.base>--add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-exports=java.base/sun.nio.ch=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED --add-exports=java.base/jdk.internal.misc=ALL-UNNAMED</jvm.flags.base>
@@ -165,6 +167,11 @@
       <dependency>
         <groupId>io.synod</groupId>
         <artifactId>synod-verification</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.synod</groupId>
+        <artifactId>synod-archive</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -288,6 +295,54 @@
         <groupId>org.commonmark</groupId>
         <artifactId>commonmark-ext-gfm-tables</artifactId>
         <version>${commonmark.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>s3</artifactId>
+        <version>${aws-sdk.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache5-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>sts</artifactId>
+        <version>${aws-sdk.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache5-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>url-connection-client</artifactId>
+        <version>${aws-sdk.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.luben</groupId>
+        <artifactId>zstd-jni</artifactId>
+        <version>${zstd-jni.version}</version>
       </dependency>
       <dependency>
         <groupId>me.tongfei</groupId>
@@ -595,7 +650,7 @@
       <!-- The slow tests that are in no other group. Most of them run real nodes. -->
       <id>nodes</id>
       <properties>
-        <test.tier>slow &amp; !(essential | browser | prometheus | runbooks | fuzz | simulation | mutants | models)</test.tier>
+        <test.tier>slow &amp; !(essential | browser | prometheus | runbooks | s3 | fuzz | simulation | mutants | models)</test.tier>
         <test.forks>1</test.forks>
         <test.jvm.compiler/>
       </properties>

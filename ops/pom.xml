@@ -13,6 +13,7 @@
 
   <modules>
     <module>console</module>
+    <module>archive</module>
     <module>cli</module>
     <module>dist</module>
     <module>checkout</module>

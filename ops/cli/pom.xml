@@ -26,6 +26,16 @@
       </exclusions>
     </dependency>
     <dependency>
+      <groupId>io.synod</groupId>
+      <artifactId>synod-archive</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>io.aeron</groupId>
+          <artifactId>aeron-driver</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>io.aeron</groupId>
       <artifactId>aeron-all</artifactId>
     </dependency>
@@ -62,6 +72,19 @@
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.synod</groupId>
+      <artifactId>synod-archive</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.bouncycastle</groupId>

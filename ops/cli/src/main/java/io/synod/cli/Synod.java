@@ -1,6 +1,7 @@
 package io.synod.cli;
 
 import io.synod.api.CommandProvider;
+import io.synod.archive.internal.ArchiveException;
 import io.synod.cli.internal.Choice;
 import io.synod.cli.internal.FlagsCommand;
 import io.synod.cli.internal.JvmSetup;
@@ -173,7 +174,7 @@ public final class Synod implements Runnable {
       error.printStackTrace(terminal);
     } else if (Termination.isInProgress()) {
       return FAILED;
-    } else if (error instanceof UserException) {
+    } else if (error instanceof UserException || error instanceof ArchiveException) {
       terminal.println("synod: " + error.getMessage());
     } else {
       terminal.println("synod: " + describe(error) + " (--debug prints the stack trace)");

@@ -1,0 +1,50 @@
+package io.synod.cli.internal;
+
+import io.synod.archive.internal.StoreOptions;
+import java.net.URI;
+import picocli.CommandLine.Option;
+
+/** The options of the commands that use an archive in S3. */
+public final class StoreArguments {
+  @Option(
+      names = "--s3-endpoint",
+      paramLabel = "URL",
+      description = "The URL of an S3-compatible store (default: AWS_ENDPOINT_URL, or else AWS).")
+  private URI endpoint;
+
+  @Option(
+      names = "--s3-region",
+      paramLabel = "REGION",
+      description = "The bucket's region (default: AWS_REGION, or else us-east-1).")
+  private String region;
+
+  @Option(
+      names = "--s3-path-style",
+      description = "Put the bucket in the URL's path, as most stores other than AWS require.")
+  private boolean isPathStyle;
+
+  @Option(
+      names = "--s3-encryption",
+      paramLabel = "TYPE",
+      description =
+          "The server-side encryption of new objects: AES256 or aws:kms (default: the bucket's).")
+  private String encryption;
+
+  @Option(
+      names = "--s3-kms-key",
+      paramLabel = "KEY",
+      description = "The KMS key of new objects. It implies --s3-encryption=aws:kms.")
+  private String kmsKey;
+
+  public StoreOptions options() {
+    if (endpoint != null && !endpoint.toString().matches("https?://.+")) {
+      throw new UserException("--s3-endpoint=" + endpoint + " must begin with https:// or http://");
+    }
+    return new StoreOptions(
+        endpoint,
+        region,
+        isPathStyle,
+        encryption == null && kmsKey != null ? "aws:kms" : encryption,
+        kmsKey);
+  }
+}
