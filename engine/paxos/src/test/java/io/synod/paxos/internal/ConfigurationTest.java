@@ -123,8 +123,8 @@ class ConfigurationTest {
     assertFalse(each.hasRetired("a:1"));
     assertTrue(each.hasRetired("A:2"));
 
-    each = each.next(999, List.of(first.withAddress("a:2")), each.quorums(), each.terms(), 0);
-    assertFalse(each.hasRetired("a:2"));
+    each = each.next(999, List.of(first.withAddress("a:9")), each.quorums(), each.terms(), 0);
+    assertFalse(each.hasRetired("a:9"));
     assertTrue(each.hasRetired("a:3"));
   }
 }

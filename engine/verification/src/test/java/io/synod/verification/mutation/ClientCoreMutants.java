@@ -14,8 +14,11 @@ final class ClientCoreMutants {
                   "CommandStream",
                   "inFlight.window(response.window()); restart(inFlight);",
                   "inFlight.window(response.window());"),
-          mutant("replies delivered out of order", "a reply after a lost one is discarded")
-              .edit("CommandStream", "return sequence == inFlight.first() &&", "return"),
+          mutant("replies delivered out of order", "a reply after a missed one is discarded")
+              .edit("CommandStream", "return sequence == inFlight.first() &&", "return")
+              .failsTest(
+                  "client.internal.core.ClientCoreTest",
+                  "shouldDeliverRepliesOnlyInTheOrderOfTheCommands"),
           mutant("sent command withdrawn", "only an unsent command can be withdrawn")
               .edit("CommandStream", "|| sequence < firstUnsent", ""),
           mutant("unreceived replies confirmed", "a client confirms only the replies it has")

@@ -23,6 +23,9 @@ import io.synod.codec.internal.client.MessageHeaderDecoder;
 import io.synod.codec.internal.client.MessageHeaderEncoder;
 import io.synod.codec.internal.client.RejectCode;
 import io.synod.codec.internal.client.RejectedEncoder;
+import io.synod.codec.internal.client.RepliesEncoder;
+import io.synod.codec.internal.client.ReplyEncoder;
+import io.synod.codec.internal.client.ReplyKind;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -43,6 +46,7 @@ class ClientCoreTest {
   /** The latest connection to each endpoint. A forwarded one is named like {@code a:1>2}. */
   private final Map<String, Node> nodes = new LinkedHashMap<>();
 
+  private final List<Long> replied = new ArrayList<>();
   private Credentials credentials = Credentials.NONE;
   private SessionToken token;
   private ClientCore core;
@@ -108,6 +112,17 @@ class ClientCoreTest {
     // The claim of the deposed leader is not followed.
     nodes.get("a:1").name(1, 10).admit(10);
     assertEquals(2, core.connectionCount());
+  }
+
+  @Test
+  void shouldDeliverRepliesOnlyInTheOrderOfTheCommands() {
+    final Node leader = start("a:1").lead(1);
+    final long first = core.offer(new UnsafeBuffer(new byte[1]), 0, 1);
+    final long second = core.offer(new UnsafeBuffer(new byte[1]), 0, 1);
+    run(1);
+
+    leader.reply(second).reply(first).reply(second);
+    assertEquals(List.of(first, second), replied);
   }
 
   @Test
@@ -232,7 +247,10 @@ class ClientCoreTest {
         };
     final ClientListeners listeners =
         new ClientListeners(
-            (a, b, c, d, e) -> {}, (a, b, c, d, e) -> {}, null, ConnectionListener.NONE);
+            (sequence, b, c, d, e) -> replied.add(sequence),
+            (a, b, c, d, e) -> {},
+            null,
+            ConnectionListener.NONE);
     core = new ClientCore(config, listeners, connector, () -> nowNs, () -> nowNs, new Random(1));
     run(1);
     return nodes.get(endpoints[0]);
@@ -306,6 +324,18 @@ class ClientCoreTest {
               .maxCommandLength(64)
               .window(16)
               .limit());
+    }
+
+    Node reply(final long sequence) {
+      final int offset =
+          new RepliesEncoder()
+              .wrapAndApplyHeader(message, 0, header)
+              .instance(1)
+              .replyCount(1)
+              .kind(ReplyKind.COMMAND)
+              .limit();
+      return send(
+          new ReplyEncoder().wrap(message, offset).sequence(sequence).payloadLength(0).limit());
     }
 
     void fence(final long latestEpoch) {
