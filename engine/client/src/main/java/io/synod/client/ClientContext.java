@@ -400,7 +400,8 @@ public final class ClientContext {
     try {
       final TlsContext loaded = new TlsContext(tlsFiles.get(0), tlsFiles.get(1), tlsFiles.get(2));
       final String refusal =
-          isForFeed || loaded.own().role() != Identity.Role.OPERATOR
+          loaded.own().role() != Identity.Role.ARCHIVER
+                  && (isForFeed || loaded.own().role() != Identity.Role.OPERATOR)
               ? loaded.refusal()
               : tlsFiles.get(0) + " is the certificate of " + loaded.own() + ": use a client's";
       if (!refusal.isEmpty()) {

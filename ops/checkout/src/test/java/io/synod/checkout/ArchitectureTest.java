@@ -66,7 +66,7 @@ class ArchitectureTest {
       List.of(
           "host",
           "startup",
-          "feed admin ingress transport",
+          "feed log admin ingress transport",
           "listener control",
           "group",
           "health",

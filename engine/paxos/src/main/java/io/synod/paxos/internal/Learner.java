@@ -116,7 +116,11 @@ final class Learner {
         : appliedThrough();
   }
 
-  /** See {@link Replica#reachesQuorum}. */
+  boolean reachesQuorum() {
+    return reachesQuorum;
+  }
+
+  /** See {@link Replica#reachesQuorum(boolean)}. */
   void reachesQuorum(final boolean reachesQuorum) {
     this.reachesQuorum = reachesQuorum;
   }

@@ -540,6 +540,15 @@ public final class Replica implements PeerHandler {
     return log.lastInstance();
   }
 
+  /**
+   * Reads the value of an applied instance. The view is valid until the next call to this replica.
+   *
+   * @return false if the value is compacted or corrupt.
+   */
+  public boolean read(final long instance, final ValueView view) {
+    return log.read(instance, view) > VoteStore.NOT_HELD;
+  }
+
   /** Returns the last instance that is held only in a snapshot, or 0 if the log is complete. */
   public long compactedThrough() {
     return log.compactedThrough();
@@ -625,6 +634,10 @@ public final class Replica implements PeerHandler {
    */
   public void reachesQuorum(final boolean reachesQuorum) {
     learner.reachesQuorum(reachesQuorum);
+  }
+
+  public boolean reachesQuorum() {
+    return learner.reachesQuorum();
   }
 
   /**

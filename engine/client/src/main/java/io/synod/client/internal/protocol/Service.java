@@ -9,5 +9,7 @@ public enum Service {
   FEED,
 
   /** The control connection between two members. */
-  MEMBER
+  MEMBER,
+  /** The chosen log and snapshots, for an archiver or an operator. */
+  LOG
 }

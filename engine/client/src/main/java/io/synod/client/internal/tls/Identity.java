@@ -1,6 +1,7 @@
 package io.synod.client.internal.tls;
 
 import java.math.BigInteger;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -17,7 +18,8 @@ import java.util.regex.Pattern;
  * The party that a certificate names. It is stated by one subject alternative name of the form
  * {@code synod://cluster-ID/ROLE/NAME}, which any PKI can issue.
  *
- * @param name a client's principal, an operator's name, or a member's advertised host and port.
+ * @param name a client's principal, an operator's or archiver's name, or a member's advertised host
+ *     and port.
  * @param serial the certificate's serial number.
  */
 public record Identity(long clusterId, Role role, String name, BigInteger serial) {
@@ -30,7 +32,7 @@ public record Identity(long clusterId, Role role, String name, BigInteger serial
   private static final int URI_NAME = 6;
   private static final Pattern URI =
       Pattern.compile(
-          "synod://cluster-(\\d{1,19})/(?:(client|operator)/("
+          "synod://cluster-(\\d{1,19})/(?:(client|operator|archiver)/("
               + NAME
               + ")|member/((?:[\\w.-]{1,253}|%5B[\\p{XDigit}:.]{2,45}%5D):\\d{1,5}))");
 
@@ -40,8 +42,10 @@ public record Identity(long clusterId, Role role, String name, BigInteger serial
     MEMBER,
     /** Opens sessions and reads the event feed. */
     CLIENT,
-    /** Uses the admin API. */
-    OPERATOR;
+    /** Uses the admin API, and reads the log. */
+    OPERATOR,
+    /** Reads the log and snapshots. */
+    ARCHIVER;
 
     @Override
     public String toString() {
@@ -78,7 +82,7 @@ public record Identity(long clusterId, Role role, String name, BigInteger serial
     }
     throw new IllegalArgumentException(
         "the certificate needs exactly one subject alternative name of the form"
-            + " URI:synod://cluster-ID/ROLE/NAME, with the role member, client or operator");
+            + " URI:synod://cluster-ID/ROLE/NAME, with the role member, client, operator or archiver");
   }
 
   /** Returns the subject alternative name that states this identity. */

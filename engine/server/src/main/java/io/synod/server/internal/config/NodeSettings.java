@@ -355,6 +355,11 @@ public final class NodeSettings {
           "The number of snapshots that the node keeps. The log before the oldest of them is"
               + " deleted.");
 
+  public static final Setting<Long> ARCHIVE_MAX_LAG_MS =
+      add(
+          number("archive.max.lag.ms", "milliseconds", 60_000L, 0, 366L * 24 * 3600 * 1000),
+          "The node warns if a value stays unarchived for longer than this. It does so after an"
+              + " archiver has reported once. With 0, it forgets the archiver at each start and never warns about the lag.");
   public static final Setting<Long> STATE_HASH_INTERVAL =
       add(
           number("state.hash.interval", "instances", 65_536L, 0, Long.MAX_VALUE),

@@ -104,7 +104,11 @@ public final class ControlServer implements AutoCloseable {
     if (peer == null) {
       return FairShare.partyOf(stream.channel().socket().getInetAddress());
     }
-    return peer.role() == Identity.Role.CLIENT ? peer.role() : peer.uri();
+    return isRefused(peer) ? peer.role() : peer.uri();
+  }
+
+  private static boolean isRefused(final Identity peer) {
+    return peer.role() != Identity.Role.MEMBER && peer.role() != Identity.Role.OPERATOR;
   }
 
   private void run() {
@@ -180,7 +184,7 @@ public final class ControlServer implements AutoCloseable {
 
   /** Returns null if the request is incomplete. */
   private ControlMessage answer(final ByteBuffer received, final Identity caller) {
-    if (caller != null && caller.role() == Identity.Role.CLIENT) {
+    if (caller != null && isRefused(caller)) {
       return new Refusal("this service is for members, but the certificate is that of " + caller);
     }
     try {

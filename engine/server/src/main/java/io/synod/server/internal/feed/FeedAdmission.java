@@ -84,6 +84,10 @@ public final class FeedAdmission {
     if (refusal != null) {
       return CompletableFuture.completedFuture(new Rejected(refusal));
     }
+    if (peer != null && peer.role() == Identity.Role.ARCHIVER) {
+      return CompletableFuture.completedFuture(
+          new Rejected("the certificate of " + peer + " does not read the feed; use a client's"));
+    }
     final boolean isMember = peer == null ? claimsMembership : peer.role() == Identity.Role.MEMBER;
     if (isMember || (authenticator == Authenticator.ALLOW_ALL && authoriser == null)) {
       return CompletableFuture.completedFuture(new Authenticated(""));

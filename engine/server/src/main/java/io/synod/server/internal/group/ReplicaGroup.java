@@ -86,6 +86,8 @@ public final class ReplicaGroup implements AutoCloseable {
   private final CommandProposer proposer;
   private final TimerService timers;
   private final SnapshotManager snapshots;
+  private final LogReaders logReaders;
+  private final ArchiveProgress archive;
   private final QueryApplier queries;
   private final DivergenceDetector divergence;
   private final TransferCoordinator transfer;
@@ -145,6 +147,8 @@ public final class ReplicaGroup implements AutoCloseable {
     proposer = createProposer();
     timers = new TimerService(applier.systemState().timers(), proposer, clusterClock);
     snapshots = createSnapshotManager(stateMachine, env);
+    logReaders = new LogReaders(replica);
+    archive = new ArchiveProgress(env.wallClock());
     queries = createQueries(stateMachine, env);
     divergence = createDivergenceDetector(members, encoder, listener);
     health =
@@ -224,6 +228,7 @@ public final class ReplicaGroup implements AutoCloseable {
     work += snapshots.doWork(nowNs);
     work += frontend.doWork();
     work += peers.doWork(nowNs);
+    work += logReaders.doWork();
     return work;
   }
 
@@ -246,7 +251,10 @@ public final class ReplicaGroup implements AutoCloseable {
       answerStateHash();
       compareStates(nowNs);
     }
+    archive.doSlowWork(replica.chosenThrough());
+    snapshots.retainAfter(logReaders.neededAfter(archive.archivedThrough()));
     snapshots.doSlowWork(nowNs);
+    logReaders.doSlowWork();
     transfer.doSlowWork(nowNs);
     changes.doSlowWork(nowNs);
     applicationCheck.doSlowWork(nowNs);
@@ -303,6 +311,19 @@ public final class ReplicaGroup implements AutoCloseable {
   /** The peers that run another application. Any thread may call this. */
   public List<String> applicationWarnings() {
     return applicationCheck.warnings();
+  }
+
+  /** The instance of the newest snapshot, or 0. Any thread may call this. */
+  public long newestSnapshot() {
+    return snapshots.newest();
+  }
+
+  public LogReaders logReaders() {
+    return logReaders;
+  }
+
+  public ArchiveProgress archive() {
+    return archive;
   }
 
   public MembershipWatch membership() {
@@ -519,6 +540,7 @@ public final class ReplicaGroup implements AutoCloseable {
     frontend.counts().registerMetrics(metrics);
     snapshots.registerMetrics(metrics);
     crashes.registerMetrics(metrics);
+    archive.registerMetrics(metrics);
     metrics.register(Metric.CLIENT_CONNECTIONS, frontend::admittedCount);
     metrics.register(Metric.BATCHES_PROPOSED, proposer::batches);
     metrics.register(Metric.BATCHES_DELAYED, proposer::windowFull);

@@ -13,6 +13,7 @@ import io.synod.paxos.internal.Member;
 import io.synod.server.common.IdleStrategyType;
 import io.synod.server.common.StateDivergedException;
 import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.datadir.Directories;
 import io.synod.server.internal.datadir.Disk;
 import io.synod.server.internal.datadir.SafetyStop;
@@ -27,6 +28,7 @@ import io.synod.server.internal.journal.Journal;
 import io.synod.server.internal.journal.JournalSettings;
 import io.synod.server.internal.journal.RecoveryProgress;
 import io.synod.server.internal.listener.Listener;
+import io.synod.server.internal.log.ProgressFile;
 import io.synod.server.internal.membership.ConfigurationDiff;
 import io.synod.server.internal.membership.MembershipWatch;
 import io.synod.server.internal.metrics.ApplicationMetrics;
@@ -97,6 +99,7 @@ public final class NodeAgent implements Agent {
   private TcpClients tcpClients;
   private ReplicaGroup group;
   private StorageCheck storage;
+  private ProgressFile archiveProgress;
 
   /** Null if the node runs on the caller's thread. */
   private IdleStrategy ownIdle;
@@ -175,6 +178,12 @@ public final class NodeAgent implements Agent {
               stateMachine,
               environment(snapshots));
 
+      archiveProgress =
+          new ProgressFile(
+              config.dataDirectory(),
+              group.archive(),
+              config.get(NodeSettings.ARCHIVE_MAX_LAG_MS),
+              log);
       group.start(System.nanoTime());
       journal.prepareSeal();
       startStorageCheck();
@@ -254,6 +263,7 @@ public final class NodeAgent implements Agent {
     CloseHelper.closeAll(
         listener,
         storage,
+        archiveProgress,
         latency,
         feed,
         group == null ? null : group.frontend(),
@@ -316,6 +326,10 @@ public final class NodeAgent implements Agent {
   /** See {@link NodeRunner#isolate}. Any thread may call this. */
   void isolate(final boolean isolated) {
     runtime.isolate(isolated);
+  }
+
+  ProgressFile archiveProgress() {
+    return archiveProgress;
   }
 
   public NodeFeed feed() {

@@ -28,6 +28,7 @@ import io.synod.server.internal.latency.LatencyInterval;
 import io.synod.server.internal.latency.LatencyStats;
 import io.synod.server.internal.latency.Stage;
 import io.synod.server.internal.listener.Listener;
+import io.synod.server.internal.log.LogServer;
 import io.synod.server.internal.membership.ChangeRequest;
 import io.synod.server.internal.membership.MembershipWatch;
 import io.synod.server.internal.membership.Memberships;
@@ -94,6 +95,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   private Promotion promotion;
   private ConfigurationSearch search;
   private ControlServer control;
+  private LogServer logServer;
   private volatile boolean hasLeft;
   private volatile boolean isPromoted;
   private volatile BackgroundRunner background;
@@ -531,7 +533,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   @Override
   public void close() {
     try (log) {
-      CloseHelper.closeAll(control, search, background, adminServer);
+      CloseHelper.closeAll(control, logServer, search, background, adminServer);
       final boolean wasRunning = isRunning;
       isRunning = false;
       if (thread != null) {
@@ -670,11 +672,20 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
                 () -> List.of(listener.certificateWarning()),
                 () -> List.of(background == null ? "" : background.problem()),
                 () -> List.of(agent.feed().problem()),
+                agent.archiveProgress()::warnings,
                 agent.group()::clockWarnings,
                 agent.group()::applicationWarnings));
-    control =
-        new ControlServer(
-            new MemberService(config, watch(), agent.peers(), () -> notReadyReason().isEmpty()));
+    final MemberService service =
+        new MemberService(config, watch(), agent.peers(), () -> notReadyReason().isEmpty());
+    control = new ControlServer(service);
+    logServer =
+        new LogServer(
+            agent.group(),
+            config.dataDirectory().resolve(SnapshotManager.DIRECTORY),
+            service::describe,
+            agent.feed().admission()::refusal,
+            agent.archiveProgress());
+    listener.serve(Service.LOG, logServer::accept);
     listener.serve(Service.MEMBER, control::accept);
     startAdminServer();
     search = new ConfigurationSearch(config, agent.group(), ended::isDone, log);

@@ -156,7 +156,7 @@ public final class TcpClients implements ClientTransport, AutoCloseable {
     final Identity peer = socket.stream.peer();
     if (peer != null) {
       final String refusal =
-          peer.role() == Identity.Role.OPERATOR
+          peer.role() == Identity.Role.OPERATOR || peer.role() == Identity.Role.ARCHIVER
               ? "the certificate of "
                   + peer
                   + " opens no session; use a client's (see synod cert issue)"

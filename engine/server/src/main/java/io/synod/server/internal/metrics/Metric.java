@@ -284,6 +284,14 @@ public enum Metric {
   SNAPSHOT_SAVE_MAX_NANOSECONDS(
       GAUGE, NANOSECONDS, "Longest time that the state machine took to save a snapshot."),
 
+  // Archive
+  ARCHIVE_INSTANCE(
+      GAUGE, INSTANCE, "Last archived instance. It is absent until an archiver reports."),
+  ARCHIVE_LAG_INSTANCES(GAUGE, NONE, "Chosen instances that are not archived."),
+  ARCHIVE_LAG_NANOSECONDS(
+      GAUGE, NANOSECONDS, "Age of the oldest value that is not archived, or 0."),
+  ARCHIVE_GAPS(GAUGE, NONE, "Gaps in the archive that no operator has acknowledged."),
+
   // Event feed
   EVENTS_PUBLISHED(
       COUNTER, NONE, "Events that the state machine has published since the cluster was created."),

@@ -84,7 +84,8 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
 
   private boolean wantsCopy;
   private String fetchProblem = "";
-  private long newest;
+  private volatile long newest;
+  private long readerNeedsAfter = LogRetention.NONE;
   private int count;
   private long newestNs;
   private long taken;
@@ -171,6 +172,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   /** Starts to load the newest snapshot into the state machine. The replica must have started. */
   public void start() {
     if (directory.newestInstance() > 0) {
+
       onNewest(stored());
       if (isLearner) {
         load(directory.newest(), head -> installWaiting());
@@ -213,6 +215,18 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     retention.reconfigure(latest);
   }
 
+  /** Returns the instance of the newest snapshot, or 0. Any thread may call this. */
+  public long newest() {
+    return newest;
+  }
+
+  /**
+   * Holds back compaction for a reader that is not a member, within the same bound as for a peer.
+   */
+  public void retainAfter(final long instance) {
+    readerNeedsAfter = instance;
+  }
+
   /** Offers the newest snapshot to a node that has asked for compacted instances. */
   public void onNeeded(final int node) {
     server.offer(node);
@@ -238,8 +252,9 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
    */
   public void doSlowWork(final long nowNs) {
     this.nowNs = nowNs;
-    // An operator needs the snapshot of an observer most after all leaders are lost.
-    final boolean mustFinish = waiting != null && !replica.isProposer();
+    // An operator needs a snapshot most after the quorum is lost, when no election can succeed.
+    final boolean mustFinish =
+        waiting != null && !(replica.isProposer() && replica.reachesQuorum());
     if (isSaving
         && !mustFinish
         && replica.leaderId() == Replica.NO_LEADER
@@ -250,7 +265,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     replaceCorruptRecords();
     pollRequests();
     requestRetention();
-    compactor.doSlowWork(retention.neededAfter(nowNs), nowNs);
+    compactor.doSlowWork(Math.min(retention.neededAfter(nowNs), readerNeedsAfter), nowNs);
     if (!isLearner && isDue()) {
       wantsCopy = true;
     }

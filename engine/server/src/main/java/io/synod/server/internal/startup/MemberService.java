@@ -80,6 +80,15 @@ public final class MemberService implements ControlServer.Handler {
     if (caller != null && isMember && !view.lists(member -> names(caller, member, config))) {
       return new Unlisted(config.fingerprint(), view.hasReleased(request.callerId()));
     }
+    return describe(view);
+  }
+
+  /** Describes the cluster. Any thread may call this. */
+  public Description describe() {
+    return describe(membership.view());
+  }
+
+  private Description describe(final MembershipWatch.View view) {
     return new Description(
         config.clusterId(),
         config.applicationName(),

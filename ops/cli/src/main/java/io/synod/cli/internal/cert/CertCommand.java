@@ -139,16 +139,17 @@ public final class CertCommand {
   @Command(
       name = "issue",
       description = {
-        "Creates the directory of a new client, operator or member.",
+        "Creates the directory of a new client, operator, archiver or member.",
         "A member's directory also gets the settings with which the node joins the cluster."
       })
   static final class Issue extends Signing {
-    @Parameters(paramLabel = "ROLE", description = "client, operator or member.")
+    @Parameters(paramLabel = "ROLE", description = "client, operator, archiver or member.")
     private Role role;
 
     @Parameters(
         paramLabel = "NAME",
-        description = "A client's principal, an operator's name, or a member's HOST:PORT.")
+        description =
+            "A client's principal, an operator's or archiver's name, or a member's HOST:PORT.")
     private String name;
 
     @Override

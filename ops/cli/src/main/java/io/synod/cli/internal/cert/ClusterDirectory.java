@@ -141,7 +141,7 @@ public final class ClusterDirectory {
     } else {
       copy(IdentityOption.SETTINGS_FILE, directory);
     }
-    if (role != Role.CLIENT) {
+    if (role == Role.MEMBER || role == Role.OPERATOR) {
       copy(READ_TOKEN, directory);
       copy(ADMIN_TOKEN, directory);
     }

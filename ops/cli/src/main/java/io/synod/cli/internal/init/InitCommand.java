@@ -44,7 +44,7 @@ import picocli.CommandLine.Spec;
     name = "init",
     description = {
       "Generates the settings, keys and certificates of a new cluster.",
-      "DIR gets one directory for each node, for the operator, for each client and for the"
+      "DIR gets one directory for each node, the operator, the archiver, each client and the"
           + " certificate authority. Copy each to the host that needs it. Only their owner can"
           + " access them, and nothing is ever overwritten."
     })
@@ -55,6 +55,7 @@ public final class InitCommand implements Callable<Integer> {
   private static final int PORT_STEP = 100;
 
   private static final String OPERATOR = "operator";
+  private static final String ARCHIVER = "archiver";
   private static final Path DEFAULT_DATA_DIRECTORY = Path.of("/var/lib/synod");
 
   /** The settings that {@code --set} must not give, each with the alternative. */
@@ -215,6 +216,7 @@ public final class InitCommand implements Callable<Integer> {
             .build();
       }
       cluster.add(OPERATOR, Role.OPERATOR, "admin", null, certificateDays);
+      cluster.add(ARCHIVER, Role.ARCHIVER, "archiver", null, certificateDays);
       for (final String name : clients) {
         cluster.add("client-" + name, Role.CLIENT, name, null, certificateDays);
       }
@@ -261,6 +263,7 @@ public final class InitCommand implements Callable<Integer> {
           "for " + member.endpoint() + ", with data in " + dataDirectoryOf(member));
     }
     out.printf(row, OPERATOR, "for admin commands, the console and Prometheus");
+    out.printf(row, ARCHIVER, "for synod archive run");
     clients.forEach(name -> out.printf(row, "client-" + name, "for a client"));
     out.printf(row, "ca", "for synod cert; keep it off the nodes");
     out.println(
