@@ -6,14 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import java.nio.file.Files;
-import io.synod.cli.internal.IdentityOption;
 import io.synod.cli.internal.CommandRun;
-import io.synod.client.internal.tls.Identity.Role;
-import java.nio.file.StandardOpenOption;
+import io.synod.cli.internal.IdentityOption;
 import io.synod.cli.internal.process.LoopbackCluster;
 import io.synod.client.internal.protocol.Endpoint;
+import io.synod.client.internal.tls.Identity.Role;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -81,9 +81,18 @@ class FeedCommandTest {
       final CommandRun load = load("--identity=" + client);
       assertEquals(0, load.exitCode(), load.err());
       // An operator can ask the nodes, but a client has only its settings.
-      Files.writeString(client.resolve(IdentityOption.SETTINGS_FILE), "application.name=exchange\n", StandardOpenOption.APPEND);
+      Files.writeString(
+          client.resolve(IdentityOption.SETTINGS_FILE),
+          "application.name=exchange\n",
+          StandardOpenOption.APPEND);
       for (final Path party : List.of(client, cluster.identity(Role.OPERATOR, "olga"))) {
-        final CommandRun text = CommandRun.of("feed", "--nodes=" + cluster.endpoints().get(0), "--identity=" + party, "--from=3", "--limit=1");
+        final CommandRun text =
+            CommandRun.of(
+                "feed",
+                "--nodes=" + cluster.endpoints().get(0),
+                "--identity=" + party,
+                "--from=3",
+                "--limit=1");
         assertTrue(text.out().matches("3 2\\S+Z \\w+ .*=.*\n"), text.toString());
       }
     }

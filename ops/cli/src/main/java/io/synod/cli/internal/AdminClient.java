@@ -249,7 +249,8 @@ public final class AdminClient {
 
   private static String describeTls(final String reason) {
     if (reason.contains("fatal alert")) {
-      return "it refuses this command's certificate: " + (reason.contains("certificate") ? TlsContext.explainAlert(reason) : reason);
+      return "it refuses this command's certificate: "
+          + (reason.contains("certificate") ? TlsContext.explainAlert(reason) : reason);
     }
     return reason.contains("certificate")
         ? reason

@@ -70,14 +70,14 @@ public final class AdminOptions {
       final TlsContext tls = tls(settings);
       // A variable that is set but empty arrives as the empty path.
       if (token != null && !token.toString().isEmpty()) {
-IdentityOption.checkAdmin(tls, true);
+        IdentityOption.checkAdmin(tls, true);
         final String given = PrivateFile.token(token);
         return new AdminClient(tls, given, given);
       }
       final String admin = tokenIfReadable(settings.parse(NodeSettings.ADMIN_TOKEN_FILE));
       final String readFile = settings.parse(NodeSettings.ADMIN_READ_TOKEN_FILE);
       final String read = tokenIfReadable(readFile);
-IdentityOption.checkAdmin(tls, admin != null || read != null);
+      IdentityOption.checkAdmin(tls, admin != null || read != null);
       // The admin token crosses the network only if a request needs it.
       return new AdminClient(tls, read == null && !readFile.isEmpty() ? admin : read, admin);
     } catch (final IllegalArgumentException e) {

@@ -72,7 +72,8 @@ public final class ClusterOptions {
       throw new ParameterException(
           spec.commandLine(),
           "specify the cluster with --nodes=HOST:PORT[,HOST:PORT...], with an --identity that has a "
- + IdentityOption.SETTINGS_FILE + ", or with CONFIG, the settings file of one of its nodes");
+              + IdentityOption.SETTINGS_FILE
+              + ", or with CONFIG, the settings file of one of its nodes");
     }
     if (hasSettings()) {
       return configuredEndpoints();

@@ -38,7 +38,10 @@ public final class IdentityOption {
     }
     if (Files.isRegularFile(given) || Files.notExists(given.resolve(TlsContext.CERTIFICATE_FILE))) {
       throw new UserException(
-          NAME + "=" + given + " is not a directory with a tls.crt: name that of one party, such as operator or client-app inside the directory that synod init has created");
+          NAME
+              + "="
+              + given
+              + " is not a directory with a tls.crt: name that of one party, such as operator or client-app inside the directory that synod init has created");
     }
     return given;
   }
@@ -55,7 +58,8 @@ public final class IdentityOption {
     }
     if (tls != null && !hasToken && tls.own().role() == Identity.Role.CLIENT) {
       throw new UserException(
-          "a client's certificate does not allow this command: name an operator's directory with " + NAME);
+          "a client's certificate does not allow this command: name an operator's directory with "
+              + NAME);
     }
   }
 

@@ -40,7 +40,8 @@ class ClusterOptionsTest {
         directory.resolve(IdentityOption.SETTINGS_FILE),
         List.of("cluster.id=7", "members=1=a:9000"));
     Files.createFile(directory.resolve("tls.crt"));
- final Options options = CommandLine.populateCommand(new Options(), "--identity=" + directory, "--nodes=proxy:7000");
+    final Options options =
+        CommandLine.populateCommand(new Options(), "--identity=" + directory, "--nodes=proxy:7000");
 
     assertEquals(List.of(new Endpoint("proxy", 7000)), options.cluster.endpoints());
     assertEquals(7, options.cluster.clusterId(null));

@@ -3,15 +3,15 @@ package io.synod.cli.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
-import java.util.List;
 import io.synod.client.internal.tls.Identity;
 import io.synod.client.internal.tls.TestAuthority;
+import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -92,14 +92,22 @@ class UsageErrorsTest {
   void shouldNameAnIdentityThatIsNoPartysDirectory(final String command) throws IOException {
     final Path file = Files.createFile(directory.resolve("file"));
     for (final Path slip : List.of(directory, file, directory.resolve("none"))) {
-      oneLine(slip + " is not a directory with a tls.crt", (command + " --identity=" + slip).split(" ", -1));
+      oneLine(
+          slip + " is not a directory with a tls.crt",
+          (command + " --identity=" + slip).split(" ", -1));
     }
   }
 
   @Test
   void shouldRefuseAClientsIdentityBeforeItCallsANode() {
     final Path client = new TestAuthority(directory, 7).issue(Identity.Role.CLIENT, "app");
-    oneLine("name an operator's directory", "members", "remove", "3", "--nodes=a:1", "--identity=" + client);
+    oneLine(
+        "name an operator's directory",
+        "members",
+        "remove",
+        "3",
+        "--nodes=a:1",
+        "--identity=" + client);
   }
 
   @Test

@@ -321,7 +321,7 @@ public final class SocketStream implements ByteStream {
               + ", not to cluster "
               + hello.clusterId()
               + (tlsContext == null ? "; if it uses TLS, " + NEEDS_CERTIFICATE + ", or else" : ";")
- + " correct the cluster id or the address",
+              + " correct the cluster id or the address",
           true);
     } else if (status == Status.BUSY) {
       end("the node has too many connections; try again later", false);

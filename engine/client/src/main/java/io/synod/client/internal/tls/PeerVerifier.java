@@ -49,7 +49,12 @@ final class PeerVerifier extends X509ExtendedTrustManager {
     final String subject = "the certificate of " + peer;
     if (peer.clusterId() != clusterId) {
       throw new CertificateException(
-          subject + " is for cluster " + peer.clusterId() + ", not for cluster " + clusterId + ": use the files and the addresses of one cluster");
+          subject
+              + " is for cluster "
+              + peer.clusterId()
+              + ", not for cluster "
+              + clusterId
+              + ": use the files and the addresses of one cluster");
     }
     if (isServer && peer.role() != Identity.Role.MEMBER) {
       throw new CertificateException(subject + " is not that of a member");
@@ -66,7 +71,11 @@ final class PeerVerifier extends X509ExtendedTrustManager {
       }
     } catch (final CertificateException e) {
       throw new CertificateException(
-          subject + " is not valid under the trusted authorities (" + e.getMessage() + "): give both sides the cluster's current files", e);
+          subject
+              + " is not valid under the trusted authorities ("
+              + e.getMessage()
+              + "): give both sides the cluster's current files",
+          e);
     }
   }
 

@@ -188,9 +188,9 @@ public final class TlsContext {
   }
 
   /**
-   * Explains a node's alert about a certificate that has no {@link #refusal}. The JDK does not let a
-   * server choose its alert: it sends certificate_unknown for every certificate that it rejects. The
-   * other alerts mean that none was sent, because the node has asked for other authorities.
+   * Explains a node's alert about a certificate that has no {@link #refusal}. The JDK does not let
+   * a server choose its alert: it sends certificate_unknown for every certificate that it rejects.
+   * The other alerts mean that none was sent, because the node has asked for other authorities.
    */
   public static String explainAlert(final String alert) {
     return alert.contains("certificate_unknown")

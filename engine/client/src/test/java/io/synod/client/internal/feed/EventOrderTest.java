@@ -95,7 +95,7 @@ class EventOrderTest {
     assertProblem(
         Collections.nCopies(100_000, message(1).byteBuffer()), "responded with more than");
     assertProblem(List.of(ByteBuffer.wrap(new byte[] {0, 0, 0, 1})), "too long");
-assertProblem(List.of(ByteBuffer.wrap(new byte[] {1, 0, 0, 0, 1})), "malformed frame");
+    assertProblem(List.of(ByteBuffer.wrap(new byte[] {1, 0, 0, 0, 1})), "malformed frame");
   }
 
   @Test

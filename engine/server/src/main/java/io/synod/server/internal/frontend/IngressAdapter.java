@@ -111,7 +111,11 @@ final class IngressAdapter implements FrameChannel.Handler {
       return false;
     }
     connection.lastFrameNs = clock.nanoTime();
-    if (rejectUnless(frame.wrap(buffer, offset, length), "a frame needs a message header with schemaId 7002, and then blockLength bytes")) { return true; }
+    if (rejectUnless(
+        frame.wrap(buffer, offset, length),
+        "a frame needs a message header with schemaId 7002, and then blockLength bytes")) {
+      return true;
+    }
     if (!connection.isAuthenticated()) {
       return onAuthenticate(buffer, offset);
     }
@@ -151,8 +155,12 @@ final class IngressAdapter implements FrameChannel.Handler {
   }
 
   private boolean onAuthenticate(final DirectBuffer buffer, final int offset) {
-    if (rejectUnless(frame.templateId() == AuthenticateDecoder.TEMPLATE_ID, "only Authenticate may be sent before Cluster has arrived")
-        || rejectUnless(frame.hasBlockAndData(AuthenticateDecoder.BLOCK_LENGTH, Credentials.MAX_LENGTH), "Authenticate.credentials is incomplete or too long")) {
+    if (rejectUnless(
+            frame.templateId() == AuthenticateDecoder.TEMPLATE_ID,
+            "only Authenticate may be sent before Cluster has arrived")
+        || rejectUnless(
+            frame.hasBlockAndData(AuthenticateDecoder.BLOCK_LENGTH, Credentials.MAX_LENGTH),
+            "Authenticate.credentials is incomplete or too long")) {
       return true;
     }
     authenticate.wrapAndApplyHeader(buffer, offset, frame.header());
@@ -160,9 +168,13 @@ final class IngressAdapter implements FrameChannel.Handler {
   }
 
   private boolean onCommands(final DirectBuffer buffer, final int offset, final int length) {
-    if (rejectUnless(frame.hasBlock(CommandsDecoder.BLOCK_LENGTH), "Commands.blockLength is too small")
-        || rejectUnless(commands.wrapAndApplyHeader(buffer, offset, frame.header()).sequence() > 0, "Commands.sequence must be positive")
-        || rejectUnless(run.wrap(buffer, commands.limit(), offset + length), "Commands" + NEEDS_REQUESTS)) {
+    if (rejectUnless(
+            frame.hasBlock(CommandsDecoder.BLOCK_LENGTH), "Commands.blockLength is too small")
+        || rejectUnless(
+            commands.wrapAndApplyHeader(buffer, offset, frame.header()).sequence() > 0,
+            "Commands.sequence must be positive")
+        || rejectUnless(
+            run.wrap(buffer, commands.limit(), offset + length), "Commands" + NEEDS_REQUESTS)) {
       return true;
     }
     if (run.maxLength() > commandCapacity) {
@@ -191,10 +203,17 @@ final class IngressAdapter implements FrameChannel.Handler {
   }
 
   private boolean onQueries(final DirectBuffer buffer, final int offset, final int length) {
-    if (rejectUnless(frame.hasBlock(QueriesDecoder.BLOCK_LENGTH), "Queries.blockLength is too small")
-        || rejectUnless(queries.wrapAndApplyHeader(buffer, offset, frame.header()).number() > 0, "Queries.number must be positive")
-        || rejectUnless(queries.kindRaw() >= QueryConsistency.LINEARIZABLE.value() && queries.kindRaw() <= QueryConsistency.STALE.value(), "Queries.kind must be 1, 2 or 3")
-        || rejectUnless(run.wrap(buffer, queries.limit(), offset + length), "Queries" + NEEDS_REQUESTS)) {
+    if (rejectUnless(
+            frame.hasBlock(QueriesDecoder.BLOCK_LENGTH), "Queries.blockLength is too small")
+        || rejectUnless(
+            queries.wrapAndApplyHeader(buffer, offset, frame.header()).number() > 0,
+            "Queries.number must be positive")
+        || rejectUnless(
+            queries.kindRaw() >= QueryConsistency.LINEARIZABLE.value()
+                && queries.kindRaw() <= QueryConsistency.STALE.value(),
+            "Queries.kind must be 1, 2 or 3")
+        || rejectUnless(
+            run.wrap(buffer, queries.limit(), offset + length), "Queries" + NEEDS_REQUESTS)) {
       return true;
     }
     if (!connection.isConnected()) {
@@ -242,8 +261,11 @@ final class IngressAdapter implements FrameChannel.Handler {
   }
 
   private boolean onConnect(final DirectBuffer buffer, final int offset) {
-    if (rejectUnless(frame.hasBlock(ConnectDecoder.BLOCK_LENGTH), "Connect.blockLength is too small")
-        || rejectUnless(connect.wrapAndApplyHeader(buffer, offset, frame.header()).epoch() > 0, "Connect.epoch must be positive")
+    if (rejectUnless(
+            frame.hasBlock(ConnectDecoder.BLOCK_LENGTH), "Connect.blockLength is too small")
+        || rejectUnless(
+            connect.wrapAndApplyHeader(buffer, offset, frame.header()).epoch() > 0,
+            "Connect.epoch must be positive")
         || rejectUnless(connect.window() >= 0, "Connect.window must not be negative")) {
       return true;
     }
@@ -286,7 +308,10 @@ final class IngressAdapter implements FrameChannel.Handler {
   private boolean rejectUnless(final boolean isValid, final String problem) {
     if (!isValid) {
       counts.malformed++;
-      control.reject(connection, RejectCode.MALFORMED, problem + "; see the specification of the client protocol");
+      control.reject(
+          connection,
+          RejectCode.MALFORMED,
+          problem + "; see the specification of the client protocol");
     }
     return !isValid;
   }

@@ -38,7 +38,8 @@ class HostileConnectionTest {
     "true, 1000 0400 5a1b 0000 ONE ZERO 00000000 02000000, Queries.kind",
     "true, 1000 0400 5a1b 0000 ONE ONE, Queries must end with whole"
   })
-  void shouldNameWhatIsMalformed(final boolean isAuthenticated, final String frame, final String problem) {
+  void shouldNameWhatIsMalformed(
+      final boolean isAuthenticated, final String frame, final String problem) {
     final Client client = isAuthenticated ? node.client(null) : node.accept(null);
     client.take();
     final String hex = frame.replace("ONE", "0100000000000000").replace("ZERO", "0".repeat(16));

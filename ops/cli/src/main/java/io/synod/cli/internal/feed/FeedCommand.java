@@ -1,13 +1,12 @@
 package io.synod.cli.internal.feed;
 
-import java.nio.file.Path;
-import io.synod.cli.internal.IdentityOption;
 import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.AdminOptions;
 import io.synod.cli.internal.ApplicationLoader;
 import io.synod.cli.internal.ApplicationOptions;
 import io.synod.cli.internal.Arguments;
 import io.synod.cli.internal.ClusterOptions;
+import io.synod.cli.internal.IdentityOption;
 import io.synod.cli.internal.SettingsSources;
 import io.synod.cli.internal.Termination;
 import io.synod.cli.internal.UserException;
@@ -18,6 +17,7 @@ import io.synod.client.FeedSubscriber;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.server.internal.config.NodeSettings;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
@@ -85,7 +85,7 @@ public final class FeedCommand implements Callable<Integer> {
   /** Returns the application that the nodes or else the settings name, or an empty string. */
   private String applicationName() {
     try {
-    final AdminClient client = admin.client(cluster.config());
+      final AdminClient client = admin.client(cluster.config());
       for (final Endpoint node : cluster.adminEndpoints()) {
         final String name = NodeStatus.of(client, node).settings().get("application.name");
         if (name != null) {
@@ -93,11 +93,13 @@ public final class FeedCommand implements Callable<Integer> {
         }
       }
     } catch (final InterruptedException e) {
-      Thread.currentThread().interrupt(); } catch (final UserException ignored) {
- // The admin API is disabled, or it is not open to a client's certificate.
- }
- final Path config = cluster.config() == null ? IdentityOption.settingsOf(spec) : cluster.config();
- return SettingsSources.read(config).parse(NodeSettings.APPLICATION_NAME);
+      Thread.currentThread().interrupt();
+    } catch (final UserException ignored) {
+      // The admin API is disabled, or it is not open to a client's certificate.
+    }
+    final Path config =
+        cluster.config() == null ? IdentityOption.settingsOf(spec) : cluster.config();
+    return SettingsSources.read(config).parse(NodeSettings.APPLICATION_NAME);
   }
 
   private int follow(final ClientContext context, final ApplicationLoader loader)

@@ -63,7 +63,8 @@ public final class SeedOptions {
     if (!isGiven()) {
       throw new ParameterException(
           spec.commandLine(),
-          "specify the cluster with --nodes=HOST:PORT, --config=FILE or an --identity that has a " + IdentityOption.SETTINGS_FILE);
+          "specify the cluster with --nodes=HOST:PORT, --config=FILE or an --identity that has a "
+              + IdentityOption.SETTINGS_FILE);
     }
     if (source == null || source.nodes == null) {
       final Path config = source == null ? IdentityOption.settingsOf(spec) : source.config;

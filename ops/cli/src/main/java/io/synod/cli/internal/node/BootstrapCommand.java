@@ -41,14 +41,15 @@ public final class BootstrapCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     final NodeConfig config = SupervisedSettings.ofFirstMember(identity.secure(settings.builder()));
     IdentityOption.checkAdmin(config.tls(), false);
-final ClusterBootstrap bootstrap = new ClusterBootstrap(config);
+    final ClusterBootstrap bootstrap = new ClusterBootstrap(config);
     final long startNs = System.nanoTime();
     long reports = 0;
     for (String obstacle = step(bootstrap); !obstacle.isEmpty(); obstacle = step(bootstrap)) {
       final Duration waited = Duration.ofNanos(System.nanoTime() - startNs);
       if (waited.compareTo(timeout) >= 0) {
         throw new UserException(
-            "gave up after --timeout: " + obstacle
+            "gave up after --timeout: "
+                + obstacle
                 + (bootstrap.hasOrdered()
                     ? ". Not all members have started; see their logs"
                     : ". All members must wait in synod node --supervised, without data and with the"

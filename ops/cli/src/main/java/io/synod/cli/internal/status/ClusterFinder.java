@@ -33,7 +33,7 @@ public final class ClusterFinder {
   private final List<ClusterView> views = new ArrayList<>();
   private final Map<Endpoint, String> problems = new LinkedHashMap<>();
   private ClusterView first;
- private boolean isRefused;
+  private boolean isRefused;
 
   public ClusterFinder(final AdminClient client, final List<Endpoint> seeds) {
     this.client = client;
@@ -119,7 +119,8 @@ public final class ClusterFinder {
    */
   public ClusterView find() throws InterruptedException {
     if (!refresh()) {
-      throw new UserException(describeProblems() + (isRefused ? "" : ": name a running member with --nodes"));
+      throw new UserException(
+          describeProblems() + (isRefused ? "" : ": name a running member with --nodes"));
     }
     return newest();
   }
@@ -168,7 +169,7 @@ public final class ClusterFinder {
             .map(each -> each.getKey() + ": " + each.getValue())
             .collect(Collectors.joining(", ", " (", ")"));
     final String none = isRefused ? "the request has failed at every node" : "no node answers";
- return (ofCluster().isEmpty() ? none : "no node that answers is the leader")
+    return (ofCluster().isEmpty() ? none : "no node that answers is the leader")
         + (problems.isEmpty() ? "" : silent);
   }
 
@@ -180,7 +181,7 @@ public final class ClusterFinder {
   private void askAll() throws InterruptedException {
     views.clear();
     problems.clear();
- isRefused = false;
+    isRefused = false;
     final Set<Endpoint> asked = new LinkedHashSet<>();
     while (!asked.containsAll(known)) {
       ask(known.stream().filter(asked::add).toList());
@@ -209,7 +210,7 @@ public final class ClusterFinder {
         views.add(request.getValue().get());
         first = first == null ? views.get(0) : first;
       } catch (final ExecutionException e) {
- isRefused |= e.getCause() instanceof IOException cause && !NodeStatus.isDown(cause);
+        isRefused |= e.getCause() instanceof IOException cause && !NodeStatus.isDown(cause);
         problems.put(
             request.getKey(),
             e.getCause() instanceof IOException cause

@@ -171,7 +171,9 @@ public record NodeStatus(
   /** Returns true if a request has failed because no node runs there, and not by a refusal. */
   static boolean isDown(final IOException error) {
     final String problem = AdminClient.describe(error);
-    return problem.equals("down") || problem.contains(WAITING) || error instanceof HttpTimeoutException;
+    return problem.equals("down")
+        || problem.contains(WAITING)
+        || error instanceof HttpTimeoutException;
   }
 
   private static NodeStatus unavailable(
