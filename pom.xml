@@ -80,6 +80,7 @@
     <json-schema-validator.version>1.5.8</json-schema-validator.version>
     <juncture.version>1.0.0</juncture.version>
     <junit.version>6.1.3</junit.version>
+    <kafka.version>4.4.0</kafka.version>
     <nassau.version>1.0.0</nassau.version>
     <picocli.version>4.7.7</picocli.version>
     <sbe.version>1.38.1</sbe.version>
@@ -290,6 +291,30 @@
         <groupId>com.paritytrading.juncture</groupId>
         <artifactId>juncture-nasdaq</artifactId>
         <version>${juncture.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.kafka</groupId>
+        <artifactId>connect-api</artifactId>
+        <version>${kafka.version}</version>
+        <scope>provided</scope>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.kafka</groupId>
+        <artifactId>kafka-clients</artifactId>
+        <version>${kafka.version}</version>
+        <scope>provided</scope>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>org.commonmark</groupId>
@@ -650,9 +675,16 @@
       <!-- The slow tests that are in no other group. Most of them run real nodes. -->
       <id>nodes</id>
       <properties>
-        <test.tier>slow &amp; !(essential | browser | prometheus | runbooks | s3 | fuzz | simulation | mutants | models)</test.tier>
+        <test.tier>slow &amp; !(essential | browser | prometheus | runbooks | s3 | kafka | fuzz | simulation | mutants | models)</test.tier>
         <test.forks>1</test.forks>
         <test.jvm.compiler/>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The tests with a real broker and worker. Only this profile downloads them. -->
+      <id>kafka</id>
+      <properties>
+        <test.tier>kafka</test.tier>
       </properties>
     </profile>
     <profile>

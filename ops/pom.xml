@@ -17,6 +17,7 @@
     <module>cli</module>
     <module>dist</module>
     <module>checkout</module>
+    <module>kafka</module>
   </modules>
 
   <profiles>
@@ -25,6 +26,12 @@
       <id>image</id>
       <modules>
         <module>image</module>
+      </modules>
+    </profile>
+    <profile>
+      <id>kafka</id>
+      <modules>
+        <module>kafka/runtime</module>
       </modules>
     </profile>
   </profiles>

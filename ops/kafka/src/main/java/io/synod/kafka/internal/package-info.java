@@ -1,0 +1,2 @@
+/** The connector's task, settings and source offset. */
+package io.synod.kafka.internal;

@@ -1,0 +1,2 @@
+/** A Kafka Connect source connector for the event feed. */
+package io.synod.kafka;

@@ -1,0 +1,37 @@
+package io.synod.kafka;
+
+import io.synod.api.CommandContext;
+import io.synod.api.SnapshotInput;
+import io.synod.api.SnapshotOutput;
+import io.synod.api.StateMachine;
+import io.synod.client.AsyncClient;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** Publishes every command. */
+public final class Publisher implements StateMachine {
+  static String payload(final long number) {
+    return "event " + number;
+  }
+
+  static void publish(final AsyncClient client, final long from, final long through) {
+    for (long number = from; number <= through; number++) {
+      final byte[] bytes = payload(number).getBytes(StandardCharsets.UTF_8);
+      client.call(new UnsafeBuffer(bytes), 0, bytes.length, Duration.ofMinutes(2));
+    }
+  }
+
+  @Override
+  public void onCommand(
+      final CommandContext context, final DirectBuffer buffer, final int offset, final int length) {
+    context.publish(buffer, offset, length);
+  }
+
+  @Override
+  public void saveSnapshot(final SnapshotOutput output) {}
+
+  @Override
+  public void loadSnapshot(final SnapshotInput input) {}
+}
