@@ -97,9 +97,8 @@ public final class SynodNode implements AutoCloseable {
 
   /**
    * Returns a future that completes after the node has been closed, or has ended because the
-   * cluster removed it or {@code synod unsafe-promote} promoted it. {@link #warnings()} then says
-   * so, and the node must still be closed. If a node with its own thread fails, the future fails
-   * with the cause.
+   * cluster removed it . {@link #warnings()} then says so, and the node must still be closed. If a
+   * node with its own thread fails, the future fails with the cause.
    */
   public CompletableFuture<Void> terminationFuture() {
     return runner.terminationFuture();

@@ -21,7 +21,6 @@ import io.synod.cli.internal.members.SettingsCommand;
 import io.synod.cli.internal.members.VersionCommand;
 import io.synod.cli.internal.node.BootstrapCommand;
 import io.synod.cli.internal.node.NodeCommand;
-import io.synod.cli.internal.recover.UnsafePromoteCommand;
 import io.synod.cli.internal.recover.UnsafeRecoverCommand;
 import io.synod.cli.internal.snapshot.SnapshotCommand;
 import io.synod.cli.internal.status.StatusCommand;
@@ -65,7 +64,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
       MembersCommand.class,
       VersionCommand.class,
       SettingsCommand.class,
-      UnsafePromoteCommand.class,
       LeaderCommand.class,
       SnapshotCommand.class,
       BackupCommand.class,

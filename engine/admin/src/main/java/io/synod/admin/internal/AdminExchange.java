@@ -3,7 +3,6 @@ package io.synod.admin.internal;
 import io.synod.server.internal.admin.AdminResponse;
 import io.synod.server.internal.admin.AdminSource;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -159,17 +158,5 @@ public final class AdminExchange {
     response.getHeaders().put(HttpHeader.CONTENT_LENGTH, Files.size(file));
     response.getHeaders().put(HttpHeader.CONTENT_TYPE, "application/octet-stream");
     Content.copy(Content.Source.from(file), response, done);
-  }
-
-  /**
-   * Returns a long request body as a blocking stream.
-   *
-   * @param onAnswered runs after the response was sent, or could not be sent.
-   */
-  InputStream upload(final Runnable onAnswered) {
-    // The connection is idle while the operation works on a body that has arrived.
-    request.addIdleTimeoutListener(timeout -> false);
-    Request.addCompletionListener(request, failure -> onAnswered.run());
-    return Request.asInputStream(request);
   }
 }

@@ -145,7 +145,7 @@ final class Dispatcher extends Handler.Abstract {
   private void handleAdmin(
       final Request request, final Routes.Route route, final AdminExchange exchange) {
     try {
-      final String body = route.hasJsonBody() ? " " + exchange.readBody() : "";
+      final String body = route.method().equals("POST") ? " " + exchange.readBody() : "";
       final Identity party = AdminAccess.party(request);
       audit.accept(
           "admin request "

@@ -10,7 +10,6 @@ import io.synod.server.common.Membership;
 import io.synod.server.common.MembershipChangeException;
 import io.synod.server.internal.admin.AdminResponse;
 import io.synod.server.internal.admin.AdminSource;
-import io.synod.server.internal.admin.Promoter;
 import io.synod.server.internal.membership.ChangeRequest;
 import java.io.IOException;
 import java.io.InputStream;
@@ -49,11 +48,6 @@ final class NodeRoutes {
     routes.post("/v1/snapshot", this::takeSnapshot);
     routes.get("/v1/snapshot/*", Access.ADMIN, NodeRoutes::sendSnapshot);
     routes.get("/v1/state-hash", Access.ADMIN, NodeRoutes::stateHash);
-    routes.get(
-        "/v1/promotion",
-        Access.READ,
-        exchange -> exchange.send(exchange.node().promoter().describe()));
-    routes.upload("/v1/promotion", NodeRoutes::promote);
   }
 
   private static void describe(final AdminExchange exchange) throws IOException {
@@ -191,11 +185,6 @@ final class NodeRoutes {
         HASH_TIMEOUT,
         hash -> json -> StatusJson.stateHash(json, hash),
         NodeRoutes::unavailable);
-  }
-
-  private static void promote(final AdminExchange exchange) {
-    final Promoter promoter = exchange.node().promoter();
-    exchange.send(promoter.receive(exchange.query(), exchange.upload(promoter::onAnswered)));
   }
 
   /** Makes a request of the node's thread, unless that thread is blocked. */

@@ -19,7 +19,7 @@ public final class Routes {
     void handle(AdminExchange exchange) throws IOException;
   }
 
-  record Route(String method, String path, Access access, boolean hasJsonBody, Handler handler) {
+  record Route(String method, String path, Access access, Handler handler) {
     boolean matches(final String requested) {
       return path.endsWith("/*")
           ? requested.regionMatches(0, path, 0, path.length() - 1)
@@ -33,7 +33,7 @@ public final class Routes {
 
   /** Adds a route for GET requests. */
   public void get(final String path, final Access access, final Handler handler) {
-    routes.add(new Route("GET", path, access, false, handler));
+    routes.add(new Route("GET", path, access, handler));
   }
 
   /**
@@ -41,15 +41,7 @@ public final class Routes {
    * only if the body is empty or a JSON object.
    */
   void post(final String path, final Handler handler) {
-    routes.add(new Route("POST", path, Access.ADMIN, true, handler));
-  }
-
-  /**
-   * Adds a route for POST requests whose body the handler reads with {@code
-   * AdminExchange.upload()}.
-   */
-  void upload(final String path, final Handler handler) {
-    routes.add(new Route("POST", path, Access.ADMIN, false, handler));
+    routes.add(new Route("POST", path, Access.ADMIN, handler));
   }
 
   /** Returns the methods of a path, separated by commas, or an empty string if it has no route. */

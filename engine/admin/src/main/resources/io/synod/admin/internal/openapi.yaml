@@ -309,42 +309,6 @@ paths:
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "503": {$ref: "#/components/responses/Unavailable"}
-  /v1/promotion:
-    get:
-      operationId: getPromotion
-      summary: Returns how this node became a server of a new cluster.
-      responses:
-        "200": {$ref: "#/components/responses/Promotion"}
-        "401": {$ref: "#/components/responses/Unauthorized"}
-        "403": {$ref: "#/components/responses/Forbidden"}
-        "503": {$ref: "#/components/responses/Unavailable"}
-    post:
-      operationId: promote
-      summary: Turns an observer into a server of a new cluster. Use `synod unsafe-promote` instead.
-      security: [{adminToken: []}]
-      parameters:
-        - name: cluster
-          in: query
-          required: true
-          description: The id of the new cluster.
-          schema: {type: integer, format: int64}
-        - name: members
-          in: query
-          required: true
-          description: The members of the new cluster, as in the setting `members`.
-          schema: {type: string}
-      requestBody:
-        required: true
-        description: A snapshot of this node's cluster.
-        content:
-          application/octet-stream:
-            schema: {type: string, format: binary}
-      responses:
-        "200": {$ref: "#/components/responses/Promotion"}
-        "400": {$ref: "#/components/responses/BadRequest"}
-        "401": {$ref: "#/components/responses/Unauthorized"}
-        "403": {$ref: "#/components/responses/Forbidden"}
-        "503": {$ref: "#/components/responses/Unavailable"}
 components:
   securitySchemes:
     readToken:
@@ -381,18 +345,6 @@ components:
       content:
         application/json:
           schema: {$ref: "#/components/schemas/Membership"}
-    Promotion:
-      description: The record of the promotion, or an empty object if there was none.
-      content:
-        application/json:
-          schema:
-            type: object
-            properties:
-              formerClusterId: {type: integer, format: int64}
-              clusterId: {type: integer, format: int64}
-              instance: {type: integer, format: int64}
-              clusterTimeNs: {type: integer, format: int64}
-              members: {type: string}
   schemas:
     Error:
       type: object

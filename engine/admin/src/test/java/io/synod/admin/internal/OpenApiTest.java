@@ -125,7 +125,6 @@ class OpenApiTest {
     call(node, 200, "GET /v1/status", "");
     call(node, 200, "GET /v1/latency?after=0", "");
     call(node, 400, "GET /v1/latency?after=x", "");
-    call(node, 200, "GET /v1/promotion", "");
     call(node, 200, "GET /v1/state-hash", "");
     assertFalse(call(node, 200, "GET /v1/members", "").get("statuses").isEmpty());
     while (call(node, 200, "GET /v1/latency/recent", "").at("/intervals/0/stages").isEmpty()) {
@@ -138,7 +137,6 @@ class OpenApiTest {
     final JsonNode snapshot = call(follower, 200, "POST /v1/snapshot", "");
     call(follower, 200, "GET /v1/snapshot/" + snapshot.get("instance"), "");
     call(follower, 404, "GET /v1/snapshot/999999", "");
-    call(follower, 400, "POST /v1/promotion?cluster=2&members=x", "no snapshot");
 
     final String add = "{\"edits\":[{\"op\":\"add\",\"address\":\"" + cluster.endpoint(3) + "\"}]}";
     call(leader, 400, "POST /v1/members", add + "}");

@@ -186,16 +186,6 @@ public final class AdminClient {
         response.body(), response.headers().firstValueAsLong("Content-Length").orElse(0));
   }
 
-  /** Posts a body of any length, and waits for the answer without a timeout. */
-  public void upload(final Endpoint node, final String path, final InputStream body)
-      throws IOException, InterruptedException {
-    call(
-        node,
-        request(node, path, adminToken, TIMEOUT)
-            .header("Content-Type", "application/octet-stream")
-            .POST(HttpRequest.BodyPublishers.ofInputStream(() -> body)));
-  }
-
   /**
    * Passes on a request as a proxy does, and returns the response whatever its status is. The node
    * then ignores this client's certificate.

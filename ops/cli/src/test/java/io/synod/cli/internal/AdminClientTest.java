@@ -8,7 +8,6 @@ import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.synod.client.internal.protocol.Endpoint;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.http.HttpTimeoutException;
@@ -50,9 +49,7 @@ class AdminClientTest {
     assertThrows(IOException.class, () -> client.get(node, "/v1/status"));
     assertThrows(IOException.class, () -> client.transferLeadership(node, 2));
     assertThrows(IOException.class, () -> client.openSnapshot(node, 7));
-    assertThrows(
-        IOException.class,
-        () -> client.upload(node, "/v1/promotion", InputStream.nullInputStream()));
+
     assertEquals(List.of(), received);
   }
 

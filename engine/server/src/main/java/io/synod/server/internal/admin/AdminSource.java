@@ -140,9 +140,4 @@ public interface AdminSource {
 
   /** Returns the path of the snapshot of an instance. The file may not exist. */
   Path snapshotFile(long instance);
-
-  /** Returns the operation behind {@code synod unsafe-promote}. */
-  default Promoter promoter() {
-    throw new UnsupportedOperationException("this node cannot be promoted");
-  }
 }

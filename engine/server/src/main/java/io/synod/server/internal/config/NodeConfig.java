@@ -407,11 +407,6 @@ public final class NodeConfig {
     return with(NodeSettings.HTTP_PORT, NodeSettings.OFF);
   }
 
-  /** Returns a copy that restarts the node in the cluster to which it was promoted. */
-  public NodeConfig promotedTo(final long clusterId) {
-    return with(NodeSettings.CLUSTER_ID, clusterId).with(NodeSettings.BOOTSTRAP, false);
-  }
-
   /** Returns false until {@link #withIdentity} if the settings do not describe a new cluster. */
   public boolean hasIdentity() {
     return identity != null;

@@ -16,7 +16,6 @@ public record HostState(Phase phase, Throwable failure, long stalledNs) {
   public enum Phase {
     RUNNING(""),
     REMOVED(Readiness.State.REMOVED.text),
-    PROMOTED("was promoted by synod unsafe-promote and ends: its next start is in the new cluster"),
     STOPPING("is stopping"),
     DIVERGED("has diverged from the other nodes, and is saving the evidence");
 

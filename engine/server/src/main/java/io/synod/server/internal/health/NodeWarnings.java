@@ -78,9 +78,7 @@ public final class NodeWarnings {
       warnings.add(settings.removal());
     } else {
       addMembership(warnings, membership.view());
-      if (host.phase() == HostState.Phase.PROMOTED) {
-        warnings.add(host.phase().text);
-      }
+
       if (host.failure() == null) {
         warnings.addAll(health.readiness().warnings(isExplained));
       }

@@ -101,7 +101,7 @@ final class NodeListener {
       return;
     }
     final String address = config.ownEndpoint().toString();
-    // A promoted cluster has a new id, but keeps its certificates, also for nodes that join it.
+    // A restored cluster has a new id, but keeps its certificates, also for nodes that join it.
     if (config.bootstrap() && config.clusterId() != own.clusterId()) {
       throw new IllegalArgumentException(
           "tls.certificate.file is for cluster "

@@ -10,7 +10,6 @@ import io.synod.server.common.StateHash;
 import io.synod.server.internal.admin.AdminProvider;
 import io.synod.server.internal.admin.AdminService;
 import io.synod.server.internal.admin.AdminSource;
-import io.synod.server.internal.admin.Promoter;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.config.OverruledSettings;
@@ -46,7 +45,6 @@ import io.synod.server.internal.startup.MemberService;
 import io.synod.server.internal.startup.MemoryBudget;
 import io.synod.server.internal.startup.NodeEntry;
 import io.synod.server.internal.startup.PackageSettings;
-import io.synod.server.internal.startup.Promotion;
 import io.synod.server.internal.transport.PeerTransport;
 import java.nio.file.Path;
 import java.util.BitSet;
@@ -92,12 +90,12 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   private Listener listener;
   private AdminService adminServer;
   private NodeWarnings warnings;
-  private Promotion promotion;
+
   private ConfigurationSearch search;
   private ControlServer control;
   private LogServer logServer;
   private volatile boolean hasLeft;
-  private volatile boolean isPromoted;
+
   private volatile BackgroundRunner background;
   private volatile boolean isRunning = true;
   private volatile Throwable failure;
@@ -109,8 +107,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       final NodeLogger log) {
     this.log = log;
     try {
-      final NodeConfig named =
-          enter(Promotion.beforeStart(withDefaultsOf(stateMachine, withAvailableHttp(validated))));
+      final NodeConfig named = enter(withDefaultsOf(stateMachine, withAvailableHttp(validated)));
       log.identify(named.nodeId());
       NativeLibraries.load();
       config = named.withIndexableJournalBytes(new MemoryBudget(named, stateMachine).check());
@@ -332,10 +329,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
               + config.nodeId()
               + " has a thread of its own: call doWork() only after launchOnCallerThread()");
     }
-    if (isPromoted) {
-      close();
-    }
-    if (hasLeft || isPromoted) {
+    if (hasLeft) {
       return 0;
     }
     try {
@@ -362,11 +356,6 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   /** Says that the node has ended because it was removed, or returns an empty string. */
   public String removal() {
     return hasLeft ? NodeEntry.describeRemoval(config) : "";
-  }
-
-  /** Returns true if the node has ended so that it can start again as part of a new cluster. */
-  public boolean isPromoted() {
-    return isPromoted;
   }
 
   MembershipWatch watch() {
@@ -465,8 +454,8 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   }
 
   private HostState.Phase phase() {
-    if (hasLeft || isPromoted) {
-      return hasLeft ? HostState.Phase.REMOVED : HostState.Phase.PROMOTED;
+    if (hasLeft) {
+      return HostState.Phase.REMOVED;
     }
     if (!isRunning) {
       return HostState.Phase.STOPPING;
@@ -559,10 +548,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     if (hasLeft) {
       log.onInfo(NodeEvent.Kind.MEMBERSHIP, "{}", removal());
     } else if (failure == null) {
-      log.onInfo(
-          NodeEvent.Kind.START,
-          "is shutting down {}",
-          isPromoted ? "after its promotion" : "on request");
+      log.onInfo(NodeEvent.Kind.START, "is shutting down on request");
     }
   }
 
@@ -583,7 +569,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     Throwable failed = null;
     try {
       final IdleStrategy idle = agent.startIdling();
-      while (isRunning && !isPromoted && !agent.hasLeft()) {
+      while (isRunning && !agent.hasLeft()) {
         idle.idle(agent.doWork());
       }
       hasLeft = agent.hasLeft();
@@ -693,19 +679,9 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
 
   private void startAdminServer() {
     if (!config.httpPort().equals(NodeSettings.OFF)) {
-      promotion = new Promotion(config, () -> watch().view().latest(), this::onPromoted);
+
       adminServer.serve(this);
     }
-  }
-
-  @Override
-  public Promoter promoter() {
-    return promotion;
-  }
-
-  private void onPromoted() {
-    log.onWarning(HostState.Phase.PROMOTED.text);
-    isPromoted = true;
   }
 
   private static String describe(final Throwable failure) {

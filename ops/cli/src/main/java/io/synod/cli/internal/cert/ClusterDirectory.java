@@ -210,7 +210,7 @@ public final class ClusterDirectory {
         .equals(authority.certificate().getSubjectX500Principal());
   }
 
-  /** A promotion changes the id in the settings, but all certificates must name the same one. */
+  /** A restore changes the id in the settings, but all certificates must name the same one. */
   private long clusterId() throws IOException {
     final SortedMap<String, List<X509Certificate>> issued = issued();
     return issued.isEmpty()

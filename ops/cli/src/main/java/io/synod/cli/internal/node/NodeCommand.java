@@ -47,9 +47,6 @@ import picocli.CommandLine.Spec;
 public class NodeCommand implements Callable<Integer> {
   private static final int FAILED = 1;
 
-  /** Not an exit code: the node was promoted, and must start again in its new cluster. */
-  private static final int RESTART = -1;
-
   @Spec private CommandSpec spec;
 
   @Mixin private SettingsOptions settings;
@@ -130,10 +127,7 @@ public class NodeCommand implements Callable<Integer> {
   }
 
   private int run(final NodeConfig config, final Application application) {
-    int result = runOnce(config, application);
-    while (result == RESTART) {
-      result = runOnce(config, application);
-    }
+    final int result = runUntilEnd(config, application);
     // Apart from a signal, only a removal ends a node successfully.
     if (result == 0 && staysIfRemoved && !Termination.isInProgress()) {
       Standby.stayRemoved(config);
@@ -141,7 +135,7 @@ public class NodeCommand implements Callable<Integer> {
     return result;
   }
 
-  private int runOnce(final NodeConfig config, final Application application) {
+  private int runUntilEnd(final NodeConfig config, final Application application) {
     final PrintWriter out = spec.commandLine().getOut();
     try (NodeRunner node = launch(config, application)) {
       return awaitEnd(node);
@@ -166,7 +160,7 @@ public class NodeCommand implements Callable<Integer> {
   private static int awaitEnd(final NodeRunner node) {
     try {
       node.terminationFuture().get();
-      return node.isPromoted() ? RESTART : 0;
+      return 0;
     } catch (final InterruptedException e) {
       return 0;
     } catch (final ExecutionException | CompletionException e) {

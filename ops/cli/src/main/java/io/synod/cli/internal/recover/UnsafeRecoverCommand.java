@@ -120,7 +120,7 @@ public final class UnsafeRecoverCommand implements Callable<Integer> {
     return 0;
   }
 
-  static boolean confirms(final PrintWriter out) throws IOException {
+  private static boolean confirms(final PrintWriter out) throws IOException {
     out.print("Continue? (yes/no) ");
     out.flush();
     final String answer =
