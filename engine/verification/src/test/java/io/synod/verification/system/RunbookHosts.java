@@ -109,7 +109,9 @@ final class RunbookHosts extends ProcessCluster {
         run(host, SERVICE);
       }
     } else if (words.get(0).equals("synod")) {
-      final String[] arguments = words.stream().skip(1).toArray(String[]::new);
+      final Stream<String> more =
+          line.startsWith("synod restore") ? Stream.of(application()) : Stream.empty();
+      final String[] arguments = Stream.concat(words.stream().skip(1), more).toArray(String[]::new);
       CommandRun result = CommandRun.of(arguments);
       // A cluster is degraded until a node that has just started is ready.
       for (int i = 0;
@@ -136,6 +138,14 @@ final class RunbookHosts extends ProcessCluster {
   /** Makes the nodes that start from now on run another release of the application. */
   void install(final int version) {
     release = version;
+  }
+
+  /** Copies a directory from one host to the same place on others. */
+  void copy(final String path, final String from, final List<String> hosts)
+      throws IOException, InterruptedException {
+    for (final String host : hosts) {
+      run(host, "mkdir -p " + path + " && cp -r " + directory.resolve(from + path) + "/. " + path);
+    }
   }
 
   /** Kills the nodes of the hosts, and deletes their data. */
@@ -182,8 +192,12 @@ final class RunbookHosts extends ProcessCluster {
   protected ChildProcess launch(final int id, final List<String> words) {
     final String host = names.get(id);
     final List<String> arguments = new ArrayList<>(words);
-    arguments.add("--application=account=io.synod.examples.upgrade.AccountV" + release);
+    arguments.add(application());
     return ChildProcess.start(host, directory.resolve(host + ".log"), JVM, arguments);
+  }
+
+  private String application() {
+    return "--application=account=io.synod.examples.upgrade.AccountV" + release;
   }
 
   private int id(final String host) {

@@ -39,6 +39,7 @@ class RunbookTest {
   @TempDir private Path directory;
   private RunbookHosts hosts;
   private RunbookLoad load;
+  private boolean isClusterLost;
 
   @ParameterizedTest
   @ValueSource(strings = {"replace-a-node.md", "resize.md", "upgrade.md", "lose-a-site.md"})
@@ -76,7 +77,9 @@ class RunbookTest {
       for (final String line : block.replace(" && ", "\n").lines().toList()) {
         hosts.run(host, line);
       }
-      load.awaitProgress(hosts);
+      if (!isClusterLost) {
+        load.awaitProgress(hosts);
+      }
     }
   }
 
@@ -89,6 +92,7 @@ class RunbookTest {
           // A disaster loses what no observer holds, so let the observers receive everything.
           load.stop();
           hosts.awaitSameInstance();
+          isClusterLost = true;
         }
         hosts.destroy(named);
       }
@@ -97,7 +101,11 @@ class RunbookTest {
           hosts.awaitExit(host);
         }
       }
-      case "await" -> hosts.awaitMembers();
+      case "await" -> {
+        hosts.awaitMembers();
+        isClusterLost = false;
+      }
+      case "copy" -> hosts.copy(words.get(1), words.get(2), words.subList(3, words.size()));
       case "install" -> hosts.install(Integer.parseInt(words.get(2)));
       case "expect" -> load.assertVersion(Integer.parseInt(words.get(2)));
       default -> throw new IllegalArgumentException("unknown event: " + event);

@@ -23,4 +23,9 @@ public final class ApplicationOptions {
   public ApplicationLoader open() {
     return new ApplicationLoader(classPath, application);
   }
+
+  /** Like {@link #open()}, with another class path for the same application. */
+  public ApplicationLoader open(final String otherClassPath) {
+    return new ApplicationLoader(otherClassPath, application);
+  }
 }

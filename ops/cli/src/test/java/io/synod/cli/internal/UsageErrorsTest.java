@@ -44,11 +44,11 @@ class UsageErrorsTest {
         "journal dump d --ballot 3|not a ballot such as 3.1",
         "journal dump d --kind vote,other|'other' is not one of segment, promise",
         "journal dump d --payload base64|'base64' is not one of auto, none, hex, ascii",
-        "journal replay d --until 0|--until=0 must be at least 1",
+        "journal replay d --to 0|is neither an instance from 1 nor a time",
         "backup|specify the destination and the cluster",
         "backup d --nodes nowhere|expected host:port",
         "backup d --nodes a:1 --rate 0|--rate=0 must be at least 1",
-        "restore x|Missing required option: '--from=DIR'",
+        "restore x|Missing required option: '--from=SOURCE'",
       })
   void shouldNameTheInvalidArgument(final String arguments, final String expected) {
     final CommandRun run = CommandRun.of(arguments.split(" ", -1));

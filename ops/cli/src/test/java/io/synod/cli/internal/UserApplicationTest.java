@@ -151,9 +151,12 @@ class UserApplicationTest {
 
   @Test
   void shouldReplayWithTheRecordedApplication() {
-    final String text =
-        succeed("journal", "replay", data, jar, "--from-start", "--replies", "--show=a=b");
-    assertContains(text, "application   ledger", "sequence=3 Ok balance=6", "total 6{a=b}");
+    final String text = succeed("journal", "replay", data, jar, "--from=1", "--show=a=b");
+    assertContains(text, "application   ledger", "total 6{a=b}");
+    assertContains(
+        succeed("journal", "print", data, jar),
+        "sequence=3 Deposit amount=3\n  event number=3 Changed balance=6",
+        "sequence=3 Ok balance=6");
 
     final JsonObject snapshot = json(succeed("backup", "verify", backup, "--json"));
     for (final List<String> options :
@@ -162,8 +165,8 @@ class UserApplicationTest {
             List.of(classes, "--application=com.acme.Ledger"),
             List.of(classes, "--application=ledger=com.acme.LedgerMachine"))) {
       final List<String> arguments =
-          new ArrayList<>(List.of("journal", "replay", data, "--from-start", "--json"));
-      arguments.add("--until=" + snapshot.get("instance"));
+          new ArrayList<>(List.of("journal", "replay", data, "--from=1", "--json"));
+      arguments.add("--to=" + snapshot.get("instance"));
       arguments.addAll(options);
       assertEquals(
           snapshot.get("stateHash"),

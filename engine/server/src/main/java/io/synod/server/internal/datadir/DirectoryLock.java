@@ -1,10 +1,12 @@
 package io.synod.server.internal.datadir;
 
 import io.synod.server.internal.config.Remedies;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Set;
@@ -90,6 +92,27 @@ public final class DirectoryLock implements AutoCloseable {
               + file);
     }
     channel.write(ByteBuffer.wrap((own + "\n").getBytes(StandardCharsets.ISO_8859_1)), 0);
+  }
+
+  /**
+   * Keeps nodes out of a directory until the result is closed, without writing to it.
+   *
+   * @throws JournalException if a journal holds the lock.
+   */
+  public static Closeable takeForReading(final Path directory) throws IOException {
+    final Path file = directory.resolve(FILE_NAME);
+    if (HELD.contains(directory.toRealPath())) {
+      throw inUse(directory);
+    }
+    if (!Files.exists(file)) {
+      return () -> {};
+    }
+    final FileChannel channel = FileChannel.open(file, StandardOpenOption.READ);
+    if (channel.tryLock(0, Long.MAX_VALUE, true) == null) {
+      channel.close();
+      throw inUse(directory);
+    }
+    return channel;
   }
 
   @Override

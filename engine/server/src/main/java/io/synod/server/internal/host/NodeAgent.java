@@ -473,7 +473,7 @@ public final class NodeAgent implements Agent {
         %s
         node=%d appliedThrough=%d agreedThrough=%d
         The snapshot beside this file is the node's state when it stopped. To find the correct hash,
-        run `synod journal replay --until %d` on a copy of the data directory.
+        run `synod journal replay --to %d` on a copy of the data directory.
         To start the node again, delete the snapshots of instances above agreedThrough from snapshots/,
         and delete the file safety-stop. The node then fetches the missing state from its peers.
         """,

@@ -113,6 +113,15 @@ public final class BatchReader {
     }
   }
 
+  /** Returns the leader's timestamp of a value, or 0 if the value is not a batch. */
+  public long clusterTimeNs(final DirectBuffer buffer, final int offset, final int length) {
+    return length < BatchBuilder.HEADER_LENGTH
+            || header.wrap(buffer, offset).schemaId() != BatchDecoder.SCHEMA_ID
+            || header.templateId() != BatchDecoder.TEMPLATE_ID
+        ? 0
+        : batch.wrapAndApplyHeader(buffer, offset, header).clusterTimeNs();
+  }
+
   private int readEntry(
       final long instance,
       final long clusterTimeNs,

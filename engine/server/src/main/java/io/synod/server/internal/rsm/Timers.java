@@ -122,7 +122,7 @@ public final class Timers {
   }
 
   /** Returns a hash of all timers in constant time, because it is maintained incrementally. */
-  long hash() {
+  public long hash() {
     return hash;
   }
 

@@ -9,7 +9,7 @@ public final class SnapshotSchedule {
   /**
    * The approximate length in bytes that an instance takes in the journal, apart from its value.
    */
-  private static final long INSTANCE_OVERHEAD = 128;
+  public static final long INSTANCE_OVERHEAD = 128;
 
   private final long intervalBytes;
   private final long intervalNs;

@@ -7,6 +7,7 @@ import io.synod.server.internal.config.NodeIdentity;
 import io.synod.server.internal.datadir.Directories;
 import io.synod.server.internal.journal.Journal;
 import io.synod.server.internal.journal.JournalSettings;
+import io.synod.server.internal.runtime.HostLimits;
 import io.synod.server.internal.snapshot.SnapshotDirectory;
 import io.synod.server.internal.snapshot.SnapshotManager;
 import io.synod.server.internal.snapshot.SnapshotMetadata;
@@ -15,18 +16,23 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.agrona.IoUtil;
 
 /**
  * Creates the data directory of one node of a new cluster from a snapshot of another cluster. A
  * single node must never be restored from a copy, because the copy lacks its later promises and
  * votes. A whole cluster can be restored safely if it gets a new cluster id and all its nodes start
- * with the same state. The backup is therefore part of the cluster's fingerprint, and nodes that
- * were restored from different backups drop each other's messages.
+ * with the same state. The snapshot's instance and state hash are therefore part of the cluster's
+ * fingerprint, and nodes that were restored differently drop each other's messages.
  *
  * <p>The result is the directory of a node that has cast no votes. It starts without {@code
  * bootstrap}, so a node that the operator forgot to restore cannot start with an empty state.
@@ -47,12 +53,9 @@ public final class RestoredData {
    */
   public static SnapshotMetadata create(
       final NodeConfig config, final Path snapshot, final LongConsumer progress) {
-    if (config.isJoining() || !config.hasIdentity()) {
-      throw new IllegalArgumentException(
-          "a new cluster needs an empty data.dir, and node.id and members instead of join");
-    }
     final SnapshotMetadata origin = SnapshotReader.verify(snapshot, progress);
 
+    check(config, origin.clusterId());
     final NodeConfig named =
         config
             .withDefaultApplicationName(origin.application())
@@ -61,9 +64,45 @@ public final class RestoredData {
   }
 
   /**
-   * Creates the directory from a verified snapshot, with settings that need no further defaults.
+   * Checks the settings as far as that is possible without the snapshot, which may take long to
+   * get.
+   *
+   * @throws IllegalArgumentException if a setting is unsuitable.
    */
-  static SnapshotMetadata write(
+  public static void check(final NodeConfig config, final long formerClusterId) {
+    final Path directory = config.dataDirectory().toAbsolutePath();
+    if (!isEmpty(directory)) {
+      throw new IllegalArgumentException(
+          "data.dir="
+              + directory
+              + " is not empty, and a restore deletes nothing: stop its node and move the contents elsewhere, or set another data.dir");
+    }
+    if (config.isJoining() || !config.hasIdentity()) {
+      throw new IllegalArgumentException(
+          "a new cluster needs the settings cluster.id, node.id and members, and no join: set them, for example cluster.id="
+              + (formerClusterId + 1));
+    }
+    if (config.clusterId() == formerClusterId) {
+      throw new IllegalArgumentException(
+          "cluster.id="
+              + formerClusterId
+              + " is the id of the cluster that is restored, whose nodes and clients would mistake the new cluster for their own: set another id for all nodes and clients, such as cluster.id="
+              + (formerClusterId + 1));
+    }
+    // Certificates are checked against each other and not against cluster.id, so they stay valid.
+    final String address = config.ownEndpoint().toString();
+    if (config.tls() != null && !config.tls().own().name().equalsIgnoreCase(address)) {
+      throw new IllegalArgumentException(
+          "tls.certificate.file is the certificate of "
+              + config.tls().own()
+              + ", but this node's address is "
+              + address
+              + ": run synod cert issue member "
+              + address);
+    }
+  }
+
+  private static SnapshotMetadata write(
       final NodeConfig config,
       final SnapshotMetadata origin,
       final Path snapshot,
@@ -71,7 +110,8 @@ public final class RestoredData {
     final long[] copied = {snapshot.toFile().length()};
     final Path directory = config.dataDirectory().toAbsolutePath();
     final Path part = Directories.staging(directory);
-    check(config, origin, directory);
+    final Path existing = HostLimits.nearestExisting(directory);
+    checkVersions(config, origin);
     try {
       IoUtil.delete(part.toFile(), false);
       createJournal(PackageSettings.journal(restoredFrom(config, origin), part, true, true));
@@ -96,6 +136,7 @@ public final class RestoredData {
                   reader.copyTo(output);
                 });
       }
+      handOver(part, existing);
       Directories.publish(part, directory, Journal.MANIFEST_FILE_NAME);
       return head;
     } catch (final IOException e) {
@@ -119,15 +160,7 @@ public final class RestoredData {
         new NodeIdentity(config.clusterId(), first.member(config.nodeId()), first, first));
   }
 
-  private static void check(
-      final NodeConfig config, final SnapshotMetadata origin, final Path directory) {
-    if (config.clusterId() == origin.clusterId()) {
-      throw new IllegalArgumentException(
-          "cluster.id="
-              + config.clusterId()
-              + " is the id of the cluster that was backed up, whose nodes and clients would"
-              + " mistake the new cluster for their own: choose another id");
-    }
+  private static void checkVersions(final NodeConfig config, final SnapshotMetadata origin) {
     if (!origin.isUsableBy(config.applicationName())) {
       throw new IllegalArgumentException(
           String.format(
@@ -152,10 +185,30 @@ public final class RestoredData {
               + version
               + ": set application.version=0, and activate later versions after the restore");
     }
+  }
 
-    if (!isEmpty(directory)) {
-      throw new IllegalArgumentException(
-          "data.dir=" + directory + " is not empty: use a new or empty directory");
+  /**
+   * If root has restored the node, gives the new files and directories the owner of the directory
+   * that existed, because a service does not run as root.
+   */
+  private static void handOver(final Path part, final Path existing) throws IOException {
+    if (!part.getFileSystem().supportedFileAttributeViews().contains("unix")
+        || !Files.getAttribute(part, "unix:uid").equals(0)) {
+      return;
+    }
+    final List<Path> created = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(part)) {
+      files.forEach(created::add);
+    }
+    // Children come first, so that the new owner cannot replace one with a link meanwhile.
+    Collections.reverse(created);
+    for (Path parent = part.getParent(); !parent.equals(existing); parent = parent.getParent()) {
+      created.add(parent);
+    }
+    for (final Path file : created) {
+      for (final String id : List.of("unix:gid", "unix:uid")) {
+        Files.setAttribute(file, id, Files.getAttribute(existing, id), LinkOption.NOFOLLOW_LINKS);
+      }
     }
   }
 

@@ -7,6 +7,7 @@ import io.synod.server.internal.rsm.BatchReader;
 import io.synod.server.internal.rsm.EntryHandler;
 import io.synod.server.internal.rsm.MalformedBatchException;
 import java.util.function.Consumer;
+import org.agrona.DirectBuffer;
 
 /**
  * Passes the entries of batches and the configurations of changes to their handlers, and reports
@@ -28,16 +29,19 @@ final class Commands {
    * @return why the value is malformed, or null if it is not.
    */
   String read(final JournalRecord record) {
-    if (record.length() == 0) {
+    return read(record.instance(), record.buffer(), record.offset(), record.length());
+  }
+
+  /** Like {@link #read(JournalRecord)}, for any value. */
+  String read(final long instance, final DirectBuffer buffer, final int offset, final int length) {
+    if (length == 0) {
       return null;
     }
     try {
-      if (ConfigurationCodec.isChange(record.buffer(), record.offset(), record.length())) {
-        changes.accept(
-            BatchReader.readChange(
-                record.instance(), record.buffer(), record.offset(), record.length()));
+      if (ConfigurationCodec.isChange(buffer, offset, length)) {
+        changes.accept(BatchReader.readChange(instance, buffer, offset, length));
       } else {
-        reader.read(record.instance(), record.buffer(), record.offset(), record.length(), handler);
+        reader.read(instance, buffer, offset, length, handler);
       }
       return null;
     } catch (final MalformedBatchException e) {

@@ -7,9 +7,14 @@ import picocli.CommandLine.Command;
     name = "journal",
     synopsisSubcommandLabel = "COMMAND",
     description = {
-      "Prints, verifies or replays the journal in a node's data directory.",
-      "These commands only read, so the node may be running. They report corruption and"
-          + " continue after it."
+      "Prints, verifies or replays the journal in a node's data directory. Print and replay also read an archive.",
+      "These commands only read, so the node may be running."
     },
-    subcommands = {DumpCommand.class, VerifyCommand.class, StatsCommand.class, ReplayCommand.class})
+    subcommands = {
+      DumpCommand.class,
+      VerifyCommand.class,
+      StatsCommand.class,
+      PrintCommand.class,
+      ReplayCommand.class
+    })
 public final class JournalCommand {}

@@ -17,6 +17,12 @@ final class JournalFiles {
   @Parameters(paramLabel = "DIR", description = "A node's data.dir.")
   private Path directory;
 
+  JournalFiles() {}
+
+  JournalFiles(final Path directory) {
+    this.directory = directory;
+  }
+
   Path directory() {
     return directory;
   }
@@ -24,8 +30,7 @@ final class JournalFiles {
   JournalReader open() {
     if (!Files.isDirectory(directory)) {
       throw new UserException(
-          "DIR="
-              + directory
+          directory
               + (Files.exists(directory)
                   ? " is a file"
                   : Files.notExists(directory) ? " does not exist" : ": permission denied"));
@@ -37,19 +42,12 @@ final class JournalFiles {
     }
   }
 
-  /**
-   * Returns the application version at instance 1.
-   *
-   * @throws UserException if the directory's manifest is unreadable.
-   */
-  int firstVersion() {
+  /** Returns null if the directory's manifest is unreadable. */
+  StoredMembership membership() {
     try {
-      return StoredMembership.read(directory).origin().terms().applicationVersion();
+      return StoredMembership.read(directory);
     } catch (final JournalException e) {
-      throw new UserException(
-          e.getMessage()
-              + "; without it the first application version is unknown, so replay from a snapshot",
-          e);
+      return null;
     }
   }
 

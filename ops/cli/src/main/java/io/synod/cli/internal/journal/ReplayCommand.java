@@ -1,29 +1,18 @@
 package io.synod.cli.internal.journal;
 
 import io.synod.api.Application;
-import io.synod.api.ApplicationFormatter;
-import io.synod.api.StateMachine;
 import io.synod.cli.internal.ApplicationLoader;
 import io.synod.cli.internal.ApplicationOptions;
 import io.synod.cli.internal.Arguments;
 import io.synod.cli.internal.Json;
-import io.synod.cli.internal.MessageText;
-import io.synod.cli.internal.SnapshotVerifier;
-import io.synod.cli.internal.TaskProgress;
 import io.synod.cli.internal.UserException;
-import io.synod.server.internal.journal.tools.JournalReader;
-import io.synod.server.internal.rsm.ReplySink;
-import io.synod.server.internal.snapshot.SnapshotException;
-import io.synod.server.internal.snapshot.SnapshotReader;
+import io.synod.server.internal.snapshot.SnapshotMetadata;
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import org.agrona.DirectBuffer;
-import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -31,51 +20,34 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code synod journal replay}: applies a journal's log to a new state machine. */
+/** {@code synod journal replay}: applies a log to a new state machine, or to two. */
 @Command(
     name = "replay",
     description = {
-      "Applies a journal's chosen instances to a new state machine and prints the state"
-          + " hash, which is the same on every node at the same instance. It uses the"
-          + " application that the directory records, and refuses any other.",
-      "Starts from the newest intact snapshot at or before --until, if there is one.",
-      "Stops before the first corrupt or missing instance."
+      "Applies the chosen log to a new state machine, and prints the state and its hash, which is the same on every node at the same instance.",
+      "It uses the application that the source records, and starts from the newest intact snapshot before --from, or else at or before --to."
     },
     exitCodeList = {
       "0:all requested instances were replayed",
-      "1:the replay stopped early; the reason is printed",
+      "1:the replay stopped early or found a difference; the reason is printed",
       "2:invalid arguments"
     })
 final class ReplayCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
-  @Mixin private JournalFiles files;
 
-  @Option(
-      names = "--until",
-      paramLabel = "INSTANCE",
-      description = "Stop after this instance (default: the last one known to be chosen).")
-  private long until = Long.MAX_VALUE;
+  @Mixin private PeriodOptions period;
 
-  @ArgGroup private Beginning beginning = new Beginning();
-
-  /** The mutually exclusive options that select the starting point. */
-  private static final class Beginning {
-    @Option(
-        names = "--from-snapshot",
-        paramLabel = "FILE",
-        description = "Start from this snapshot.")
-    private Path snapshot;
-
-    @Option(names = "--from-start", description = "Start at instance 1 and ignore snapshots.")
-    private boolean isStart;
-  }
-
-  @Option(
-      names = "--include-unchosen",
-      description = "Also apply votes that are not known to be chosen.")
-  private boolean includesUnchosen;
+  @Option(names = "--from-snapshot", paramLabel = "FILE", description = "Start from this snapshot.")
+  private Path snapshot;
 
   @Mixin private ApplicationOptions applications;
+
+  @Option(
+      names = "--compare-with",
+      paramLabel = "PATH",
+      description =
+          "The class path of another release of the application. Runs both, by default over all that the source holds, and prints the first command after which their replies, events or states differ.")
+  private String otherClassPath;
 
   @Option(
       names = "--show",
@@ -84,163 +56,102 @@ final class ReplayCommand implements Callable<Integer> {
           "An option for the application's formatter, which prints the final state. May be repeated.")
   private Map<String, String> stateOptions = new LinkedHashMap<>();
 
-  @Option(names = "--replies", description = "Print the reply to each command.")
-  private boolean printsReplies;
-
   @Option(names = "--json", description = "Print one JSON object.")
   private boolean json;
 
   @Override
   public Integer call() {
-    Arguments.checkPositive(spec, "--until", until);
-    Arguments.check(spec, !json || !printsReplies, "--replies cannot be used with --json");
-    try (JournalReader journal = files.open();
+    final boolean compares = otherClassPath != null;
+    Arguments.check(spec, !json || !compares, "--compare-with cannot be used with --json");
+    try (ClusterHistory history = period.open();
         ApplicationLoader loader = applications.open()) {
-      final Application application = loader.forData(journal.application(), files.directory());
-      final StateMachine machine = application.createStateMachine();
-      final ApplicationFormatter formatter = application.formatter();
+      final Application application = period.application(loader, history);
+      final ReplayStart start =
+          snapshot == null ? period.start(history, compares) : period.start(history, snapshot);
+      if (compares) {
+        return compare(history, start, application);
+      }
+      final LogReplay replay = new LogReplay(history, start, application);
       // Finds invalid options before a long replay.
-      formatState(formatter, machine);
-      final LogReplay replay;
-      final Path snapshot = beginning.isStart ? null : startingSnapshot();
-      try (TaskProgress progress = new TaskProgress("replay", journal.totalBytes())) {
-        replay =
-            new LogReplay(journal, files, machine, new ReplyPrinter(formatter), until, progress);
-        if (snapshot != null) {
-          replay.load(snapshot, application.name());
-        } else {
-          replay.startAt(firstVersion(machine));
-        }
-        replay.run(includesUnchosen);
+      formatState(application, replay);
+      try {
+        start.play(history, period.to(), replay);
+      } catch (final UserException e) {
+        print(application, start, replay);
+        throw new UserException("replay stopped: " + e.getMessage(), e);
       }
-      print(application.name(), replay, snapshot, formatState(formatter, machine));
-      if (replay.stop() != null) {
-        throw new UserException("replay stopped: " + replay.stop());
-      }
+      print(application, start, replay);
     }
     return 0;
   }
 
-  private int firstVersion(final StateMachine machine) {
-    // Code that has never been upgraded can even replay a directory whose manifest is lost.
-    try {
-      return files.firstVersion();
-    } catch (final UserException e) {
-      if (machine.maxVersion() == 1) {
-        return 1;
+  private int compare(
+      final ClusterHistory history, final ReplayStart start, final Application first) {
+    try (ApplicationLoader loader = applications.open(otherClassPath)) {
+      final Application second = period.application(loader, history);
+      final Class<?> type = first.createStateMachine().getClass();
+      if (type.equals(second.createStateMachine().getClass())) {
+        throw new UserException(
+            type.getName()
+                + " is on Synod's own class path, which hides the one of --compare-with: remove it there, and pass it with --class-path");
       }
-      throw e;
+      final ReleaseComparison comparison =
+          new ReleaseComparison(history, start, period.to(), first, second);
+      final String difference = comparison.run();
+      spec.commandLine()
+          .getOut()
+          .println(
+              difference == null
+                  ? "no difference in "
+                      + comparison.calls()
+                      + " calls after instance "
+                      + start.instance()
+                  : difference.strip());
+      return difference == null ? 0 : 1;
     }
   }
 
-  private String formatState(final ApplicationFormatter formatter, final StateMachine machine) {
+  private String formatState(final Application application, final LogReplay replay) {
     try {
-      return formatter.formatState(machine, stateOptions);
+      return application.formatter().formatState(replay.machine(), stateOptions);
     } catch (final IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), "--show: " + e.getMessage(), e);
     }
   }
 
-  /** Returns a verified snapshot, or null if the replay must start at instance 1. */
-  private Path startingSnapshot() {
-    if (beginning.snapshot != null) {
-      checkSnapshot(beginning.snapshot);
-      return beginning.snapshot;
-    }
-    for (final Path file : files.snapshots()) {
-      try {
-        if (SnapshotReader.head(file).instance() <= until) {
-          SnapshotVerifier.verify(file);
-          return file;
-        }
-      } catch (final SnapshotException e) {
-        spec.commandLine().getErr().println(e.getMessage() + "; trying an older snapshot");
-      }
-    }
-    return null;
-  }
-
-  private void checkSnapshot(final Path file) {
-    final long instance;
-    try {
-      instance = SnapshotVerifier.verify(file).instance();
-    } catch (final SnapshotException e) {
-      throw new UserException(e.getMessage(), e);
-    }
-    if (instance > until) {
-      throw new ParameterException(
-          spec.commandLine(),
-          String.format(
-              "--from-snapshot is of instance %d, after --until=%d: use an older snapshot",
-              instance, until));
-    }
-  }
-
   private void print(
-      final String application, final LogReplay replay, final Path snapshot, final String state) {
+      final Application application, final ReplayStart start, final LogReplay replay) {
     final PrintWriter out = spec.commandLine().getOut();
-    final String hash = String.format(Locale.ROOT, "%016x", replay.stateHash());
+    final SnapshotMetadata head = replay.head();
+    final String state = formatState(application, replay);
+    final String hash = String.format(Locale.ROOT, "%016x", head.stateHash());
     if (json) {
       final Map<String, Object> fields = new LinkedHashMap<>();
-      fields.put("application", application);
-      fields.put("applicationVersion", replay.applicationVersion());
-      fields.put("instance", replay.appliedThrough());
-      fields.put("snapshot", replay.restoredThrough());
-      fields.put("chosenThrough", replay.chosenThrough());
-      fields.put("commands", replay.commands());
+      fields.put("application", head.application());
+      fields.put("applicationVersion", head.applicationVersion());
+      fields.put("instance", head.instance());
+      fields.put("snapshot", start.instance());
+      fields.put("commands", replay.applier().commands());
       fields.put("stateHash", hash);
-      fields.put("clusterTimeNs", replay.clusterTimeNs());
+      fields.put("clusterTimeNs", head.clusterTimeNs());
       fields.put("state", state);
       out.print(Json.text(fields));
     } else {
-      out.println("application   " + application);
-      out.println("version       " + replay.applicationVersion());
-      out.println("instance      " + replay.appliedThrough());
+      out.println("application   " + head.application());
+      out.println("version       " + head.applicationVersion());
+      out.println("instance      " + head.instance());
       out.println(
-          "from          " + (snapshot == null ? "instance 1" : "the snapshot " + snapshot));
-      out.println("commands      " + replay.commands());
+          "from          "
+              + (start.head() == null
+                  ? "instance 1"
+                  : "the snapshot of instance " + start.instance()));
+      out.println("commands      " + replay.applier().commands());
       out.println("state hash    " + hash);
-      out.println(
-          "cluster time  "
-              + (replay.clusterTimeNs() == 0
-                  ? "-"
-                  : Instant.ofEpochSecond(0, replay.clusterTimeNs())));
+      out.println("cluster time  " + Moment.time(head.clusterTimeNs()));
       if (state != null) {
         state.lines().forEach(out::println);
       }
     }
     out.flush();
-  }
-
-  private final class ReplyPrinter implements ReplySink {
-    private final ApplicationFormatter formatter;
-
-    ReplyPrinter(final ApplicationFormatter formatter) {
-      this.formatter = formatter;
-    }
-
-    @Override
-    public void onReply(
-        final long sessionId,
-        final long sequence,
-        final long instance,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length) {
-      if (printsReplies) {
-        final String text = MessageText.format(formatter::formatReply, buffer, offset, length);
-        spec.commandLine()
-            .getOut()
-            .printf(
-                "instance=%d session=%d sequence=%d %s%n",
-                instance,
-                sessionId,
-                sequence,
-                text == null ? "payload=" + MessageText.hex(buffer, offset, length) : text);
-      }
-    }
-
-    @Override
-    public void onBatchApplied() {}
   }
 }

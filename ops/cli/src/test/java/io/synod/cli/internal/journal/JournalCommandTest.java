@@ -7,20 +7,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.synod.api.CommandContext;
-import io.synod.api.Durability;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
 import io.synod.cli.internal.CommandRun;
 import io.synod.cli.internal.SumMachine;
+import io.synod.cli.internal.TestJournal;
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.ConfigurationCodec;
-import io.synod.paxos.internal.VoteStore;
-import io.synod.server.internal.datadir.Enrollment;
-import io.synod.server.internal.journal.DiskQuota;
 import io.synod.server.internal.journal.Journal;
-import io.synod.server.internal.journal.JournalSettings;
 import io.synod.server.internal.journal.RecoveryProgress;
 import io.synod.server.internal.journal.tools.JournalCorruption;
 import io.synod.server.internal.journal.tools.JournalReader;
@@ -29,7 +25,6 @@ import io.synod.server.internal.journal.tools.JournalVisitor;
 import io.synod.server.internal.journal.tools.UnsafeRecovery;
 import io.synod.server.internal.rsm.BatchBuilder;
 import io.synod.server.internal.rsm.CommandApplier;
-import io.synod.server.internal.rsm.ReplySink;
 import io.synod.server.internal.rsm.SessionTable;
 import io.synod.server.internal.snapshot.SnapshotDirectory;
 import io.synod.server.internal.snapshot.SnapshotMetadata;
@@ -59,23 +54,9 @@ class JournalCommandTest {
   private Path directory;
   private final SumMachine chosen = new SumMachine();
   private final SumMachine half = new SumMachine();
-  private final CommandApplier toChosen = new CommandApplier(chosen, new NoReplies(), 1 << 16);
-  private final CommandApplier toHalf = new CommandApplier(half, new NoReplies(), 1 << 16);
-
-  /** Discards replies. */
-  private static final class NoReplies implements ReplySink {
-    @Override
-    public void onReply(
-        final long sessionId,
-        final long sequence,
-        final long instance,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length) {}
-
-    @Override
-    public void onBatchApplied() {}
-  }
+  private final CommandApplier toChosen =
+      new CommandApplier(chosen, TestJournal.NO_REPLIES, 1 << 16);
+  private final CommandApplier toHalf = new CommandApplier(half, TestJournal.NO_REPLIES, 1 << 16);
 
   @BeforeEach
   void write() {
@@ -210,7 +191,7 @@ class JournalCommandTest {
     assertEquals(0, run.exitCode(), run.err());
     assertTrue(run.out().contains("instance      " + CHOSEN), run.out());
     assertTrue(run.out().contains("state hash    " + hash(toChosen)), run.out());
-    final CommandRun until = run("replay", "--until=" + INSTANCES / 2, "--json");
+    final CommandRun until = run("replay", "--to=" + INSTANCES / 2, "--json");
     final JsonObject json = JsonParser.parseString(until.out()).getAsJsonObject();
     assertEquals(hash(toHalf), json.get("stateHash").getAsString());
     final CommandRun all = run("replay", "--include-unchosen");
@@ -219,15 +200,15 @@ class JournalCommandTest {
 
   @Test
   void shouldStopAReplayBeforeACorruptOrUnchosenInstance() throws IOException {
-    final CommandRun beyond = run("replay", "--until=" + INSTANCES);
+    final CommandRun beyond = run("replay", "--to=" + INSTANCES);
     assertEquals(1, beyond.exitCode());
-    assertTrue(beyond.err().contains("chosen through instance=" + CHOSEN), beyond.err());
+    assertTrue(beyond.err().contains("chosen through instance " + CHOSEN), beyond.err());
     corrupt(150);
     final CommandRun run = run("replay");
     assertEquals(1, run.exitCode());
     assertTrue(run.out().contains("instance      149"), run.out());
     assertTrue(run.err().contains("instance=150 is corrupt"), run.err());
-    assertEquals(0, run("replay", "--until=149").exitCode());
+    assertEquals(0, run("replay", "--to=149").exitCode());
   }
 
   @Test
@@ -238,19 +219,19 @@ class JournalCommandTest {
 
     final CommandRun run = run("replay");
     assertEquals(0, run.exitCode(), run.err());
-    assertTrue(run.out().contains("from          the snapshot " + snapshot), run.out());
+    assertTrue(run.out().contains("from          the snapshot of instance 100"), run.out());
     assertTrue(run.out().contains("state hash    " + hash(toChosen)), run.out());
-    assertTrue(run("replay", "--until=" + INSTANCES / 2).out().contains(hash(toHalf)));
-    assertTrue(run("replay", "--until=90").err().contains("instance=20 is corrupt"));
-    assertTrue(run("replay", "--from-start").err().contains("instance=20 is corrupt"));
+    assertTrue(run("replay", "--to=" + INSTANCES / 2).out().contains(hash(toHalf)));
+    assertTrue(run("replay", "--to=90").err().contains("instance=20 is corrupt"));
+    assertTrue(run("replay", "--from=1").err().contains("instance=20 is corrupt"));
     final CommandRun named = run("replay", "--from-snapshot=" + snapshot, "--json");
     final JsonObject json = JsonParser.parseString(named.out()).getAsJsonObject();
     assertEquals(INSTANCES / 2, json.get("snapshot").getAsLong());
     assertEquals(hash(toChosen), json.get("stateHash").getAsString());
-    final CommandRun behind = run("replay", "--from-snapshot=" + snapshot, "--until=90");
-    assertEquals(2, behind.exitCode());
-    assertTrue(behind.err().contains("after --until=90"), behind.err());
-    final CommandRun both = run("replay", "--from-start", "--from-snapshot=" + snapshot);
+    final CommandRun behind = run("replay", "--from-snapshot=" + snapshot, "--to=90");
+    assertEquals(1, behind.exitCode());
+    assertTrue(behind.err().contains("but --to is instance 90"), behind.err());
+    final CommandRun both = run("replay", "--from=1", "--from-snapshot=" + snapshot);
     assertEquals(2, both.exitCode());
   }
 
@@ -395,18 +376,15 @@ class JournalCommandTest {
     final CommandRun replay =
         CommandRun.of(
             "journal",
-            "replay",
+            "print",
             directory.toString(),
-            "--replies",
             "--include-unchosen",
             "--application=" + TwoVersions.class.getName());
     assertEquals(0, replay.exitCode(), replay.err());
+    assertContains(replay.out(), "reply session=" + FIRST_SESSION + " sequence=190 payload=01");
+    assertContains(replay.out(), "reply session=" + FIRST_SESSION + " sequence=191 payload=02");
     assertContains(
-        replay.out(), "instance=190 session=" + FIRST_SESSION + " sequence=190 payload=01");
-    assertContains(
-        replay.out(), "instance=192 session=" + FIRST_SESSION + " sequence=191 payload=02");
-    assertContains(replay.out(), "version       2");
-    assertContains(replay.out(), "instance      192");
+        replay.out(), "instance=191 time=2023-11-14T22:13:20.000000190Z version number=2");
   }
 
   private static void assertContains(final String text, final String part) {
@@ -455,29 +433,7 @@ class JournalCommandTest {
   }
 
   private Journal open(final boolean isBootstrap) {
-    final Journal journal =
-        new Journal(
-            new JournalSettings(
-                directory,
-                5,
-                1,
-                Enrollment.bootstrap(Configuration.servers(1)),
-                Durability.REPLICATED,
-                isBootstrap,
-                64 * 1024,
-                4096,
-                1 << 16,
-                new DiskQuota(0, 0, 2),
-                ""));
-    journal.recover(
-        new VoteStore.Recovery() {
-          @Override
-          public void onRecord(final long instance, final long ballot, final byte state) {}
-
-          @Override
-          public void onChosenThrough(final long instance) {}
-        });
-    return journal;
+    return TestJournal.open(directory, isBootstrap);
   }
 
   /** Flips a bit in the value of an instance, and returns the record's location. */

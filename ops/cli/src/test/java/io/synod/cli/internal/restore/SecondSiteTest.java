@@ -1,4 +1,4 @@
-package io.synod.cli.internal.recover;
+package io.synod.cli.internal.restore;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,6 +7,7 @@ import io.synod.admin.internal.TestSecrets;
 import io.synod.api.ReadConsistency;
 import io.synod.cli.internal.CommandRun;
 import io.synod.cli.internal.SumCluster;
+import io.synod.cli.internal.SumMachine;
 import io.synod.client.SynodClient;
 import io.synod.client.internal.tls.Identity;
 import io.synod.server.MembershipChange;
@@ -124,7 +125,37 @@ class SecondSiteTest {
         });
   }
 
-  private void checkRestore() {}
+  /** The nodes keep their certificates, which name the first cluster. */
+  private void checkRestore() throws IOException {
+    IntStream.rangeClosed(4, 8).forEach(cluster::stop);
+    final Path source = Files.move(directory(7), temp.resolve("survivor"));
+    Files.move(directory(8), temp.resolve("old-8"));
+    for (int id = 7; id <= 8; id++) {
+      final Map<String, String> settings = new HashMap<>(cluster.settings(place(id)));
+      settings.put("cluster.id", "2");
+      settings.put("node.id", Integer.toString(id));
+      settings.put("members", "7=" + address(7) + ",8=" + address(8));
+      settings.put("data.dir", directory(id).toString());
+      settings.put("admin.bind.address", TestSecrets.ADMIN_HOST);
+      final Map<String, String> wrong = new HashMap<>(settings);
+      wrong.put("node.id", Integer.toString(15 - id));
+      final CommandRun refused = restore(source, wrong);
+      assertTrue(refused.err().contains("run synod cert issue member"), refused.err());
+      final CommandRun restored = restore(source, settings);
+      assertEquals(0, restored.exitCode(), restored.err());
+      cluster.start(id, settings, Map.of());
+    }
+    try (SynodClient client = connect(2, 8)) {
+      add(client, 5);
+    }
+  }
+
+  private static CommandRun restore(final Path source, final Map<String, String> settings) {
+    final List<String> arguments = new ArrayList<>(List.of("restore", "--from=" + source));
+    arguments.add("--application=" + SumMachine.class.getName());
+    settings.forEach((name, value) -> arguments.add("--set=" + name + "=" + value));
+    return CommandRun.of(arguments.toArray(String[]::new));
+  }
 
   private CommandRun run(final String... arguments) {
     final List<String> all = new ArrayList<>(List.of(arguments));
