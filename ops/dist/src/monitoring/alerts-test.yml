@@ -284,6 +284,22 @@ tests:
           - {labels: '{alertname="SynodAuthenticationFailures",cluster="a",instance="2"}', value: 1}
           - {labels: '{alertname="SynodSessionsNearLimit",cluster="a"}', value: 1}
 
+  - name: One archiver has died, and another has left a gap
+    interval: 1m
+    input_series:
+      - {series: 'up{job="synod",cluster="a",instance="1"}', values: 1x30}
+      - {series: 'synod_is_leader{job="synod",cluster="a",instance="1"}', values: 1x30}
+      - {series: 'synod_archive_lag_seconds{job="synod",cluster="a",instance="1"}', values: 0+60x30}
+      - {series: 'synod_archive_gaps{job="synod",cluster="a",instance="1"}', values: 0x30}
+      - {series: 'synod_archive_lag_seconds{job="synod",cluster="b",instance="2"}', values: 1x30}
+      - {series: 'synod_archive_gaps{job="synod",cluster="b",instance="2"}', values: 1x30}
+    promql_expr_test:
+      - expr: count by (alertname, cluster) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="SynodArchiveLagging",cluster="a"}', value: 1}
+          - {labels: '{alertname="SynodArchiveGap",cluster="b"}', value: 1}
+
   - name: One certificate and one authority expire soon
     interval: 1m
     input_series:

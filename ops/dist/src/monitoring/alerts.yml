@@ -189,6 +189,28 @@ groups:
           description: "{{ $labels.instance }} cannot write or fetch a snapshot, so it cannot compact its journal."
           runbook_url: https://example.org/synod/blob/main/engine/doc/operations/alerts.md#synodsnapshotsfailing
 
+      - alert: SynodArchiveLagging
+        expr: |
+          max by (job, cluster) (synod_archive_lag_seconds) > 60
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: The archive lags.
+          description: "Commands have not been archived for {{ $value | humanizeDuration }}."
+          runbook_url: https://example.org/synod/blob/main/engine/doc/operations/alerts.md#synodarchivelagging
+
+      - alert: SynodArchiveGap
+        expr: |
+          max by (job, cluster) (synod_archive_gaps) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: The archive has a gap.
+          description: "A part of the log was compacted before it was archived."
+          runbook_url: https://example.org/synod/blob/main/engine/doc/operations/alerts.md#synodarchivegap
+
       - alert: SynodJournalCorrupt
         expr: |
           synod_first_corrupt_instance > 0

@@ -79,6 +79,7 @@ class StatusTest {
       for (final Metric metric : Metric.values()) {
         assertEquals(
             metric.name().startsWith("FEED_")
+                    || metric.name().startsWith("ARCHIVE_")
                     || metric.name().contains("_EXPIRY_")
                     || metric.label().equals("peer")
                 ? 0
@@ -86,7 +87,7 @@ class StatusTest {
             read.keySet().stream()
                 .filter(key -> key.split("[{]", 2)[0].equals(metric.metricName()))
                 .count(),
-            "series of " + metric + " on a node without a feed or TLS");
+            "series of " + metric + " on a node without a feed, an archiver or TLS");
       }
     }
   }

@@ -82,14 +82,16 @@ class SessionTlsTest {
   @Test
   void shouldOpenNoSessionForAnOperatorAStrangerOrAnotherCluster() throws IOException {
     // Synod's own client does not even try this certificate.
-    try (RawClient operator =
-        new RawClient(cluster, 1, TlsContext.of(cluster.certificate(Role.OPERATOR, "ann")))) {
-      final RejectedDecoder rejected =
-          new RejectedDecoder()
-              .wrapAndApplyHeader(
-                  operator.take(RejectedDecoder.TEMPLATE_ID), 0, new MessageHeaderDecoder());
-      assertEquals(RejectCode.NOT_AUTHENTICATED, rejected.reason());
-      assertTrue(rejected.text().contains("opens no session"));
+    for (final Role role : List.of(Role.OPERATOR, Role.ARCHIVER)) {
+      try (RawClient operator =
+          new RawClient(cluster, 1, TlsContext.of(cluster.certificate(role, "ann")))) {
+        final RejectedDecoder rejected =
+            new RejectedDecoder()
+                .wrapAndApplyHeader(
+                    operator.take(RejectedDecoder.TEMPLATE_ID), 0, new MessageHeaderDecoder());
+        assertEquals(RejectCode.NOT_AUTHENTICATED, rejected.reason());
+        assertTrue(rejected.text().contains("opens no session"));
+      }
     }
     assertRefused(
         new ClientContext().clusterId(cluster.clusterId()).ingressEndpoints(cluster.endpoint(1)),

@@ -147,7 +147,10 @@ final class AdminAccess {
     if (party == null && !mayRead) {
       return refuse(request, UNAUTHORIZED_401, "the token is missing or wrong; " + remedy(access));
     }
-    final String credential = party == null ? "the read token" : "a " + role + "'s certificate";
+    final String credential =
+        party == null
+            ? "the read token"
+            : (role == Identity.Role.ARCHIVER ? "an " : "a ") + role + "'s certificate";
     return refuse(
         request, FORBIDDEN_403, credential + " does not allow this operation; " + remedy(access));
   }

@@ -9,6 +9,18 @@ import java.util.List;
 final class SnapshotMutants {
   static final List<Mutant> ALL =
       List.of(
+          mutant("reader gets accepted values", "a reader of the log gets only applied values")
+              .edit(
+                  "LogReaders",
+                  "position >= replica.appliedThrough()",
+                  "position >= replica.tail()")
+              .caughtBy("a reader got a value that is not chosen"),
+          mutant("reader's position ignored", "compaction waits for a reader of the log")
+              .edit(
+                  "SnapshotManager",
+                  "Math.min(retention.neededAfter(nowNs), readerNeedsAfter)",
+                  "retention.neededAfter(nowNs)")
+              .caughtBy("compacted the log that a reader needs"),
           mutant("applied twice after a snapshot", "applying resumes after the snapshot")
               .edit(
                   "Replica",

@@ -13,6 +13,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.synod.admin.SynodCollector;
 import io.synod.client.SynodClient;
 import io.synod.client.internal.protocol.Endpoint;
+import io.synod.client.internal.protocol.Greeting;
 import io.synod.examples.exchange.Venue;
 import io.synod.examples.exchange.client.ExchangeCommands;
 import io.synod.examples.exchange.codec.Side;
@@ -20,6 +21,7 @@ import io.synod.examples.exchange.engine.ExchangeMachine;
 import io.synod.examples.exchange.protocol.ClientOrderId;
 import io.synod.examples.exchange.protocol.Messages;
 import io.synod.server.SynodNode;
+import io.synod.server.internal.log.LogSubscriber;
 import io.synod.testkit.LocalCluster;
 import java.io.File;
 import java.io.IOException;
@@ -107,7 +109,16 @@ class PrometheusTest {
           call(client);
           commands.defineInstrument(Venue.SPEC);
           call(client);
-          checkDashboard(client);
+          try (LogSubscriber archiver =
+              new LogSubscriber(
+                  List.of(Endpoint.parse(client.endpoints().get(0))),
+                  Greeting.ANY_CLUSTER,
+                  null,
+                  text -> {})) {
+            // An instance that is never reached keeps the lag at 0.
+            archiver.report(Integer.MAX_VALUE, 0);
+            checkDashboard(client);
+          }
           checkExports(cluster);
           checkAlertsOfAHealthyCluster();
           checkPeers(cluster, client, added);

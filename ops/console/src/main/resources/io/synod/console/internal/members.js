@@ -79,6 +79,17 @@ function updateRow(cluster, row) {
   row.save.disabled = !member.isAnswering;
 }
 
+/** Describes the worst view of the archive, if an archiver has ever reported. */
+function archiveOf(cluster) {
+  const worst = (name) => Math.max(...cluster.answering.map((member) => member.metric(name)).filter(Number.isFinite));
+  const instances = worst('archive_lag_instances');
+  if (instances < 0) {
+    return '';
+  }
+  const gaps = worst('archive_gaps') > 0 ? ` · ${plural(worst('archive_gaps'), 'gap')}` : '';
+  return ` · archive lag ${integer(worst('archive_lag_nanoseconds') / 1e9)} s, ${plural(instances, 'instance')}${gaps}`;
+}
+
 export function renderMembers(cluster) {
   const body = byId('members');
   for (const [id, row] of rows) {
@@ -97,5 +108,5 @@ export function renderMembers(cluster) {
   const {number, phase1Quorum, phase2Quorum} = cluster.configuration;
   const quorum = phase1Quorum === phase2Quorum ? phase2Quorum : `${phase2Quorum} (${phase1Quorum} to elect)`;
   const voters = plural(cluster.members.filter((member) => member.isVoter).length, 'voter');
-  setText(byId('members-note'), `Configuration ${number} · ${voters} · quorum ${quorum}`);
+  setText(byId('members-note'), `Configuration ${number} · ${voters} · quorum ${quorum}${archiveOf(cluster)}`);
 }

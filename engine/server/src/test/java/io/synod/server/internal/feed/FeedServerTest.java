@@ -206,6 +206,13 @@ class FeedServerTest {
   }
 
   @Test
+  void shouldRefuseAnArchiver() throws Exception {
+    final BlockingStream stream = open(start(true), authority.context(Role.ARCHIVER, "vault"));
+    stream.write(FeedFrame.request(1, true, false, new byte[0]), TIMEOUT_MS);
+    assertTrue(readToEnd(stream).contains("does not read the feed"));
+  }
+
+  @Test
   void shouldEndTheConnectionOfARevokedCertificate() throws Exception {
     final Node node = start(true);
     publish(node, 1, 1, 8);

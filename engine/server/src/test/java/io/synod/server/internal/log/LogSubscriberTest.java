@@ -71,10 +71,11 @@ class LogSubscriberTest {
 
   @Test
   void shouldReadFromAFollowerAndMoveOnIfItIsCutOff() throws Exception {
+    maxCommandLength = 600_000;
     start(
         3,
         false,
-        context -> context.set("max.command.length", 600_000).set("term.length", 8 << 20));
+        context -> context.set("max.command.length", maxCommandLength).set("term.length", 8 << 20));
     final LogSubscriber subscriber = subscribe(null);
     send(50, 100);
     readAll(subscriber);
@@ -185,7 +186,7 @@ class LogSubscriberTest {
   }
 
   @Test
-  void shouldServeOnlyArchiversAndOperatorsAndAnArchiverNothingElse() throws Exception {
+  void shouldServeOnlyArchiversAndOperatorsAndTreatNoArchiverAsAMember() throws Exception {
     start(1, true, context -> {});
     send(5, 100);
     final TlsContext archiver = tls(Role.ARCHIVER, "a");

@@ -567,6 +567,14 @@ public final class SafetyChecker {
     mine.everApplied = Math.max(mine.everApplied, instance);
   }
 
+  /** Called when a reader of a node's log receives a value. */
+  public void onExported(final int node, final long instance, final byte[] value) {
+    final Chosen decided = chosen.get(instance);
+    require(
+        decided != null && Arrays.equals(decided.value, value),
+        () -> "a reader got a value that is not chosen: node=" + node + " instance=" + instance);
+  }
+
   /**
    * A leader may have to resend its proposals, so it must keep them until a quorum has answered.
    */

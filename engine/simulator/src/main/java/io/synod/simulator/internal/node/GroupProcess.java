@@ -39,6 +39,10 @@ public final class GroupProcess implements NodeProcess, ErrorLog, CommitTracer {
   private final Map<String, Long> totals;
   private final GroupObserver observer;
   private final ReplicaGroup group;
+
+  /** Null in most runs, because a reader delays compaction. */
+  private final SimulatedArchiver archiver;
+
   private long slowWorkNs;
   private boolean isStarted;
   private boolean isDiverged;
@@ -97,6 +101,10 @@ public final class GroupProcess implements NodeProcess, ErrorLog, CommitTracer {
     disk.closeWithProcess(group);
     node.peers().registerMetrics(metrics);
     observer.attach(group);
+    archiver =
+        plan.oneIn(4, "archiver")
+            ? new SimulatedArchiver(node, group, checker, plan.random("archiver " + id))
+            : null;
   }
 
   /** The process of a node that is up. */
@@ -271,7 +279,12 @@ public final class GroupProcess implements NodeProcess, ErrorLog, CommitTracer {
   private void doSlowWork(final long nowNs) {
     final boolean wasInProgress = group.isSnapshotInProgress();
     final long compacted = replica().compactedThrough();
-    observer.runDetector(() -> group.doSlowWork(nowNs));
+    final Runnable slowWork = () -> observer.runDetector(() -> group.doSlowWork(nowNs));
+    if (archiver == null) {
+      slowWork.run();
+    } else {
+      archiver.around(slowWork, nowNs);
+    }
     if (replica().isLeader() && replica().compactedThrough() > compacted) {
       checker.onLeaderTruncated(node.id(), replica().ballot(), replica().compactedThrough());
     }

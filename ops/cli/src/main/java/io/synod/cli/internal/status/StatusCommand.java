@@ -15,6 +15,7 @@ import java.io.StringWriter;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -163,6 +164,7 @@ public final class StatusCommand implements Callable<Integer> {
     out.println(verdict);
     print(nodes, out);
     printRecovering(nodes, out);
+    printArchive(nodes, out);
     if (watch) {
       out.println("as of " + LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS));
       out.println();
@@ -292,6 +294,22 @@ public final class StatusCommand implements Callable<Integer> {
           dropped,
           setting);
     }
+  }
+
+  /** Prints the worst view, because a node that is cut off from its cluster sees no lag. */
+  static void printArchive(final List<NodeStatus> nodes, final PrintWriter out) {
+    nodes.stream()
+        .filter(node -> node.metrics().containsKey(Metric.ARCHIVE_INSTANCE.key()))
+        .max(Comparator.comparingLong(node -> node.metric(Metric.ARCHIVE_LAG_NANOSECONDS)))
+        .ifPresent(
+            node ->
+                out.printf(
+                    Locale.ROOT,
+                    "archive: through instance %d, lags by %,d instances and %,.1f s, unacknowledged gaps: %d%n",
+                    node.metric(Metric.ARCHIVE_INSTANCE),
+                    node.metric(Metric.ARCHIVE_LAG_INSTANCES),
+                    node.metric(Metric.ARCHIVE_LAG_NANOSECONDS) / 1e9,
+                    node.metric(Metric.ARCHIVE_GAPS)));
   }
 
   static void printRecovering(final List<NodeStatus> nodes, final PrintWriter out) {

@@ -47,7 +47,8 @@ class InitCommandTest {
     final Path root = Files.move(parent.resolve("c"), parent.resolve("moved"));
     assertEquals(List.of("moved"), names(parent));
     assertEquals(
-        List.of("ca", "client-ann", "client-bob", "node-1", "node-2", "node-3", "operator"),
+        List.of(
+            "archiver", "ca", "client-ann", "client-bob", "node-1", "node-2", "node-3", "operator"),
         names(root));
     try (Stream<Path> paths = Files.walk(root)) {
       for (final Path path : paths.toList()) {
@@ -67,6 +68,7 @@ class InitCommandTest {
     assertEquals(
         List.of("ca.crt", "cluster.properties", "tls.crt", "tls.key"),
         names(root.resolve("client-ann")));
+    assertEquals(names(root.resolve("client-ann")), names(root.resolve("archiver")));
     assertEquals(
         List.of("ca.crt", "node.properties", "read.token", "tls.crt", "tls.key"),
         names(root.resolve("node-1")));

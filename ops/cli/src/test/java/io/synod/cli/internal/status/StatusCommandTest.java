@@ -25,6 +25,19 @@ class StatusCommandTest {
   }
 
   @Test
+  void shouldShowTheWorstViewOfTheArchive() {
+    final StringWriter out = new StringWriter();
+    StatusCommand.printArchive(List.of(node(1, 1, 0)), new PrintWriter(out, true));
+    assertEquals("", out.toString());
+
+    StatusCommand.printArchive(
+        List.of(archived(0), node(1, 1, 0), archived(90)), new PrintWriter(out, true));
+    assertEquals(
+        "archive: through instance 7, lags by 90 instances and 90.0 s, unacknowledged gaps: 1",
+        out.toString().strip());
+  }
+
+  @Test
   void shouldNotMentionRecoveryIfAllNodesVote() {
     assertEquals("", print(node(1, 1, 0), node(2, 0, 0)));
   }
@@ -85,6 +98,26 @@ class StatusCommandTest {
             leads == 1 ? id : -1L,
             Metric.IS_RECOVERING_VOTES.key(),
             isRecoveringVotes),
+        List.of(),
+        "",
+        false);
+  }
+
+  private static NodeStatus archived(final long lag) {
+    return new NodeStatus(
+        Endpoint.parse("127.0.0.1:1000"),
+        "",
+        "server",
+        Map.of(),
+        Map.of(
+            Metric.ARCHIVE_INSTANCE.key(),
+            7L,
+            Metric.ARCHIVE_LAG_INSTANCES.key(),
+            lag,
+            Metric.ARCHIVE_LAG_NANOSECONDS.key(),
+            lag * 1_000_000_000,
+            Metric.ARCHIVE_GAPS.key(),
+            1L),
         List.of(),
         "",
         false);
