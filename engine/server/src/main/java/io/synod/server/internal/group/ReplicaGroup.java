@@ -131,13 +131,7 @@ public final class ReplicaGroup implements AutoCloseable {
     termsCheck = new TermsCheck(nodeId, config.capabilities(), config.latest());
 
     frontend = new ClientFrontend(config.frontend(), env.clients(), tracer, log::onWarning);
-    applier =
-        new CommandApplier(
-            stateMachine,
-            interceptor.replies(frontend.replies()),
-            interceptor.pushes(frontend.pushes()),
-            env.events(),
-            config.frontend().maxReplyLength());
+    applier = createApplier(stateMachine, env);
     applier.warnings(log::onWarning);
     peerClocks = new PeerClocks(members, nodeId, env.wallClock(), env.clock(), encoder);
 
@@ -464,6 +458,16 @@ public final class ReplicaGroup implements AutoCloseable {
         env.workers(),
         snapshotRequests::poll,
         log);
+  }
+
+  private CommandApplier createApplier(final StateMachine stateMachine, final Environment env) {
+    final Interceptor interceptor = env.interceptor();
+    return new CommandApplier(
+        stateMachine,
+        interceptor.replies(frontend.replies()),
+        interceptor.pushes(frontend.pushes()),
+        env.events(),
+        config.frontend().maxReplyLength());
   }
 
   private CommandProposer createProposer() {
