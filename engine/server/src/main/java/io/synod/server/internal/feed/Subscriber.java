@@ -79,6 +79,7 @@ final class Subscriber {
   }
 
   /** Sends a control frame. The subscriber must be {@linkplain #isBetweenFrames between frames}. */
+  @SuppressWarnings("ByteBufferBackingArray") // Each control frame fills an array of its own.
   boolean send(final ByteBuffer frame) {
     channel.send(frame.array());
     return flush();
