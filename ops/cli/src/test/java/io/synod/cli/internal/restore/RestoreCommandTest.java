@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.synod.api.Durability;
 import io.synod.archive.internal.Archive;
 import io.synod.archive.internal.ArchiveWriter;
 import io.synod.archive.internal.StoreOptions;
@@ -14,8 +15,11 @@ import io.synod.cli.internal.SumMachine;
 import io.synod.cli.internal.TestJournal;
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.Configuration;
+import io.synod.server.internal.datadir.Disk;
+import io.synod.server.internal.datadir.NodeManifest;
 import io.synod.server.internal.datadir.StoredMembership;
 import io.synod.server.internal.journal.Journal;
+import io.synod.server.internal.journal.RedoFile;
 import io.synod.server.internal.rsm.BatchBuilder;
 import io.synod.server.internal.rsm.CommandApplier;
 import io.synod.server.internal.rsm.SessionTable;
@@ -168,6 +172,31 @@ class RestoreCommandTest {
     assertRestored(CHOSEN, run);
     assertTrue(run.err().contains(newest.getFileName() + " "), run.err());
     assertTrue(run.err().contains("trying an older snapshot"), run.err());
+  }
+
+  @Test
+  void shouldNotIgnoreARedoLogAfterAHostCrash() throws IOException {
+    final Path node = temp.resolve("node");
+    final NodeManifest found = NodeManifest.read(node);
+    new NodeManifest(
+            5,
+            1,
+            found.membership(),
+            found.salt(),
+            found.incarnation(),
+            "an-earlier-boot",
+            Durability.DURABLE,
+            false,
+            found.segment(),
+            false,
+            0,
+            0,
+            0,
+            "")
+        .write(Disk.SYSTEM, node);
+    Files.createFile(node.resolve(RedoFile.FILE_NAME));
+    assertRefused(restore("node", "new", "--include-unchosen"), "start the node once and stop it");
+    assertRestored(CHOSEN, restore("node", "new", "--to-instance=90"));
   }
 
   @Test
