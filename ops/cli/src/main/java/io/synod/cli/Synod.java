@@ -7,7 +7,8 @@ import io.synod.cli.internal.FlagsCommand;
 import io.synod.cli.internal.JvmSetup;
 import io.synod.cli.internal.Termination;
 import io.synod.cli.internal.UserException;
-import io.synod.cli.internal.backup.BackupCommand;
+import io.synod.cli.internal.archive.ArchiveCommand;
+import io.synod.cli.internal.archive.BackupCommand;
 import io.synod.cli.internal.cert.CertCommand;
 import io.synod.cli.internal.doctor.DoctorCommand;
 import io.synod.cli.internal.feed.FeedCommand;
@@ -66,6 +67,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       SettingsCommand.class,
       LeaderCommand.class,
       SnapshotCommand.class,
+      ArchiveCommand.class,
       BackupCommand.class,
       RestoreCommand.class,
       JournalCommand.class,

@@ -45,7 +45,7 @@ public final class Archive implements AutoCloseable {
   private final String application;
   private final Configuration origin;
 
-  private Archive(
+  Archive(
       final ObjectStore store,
       final long clusterId,
       final String application,
@@ -324,12 +324,14 @@ public final class Archive implements AutoCloseable {
   public SnapshotEntry addSnapshot(final Path file) {
     final SnapshotMetadata head = SnapshotReader.head(file);
     checkOwner(file.toString(), head.clusterId());
+    return addSnapshot(file, head.instance(), head.clusterTimeNs());
+  }
+
+  SnapshotEntry addSnapshot(final Path file, final long instance, final long clusterTimeNs) {
     final SnapshotEntry entry;
     try (InputStream input = Files.newInputStream(file)) {
       final String checksum = Checksum.copy(input, OutputStream.nullOutputStream(), done -> {});
-      entry =
-          new SnapshotEntry(
-              head.instance(), head.clusterTimeNs(), Files.size(file), clusterId, checksum);
+      entry = new SnapshotEntry(instance, clusterTimeNs, Files.size(file), clusterId, checksum);
     } catch (final IOException e) {
       throw new ArchiveException(
           Kind.FATAL, "cannot read " + file + ": " + Directories.reason(e), e);
@@ -404,12 +406,14 @@ public final class Archive implements AutoCloseable {
 
   ArchiveException disagreement(final ChunkEntry one, final ChunkEntry other) {
     return new ArchiveException(
+        Kind.CONFLICT,
         store.locate(one.name())
             + " and "
             + other.name()
             + " disagree about the log: two clusters with id "
             + clusterId
-            + " have written to this archive. Move the objects of one of them away");
+            + " have written to this archive. Move the objects of one of them away",
+        null);
   }
 
   ObjectStore store() {

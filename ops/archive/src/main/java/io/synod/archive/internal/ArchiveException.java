@@ -11,7 +11,9 @@ public final class ArchiveException extends RuntimeException {
     MISSING,
     /** An object is not what its name says. */
     DAMAGED,
-    /** The request, the credentials or the destination is wrong, or two histories differ. */
+    /** Two chunks have different histories. */
+    CONFLICT,
+    /** The request, the credentials or the destination is wrong. */
     FATAL
   }
 

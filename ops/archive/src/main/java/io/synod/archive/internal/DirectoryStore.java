@@ -145,7 +145,11 @@ class DirectoryStore implements ObjectStore {
 
   private static List<String> names(final Path directory) throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
-      return files.map(file -> file.getFileName().toString()).sorted().toList();
+      return files
+          .map(file -> file.getFileName().toString())
+          .filter(name -> !name.equals("lost+found"))
+          .sorted()
+          .toList();
     } catch (final NoSuchFileException e) {
       return List.of();
     } catch (final UncheckedIOException e) {

@@ -67,7 +67,7 @@ public final class AdminOptions {
   public AdminClient client(final Path config) {
     try {
       final NodeConfig.Builder settings = identity.secure(SettingsSources.read(config));
-      final TlsContext tls = tls(settings);
+      final TlsContext tls = IdentityOption.tls(settings);
       // A variable that is set but empty arrives as the empty path.
       if (token != null && !token.toString().isEmpty()) {
         IdentityOption.checkAdmin(tls, true);
@@ -83,16 +83,6 @@ public final class AdminOptions {
     } catch (final IllegalArgumentException e) {
       throw new UserException(e.getMessage(), e);
     }
-  }
-
-  private static TlsContext tls(final NodeConfig.Builder settings) {
-    final String certificate = settings.parse(NodeSettings.TLS_CERTIFICATE_FILE);
-    return certificate.isEmpty()
-        ? null
-        : new TlsContext(
-            Path.of(certificate),
-            Path.of(settings.parse(NodeSettings.TLS_KEY_FILE)),
-            Path.of(settings.parse(NodeSettings.TLS_CA_FILE)));
   }
 
   /** The settings may belong to another host or user. The node then explains what is missing. */

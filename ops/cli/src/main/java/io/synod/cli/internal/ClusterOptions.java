@@ -147,6 +147,11 @@ public final class ClusterOptions {
     return stored().map(NodeConfig::clusterId).orElseGet(() -> setting(NodeSettings.CLUSTER_ID));
   }
 
+  /** Whether the settings or the identity name the cluster's id. */
+  public boolean hasClusterId() {
+    return hasSettings() || IdentityOption.settingsOf(spec) != null;
+  }
+
   /**
    * Configures a client to use shared memory while the node of the settings file is the leader.
    *

@@ -8,11 +8,11 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * Parses durations such as 500ms, 15s, 2m or 1h. A number without a unit means seconds. The minimum
- * is 100 ms.
+ * Parses durations such as 500ms, 15s, 2m, 1h or 7d. A number without a unit means seconds. The
+ * minimum is 100 ms.
  */
 public class DurationConverter implements ITypeConverter<Duration> {
-  private static final Pattern FORM = Pattern.compile("([0-9]{1,9})(ms|s|m|h|)");
+  private static final Pattern FORM = Pattern.compile("([0-9]{1,9})(ms|s|m|h|d|)");
 
   private static final Duration MIN_DURATION = Duration.ofMillis(100);
 
@@ -44,6 +44,7 @@ public class DurationConverter implements ITypeConverter<Duration> {
       case "ms" -> Duration.ofMillis(number);
       case "m" -> Duration.ofMinutes(number);
       case "h" -> Duration.ofHours(number);
+      case "d" -> Duration.ofDays(number);
       default -> Duration.ofSeconds(number);
     };
   }

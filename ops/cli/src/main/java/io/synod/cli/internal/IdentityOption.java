@@ -109,4 +109,31 @@ public final class IdentityOption {
     }
     return Files.exists(given.resolve(SETTINGS_FILE)) ? given.resolve(SETTINGS_FILE) : null;
   }
+
+  /**
+   * Loads the directory's certificate, or else that of the settings. Returns null without TLS.
+   *
+   * @param config a node's settings file, or null to consult only the environment.
+   */
+  public TlsContext tls(final Path config) {
+    try {
+      final TlsContext tls = tls(secure(SettingsSources.read(config)));
+      if (tls != null && !tls.refusal().isEmpty()) {
+        throw new UserException(tls.refusal());
+      }
+      return tls;
+    } catch (final IllegalArgumentException e) {
+      throw new UserException(e.getMessage(), e);
+    }
+  }
+
+  static TlsContext tls(final NodeConfig.Builder settings) {
+    final String certificate = settings.parse(NodeSettings.TLS_CERTIFICATE_FILE);
+    return certificate.isEmpty()
+        ? null
+        : new TlsContext(
+            Path.of(certificate),
+            Path.of(settings.parse(NodeSettings.TLS_KEY_FILE)),
+            Path.of(settings.parse(NodeSettings.TLS_CA_FILE)));
+  }
 }

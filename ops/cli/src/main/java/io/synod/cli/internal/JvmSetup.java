@@ -62,13 +62,17 @@ public final class JvmSetup {
     }
   }
 
-  /** JNR and JNA unpack native code, which needs a writable directory that allows execution. */
+  /**
+   * JNR, JNA and zstd-jni unpack native code, which needs a writable directory that allows
+   * execution.
+   */
   private static void unpackIntoFirstOf(final Path... candidates) {
     for (final Path directory : candidates) {
       if (allowsExecution(directory)) {
         if (!directory.equals(temporaryDirectory())) {
           setDefault(NativeLibraries.DIRECTORY_PROPERTY, directory.toString());
           setDefault("jna.tmpdir", directory.toString());
+          setDefault("ZstdTempFolder", directory.toString());
         }
         return;
       }

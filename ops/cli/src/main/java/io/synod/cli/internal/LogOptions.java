@@ -2,6 +2,7 @@ package io.synod.cli.internal;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
+import io.synod.archive.internal.ArchiveException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -57,7 +58,7 @@ public final class LogOptions {
   public int reportingErrors(final Callable<Integer> command) throws Exception {
     try {
       return command.call();
-    } catch (final UserException e) {
+    } catch (final UserException | ArchiveException e) {
       if (!isJson || Termination.isInProgress()) {
         throw e;
       }

@@ -1,0 +1,58 @@
+package io.synod.cli.internal.archive;
+
+import io.synod.cli.internal.Arguments;
+import io.synod.cli.internal.ClusterOptions;
+import io.synod.cli.internal.IdentityOption;
+import io.synod.client.internal.protocol.Endpoint;
+import io.synod.client.internal.protocol.Greeting;
+import io.synod.client.internal.tls.TlsContext;
+import io.synod.server.internal.log.LogSubscriber;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The options that lead to a cluster's log. */
+final class ClusterLogOptions {
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec;
+
+  @Mixin private ClusterOptions cluster;
+  @Mixin private IdentityOption identity;
+
+  @Option(
+      names = "--cluster",
+      paramLabel = "ID",
+      description = "The cluster's id (default: that of CONFIG or --identity, or else the nodes').")
+  private Long clusterId;
+
+  @Option(
+      names = "--work-dir",
+      paramLabel = "DIR",
+      defaultValue = "${sys:java.io.tmpdir}",
+      description = "A directory with room for one snapshot (default: the temporary directory).")
+  private Path workDirectory;
+
+  Supplier<LogSubscriber> subscribers(final Consumer<String> log) {
+    final List<Endpoint> seeds = cluster.endpoints();
+    final long id =
+        clusterId != null || cluster.hasClusterId()
+            ? cluster.clusterId(clusterId)
+            : Greeting.ANY_CLUSTER;
+    final TlsContext tls = identity.tls(cluster.config());
+    return () -> new LogSubscriber(seeds, id, tls, log);
+  }
+
+  Path workDirectory() {
+    Arguments.check(
+        spec,
+        Files.isDirectory(workDirectory) && Files.isWritable(workDirectory),
+        "--work-dir=" + workDirectory + " is not a writable directory");
+    return workDirectory;
+  }
+}
