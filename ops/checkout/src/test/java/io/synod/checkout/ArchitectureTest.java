@@ -205,6 +205,17 @@ class ArchitectureTest {
   }
 
   @Test
+  void shouldUseTheLibrariesOfTheArchiveOnlyInItsModule() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("io.synod.archive..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("software.amazon..", "com.github.luben..")
+        .check(CLASSES);
+  }
+
+  @Test
   void shouldUseAeronsDriverOnlyInTheTransport() {
     noClasses()
         .that()

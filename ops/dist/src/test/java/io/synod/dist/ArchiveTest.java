@@ -39,7 +39,9 @@ class ArchiveTest {
     }
     final String index = Files.readString(HOME.resolve("licenses/README.md"));
     final Set<String> expected = matches("`([\\w-]+)`", index.substring(index.indexOf("| jars")));
-    Stream.of("admin", "api", "bench", "cli", "client", "codec", "console", "paxos", "server")
+    Stream.of(
+            "admin", "api", "archive", "bench", "cli", "client", "codec", "console", "paxos",
+            "server")
         .forEach(module -> expected.add("synod-" + module));
 
     assertEquals(expected, shipped, "update ops/dist/src/licenses");

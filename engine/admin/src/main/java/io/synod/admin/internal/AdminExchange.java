@@ -5,8 +5,6 @@ import io.synod.server.internal.admin.AdminSource;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -16,7 +14,6 @@ import org.eclipse.jetty.http.HttpException;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.io.Connection;
-import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
@@ -152,11 +149,5 @@ public final class AdminExchange {
                         : onError.apply(
                             error instanceof CompletionException ? error.getCause() : error)),
             request.getContext());
-  }
-
-  void sendFile(final Path file) throws IOException {
-    response.getHeaders().put(HttpHeader.CONTENT_LENGTH, Files.size(file));
-    response.getHeaders().put(HttpHeader.CONTENT_TYPE, "application/octet-stream");
-    Content.copy(Content.Source.from(file), response, done);
   }
 }

@@ -2,7 +2,6 @@ package io.synod.admin.internal;
 
 import static org.eclipse.jetty.http.HttpStatus.ACCEPTED_202;
 import static org.eclipse.jetty.http.HttpStatus.CONFLICT_409;
-import static org.eclipse.jetty.http.HttpStatus.NOT_FOUND_404;
 import static org.eclipse.jetty.http.HttpStatus.OK_200;
 import static org.eclipse.jetty.http.HttpStatus.SERVICE_UNAVAILABLE_503;
 
@@ -13,7 +12,6 @@ import io.synod.server.internal.admin.AdminSource;
 import io.synod.server.internal.membership.ChangeRequest;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -46,7 +44,6 @@ final class NodeRoutes {
     routes.post("/v1/members", NodeRoutes::changeMembers);
     routes.post("/v1/leader", NodeRoutes::transfer);
     routes.post("/v1/snapshot", this::takeSnapshot);
-    routes.get("/v1/snapshot/*", Access.ADMIN, NodeRoutes::sendSnapshot);
     routes.get("/v1/state-hash", Access.ADMIN, NodeRoutes::stateHash);
   }
 
@@ -167,16 +164,6 @@ final class NodeRoutes {
       snapshot = unlessStale(node, node::takeSnapshot);
     }
     return snapshot;
-  }
-
-  private static void sendSnapshot(final AdminExchange exchange) throws IOException {
-    final long instance = AdminExchange.number("the instance", exchange.argument());
-    try {
-      exchange.sendFile(exchange.node().snapshotFile(instance));
-    } catch (final NoSuchFileException e) {
-      exchange.send(
-          JsonResponses.error(NOT_FOUND_404, "there is no snapshot of instance " + instance));
-    }
   }
 
   private static void stateHash(final AdminExchange exchange) {

@@ -264,31 +264,6 @@ paths:
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "503": {$ref: "#/components/responses/Unavailable"}
-  /v1/snapshot/{instance}:
-    get:
-      operationId: downloadSnapshot
-      summary: Downloads a snapshot, which contains the whole state and all session tokens.
-      security: [{adminToken: []}]
-      parameters:
-        - name: instance
-          in: path
-          required: true
-          schema: {type: integer, format: int64, minimum: 0}
-      responses:
-        "200":
-          description: The snapshot file.
-          content:
-            application/octet-stream:
-              schema: {type: string, format: binary}
-        "400": {$ref: "#/components/responses/BadRequest"}
-        "401": {$ref: "#/components/responses/Unauthorized"}
-        "403": {$ref: "#/components/responses/Forbidden"}
-        "404":
-          description: The node has no snapshot of this instance.
-          content: &error
-            application/json:
-              schema: {$ref: "#/components/schemas/Error"}
-        "503": {$ref: "#/components/responses/Unavailable"}
   /v1/state-hash:
     get:
       operationId: getStateHash
@@ -328,7 +303,9 @@ components:
   responses:
     BadRequest:
       description: The query or the body is malformed. Nothing has changed.
-      content: *error
+      content: &error
+        application/json:
+          schema: {$ref: "#/components/schemas/Error"}
     Unauthorized:
       description: The token is missing or wrong.
       content: *error

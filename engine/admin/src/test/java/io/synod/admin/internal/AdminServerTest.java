@@ -18,13 +18,11 @@ import io.synod.server.internal.membership.ChangeRequest;
 import io.synod.server.internal.membership.Memberships;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.RandomAccessFile;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.Socket;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,12 +34,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.agrona.CloseHelper;
 import org.eclipse.jetty.io.ManagedSelector;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
@@ -50,7 +46,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 @Timeout(60)
 class AdminServerTest implements AdminSource {
   /** Longer than the socket buffers, so that an unread download stalls. */
-  private static final int SNAPSHOT_LENGTH = 64 << 20;
+  private static final byte[] LONG_BODY = new byte[6 << 20];
 
   private static final String TOKEN = "0123456789abcdef";
   private static final String READ_TOKEN = "fedcba9876543210";
@@ -59,12 +55,9 @@ class AdminServerTest implements AdminSource {
       List.of(
           "GET /v1/state-hash",
           "POST /v1/snapshot {}",
-          "GET /v1/snapshot/7",
           "POST /v1/leader {}",
           "POST /v1/leader {\"leader\":1}",
           "POST /v1/members {\"edits\":[{\"op\":\"remove\",\"id\":3}]}");
-
-  @TempDir private Path directory;
 
   private final List<String> granted = new CopyOnWriteArrayList<>();
   private final List<String> denied = new CopyOnWriteArrayList<>();
@@ -73,13 +66,6 @@ class AdminServerTest implements AdminSource {
   private AdminServer server;
   private String host = "synod_1";
   private InetAddress address = InetAddress.getLoopbackAddress();
-
-  @BeforeEach
-  void createSnapshot() throws IOException {
-    try (RandomAccessFile file = new RandomAccessFile(snapshotFile(7).toFile(), "rw")) {
-      file.setLength(SNAPSHOT_LENGTH);
-    }
-  }
 
   @AfterEach
   void close() {
@@ -221,8 +207,14 @@ class AdminServerTest implements AdminSource {
   @Test
   void shouldAnswerAndBoundConnectionsWhileManyRequestsAreHalfSent() throws IOException {
     start(TOKEN);
-    final Socket download = request("GET /v1/snapshot/7", "Authorization: Bearer " + TOKEN);
-    assertEquals('H', download.getInputStream().read());
+    final Socket admin =
+        send(
+            "POST /v1/leader HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\n"
+                + bearer(TOKEN)
+                + "\r\nContent-Length: 2\r\n\r\n");
+    final String proceed = "HTTP/1.1 100 Continue\r\n\r\n";
+    assertEquals(
+        proceed, new String(admin.getInputStream().readNBytes(proceed.length()), US_ASCII));
     final Socket oldest = send("GET /v1/status HTTP/1.1\r\nHo");
     assertEquals(200, status("GET /v1/status"));
     for (int i = 0; i < 2 * ConnectionBudget.MAX_CONNECTIONS; i++) {
@@ -231,7 +223,8 @@ class AdminServerTest implements AdminSource {
 
     assertEquals(200, status("GET /v1/status"));
     assertEquals(0, drain(oldest));
-    assertTrue(drain(download) > SNAPSHOT_LENGTH, "an authorised download was evicted");
+    admin.getOutputStream().write("{}".getBytes(US_ASCII));
+    assertEquals("HTTP/1.1 200", new String(admin.getInputStream().readNBytes(12), US_ASCII));
   }
 
   @Test
@@ -327,23 +320,22 @@ class AdminServerTest implements AdminSource {
   void shouldCloseWhileCallersAbortTheirDownloads() throws IOException {
     for (int round = 0; round < 1_000; round++) {
       start(null);
+      addLongRoute();
       for (int i = 0; i <= round % 2; i++) {
-        assertEquals('H', request("GET /v1/snapshot/7").getInputStream().read());
+        assertEquals('H', request("GET /long").getInputStream().read());
       }
       close();
       sockets.clear();
     }
   }
 
-  @Test
-  void shouldSendASnapshotWhileOtherDownloadsAreStalled() throws IOException {
-    start(null);
-    for (int i = 0; i < 10; i++) {
-      assertEquals('H', request("GET /v1/snapshot/7").getInputStream().read());
-    }
-
-    assertTrue(drain(request("GET /v1/snapshot/7")) > SNAPSHOT_LENGTH);
-    assertEquals(404, status("GET /v1/snapshot/8"));
+  private void addLongRoute() {
+    server
+        .routes()
+        .get(
+            "/long",
+            Access.ADMIN,
+            exchange -> exchange.send(new AdminResponse(200, Map.of(), LONG_BODY)));
   }
 
   private void start(final String token) {
@@ -459,11 +451,5 @@ class AdminServerTest implements AdminSource {
   public CompletableFuture<Membership> changeMembership(final ChangeRequest request) {
     operations.incrementAndGet();
     return membership();
-  }
-
-  @Override
-  public Path snapshotFile(final long instance) {
-    operations.incrementAndGet();
-    return directory.resolve("snapshot-" + instance);
   }
 }

@@ -134,9 +134,7 @@ class OpenApiTest {
 
   private void checkOperations(final int leader, final int follower) throws IOException {
     call(leader, 503, "POST /v1/snapshot", "");
-    final JsonNode snapshot = call(follower, 200, "POST /v1/snapshot", "");
-    call(follower, 200, "GET /v1/snapshot/" + snapshot.get("instance"), "");
-    call(follower, 404, "GET /v1/snapshot/999999", "");
+    call(follower, 200, "POST /v1/snapshot", "");
 
     final String add = "{\"edits\":[{\"op\":\"add\",\"address\":\"" + cluster.endpoint(3) + "\"}]}";
     call(leader, 400, "POST /v1/members", add + "}");

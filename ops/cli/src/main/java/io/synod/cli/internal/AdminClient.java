@@ -11,7 +11,6 @@ import io.synod.client.internal.tls.TlsContext;
 import io.synod.server.internal.admin.AdminSource;
 import io.synod.server.internal.membership.ChangeRequest;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintWriter;
 import java.net.ConnectException;
 import java.net.URI;
@@ -21,7 +20,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
-import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Set;
@@ -52,18 +50,6 @@ public final class AdminClient {
 
   /** A state hash in hexadecimal, and the last instance that was applied to that state. */
   public record Hash(long appliedThrough, String hash) {}
-
-  /**
-   * A snapshot that is being downloaded.
-   *
-   * @param length its length in bytes, or 0 if the node did not report it.
-   */
-  public record Download(InputStream input, long length) implements AutoCloseable {
-    @Override
-    public void close() throws IOException {
-      input.close();
-    }
-  }
 
   /** Each HttpClient has a thread, so clients without TLS share one, which is created on demand. */
   private static final class Shared {
@@ -165,25 +151,6 @@ public final class AdminClient {
       throws IOException, InterruptedException {
     final HttpRequest request = post(leader, "/v1/members", ChangeJson.format(change)).build();
     return parse(leader, send(leader, request).body());
-  }
-
-  /** Starts to download the snapshot of an instance. The caller must close the result. */
-  public Download openSnapshot(final Endpoint node, final long instance)
-      throws IOException, InterruptedException {
-    final HttpResponse<InputStream> response =
-        http()
-            .send(
-                request(node, "/v1/snapshot/" + instance, adminToken, TIMEOUT)
-                    .timeout(TIMEOUT)
-                    .build(),
-                HttpResponse.BodyHandlers.ofInputStream());
-    if (response.statusCode() != OK) {
-      try (InputStream body = response.body()) {
-        throw refusal(node, response, new String(body.readAllBytes(), StandardCharsets.UTF_8));
-      }
-    }
-    return new Download(
-        response.body(), response.headers().firstValueAsLong("Content-Length").orElse(0));
   }
 
   /**

@@ -66,6 +66,18 @@ public final class ClusterOptions {
     return options;
   }
 
+  /** Returns the options as if a command had been given one of these. Both may be null. */
+  public static ClusterOptions of(
+      final CommandSpec command, final List<String> nodes, final Path config) {
+    final ClusterOptions options = of(config);
+    options.spec = command;
+    if (nodes != null) {
+      options.source = new Source();
+      options.source.nodes = nodes;
+    }
+    return options;
+  }
+
   /** Returns the nodes' addresses, of which there is at least one. */
   public List<Endpoint> endpoints() {
     if (source == null && !hasSettings()) {

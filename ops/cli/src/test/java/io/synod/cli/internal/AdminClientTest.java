@@ -48,7 +48,6 @@ class AdminClientTest {
 
     assertThrows(IOException.class, () -> client.get(node, "/v1/status"));
     assertThrows(IOException.class, () -> client.transferLeadership(node, 2));
-    assertThrows(IOException.class, () -> client.openSnapshot(node, 7));
 
     assertEquals(List.of(), received);
   }

@@ -82,6 +82,7 @@ class UserApplicationTest {
   private static String jar;
   private static String data;
   private static String backup;
+  private static JsonObject snapshot;
   private static String settings;
   private static CommandRun nodeRun;
   private static CommandRun formattedFeed;
@@ -131,7 +132,7 @@ class UserApplicationTest {
       formattedFeed = CommandRun.of("feed", nodes, "--from=3", "--limit=1", "--json", jar);
       hexFeed = CommandRun.of("feed", nodes, "--from=3", "--limit=1");
       status = CommandRun.of("status", "--json", nodes);
-      succeed("backup", backup, nodes);
+      snapshot = json(succeed("backup", backup, nodes, "--json"));
     } finally {
       nodeRun = node.stop();
     }
@@ -158,7 +159,6 @@ class UserApplicationTest {
         "sequence=3 Deposit amount=3\n  event number=3 Changed balance=6",
         "sequence=3 Ok balance=6");
 
-    final JsonObject snapshot = json(succeed("backup", "verify", backup, "--json"));
     for (final List<String> options :
         List.of(
             List.of("--class-path=" + build + "/*"),
@@ -202,7 +202,7 @@ class UserApplicationTest {
     assertFails(
         "application ledger, but --application is SumMachine", "snapshot", "verify", data, SUM);
     assertFails(
-        "application ledger, but --application is SumMachine", "backup", "verify", backup, SUM);
+        "application ledger, but --application is SumMachine", "archive", "verify", backup, SUM);
   }
 
   @Test

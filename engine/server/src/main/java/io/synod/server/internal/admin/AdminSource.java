@@ -8,7 +8,6 @@ import io.synod.server.internal.latency.LatencyStats;
 import io.synod.server.internal.latency.Stage;
 import io.synod.server.internal.membership.ChangeRequest;
 import io.synod.server.internal.runtime.NodeEvent;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -137,7 +136,4 @@ public interface AdminSource {
    * @return a future that completes after the change has settled, or fails with the reason.
    */
   CompletableFuture<Membership> changeMembership(ChangeRequest request);
-
-  /** Returns the path of the snapshot of an instance. The file may not exist. */
-  Path snapshotFile(long instance);
 }

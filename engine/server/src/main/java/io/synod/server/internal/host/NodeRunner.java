@@ -513,7 +513,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     return unlessEnded(agent.group().changeMembership(request));
   }
 
-  @Override
+  /** Returns the path of the snapshot of an instance. The file may not exist. */
   public Path snapshotFile(final long instance) {
     return SnapshotDirectory.file(
         config.dataDirectory().resolve(SnapshotManager.DIRECTORY), instance);

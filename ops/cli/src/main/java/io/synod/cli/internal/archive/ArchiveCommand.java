@@ -8,7 +8,9 @@ import io.synod.archive.internal.SnapshotEntry;
 import io.synod.archive.internal.Verifier;
 import io.synod.cli.internal.ApplicationLoader;
 import io.synod.cli.internal.ApplicationOptions;
+import io.synod.cli.internal.ClusterOptions;
 import io.synod.cli.internal.DurationConverter;
+import io.synod.cli.internal.IdentityOption;
 import io.synod.cli.internal.Json;
 import io.synod.cli.internal.LogOptions;
 import io.synod.cli.internal.SnapshotVerifier;
@@ -61,7 +63,9 @@ public final class ArchiveCommand {
   static final class RunCommand implements Callable<Integer> {
     private static final Duration MERGE_INTERVAL = Duration.ofMinutes(1);
 
-    @Mixin private ClusterLogOptions cluster;
+    @Mixin private ClusterOptions cluster;
+    @Mixin private IdentityOption identity;
+    @Mixin private ClusterLogOptions source;
     @Mixin private LogOptions logs;
     @Mixin private StoreArguments store;
 
@@ -91,8 +95,8 @@ public final class ArchiveCommand {
           new Archiver(
               location,
               store.options(),
-              cluster.subscribers(LoggerFactory.getLogger(Archiver.class)::info),
-              new Archiver.Settings(snapshotInterval, MERGE_INTERVAL, cluster.workDirectory()));
+              source.subscribers(cluster, identity, LoggerFactory.getLogger(Archiver.class)::info),
+              new Archiver.Settings(snapshotInterval, MERGE_INTERVAL, source.workDirectory()));
       return Termination.guard(
           () -> {
             archiver.run();

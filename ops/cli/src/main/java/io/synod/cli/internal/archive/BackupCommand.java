@@ -9,6 +9,7 @@ import io.synod.cli.internal.StoreArguments;
 import io.synod.cli.internal.TaskProgress;
 import io.synod.cli.internal.Termination;
 import io.synod.cli.internal.UserException;
+import io.synod.cli.internal.members.SeedOptions;
 import io.synod.server.internal.log.LogSubscriber;
 import io.synod.server.internal.snapshot.SnapshotMetadata;
 import io.synod.server.internal.snapshot.SnapshotReader;
@@ -50,6 +51,7 @@ public final class BackupCommand implements Callable<Integer> {
       description = "A new or empty directory, s3://BUCKET/PREFIX, or - for standard output.")
   private String location;
 
+  @Mixin private SeedOptions seeds;
   @Mixin private ClusterLogOptions cluster;
   @Mixin private StoreArguments store;
 
@@ -60,7 +62,8 @@ public final class BackupCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     final boolean isStream = location.equals(Archive.STREAM);
     final PrintWriter err = spec.commandLine().getErr();
-    final Supplier<LogSubscriber> subscribers = cluster.subscribers(err::println);
+    final Supplier<LogSubscriber> subscribers =
+        cluster.subscribers(seeds.cluster(), seeds.identity(), err::println);
     final Path workDirectory = cluster.workDirectory();
     return Termination.guard(
         () -> {

@@ -3,8 +3,10 @@ package io.synod.cli.internal.archive;
 import io.synod.cli.internal.Arguments;
 import io.synod.cli.internal.ClusterOptions;
 import io.synod.cli.internal.IdentityOption;
+import io.synod.cli.internal.UserException;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.client.internal.protocol.Greeting;
+import io.synod.client.internal.tls.Identity;
 import io.synod.client.internal.tls.TlsContext;
 import io.synod.server.internal.log.LogSubscriber;
 import java.nio.file.Files;
@@ -12,23 +14,20 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The options that lead to a cluster's log. */
+/** The options of the commands that read a cluster's log and snapshots. */
 final class ClusterLogOptions {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
 
-  @Mixin private ClusterOptions cluster;
-  @Mixin private IdentityOption identity;
-
   @Option(
       names = "--cluster",
       paramLabel = "ID",
-      description = "The cluster's id (default: that of CONFIG or --identity, or else the nodes').")
+      description =
+          "The cluster's id (default: that of the settings or --identity, or else the nodes').")
   private Long clusterId;
 
   @Option(
@@ -38,13 +37,20 @@ final class ClusterLogOptions {
       description = "A directory with room for one snapshot (default: the temporary directory).")
   private Path workDirectory;
 
-  Supplier<LogSubscriber> subscribers(final Consumer<String> log) {
+  Supplier<LogSubscriber> subscribers(
+      final ClusterOptions cluster, final IdentityOption identity, final Consumer<String> log) {
     final List<Endpoint> seeds = cluster.endpoints();
     final long id =
         clusterId != null || cluster.hasClusterId()
             ? cluster.clusterId(clusterId)
             : Greeting.ANY_CLUSTER;
     final TlsContext tls = identity.tls(cluster.config());
+    if (tls != null
+        && tls.own().role() != Identity.Role.ARCHIVER
+        && tls.own().role() != Identity.Role.OPERATOR) {
+      throw new UserException(
+          "this certificate does not allow reading the log: name an archiver's or an operator's directory with --identity");
+    }
     return () -> new LogSubscriber(seeds, id, tls, log);
   }
 

@@ -60,16 +60,32 @@ public final class SeedOptions {
   }
 
   public ClusterFinder finder() {
+    checkGiven();
+    if (source == null || source.nodes == null) {
+      final Path config = source == null ? IdentityOption.settingsOf(spec) : source.config;
+      return new ClusterFinder(admin.client(config), ClusterOptions.of(config).adminEndpoints());
+    }
+    return new ClusterFinder(admin.client(null), admin.adminApis(source.nodes));
+  }
+
+  /** Returns the cluster, for a command that calls the nodes' own ports. */
+  public ClusterOptions cluster() {
+    checkGiven();
+    return source == null
+        ? ClusterOptions.of(spec, null, null)
+        : ClusterOptions.of(spec, source.nodes, source.config);
+  }
+
+  public IdentityOption identity() {
+    return admin.identity();
+  }
+
+  private void checkGiven() {
     if (!isGiven()) {
       throw new ParameterException(
           spec.commandLine(),
           "specify the cluster with --nodes=HOST:PORT, --config=FILE or an --identity that has a "
               + IdentityOption.SETTINGS_FILE);
     }
-    if (source == null || source.nodes == null) {
-      final Path config = source == null ? IdentityOption.settingsOf(spec) : source.config;
-      return new ClusterFinder(admin.client(config), ClusterOptions.of(config).adminEndpoints());
-    }
-    return new ClusterFinder(admin.client(null), admin.adminApis(source.nodes));
   }
 }

@@ -28,7 +28,7 @@ class AdminTokenTest {
   @TempDir private Path directory;
 
   @Test
-  void shouldBackUpOnlyWithTheRightToken() throws IOException {
+  void shouldTakeASnapshotOnlyWithTheRightToken() throws IOException {
     final Path token = tokenFile("token", "0123456789abcdef");
     final Path wrong = tokenFile("wrong", "fedcba9876543210");
     try (SynodNode node = SynodNode.launch(context(token), new SumMachine())) {
@@ -46,9 +46,8 @@ class AdminTokenTest {
       final CommandRun status = CommandRun.of("status", "--nodes=" + alias + "," + endpoint);
       assertTrue(status.out().contains(" of 1 members"), status.out());
 
-      final CommandRun backup =
-          CommandRun.of("backup", directory + "/backup", "--nodes=" + endpoint, "--token=" + token);
-      assertEquals(0, backup.exitCode(), backup.err());
+      final CommandRun right = CommandRun.of("snapshot", "take", endpoint, "--token=" + token);
+      assertEquals(0, right.exitCode(), right.err());
     }
   }
 
@@ -76,7 +75,7 @@ class AdminTokenTest {
       assertEquals(0, CommandRun.of("members", "list", "--nodes=" + admin, read).exitCode());
 
       assertFails("admin.bind.address", "members", "list", "--nodes=" + endpoint, read);
-      assertFails("token is missing", "backup", directory + "/backup", "--nodes=" + admin);
+      assertFails("token is missing", "snapshot", "take", admin);
       assertFails("read token does not allow", "snapshot", "take", admin, read);
     }
   }

@@ -234,11 +234,6 @@ class StatusTest {
       public CompletableFuture<Membership> changeMembership(final ChangeRequest request) {
         return new CompletableFuture<>();
       }
-
-      @Override
-      public Path snapshotFile(final long instance) {
-        return Path.of("none");
-      }
     };
   }
 

@@ -1,4 +1,4 @@
-package io.synod.cli.internal.backup;
+package io.synod.cli.internal.archive;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -9,9 +9,11 @@ import com.google.gson.JsonParser;
 import io.synod.cli.internal.CommandRun;
 import io.synod.cli.internal.SumCluster;
 import io.synod.cli.internal.SumMachine;
+import io.synod.cli.internal.process.ChildProcess;
 import io.synod.client.SynodClient;
 import io.synod.server.internal.host.NodeRunner;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -56,7 +59,7 @@ class BackupCommandTest {
     assertEquals(
         0,
         CommandRun.of(
-                "backup",
+                "archive",
                 "verify",
                 backup.toString(),
                 "--application=" + SumMachine.class.getName())
@@ -100,7 +103,7 @@ class BackupCommandTest {
     final CommandRun down =
         CommandRun.of("backup", temp.resolve("other").toString(), "--nodes=" + nodes());
     assertEquals(1, down.exitCode());
-    assertTrue(down.err().contains("is the leader"), down.err());
+    assertTrue(down.err().contains("no node serves its log"), down.err());
     assertFalse(Files.exists(temp.resolve("other")));
 
     final CommandRun same = runRestore(backup, "same", 1, 1);
@@ -116,19 +119,54 @@ class BackupCommandTest {
         foreign.err());
     assertFalse(Files.exists(temp.resolve("foreign")));
 
-    final byte[] bytes = Files.readAllBytes(backup.resolve("state.synod"));
+    final Path snapshot;
+    try (Stream<Path> files = Files.list(backup.resolve("snapshots"))) {
+      snapshot = files.findFirst().orElseThrow();
+    }
+    final byte[] bytes = Files.readAllBytes(snapshot);
     bytes[bytes.length / 2]++;
-    Files.write(backup.resolve("state.synod"), bytes);
-    assertEquals(1, CommandRun.of("backup", "verify", backup.toString()).exitCode());
-    assertEquals(1, runRestore(backup, "corrupt", 2, 1).exitCode());
+    Files.write(snapshot, bytes);
+    final CommandRun verify = CommandRun.of("archive", "verify", backup.toString());
+    assertEquals(1, verify.exitCode());
+    assertTrue(verify.out().contains(snapshot + " is damaged"), verify.out());
+    final CommandRun corrupt = runRestore(backup, "corrupt", 2, 1);
+    assertTrue(corrupt.err().contains(snapshot + " is damaged"), corrupt.err());
     assertFalse(Files.exists(temp.resolve("corrupt")));
-    Files.writeString(
-        backup.resolve("backup.txt"),
-        Files.readString(backup.resolve("backup.txt")).replace("instance=", "instance=1"));
-    final CommandRun manifest = CommandRun.of("backup", "verify", backup.toString());
-    assertTrue(manifest.err().contains("backup.txt is corrupt"), manifest.err());
-    final CommandRun none = CommandRun.of("backup", "verify", temp.toString());
-    assertTrue(none.err().contains("is not a backup"), none.err());
+    final CommandRun none = CommandRun.of("archive", "verify", temp.toString());
+    assertTrue(none.err().contains("is not a complete archive or backup"), none.err());
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldStreamAllThatWasCommittedAlthoughTheNodeHasAnEarlierSnapshot() throws Exception {
+    final Path file = temp.resolve("backup.zip");
+    final long earlier;
+    try (SumCluster alone = start(5, "old", true, 1);
+        SynodClient client = connect(alone)) {
+      add(client, 5);
+      earlier = alone.runner(1).takeSnapshot().join();
+      add(client, 20);
+      final Process backup =
+          new ProcessBuilder(
+                  ChildProcess.command(
+                      List.of(), List.of(), List.of("backup", "-", "--nodes=" + endpoint(1))))
+              .redirectOutput(file.toFile())
+              .redirectError(ProcessBuilder.Redirect.INHERIT)
+              .start();
+      assertEquals(0, backup.waitFor());
+    }
+
+    final InputStream standardInput = System.in;
+    try (InputStream input = Files.newInputStream(file)) {
+      System.setIn(input);
+      final CommandRun list = CommandRun.of("archive", "list", "-", "--json");
+      final JsonObject listing = JsonParser.parseString(list.out()).getAsJsonObject();
+      assertTrue(listing.get("lastInstance").getAsLong() >= earlier + 20, list.out());
+    } finally {
+      System.setIn(standardInput);
+    }
+    final CommandRun restore = runRestore(file, "new", 2, 1);
+    assertEquals(0, restore.exitCode(), restore.err());
   }
 
   private void restore(final Path backup, final long clusterId) throws IOException {
