@@ -7,6 +7,7 @@ import io.synod.api.SnapshotOutput;
 import io.synod.client.SynodClient;
 import io.synod.server.common.StateHash;
 import io.synod.server.internal.host.TestPorts;
+import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.snapshot.SnapshotDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,6 +15,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -82,6 +85,36 @@ class SnapshotTaskTest {
 
       run(cluster, client, 100);
       assertEquals(110, cluster.machine(saving).commands());
+    }
+  }
+
+  @Test
+  void shouldFinishARequestedSaveIfNoElectionCanSucceed() {
+    try (TestCluster cluster = cluster("server", "server", "server")) {
+      run(cluster, connect(cluster), 10);
+      cluster.await("the commands", () -> cluster.machine(1).commands() == 10);
+      cluster.stop(2);
+      cluster.stop(3);
+      cluster.await("no leader", () -> cluster.metric(1, Metric.LEADER_ID) < 0);
+      cluster
+          .machine(1)
+          .whenSaving(
+              output -> {
+                LockSupport.parkNanos(200_000_000);
+                output.write(command, 0, 8);
+              });
+
+      // The node abandons a save until it notices that it has no quorum.
+      final AtomicReference<CompletableFuture<Long>> taken =
+          new AtomicReference<>(cluster.node(1).takeSnapshot());
+      cluster.await(
+          "a snapshot",
+          () -> {
+            if (taken.get().isCompletedExceptionally()) {
+              taken.set(cluster.node(1).takeSnapshot());
+            }
+            return cluster.metric(1, Metric.SNAPSHOTS_TAKEN) > 0;
+          });
     }
   }
 
