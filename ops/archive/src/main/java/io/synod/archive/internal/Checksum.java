@@ -31,7 +31,12 @@ final class Checksum {
     long copied = 0;
     for (int length = input.read(part); length >= 0; length = input.read(part)) {
       digest.update(part, 0, length);
-      output.write(part, 0, length);
+      try {
+        output.write(part, 0, length);
+      } catch (final IOException e) {
+        // The store is not to blame.
+        throw new ArchiveException("cannot write the copy of a snapshot: " + e.getMessage());
+      }
       copied += length;
       progress.accept(copied);
     }

@@ -15,6 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -287,6 +288,48 @@ class StoredArchiveTest {
         final String mode = PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
         assertTrue(mode.endsWith("------"), file + " " + mode);
       }
+    }
+  }
+
+  @Test
+  void shouldBlameTheLocalDiskIfADownloadFillsIt() throws IOException {
+    final SnapshotEntry entry = snapshot(archive, temp, 5);
+    assertFails(
+        "cannot write the copy", () -> archive.download(entry, Path.of("/dev/full"), n -> {}));
+  }
+
+  @Test
+  void shouldBoundTheLengthOfWrittenAndMergedChunks() {
+    final UnsafeBuffer value = new UnsafeBuffer(new byte[1 << 20]);
+    try (ArchiveWriter writer = new ArchiveWriter(archive)) {
+      for (int instance = 1; instance <= 26; instance++) {
+        writer.append(instance, value, 0, value.capacity());
+        if (instance > 16) {
+          writer.flush();
+        }
+      }
+    }
+    merge(archive, 26);
+
+    assertEquals(
+        List.of(8L, 16L, 20L, 24L, 26L),
+        names(archive, ChunkEntry.FOLDER).stream()
+            .map(name -> ChunkEntry.parse(name).last())
+            .toList());
+    assertEquals("0", verify(archive));
+  }
+
+  /** Every later release must read this file. Do not write it again. */
+  @Test
+  void shouldReadTheFirstFormat() throws IOException {
+    try (InputStream input = getClass().getResourceAsStream("format-1.zip");
+        Archive frozen = Archive.open(StreamStore.unpack(input, "the fixture"))) {
+      assertEquals(Histories.CLUSTER, frozen.clusterId());
+      assertEquals(
+          List.of(5L, 25L), frozen.snapshots().stream().map(SnapshotEntry::instance).toList());
+      assertEquals(5, frozen.startInstance());
+      assertReads(frozen, 5, 30);
+      assertEquals("acknowledged gap: instances 31 to 40\n0", verify(frozen));
     }
   }
 
