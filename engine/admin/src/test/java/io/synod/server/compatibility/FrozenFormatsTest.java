@@ -157,6 +157,7 @@ class FrozenFormatsTest {
       RestoredData.create(
           NodeInternals.config(cluster.context(1).clusterId(1)),
           fixtures.directory().resolve(Fixtures.SNAPSHOT),
+          null,
           read -> {});
       try (SynodNode node =
           SynodNode.launchOnCallerThread(cluster.context(1).clusterId(1), machine)) {

@@ -1,5 +1,6 @@
 package io.synod.server.internal.startup;
 
+import io.synod.paxos.internal.ClusterTerms;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.VoteStore;
 import io.synod.server.internal.config.NodeConfig;
@@ -45,6 +46,7 @@ public final class RestoredData {
    *
    * @param config the node's settings. Its data directory must be absent or empty.
    * @param snapshot a snapshot of the other cluster.
+   * @param former the first configuration of the other cluster, or null if it is not known.
    * @param progress receives the total number of bytes read so far. The snapshot is read twice.
    * @return the metadata of the snapshot that the node starts from.
    * @throws IllegalArgumentException if a setting is unsuitable. Nothing has been written then.
@@ -52,7 +54,10 @@ public final class RestoredData {
    * @throws UncheckedIOException if the directory cannot be written.
    */
   public static SnapshotMetadata create(
-      final NodeConfig config, final Path snapshot, final LongConsumer progress) {
+      final NodeConfig config,
+      final Path snapshot,
+      final Configuration former,
+      final LongConsumer progress) {
     final SnapshotMetadata origin = SnapshotReader.verify(snapshot, progress);
 
     check(config, origin.clusterId());
@@ -60,7 +65,10 @@ public final class RestoredData {
         config
             .withDefaultApplicationName(origin.application())
             .withDefaultApplicationVersion(origin.applicationVersion());
-    return write(named, origin, snapshot, progress);
+    checkVersions(named, origin);
+    final Configuration last = origin.change() == null ? former : origin.change();
+    final List<Long> revoked = last == null ? List.of() : last.terms().revoked();
+    return write(restoredFrom(named, origin, revoked), origin, snapshot, progress);
   }
 
   /**
@@ -111,10 +119,9 @@ public final class RestoredData {
     final Path directory = config.dataDirectory().toAbsolutePath();
     final Path part = Directories.staging(directory);
     final Path existing = HostLimits.nearestExisting(directory);
-    checkVersions(config, origin);
     try {
       IoUtil.delete(part.toFile(), false);
-      createJournal(PackageSettings.journal(restoredFrom(config, origin), part, true, true));
+      createJournal(PackageSettings.journal(config, part, true, true));
       final SnapshotMetadata head =
           origin.inNewCluster(config.clusterId(), config.applicationName());
       try (SnapshotReader reader = SnapshotReader.open(snapshot, origin.clusterId())) {
@@ -146,7 +153,9 @@ public final class RestoredData {
     }
   }
 
-  private static NodeConfig restoredFrom(final NodeConfig config, final SnapshotMetadata backup) {
+  /** The new cluster accepts the certificates of the former one, so it inherits the revocations. */
+  private static NodeConfig restoredFrom(
+      final NodeConfig config, final SnapshotMetadata backup, final List<Long> revoked) {
     final ByteBuffer fields =
         ByteBuffer.allocate(4 * Long.BYTES)
             .putLong(backup.clusterId())
@@ -155,7 +164,8 @@ public final class RestoredData {
             .putLong(backup.stateHash());
     // The version bits of a UUID keep the id from being 0, which means that there is no backup.
     final long backupId = UUID.nameUUIDFromBytes(fields.array()).getMostSignificantBits();
-    final Configuration first = config.configuration().restoredFrom(backupId);
+    final ClusterTerms terms = config.configuration().terms().withRevoked(revoked);
+    final Configuration first = config.configuration().withTerms(terms).restoredFrom(backupId);
     return config.withIdentity(
         new NodeIdentity(config.clusterId(), first.member(config.nodeId()), first, first));
   }

@@ -183,7 +183,7 @@ class NodeEntryTest {
             .set("data.dir", host.resolve("data").toString())
             .build();
     try (Stream<Path> files = Files.list(backup)) {
-      RestoredData.create(config, files.findFirst().orElseThrow(), bytes -> {});
+      RestoredData.create(config, files.findFirst().orElseThrow(), null, bytes -> {});
     }
     return NodeEntry.resolve(config, log::add);
   }

@@ -115,7 +115,10 @@ public final class RestoreCommand implements Callable<Integer> {
           backup.addSnapshot(snapshot);
         }
         try (TaskProgress progress = new TaskProgress("restoring", 2 * Files.size(snapshot))) {
-          print(config, history, RestoredData.create(config, snapshot, progress::to));
+          print(
+              config,
+              history,
+              RestoredData.create(config, snapshot, history.origin(), progress::to));
         }
       } finally {
         IoUtil.delete(scratch.toFile(), true);

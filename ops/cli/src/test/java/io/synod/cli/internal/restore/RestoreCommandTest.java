@@ -14,7 +14,9 @@ import io.synod.cli.internal.CommandRun;
 import io.synod.cli.internal.SumMachine;
 import io.synod.cli.internal.TestJournal;
 import io.synod.paxos.internal.Ballot;
+import io.synod.paxos.internal.ClusterTerms;
 import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.ConfigurationCodec;
 import io.synod.server.internal.datadir.Disk;
 import io.synod.server.internal.datadir.NodeManifest;
 import io.synod.server.internal.datadir.StoredMembership;
@@ -37,6 +39,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -206,6 +209,28 @@ class RestoreCommandTest {
     assertRefused(restore("archive", "new"), chunk.getFileName() + " is damaged");
     Files.delete(chunk);
     assertRefused(restore("archive", "new"), "lacks instances 61 to 90");
+  }
+
+  @Test
+  void shouldKeepCertificatesRevoked() {
+    final Configuration first =
+        Configuration.servers(1).withTerms(ClusterTerms.DEFAULT.withRevoked(List.of(7L)));
+    final Configuration second =
+        first.next(
+            1, first.members(), first.quorums(), first.terms().withRevoked(List.of(7L, 8L)), 0);
+    final byte[] change = ConfigurationCodec.encode(second);
+    try (Archive inherited =
+            Archive.create(temp + "/inherited", StoreOptions.DEFAULT, 5, "", first);
+        Archive changed = Archive.create(temp + "/changed", StoreOptions.DEFAULT, 5, "", first);
+        ArchiveWriter writer = new ArchiveWriter(changed)) {
+      inherited.addSnapshot(new SnapshotDirectory(temp.resolve("node/snapshots"), 5, 2).file(30));
+      writer.append(1, new UnsafeBuffer(change), 0, change.length);
+    }
+
+    assertRestored(30, restore("inherited", "a"));
+    assertEquals(List.of(7L), identity("a").terms().revoked());
+    assertEquals("", restore("changed", "b").err());
+    assertEquals(List.of(7L, 8L), identity("b").terms().revoked());
   }
 
   @Test
