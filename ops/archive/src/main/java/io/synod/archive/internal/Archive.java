@@ -344,6 +344,17 @@ public final class Archive implements AutoCloseable {
     return entry;
   }
 
+  /** Throws if the archive was deleted or unmounted, which a write alone would not notice. */
+  void checkExists() {
+    if (find(store) == null) {
+      throw new ArchiveException(
+          Kind.CONFLICT,
+          store.locate(DESCRIPTOR)
+              + " has disappeared, so the archive cannot be restored: mount or put back the archive, and check that the store expires no objects",
+          null);
+    }
+  }
+
   /** Records that the log is stored through an instance, and deletes the earlier such marks. */
   void markEnd(final long instance) {
     final Mark mark = new Mark(Catalog.Type.END, instance, instance);

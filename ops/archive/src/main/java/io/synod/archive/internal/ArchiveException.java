@@ -11,7 +11,7 @@ public final class ArchiveException extends RuntimeException {
     MISSING,
     /** An object is not what its name says. */
     DAMAGED,
-    /** Two chunks have different histories. */
+    /** Two chunks have different histories, or the destination is no longer this archive. */
     CONFLICT,
     /** The request, the credentials or the destination is wrong. */
     FATAL

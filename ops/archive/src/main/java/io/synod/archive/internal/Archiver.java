@@ -141,6 +141,7 @@ public final class Archiver {
     repeat(
         settings.mergeInterval().toMillis(),
         () -> {
+          archive.checkExists();
           countGaps();
           merger.mergeThrough(stored);
           return null;

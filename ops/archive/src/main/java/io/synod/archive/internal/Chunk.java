@@ -2,9 +2,7 @@ package io.synod.archive.internal;
 
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdException;
-import io.synod.codec.internal.log.BatchDecoder;
-import io.synod.codec.internal.log.MessageHeaderDecoder;
-import io.synod.server.internal.rsm.BatchBuilder;
+import io.synod.server.internal.rsm.BatchReader;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -27,6 +25,9 @@ final class Chunk {
   /** A chunk ends with the value that takes it to this length. */
   static final int FULL_LENGTH = 8 << 20;
 
+  /** No value is long enough to take a chunk beyond this length, which bounds a reader's memory. */
+  static final int MAX_LENGTH = 2 * FULL_LENGTH;
+
   /** The bytes {@code SYNODLG1}. */
   private static final long FORMAT = 0x31474C444F4E5953L;
 
@@ -37,8 +38,7 @@ final class Chunk {
   private final IntArrayList ends = new IntArrayList();
   private final LongArrayList digests = new LongArrayList(16, 0);
   private final CRC32C crc = new CRC32C();
-  private final MessageHeaderDecoder header = new MessageHeaderDecoder();
-  private final BatchDecoder batch = new BatchDecoder();
+  private final BatchReader batches = new BatchReader();
   private final long first;
   private final long digestStart;
   private long firstTimeNs;
@@ -110,12 +110,8 @@ final class Chunk {
             * 0x9E3779B97F4A7C15L;
     digests.addLong((mixed ^ (mixed >>> 29)) + 1);
     ends.addInt(at + length);
-    if (length >= BatchBuilder.HEADER_LENGTH
-        && header.wrap(values, at).templateId() == BatchDecoder.TEMPLATE_ID) {
-      lastTimeNs =
-          Math.max(lastTimeNs, batch.wrapAndApplyHeader(values, at, header).clusterTimeNs());
-      firstTimeNs = firstTimeNs == 0 ? lastTimeNs : firstTimeNs;
-    }
+    lastTimeNs = Math.max(lastTimeNs, batches.clusterTimeNs(values, at, length));
+    firstTimeNs = firstTimeNs == 0 ? lastTimeNs : firstTimeNs;
   }
 
   boolean visit(final long instance, final ValueVisitor visitor) {
@@ -190,6 +186,9 @@ final class Chunk {
 
   static Chunk read(final ObjectStore store, final ChunkEntry entry) {
     final String object = store.locate(entry.name());
+    if (entry.length() > MAX_LENGTH) {
+      throw ArchiveException.damaged(object, "no chunk is that long");
+    }
     final int limit = HEADER_LENGTH + (int) Zstd.compressBound(entry.length()) + 1;
     final byte[] bytes = store.get(entry.name(), input -> input.readNBytes(limit));
     if (bytes.length < HEADER_LENGTH || !Checksum.of(bytes).equals(entry.checksum())) {

@@ -160,9 +160,12 @@ class DirectoryStore implements ObjectStore {
   @Override
   public void delete(final String name) {
     try {
-      for (Path path = root.resolve(name); !path.equals(root); path = path.getParent()) {
+      Path path = root.resolve(name);
+      do {
         Files.deleteIfExists(path);
-      }
+        path = path.getParent();
+        // Deleting a link to a folder would succeed although the folder is not empty.
+      } while (!path.equals(root) && !Files.isSymbolicLink(path));
     } catch (final DirectoryNotEmptyException expected) {
       // Only empty folders go with their last object.
     } catch (final IOException e) {

@@ -34,7 +34,7 @@ final class StreamStore extends DirectoryStore {
     final StreamStore store = empty(source);
     try (ZipInputStream zip = new ZipInputStream(input)) {
       for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-        if (!entry.getName().matches("([-\\w]+/)*[-\\w]+")) {
+        if (!entry.getName().matches("([-\\w]+/){0,3}[-\\w]+")) {
           throw new IOException("it has a foreign entry, " + entry.getName());
         }
         final Path file = store.directory.resolve(entry.getName());

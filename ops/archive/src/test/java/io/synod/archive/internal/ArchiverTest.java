@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.server.internal.log.LogSubscriber;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -142,6 +143,22 @@ class ArchiverTest {
       assertTrue(archive.snapshots().stream().anyMatch(each -> each.instance() == gap.last()));
       archive.read(gap.last(), last, (instance, buffer, offset, length) -> true);
       cluster.await(() -> cluster.nodes.node(1).metric(GAPS, -1) == 0);
+    }
+  }
+
+  @Test
+  void shouldStopIfItsArchiveDisappears() throws IOException {
+    try (ArchivedCluster cluster = new ArchivedCluster(temp, 1)) {
+      final CompletableFuture<Void> end = cluster.archiver(this::store).end();
+      cluster.commit(1);
+      cluster.awaitArchived(this::store);
+
+      Files.move(temp.resolve("archive"), temp.resolve("unmounted"));
+      cluster.commit(1);
+
+      final String message =
+          assertThrows(ExecutionException.class, () -> end.get(30, TimeUnit.SECONDS)).getMessage();
+      assertTrue(message.contains("synod-archive has disappeared"), message);
     }
   }
 

@@ -25,6 +25,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -330,6 +332,40 @@ class StoredArchiveTest {
       assertEquals(5, frozen.startInstance());
       assertReads(frozen, 5, 30);
       assertEquals("acknowledged gap: instances 31 to 40\n0", verify(frozen));
+    }
+  }
+
+  @Test
+  void shouldNotDeleteALinkToAFolderWithAnObjectInIt() throws IOException {
+    write(archive, 1, 20, 5, 0);
+    final Path folder = root.resolve("log");
+    Files.createSymbolicLink(folder, Files.move(folder, temp.resolve("elsewhere")));
+    final Path inner = folder.resolve("0000000000/000");
+    Files.createSymbolicLink(inner, Files.move(inner, temp.resolve("cold")));
+
+    merge(archive, 20);
+
+    assertReads(archive, 0, 20);
+  }
+
+  @Test
+  void shouldRefuseAChunkThatIsLongerThanAnyArchiverWrites() {
+    final Chunk bomb = new Chunk(0);
+    bomb.append(new UnsafeBuffer(new byte[Chunk.MAX_LENGTH]), 0, Chunk.MAX_LENGTH);
+    final Chunk.Encoded encoded = bomb.encode(archive.clusterId());
+    archive.store().put(encoded.entry().name(), encoded.bytes());
+
+    assertFails("is damaged", () -> archive.read(0, 1, (i, b, o, l) -> true));
+  }
+
+  @Test
+  void shouldRefuseAStreamWithAForeignName() throws IOException {
+    final Path file = temp.resolve("backup.zip");
+    for (final String name : List.of("../x", "/x", "log/../../x", "a/".repeat(30_000) + "a")) {
+      try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(file))) {
+        zip.putNextEntry(new ZipEntry(name));
+      }
+      assertFails("foreign entry", () -> Archive.open(file.toString(), StoreOptions.DEFAULT));
     }
   }
 
