@@ -22,7 +22,7 @@ import org.eclipse.jetty.server.Request;
  * the request, or null if the request may be served.
  *
  * <p>With TLS, an operator's certificate allows everything, a member's allows reading, and a
- * client's allows nothing. Browsers and Prometheus use tokens.
+ * client's or an archiver's allows nothing. Browsers and Prometheus use tokens.
  *
  * <p>Tokens are bearer tokens (RFC 6750). A browser never sends one on its own, so a request with a
  * valid token cannot be forged by another web site. A request without a token must also pass the

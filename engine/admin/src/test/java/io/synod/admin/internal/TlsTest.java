@@ -1,5 +1,6 @@
 package io.synod.admin.internal;
 
+import static io.synod.client.internal.tls.Identity.Role.ARCHIVER;
 import static io.synod.client.internal.tls.Identity.Role.CLIENT;
 import static io.synod.client.internal.tls.Identity.Role.MEMBER;
 import static io.synod.client.internal.tls.Identity.Role.OPERATOR;
@@ -90,6 +91,7 @@ class TlsTest {
     final SSLContext operator = authority.context(OPERATOR, "olga").sslContext();
     final SSLContext member = authority.context(MEMBER, "peer:9000").sslContext();
     final SSLContext client = authority.context(CLIENT, "ann").sslContext();
+    final SSLContext archiver = authority.context(ARCHIVER, "vault").sslContext();
 
     for (final Routes.Route route : server.routes().all()) {
       final String request = route.method() + " " + route.path().replace("*", "7");
@@ -100,6 +102,7 @@ class TlsTest {
             status(tls(member), request),
             request);
         assertEquals(403, status(tls(client), request), request);
+        assertEquals(403, status(tls(archiver), request), request);
         assertEquals(401, status(tls(browser()), request), request);
       }
     }
