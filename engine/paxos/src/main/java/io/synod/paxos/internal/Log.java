@@ -32,6 +32,7 @@ final class Log {
   private final ValueView duplicate = new ValueView();
   private long chosenThrough;
   private long compactedThrough;
+  private long exportableAfter;
   private long lastPosition;
   private long promisePosition;
   private long firstFaulty = Long.MAX_VALUE;
@@ -215,6 +216,7 @@ final class Log {
    * compacted prefix nor the chosen prefix ever shrinks.
    */
   void raiseCompactedThrough(final long instance) {
+    exportableAfter = Math.max(exportableAfter, instance);
     if (instance <= compactedThrough) {
       return;
     }
@@ -226,6 +228,38 @@ final class Log {
     searchedThrough = Math.max(searchedThrough, instance);
     records.truncateBelow(instance + 1);
     firstFaulty = records.firstFaulty();
+  }
+
+  /**
+   * Continues after the snapshot from which the node starts. The protocol forgets the records that
+   * it covers, but the last run of intact, chosen ones can still be exported.
+   */
+  void startAfter(final long snapshot) {
+    long after = snapshot;
+    int at = snapshot <= chosenThrough ? records.indexOf(snapshot) : -1;
+    while (at >= 0 && records.state(at) == VoteRanges.VOTE) {
+      after = records.first(at) - 1;
+      at = records.indexOf(after);
+    }
+    raiseCompactedThrough(snapshot);
+    exportableAfter = after;
+  }
+
+  /** See {@link Replica#exportableAfter}. */
+  long exportableAfter() {
+    return exportableAfter;
+  }
+
+  /** See {@link Replica#export}. */
+  boolean export(final long instance, final ValueView view) {
+    if (instance > compactedThrough) {
+      return read(instance, view) > VoteStore.NOT_HELD;
+    }
+    if (instance > exportableAfter && store.read(instance, view) <= VoteStore.NOT_HELD) {
+      // Nothing repairs a record that a snapshot covers.
+      exportableAfter = instance;
+    }
+    return instance > exportableAfter;
   }
 
   /**

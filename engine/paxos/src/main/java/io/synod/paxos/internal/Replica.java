@@ -149,7 +149,7 @@ public final class Replica implements PeerHandler {
       // values.
       log.chosen(voted);
     }
-    log.raiseCompactedThrough(restoredThrough);
+    log.startAfter(restoredThrough);
     log.markUnheldAsFaulty();
     log.sealHeldChanges();
     final boolean hasEntered = hasSealed();
@@ -545,8 +545,16 @@ public final class Replica implements PeerHandler {
    *
    * @return false if the value is compacted or corrupt.
    */
-  public boolean read(final long instance, final ValueView view) {
-    return log.read(instance, view) > VoteStore.NOT_HELD;
+  public boolean export(final long instance, final ValueView view) {
+    return log.export(instance, view);
+  }
+
+  /**
+   * Returns the instance after which {@link #export} finds the values. After a restart, it may be
+   * below {@link #compactedThrough}.
+   */
+  public long exportableAfter() {
+    return log.exportableAfter();
   }
 
   /** Returns the last instance that is held only in a snapshot, or 0 if the log is complete. */

@@ -67,6 +67,36 @@ class LogTest {
     assertEquals(1, log.chosenThrough());
   }
 
+  @Test
+  void shouldExportTheIntactValuesBeforeTheSnapshotFromWhichItStarts() {
+    storeVotes(8);
+    store.chosenThrough(8);
+    store.corrupt(2);
+    log.recover();
+    log.startAfter(6);
+
+    assertEquals(2, log.exportableAfter());
+    assertFalse(log.export(1, new ValueView()));
+    assertTrue(log.export(3, new ValueView()));
+
+    store.corrupt(4);
+    assertFalse(log.export(4, new ValueView()));
+    assertEquals(4, log.exportableAfter());
+    log.raiseCompactedThrough(5);
+    assertEquals(5, log.exportableAfter());
+  }
+
+  @Test
+  void shouldNotExportVotesThatASnapshotHasReplaced() {
+    storeVotes(12);
+    store.chosenThrough(8);
+    log.recover();
+    log.startAfter(10);
+
+    assertEquals(10, log.exportableAfter());
+    assertFalse(log.export(9, new ValueView()));
+  }
+
   private void storeVotes(final long last) {
     for (long instance = 1; instance <= last; instance++) {
       store.vote(instance, B12, VALUE, 0, 1);

@@ -42,6 +42,9 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
                   Map.entry(
                       "Replica.truncate: return false; <- if (!applies()",
                       "needs a witness with a hole before a change, as in SealTest"),
+                  Map.entry(
+                      "Log.export: exportableAfter =",
+                      "needs a record that decays after a restart, as in LogTest"),
                   Map.entry("Replica.onReject: return;", "needs a defective peer"),
                   Map.entry("Replica.onLearn: return;", "needs a defective peer"),
                   Map.entry(

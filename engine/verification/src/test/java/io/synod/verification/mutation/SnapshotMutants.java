@@ -24,8 +24,8 @@ final class SnapshotMutants {
           mutant("applied twice after a snapshot", "applying resumes after the snapshot")
               .edit(
                   "Replica",
-                  "log.raiseCompactedThrough(restoredThrough);",
-                  "log.raiseCompactedThrough(restoredThrough - 1);")
+                  "log.startAfter(restoredThrough);",
+                  "log.startAfter(restoredThrough - 1);")
               .edit(
                   "Replica",
                   "learner.restored(restoredThrough);",

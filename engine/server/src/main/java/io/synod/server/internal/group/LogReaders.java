@@ -130,7 +130,7 @@ public final class LogReaders {
   void doSlowWork() {
     appliedThrough = replica.appliedThrough();
     chosenThrough = replica.chosenThrough();
-    compactedThrough = replica.compactedThrough();
+    compactedThrough = replica.exportableAfter();
   }
 
   /**
@@ -146,7 +146,7 @@ public final class LogReaders {
   }
 
   private long retained(final long position) {
-    return position < replica.compactedThrough() ? Long.MAX_VALUE : position;
+    return position < replica.exportableAfter() ? Long.MAX_VALUE : position;
   }
 
   private int fill(final Cursor cursor) {
@@ -165,7 +165,7 @@ public final class LogReaders {
   }
 
   private boolean copy(final long instance, final Cursor cursor) {
-    if (!replica.read(instance, view)) {
+    if (!replica.export(instance, view)) {
       cursor.isUnreadable = true;
       return false;
     }

@@ -135,6 +135,25 @@ class LogSubscriberTest {
   }
 
   @Test
+  void shouldKeepTheLogForTheArchiverAcrossARestart() throws Exception {
+    start(1, false, context -> context.set("snapshot.retain.count", 1));
+    final LogSubscriber subscriber = subscribe(null);
+    send(5, 100);
+    subscriber.report(2, 0);
+    awaitMetric(1, Metric.ARCHIVE_INSTANCE, 2);
+    final long snapshot = cluster.awaitResult("a snapshot", cluster.node(1).takeSnapshot());
+
+    cluster.stop(1);
+    cluster.start(1, false, new EchoMachine());
+
+    assertThrows(LogCompactedException.class, () -> awaitCompacted(subscriber, 1));
+    subscriber.seek(2);
+    assertTrue(subscriber.poll((i, b, o, l) -> {}, Duration.ofSeconds(60)) >= snapshot - 2);
+    subscriber.report(snapshot, 0);
+    assertThrows(LogCompactedException.class, () -> awaitCompacted(subscriber, 2));
+  }
+
+  @Test
   void shouldTakeASnapshotOnTheLastSurvivingVoter() throws Exception {
     start(3, false, context -> {});
     send(20, 100);
