@@ -4,7 +4,6 @@ import io.synod.api.CommandContext;
 import io.synod.api.QueryContext;
 import io.synod.api.SessionCloseReason;
 import io.synod.api.StateMachine;
-import io.synod.codec.internal.frame.Bytes;
 import java.util.HashMap;
 import java.util.Map;
 import org.agrona.DirectBuffer;
@@ -101,7 +100,8 @@ final class Replay implements CommandContext, QueryContext {
     if (reply != null) {
       throw new IllegalStateException("the command already has a reply: " + applied);
     }
-    reply = Bytes.copy(buffer, offset, length);
+    reply = new byte[length];
+    buffer.getBytes(offset, reply);
   }
 
   @Override
