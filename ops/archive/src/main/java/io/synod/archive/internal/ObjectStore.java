@@ -27,7 +27,8 @@ interface ObjectStore extends AutoCloseable {
     if (location.startsWith(S3Store.SCHEME)) {
       return new S3Store(location, options);
     }
-    if (location.isEmpty() || location.contains("://")) {
+    // A mistyped URL or a stream must not become a local directory.
+    if (location.matches("|-|s3:.*|.*://.*")) {
       throw new ArchiveException(
           "'" + location + "' is not a location: name a directory or s3://BUCKET/PREFIX");
     }

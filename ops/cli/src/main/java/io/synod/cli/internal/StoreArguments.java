@@ -2,13 +2,16 @@ package io.synod.cli.internal;
 
 import io.synod.archive.internal.StoreOptions;
 import java.net.URI;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /** The options of the commands that use an archive in S3. */
 public final class StoreArguments {
   @Option(
       names = "--s3-endpoint",
       paramLabel = "URL",
+      converter = UrlConverter.class,
       description = "The URL of an S3-compatible store (default: AWS_ENDPOINT_URL, or else AWS).")
   private URI endpoint;
 
@@ -37,14 +40,21 @@ public final class StoreArguments {
   private String kmsKey;
 
   public StoreOptions options() {
-    if (endpoint != null && !endpoint.toString().matches("https?://.+")) {
-      throw new UserException("--s3-endpoint=" + endpoint + " must begin with https:// or http://");
-    }
     return new StoreOptions(
         endpoint,
         region,
         isPathStyle,
         encryption == null && kmsKey != null ? "aws:kms" : encryption,
         kmsKey);
+  }
+
+  static final class UrlConverter implements ITypeConverter<URI> {
+    @Override
+    public URI convert(final String text) {
+      if (!text.matches("https?://.+")) {
+        throw new TypeConversionException("'" + text + "' must begin with https:// or http://");
+      }
+      return URI.create(text);
+    }
   }
 }

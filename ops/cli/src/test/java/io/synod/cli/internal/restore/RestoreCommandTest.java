@@ -271,6 +271,20 @@ class RestoreCommandTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"-", "s3:/bucket/prefix", "gs://bucket/prefix"})
+  void shouldRefuseADestinationThatIsNotMeantAsADirectory(final String destination) {
+    assertRefused(restore("archive", "new", "--save=" + destination), "is not a location");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"127.0.0.1:8333", "localhost:8333"})
+  void shouldRefuseAnEndpointWithoutAScheme(final String endpoint) {
+    final CommandRun run = restore("archive", "new", "--s3-endpoint=" + endpoint);
+    assertEquals(2, run.exitCode(), run.err());
+    assertTrue(run.err().contains("must begin with https:// or http://"), run.err());
+  }
+
   @Test
   void shouldGiveTheDirectoryItsOwnerIfRootRestores() throws IOException {
     assumeTrue(Files.getAttribute(temp, "unix:uid").equals(0));
