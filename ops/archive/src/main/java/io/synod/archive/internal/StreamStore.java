@@ -1,6 +1,7 @@
 package io.synod.archive.internal;
 
 import io.synod.server.internal.datadir.Directories;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -9,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
+import java.util.zip.ZipException;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 
@@ -46,7 +48,11 @@ final class StreamStore extends DirectoryStore {
       return store;
     } catch (final IOException | IllegalArgumentException e) {
       store.close();
-      throw new IOException(Directories.reason(e), e);
+      throw new IOException(
+          e instanceof EOFException || e instanceof ZipException
+              ? "it is truncated or damaged: copy it again, or use another backup"
+              : Directories.reason(e),
+          e);
     }
   }
 

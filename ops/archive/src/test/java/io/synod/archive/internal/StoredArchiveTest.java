@@ -400,6 +400,7 @@ class StoredArchiveTest {
         assertEquals("0", verify(opened));
       } catch (final ArchiveException e) {
         assertTrue(length < bytes.length && e.getMessage().contains("backup.zip"), e.getMessage());
+        assertTrue(e.getMessage().matches(".*(truncated|not a complete).*"), e.getMessage());
         refused++;
       }
     }
