@@ -98,7 +98,11 @@ final class ArchivedCluster implements AutoCloseable {
 
   /** Commits commands that hold their own number. */
   void commit(final int count) {
-    final UnsafeBuffer command = new UnsafeBuffer(new byte[64]);
+    commit(count, 64);
+  }
+
+  void commit(final int count, final int length) {
+    final UnsafeBuffer command = new UnsafeBuffer(new byte[length]);
     for (int i = 0; i < count; i++) {
       command.putLong(0, ++commands);
       client.call(command, 0, command.capacity(), TIMEOUT);

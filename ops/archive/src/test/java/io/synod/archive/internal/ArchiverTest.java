@@ -19,6 +19,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -106,6 +107,35 @@ class ArchiverTest {
       cluster.await(() -> cluster.nodes.node(1).metric("synod_archive_lag_instances", 0) >= 100);
 
       isFull.set(false);
+      cluster.assertComplete(this::store);
+    }
+  }
+
+  @Test
+  void shouldCommitWhileTheStoreHangsAndTheArchiverHasStoppedReading() throws IOException {
+    final AtomicBoolean isHanging = new AtomicBoolean();
+    final ObjectStore store =
+        new DirectoryStore(temp.resolve("archive")) {
+          @Override
+          public void put(final String name, final long length, final Content content) {
+            while (isHanging.get() && !Thread.currentThread().isInterrupted()) {
+              LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
+            }
+            super.put(name, length, content);
+          }
+        };
+    try (ArchivedCluster cluster = new ArchivedCluster(temp, 1)) {
+      cluster.archiver(() -> store);
+      cluster.commit(5);
+      cluster.awaitArchived(this::store);
+
+      isHanging.set(true);
+      // This is more than the archiver's queue and the sockets hold.
+      final int length = 60_000;
+      cluster.commit(11 * Chunk.FULL_LENGTH / length, length);
+      cluster.nodes.takeSnapshot(1);
+      isHanging.set(false);
+
       cluster.assertComplete(this::store);
     }
   }

@@ -127,6 +127,10 @@ public final class SeaweedFs implements AutoCloseable {
     process.destroyForcibly().onExit().join();
   }
 
+  public long pid() {
+    return process.pid();
+  }
+
   public URI endpoint() {
     return URI.create("http://127.0.0.1:" + ports.get(0));
   }

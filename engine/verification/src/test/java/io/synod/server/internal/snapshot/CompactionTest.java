@@ -226,6 +226,33 @@ class CompactionTest {
   }
 
   @Test
+  void shouldLimitTheLogThatItKeepsForAnArchiver() {
+    start(SERVERS, 0, 1, 0);
+    followThrough(100);
+    snapshots.retainAfter(40);
+    take();
+    pass(RETRY_NS);
+    work(ofFiles);
+    assertEquals(40, replica.compactedThrough());
+
+    extraJournalBytes = 2 * LogCompactor.MIN_RETAINED_BYTES;
+    pass(RETRY_NS);
+
+    assertEquals(100, replica.compactedThrough());
+  }
+
+  @Test
+  void shouldNotKeepTheLogForAnArchiverIfTheJournalIsOutOfSpace() {
+    start(SERVERS, 0, 1, 6);
+    final long last = fill();
+    snapshots.retainAfter(1);
+    take();
+    pass(RETRY_NS);
+
+    assertEquals(last, replica.compactedThrough());
+  }
+
+  @Test
   void shouldAskForTheLogAfterASnapshotUntilItHasCaughtUp() throws IOException {
     start(SERVERS, 0, 1, 0);
     replica.onHeartbeat(2, BALLOT, 1, 101, 101, 1, new long[0]);

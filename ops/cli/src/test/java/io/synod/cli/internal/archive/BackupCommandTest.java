@@ -12,15 +12,18 @@ import io.synod.cli.internal.SumMachine;
 import io.synod.cli.internal.process.ChildProcess;
 import io.synod.client.SynodClient;
 import io.synod.server.internal.host.NodeRunner;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -156,17 +159,32 @@ class BackupCommandTest {
       assertEquals(0, backup.waitFor());
     }
 
+    final byte[] stream = Files.readAllBytes(file);
+    final CommandRun list =
+        withInput(stream, () -> CommandRun.of("archive", "list", "-", "--json"));
+    final JsonObject listing = JsonParser.parseString(list.out()).getAsJsonObject();
+    assertTrue(listing.get("lastInstance").getAsLong() >= earlier + 20, list.out());
+
+    final Callable<CommandRun> fromInput = () -> runRestore(Path.of("-"), "piped", 2, 1);
+    final CommandRun cut = withInput(Arrays.copyOf(stream, stream.length / 2), fromInput);
+    assertEquals(1, cut.exitCode(), cut.out());
+    assertTrue(cut.err().contains("standard input"), cut.err());
+    final CommandRun piped = withInput(stream, fromInput);
+    assertEquals(0, piped.exitCode(), piped.err());
+    assertEquals(
+        runRestore(file, "new", 2, 1).out().lines().skip(1).toList(),
+        piped.out().lines().skip(1).toList());
+  }
+
+  private static CommandRun withInput(final byte[] input, final Callable<CommandRun> command)
+      throws Exception {
     final InputStream standardInput = System.in;
-    try (InputStream input = Files.newInputStream(file)) {
-      System.setIn(input);
-      final CommandRun list = CommandRun.of("archive", "list", "-", "--json");
-      final JsonObject listing = JsonParser.parseString(list.out()).getAsJsonObject();
-      assertTrue(listing.get("lastInstance").getAsLong() >= earlier + 20, list.out());
+    System.setIn(new ByteArrayInputStream(input));
+    try {
+      return command.call();
     } finally {
       System.setIn(standardInput);
     }
-    final CommandRun restore = runRestore(file, "new", 2, 1);
-    assertEquals(0, restore.exitCode(), restore.err());
   }
 
   private void restore(final Path backup, final long clusterId) throws IOException {

@@ -205,8 +205,14 @@ class RestoreCommandTest {
   @Test
   void shouldNameAChunkThatIsDamagedOrMissing() throws IOException {
     final Path chunk = files(temp.resolve("archive"), "0061-").get(0);
-    Files.write(chunk, new byte[100]);
-    assertRefused(restore("archive", "new"), chunk.getFileName() + " is damaged");
+    final byte[] truncated = Arrays.copyOf(Files.readAllBytes(chunk), (int) Files.size(chunk) - 1);
+    final byte[] corrupt = Files.readAllBytes(chunk);
+    corrupt[corrupt.length / 2] ^= 1;
+    final byte[] swapped = Files.readAllBytes(files(temp.resolve("archive"), "0031-").get(0));
+    for (final byte[] bytes : List.of(truncated, corrupt, swapped)) {
+      Files.write(chunk, bytes);
+      assertRefused(restore("archive", "new"), chunk.getFileName() + " is damaged");
+    }
     Files.delete(chunk);
     assertRefused(restore("archive", "new"), "lacks instances 61 to 90");
   }
