@@ -54,7 +54,7 @@ public final class CompareCommand implements Callable<Integer> {
       split = ",",
       defaultValue = "steady",
       description =
-          "Any of steady, failover, loss, many-clients, idle-sessions, cold-start and fix (default: ${DEFAULT-VALUE}). Only steady covers several setups and --loads, and runs on --hosts. fix measures order-book.")
+          "Any of steady, failover, loss, many-clients, idle-sessions, cold-start, fix and archive (default: ${DEFAULT-VALUE}). Only steady covers several setups and --loads, and runs on --hosts. fix measures order-book.")
   private List<Situation> situations;
 
   @Option(
@@ -148,7 +148,7 @@ public final class CompareCommand implements Callable<Integer> {
       names = "--rate",
       paramLabel = "N",
       description =
-          "Commands per second of the open loop (default: half of the first system's throughput under the preceding load; in cold-start: 50000).")
+          "Commands per second of the open loop (default: half of the first system's throughput under the preceding load; in cold-start and archive: 50000).")
   private Long rate;
 
   @Option(names = "--rounds", paramLabel = "N", description = "Repetitions (default: 3).")

@@ -61,7 +61,16 @@ enum Situation {
       """
       One limit order is in flight, and is cancelled after its report. The native client and the \
       gateway, with and without fsync, take turns on one cluster.""",
-      SystemUnderTest.ORDER_BOOK);
+      SystemUnderTest.ORDER_BOOK),
+
+  ARCHIVE(
+      "Archive",
+      """
+      The archiver writes to a directory on the nodes' disk. The targets: a command is restorable \
+      within 2 s, also at half of the top throughput; the p50 rises by at most 10%; and a restore \
+      replays at least as fast as the cluster commits.""",
+      SystemUnderTest.SYNOD,
+      SystemUnderTest.SYNOD_TLS);
 
   final String title;
   final String method;

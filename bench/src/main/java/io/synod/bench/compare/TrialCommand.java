@@ -101,6 +101,7 @@ public final class TrialCommand implements Callable<Integer> {
           case IDLE_SESSIONS -> new IdleSessionsTrial(trial);
           case COLD_START -> new ColdStartTrial(trial);
           case FIX -> new FixTrial(trial);
+          case ARCHIVE -> new ArchiveTrial(trial);
         };
     return Termination.guard(
         () -> {

@@ -88,6 +88,17 @@ class SituationsTest {
     assertEquals(6, values("", "p50 / native").filter(ratio -> ratio > 0).count());
   }
 
+  @Test
+  @Tag("slow")
+  void shouldMeasureTheArchiverAndARestore() throws IOException {
+    compare("archive", "comparison.md", "--rate=1000");
+
+    assertEquals(6, values("", "max").filter(us -> us > 0).count());
+    for (final String column : List.of("p50 with / without", "replayed / committed")) {
+      assertEquals(2, values("", column).filter(ratio -> ratio > 0).count(), column);
+    }
+  }
+
   private void compare(final String situation, final String plot, final String... options)
       throws IOException {
     final List<String> arguments =
