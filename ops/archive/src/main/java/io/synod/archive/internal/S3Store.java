@@ -4,6 +4,7 @@ import io.synod.archive.internal.ArchiveException.Kind;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -232,6 +233,17 @@ final class S3Store implements ObjectStore {
         : "";
   }
 
+  private static String outage(final Exception e) {
+    for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+      if (cause instanceof UnknownHostException) {
+        return "the host "
+            + cause.getMessage()
+            + " is unknown: check --s3-endpoint, --s3-region and --s3-path-style";
+      }
+    }
+    return "the store is down or full";
+  }
+
   private ArchiveException failure(final String verb, final String name, final Exception e) {
     final int status = status(e);
     final String remedy;
@@ -258,7 +270,7 @@ final class S3Store implements ObjectStore {
             + " "
             + locate(name)
             + ": "
-            + (remedy == null ? "the store is down or full" : remedy)
+            + (remedy == null ? outage(e) : remedy)
             + " ("
             + e.getMessage()
             + ")",

@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.synod.archive.internal.ArchiveException.Kind;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -141,6 +142,16 @@ class S3StoreTest {
     } finally {
       System.setProperty("aws.secretAccessKey", secret);
     }
+  }
+
+  @Test
+  void shouldNameAnUnknownHostAndKeepTrying() {
+    final StoreOptions options =
+        new StoreOptions(URI.create("http://store.invalid"), null, false, null, null);
+    assertEquals(
+        Kind.UNAVAILABLE,
+        assertFails("the host bucket.store.invalid", () -> Archive.open("s3://bucket/a", options))
+            .kind());
   }
 
   @Test

@@ -291,7 +291,8 @@ public final class ArchiveCommand {
       try (TaskProgress progress = TaskProgress.ofSteps("pruning", base.instance() - from)) {
         deleted = Retention.prune(archive, base, done -> progress.to(Math.max(0, done - from)));
       }
-      out.println("deleted " + deleted + " objects; the archive begins" + start);
+      out.printf(
+          "deleted %d object%s; the archive begins%s%n", deleted, deleted == 1 ? "" : "s", start);
       return 0;
     }
   }
@@ -319,7 +320,9 @@ public final class ArchiveCommand {
         out.println("acknowledged the loss of the snapshot of instance " + instance);
       } else if (gap == null) {
         throw new UserException(
-            "nothing is missing at instance " + instance + ": synod archive verify names what is");
+            "nothing is missing at instance "
+                + instance
+                + ": synod archive verify names what is. To accept the loss of a damaged object, remove it first");
       }
       return 0;
     }
