@@ -45,7 +45,8 @@ public final class Standby {
    *
    * @param config the settings of a joining node, with cluster.id and members.
    * @param bootstrapConfig the settings with which this member would bootstrap.
-   * @param stateMachines creates a state machine, which is only checked and never started.
+   * @param stateMachines creates a state machine, which is only checked and never started. It is
+   *     null if another process will run the node.
    * @return true if the node must bootstrap, and false if it must join.
    * @throws IllegalStateException if the node cannot listen, or cannot use its core.
    * @throws IllegalArgumentException if the TLS files are invalid, or the memory is too small.
@@ -77,7 +78,9 @@ public final class Standby {
       if (!ClusterBootstrap.running(config, discovery).isEmpty()) {
         return false;
       }
-      NodeRunner.checkStart(bootstrapConfig, stateMachines.get(), log);
+      if (stateMachines != null) {
+        NodeRunner.checkStart(bootstrapConfig, stateMachines.get(), log);
+      }
       listener.identify(0, config.clusterId());
       listener.serve(Service.MEMBER, control::accept);
       do {

@@ -100,7 +100,7 @@ public final class ClusterBootstrap {
     if (tickets.values().stream().map(Ticket::terms).distinct().count() > 1) {
       obstacles.add(
           "the members differ in their application, roles, quorums, durability, leases, maximum"
-              + " lengths or format version, so give them the same settings and release");
+              + " lengths, format version or restored state, so give them the same settings, release and source");
     } else if (tickets.size() == members.size() && tickets.equals(previousTickets)) {
       // Two equal rounds prove that all members were waiting at the moment between the rounds.
       orderedTickets = tickets;

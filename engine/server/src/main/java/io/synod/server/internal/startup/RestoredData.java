@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.agrona.IoUtil;
 
@@ -54,10 +55,22 @@ public final class RestoredData {
    * @throws UncheckedIOException if the directory cannot be written.
    */
   public static SnapshotMetadata create(
+      final NodeConfig config, final Path snapshot, final Configuration former, final LongConsumer progress) {
+    return create(config, snapshot, former, progress, restored -> true);
+  }
+
+  /**
+   * Assembles the directory under a hidden name, and then asks whether to keep it.
+   *
+   * @param approval receives the settings with the new cluster's identity, and may block.
+   * @return null if the directory was not approved.
+   */
+  public static SnapshotMetadata create(
       final NodeConfig config,
       final Path snapshot,
       final Configuration former,
-      final LongConsumer progress) {
+      final LongConsumer progress,
+      final Predicate<NodeConfig> approval) {
     final SnapshotMetadata origin = SnapshotReader.verify(snapshot, progress);
 
     check(config, origin.clusterId());
@@ -68,7 +81,7 @@ public final class RestoredData {
     checkVersions(named, origin);
     final Configuration last = origin.change() == null ? former : origin.change();
     final List<Long> revoked = last == null ? List.of() : last.terms().revoked();
-    return write(restoredFrom(named, origin, revoked), origin, snapshot, progress);
+    return write(restoredFrom(named, origin, revoked), origin, snapshot, progress, approval);
   }
 
   /**
@@ -114,7 +127,8 @@ public final class RestoredData {
       final NodeConfig config,
       final SnapshotMetadata origin,
       final Path snapshot,
-      final LongConsumer progress) {
+      final LongConsumer progress,
+      final Predicate<NodeConfig> approval) {
     final long[] copied = {snapshot.toFile().length()};
     final Path directory = config.dataDirectory().toAbsolutePath();
     final Path part = Directories.staging(directory);
@@ -142,6 +156,9 @@ public final class RestoredData {
                   reader.beginSessions();
                   reader.copyTo(output);
                 });
+      }
+      if (!approval.test(config)) {
+        return null;
       }
       handOver(part, existing);
       Directories.publish(part, directory, Journal.MANIFEST_FILE_NAME);

@@ -16,6 +16,8 @@ import io.synod.server.internal.datadir.JournalException;
 import io.synod.server.internal.datadir.StoredMembership;
 import io.synod.server.internal.host.Standby;
 import io.synod.server.internal.runtime.NodeLogger;
+import io.synod.server.internal.startup.ClusterBootstrap;
+import io.synod.server.internal.startup.Discovery;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -26,7 +28,7 @@ import java.util.stream.Collectors;
  * contain {@code bootstrap=true}. A supervised node therefore starts as a joining node, which takes
  * its id from its data or from the cluster, unless {@code synod bootstrap} orders otherwise.
  */
-final class SupervisedSettings {
+public final class SupervisedSettings {
   private final NodeConfig.Builder builder;
   private final NodeConfig joining;
 
@@ -38,7 +40,7 @@ final class SupervisedSettings {
    *
    * @throws UserException if the settings or the data directory are invalid.
    */
-  SupervisedSettings(final NodeConfig.Builder builder) {
+  public SupervisedSettings(final NodeConfig.Builder builder) {
     this.builder = builder;
     try {
       if (builder.parse(BOOTSTRAP)) {
@@ -95,6 +97,35 @@ final class SupervisedSettings {
           : later;
     } catch (final IllegalArgumentException | IllegalStateException | JournalException e) {
       throw new UserException(e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Returns the settings with which this node would take part in a bootstrap, or null if it has
+   * data, is not in members, or finds a running member.
+   */
+  public NodeConfig founder() throws InterruptedException {
+    if (self == null || !ClusterBootstrap.running(joining, new Discovery(joining)).isEmpty()) {
+      return null;
+    }
+    try {
+      return founding(builder, self);
+    } catch (final IllegalArgumentException e) {
+      throw new UserException(e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Waits for the order to bootstrap with a restored state. Returns false if the cluster exists.
+   */
+  public boolean awaitOrder(final NodeConfig restored) {
+    try {
+      return Standby.awaitBootstrap(joining, restored, null);
+    } catch (final IllegalStateException | JournalException e) {
+      throw new UserException(e.getMessage(), e);
+    } catch (final InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new UserException("interrupted before the bootstrap", e);
     }
   }
 

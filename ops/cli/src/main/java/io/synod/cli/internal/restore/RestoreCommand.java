@@ -18,6 +18,7 @@ import io.synod.cli.internal.journal.Moment;
 import io.synod.cli.internal.journal.ReplayStart;
 import io.synod.cli.internal.journal.SourceOptions;
 import io.synod.cli.internal.node.SettingsOptions;
+import io.synod.cli.internal.node.SupervisedSettings;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.datadir.Directories;
 import io.synod.server.internal.datadir.DirectoryLock;
@@ -32,7 +33,10 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import org.agrona.IoUtil;
 import org.agrona.collections.MutableLong;
 import picocli.CommandLine.Command;
@@ -49,7 +53,7 @@ import picocli.CommandLine.Spec;
       "It loads the newest usable snapshot and replays the log with the application. Run it for every node, with that node's settings, a new cluster.id, and the same source and target."
     },
     exitCodeList = {
-      "0:the directory is on disk",
+      "0:the directory is on disk, or --supervised had nothing to do",
       "1:the directory was not created; the reason is printed",
       "2:invalid arguments"
     })
@@ -91,6 +95,12 @@ public final class RestoreCommand implements Callable<Integer> {
           "Also write the result as a backup, to a new directory or s3://BUCKET/PREFIX. The other nodes can be restored from that without a replay.")
   private String destination;
 
+  @Option(
+      names = "--supervised",
+      description =
+          "For an init container, which runs at every start. Keeps the result only if synod bootstrap finds all members without data and with the same result. Does nothing if the node has data or a member is running.")
+  private boolean isSupervised;
+
   @Mixin private ApplicationOptions applications;
 
   @Mixin private SettingsOptions settings;
@@ -98,38 +108,72 @@ public final class RestoreCommand implements Callable<Integer> {
   private LogReplay replay;
 
   @Override
-  @SuppressWarnings("try") // The lock is only held.
-  public Integer call() {
+  public Integer call() throws InterruptedException {
     final Moment target = target();
-    final NodeConfig config = SettingsOptions.build(settings.builder());
-    final Path volume = HostLimits.nearestExisting(config.dataDirectory());
+    final boolean isRestored;
+    if (isSupervised) {
+      final SupervisedSettings node = new SupervisedSettings(settings.builder());
+      final NodeConfig founder = node.founder();
+      isRestored = founder != null && restore(founder, target, node::awaitOrder);
+    } else {
+      isRestored = restore(SettingsOptions.build(settings.builder()), target, restored -> true);
+    }
+    if (!isRestored) {
+      spec.commandLine()
+          .getOut()
+          .println("nothing was restored: this node has data, or must join its cluster");
+    }
+    return 0;
+  }
+
+  @SuppressWarnings("try") // The lock is only held.
+  private boolean restore(
+      final NodeConfig config, final Moment target, final Predicate<NodeConfig> approval) {
     JvmSetup.allowNativeLibrariesIn(config.dataDirectory());
-    try (ClusterHistory history = sourceOptions.open(source, volume);
-        Closeable lock = history instanceof DirectoryHistory ? lockSource(history) : null;
-        ApplicationLoader loader = applications.open()) {
-      RestoredData.check(config, history.clusterId());
-      final Path scratch = Files.createTempDirectory(volume, ".restore");
-      try (Archive backup = destination == null ? null : createBackup(history)) {
-        final Path snapshot = snapshotAt(target, history, loader, scratch);
-        if (backup != null) {
-          backup.addSnapshot(snapshot);
+    Path scratch = null;
+    try {
+      scratch = createScratch(config);
+      try (ClusterHistory history = sourceOptions.open(source, scratch);
+          Closeable lock = history instanceof DirectoryHistory ? lockSource(history) : null;
+          ApplicationLoader loader = applications.open()) {
+        RestoredData.check(config, history.clusterId());
+        final Path snapshot;
+        try (Archive backup = destination == null ? null : createBackup(history)) {
+          snapshot = snapshotAt(target, history, loader, scratch);
+          if (backup != null) {
+            backup.addSnapshot(snapshot);
+          }
         }
         try (TaskProgress progress = new TaskProgress("restoring", 2 * Files.size(snapshot))) {
-          print(
-              config,
-              history,
-              RestoredData.create(config, snapshot, history.origin(), progress::to));
+          final SnapshotMetadata head =
+              RestoredData.create(config, snapshot, history.origin(), progress::to, approval);
+          if (head != null) {
+            print(config, history, head);
+          }
+          return head != null;
         }
-      } finally {
-        IoUtil.delete(scratch.toFile(), true);
       }
     } catch (final IllegalArgumentException | SnapshotException | ArchiveException e) {
       throw new UserException(e.getMessage(), e);
     } catch (final IOException | UncheckedIOException e) {
       throw new UserException(
           "data.dir=" + config.dataDirectory() + " cannot be written: " + Directories.reason(e), e);
+    } finally {
+      if (scratch != null) {
+        IoUtil.delete(scratch.toFile(), true);
+      }
     }
-    return 0;
+  }
+
+  /** A supervisor repeats a restore that was killed, so its leftovers must not add up. */
+  private Path createScratch(final NodeConfig config) throws IOException {
+    final Path volume = HostLimits.nearestExisting(config.dataDirectory());
+    final Path scratch =
+        volume.resolve(".restore-" + (isSupervised ? config.nodeId() : UUID.randomUUID()));
+    IoUtil.delete(scratch.toFile(), true);
+    return Files.createDirectory(
+        scratch,
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
   }
 
   private Moment target() {

@@ -2,6 +2,7 @@ package io.synod.cli.internal.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.cli.internal.CommandRun;
@@ -104,6 +105,62 @@ class SupervisedNodeTest {
 
     stopAll();
     assertNodeFails("nodeId=1, not to", "--data-dir=" + data(1));
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldRestoreOnlyIfAllMembersAreWithoutDataAndHaveTheSameResult() throws Exception {
+    start(1, 2, 3);
+    assertRun(0, "created cluster 7", "bootstrap", operator);
+    assertRun(0, "caught up", "members", "wait", operator);
+    final String early = directory.resolve("early").toString();
+    final String late = directory.resolve("late").toString();
+    assertRun(0, "configuration", "settings", "set", "lease.ms=100", operator);
+    assertRun(0, "backup in", "backup", early, operator);
+    assertRun(0, "configuration", "settings", "set", "lease.ms=0", operator);
+    assertRun(0, "backup in", "backup", late, operator);
+    stopAll();
+    for (int id = 1; id <= 3; id++) {
+      IoUtil.delete(data(id).toFile(), false);
+      final Path file = Path.of(settings(id));
+      Files.writeString(file, Files.readString(file).replace("cluster.id=7", "cluster.id=8"));
+      restoreAndStart(id, id == 3 ? early : late);
+    }
+    while (!CommandRun.of("bootstrap", settings(1), "--timeout=1s")
+        .err()
+        .contains("restored state")) {
+      assertFalse(Files.exists(data(1)));
+    }
+    stop(3);
+    restoreAndStart(3, late);
+    assertRun(0, "created cluster 8", "bootstrap", settings(1));
+    assertNotEquals(0, StoredMembership.read(data(3)).origin().requestId());
+
+    // Node 3 loses its disk while the nodes that know of its votes are down.
+    stopAll();
+    IoUtil.delete(data(3).toFile(), false);
+    restoreAndStart(3, late);
+    assertRun(1, "All members must wait", "bootstrap", settings(3), "--timeout=1s");
+    restoreAndStart(1, "a source that is gone");
+    restoreAndStart(2, "a source that is gone");
+    assertRun(0, "nothing was changed", "bootstrap", settings(3));
+    assertFalse(Files.exists(data(3)));
+    assertRun(0, "node 4", "members", "replace", "3", settings(1));
+  }
+
+  /** Does what a pod with an init container does. */
+  private void restoreAndStart(final int id, final String source) {
+    final Thread pod =
+        new Thread(
+            () -> {
+              final CommandRun restore =
+                  CommandRun.of("restore", "--supervised", "--from", source, settings(id));
+              if (restore.exitCode() == 0) {
+                CommandRun.of("node", settings(id), "--supervised", application());
+              }
+            });
+    nodes.put(id, pod);
+    pod.start();
   }
 
   @Test
