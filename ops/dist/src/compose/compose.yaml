@@ -1,7 +1,7 @@
-# Three nodes of the example exchange on one host, with TLS and the small profile.
+# Three nodes of the example exchange and an archiver on one host, with TLS and the small profile.
 # See engine/doc/operations/containers.md.
 #
-#   sudo install -d -o 10001 -m 700 secrets
+#   sudo install -d -o 10001 -m 700 secrets archive
 #   docker compose run --rm init                   # once
 #   docker compose up -d
 #   docker compose run --rm operator bootstrap     # once
@@ -40,6 +40,19 @@ services:
     <<: *node
     ports: ["127.0.0.1:9200-9201:9000-9001"]
     volumes: ["node3:/var/lib/synod", "./secrets/cluster/node-3:/etc/synod:ro"]
+  archiver:
+    <<: *container
+    command: [archive, run, --to, /archive/current, --work-dir, /var/lib/synod]
+    environment:
+      SYNOD_IDENTITY: /etc/synod
+      SYNOD_JAVA_OPTS: -Xmx256m
+    # AWS_ACCESS_KEY_ID and the like, for an archive in S3.
+    env_file: [{path: archiver.env, required: false}]
+    restart: unless-stopped
+    mem_limit: 512m
+    stop_grace_period: 40s
+    # The archive is not a volume, so that it survives "docker compose down -v".
+    volumes: ["./archive:/archive", "./secrets/cluster/archiver:/etc/synod:ro", "archiver:/var/lib/synod"]
 
   # The profile keeps "docker compose up" from running the last two services.
   init:
@@ -55,9 +68,12 @@ services:
     working_dir: /secrets/cluster
     environment:
       SYNOD_IDENTITY: /secrets/cluster/operator
-    volumes: ["./secrets:/secrets"]
+      SYNOD_JAVA_OPTS: -Djava.io.tmpdir=/var/lib/synod
+    # The last volume lasts for one command. It has room for the snapshot of a backup.
+    volumes: ["./secrets:/secrets", "./archive:/archive", /var/lib/synod]
 
 volumes:
+  archiver:
   node1:
   node2:
   node3:

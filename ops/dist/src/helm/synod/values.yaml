@@ -10,12 +10,42 @@ imagePullSecrets: []
 # The number of pods. After the first install, it does not change the members: use synod members.
 replicas: 3
 
-# Identifies the cluster to its nodes and clients. It must be the id in the certificates.
+# Identifies the cluster to its nodes and clients. A restored cluster needs a new one.
 clusterId: 1
 
 # Whether the first install creates the cluster, with a Job that runs synod bootstrap. If a tool
 # applies the output of helm template, set this to false after the cluster has started.
 bootstrap: true
+
+# Makes the bootstrap create the cluster from an archive or a backup, instead of an empty one.
+restore:
+  # s3://BUCKET/PREFIX, or a directory or a file in /archive.
+  from: ""
+  # Further arguments of synod restore, such as [--to-time, "2026-12-26T17:30:00Z"].
+  args: []
+  # A Secret with environment variables, such as AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+  secret: ""
+  # A claim to mount at /archive. All pods must be able to mount it at once.
+  claim: ""
+
+# Runs synod archive run in a Deployment, if "to" is set.
+archiver:
+  # s3://BUCKET/PREFIX, or a directory in /archive. Each cluster needs its own.
+  to: ""
+  # Further arguments, such as [--s3-path-style] or [--snapshot-interval, 6h].
+  args: []
+  # As for restore.
+  secret: ""
+  # A claim to mount at /archive. The chart does not create it, so it never deletes it.
+  claim: ""
+  env: []
+  javaOptions: -Xmx512m
+  resources:
+    requests:
+      cpu: 250m
+      memory: 768Mi
+    limits:
+      memory: 768Mi
 
 # Any node settings, such as {durability: durable}. A change restarts the pods one by one.
 # For production we recommend {warm.up: auto}. A pod then compiles its code before it votes, and
@@ -49,7 +79,7 @@ storage:
   className: ""
 
 # The Secret that secret.sh prints. It has a certificate for each pod and the operator's files.
-# If empty, it has the name of the StatefulSet.
+# If empty, it has the name of the StatefulSet. The archiver's Secret has the suffix -archiver.
 secret: ""
 
 # The peers of a NetworkPolicy that may connect besides the nodes themselves. Clients and

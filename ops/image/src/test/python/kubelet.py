@@ -20,7 +20,7 @@ from sandbox import GATEWAY, Sandbox, run, start_thread, until
 NAMESPACE = "trading"
 SERVER = "https://127.0.0.1:6443"
 TOKEN = "deployment-test"
-CONTROLLERS = "statefulset,job,garbagecollector,serviceaccount,endpoint,disruption,pvc-protection"
+CONTROLLERS = "statefulset,deployment,replicaset,job,garbagecollector,serviceaccount,endpoint,disruption,pvc-protection"
 
 
 def request(url, method="GET", body=None, headers=None, context=None):
@@ -51,21 +51,21 @@ class Cluster:
             "clusters": [{"name": "test", "cluster": {"server": SERVER, "insecure-skip-tls-verify": True}}],
             "users": [{"name": "test", "user": {"token": TOKEN}}],
             "contexts": [{"name": "test", "context": {"cluster": "test", "user": "test", "namespace": NAMESPACE}}]}))
-        self._daemon("etcd", f"--data-dir={work}/etcd.data")
-        self._daemon("kube-apiserver", "--etcd-servers=http://127.0.0.1:2379", f"--cert-dir={work}/certs",
+        self.daemon("etcd", f"--data-dir={work}/etcd.data")
+        self.daemon("kube-apiserver", "--etcd-servers=http://127.0.0.1:2379", f"--cert-dir={work}/certs",
                      f"--advertise-address={GATEWAY}", f"--token-auth-file={work}/tokens",
                      f"--service-account-key-file={work}/accounts.key", "--service-account-issuer=test",
                      f"--service-account-signing-key-file={work}/accounts.key",
                      "--service-cluster-ip-range=10.78.0.0/24")
         until("the API server is ready", lambda: self._call("/readyz")[0] == 200)
-        self._daemon("kube-controller-manager", f"--kubeconfig={work}/kubeconfig", "--leader-elect=false",
+        self.daemon("kube-controller-manager", f"--kubeconfig={work}/kubeconfig", "--leader-elect=false",
                      "--secure-port=0", f"--controllers={CONTROLLERS}")
         run("kubectl", "create", "namespace", NAMESPACE)
         run("kubectl", "label", "namespace", NAMESPACE, "pod-security.kubernetes.io/enforce=restricted")
         until("the controllers run", lambda: self.api("serviceaccounts/default"))
         start_thread(self._guarded, self._watch)
 
-    def _daemon(self, *command):
+    def daemon(self, *command):
         with open(self.host.work / f"{command[0]}.log", "w") as log:
             subprocess.Popen(command, stdout=log, stderr=log)
 
@@ -109,19 +109,28 @@ class Pod(Sandbox):
         self.is_ready, self.restarts, self.exit_code = False, 0, None
         security = self.spec["securityContext"]
         self.user, self.group = f"{security['runAsUser']}:{security['runAsGroup']}", security["fsGroup"]
-        assert self.container["image"] == self.host.tag and "command" not in self.container
-        assert self.container["securityContext"]["readOnlyRootFilesystem"]
         cluster.api(f"{self.path}/binding", "POST", {"metadata": {"name": self.name}, "target": {"name": "host"}})
-        volumes = {volume["name"]: self._volume(volume) for volume in self.spec["volumes"]}
-        for mount in self.container["volumeMounts"]:
-            self.mount(mount["mountPath"], volumes[mount["name"]], mount.get("readOnly", False))
-        for source in self.container["envFrom"]:
-            self.environment.update(cluster.api("configmaps/" + source["configMapRef"]["name"])["data"])
-        for variable in self.container.get("env", []):
+        self.volumes = {volume["name"]: self._volume(volume) for volume in self.spec["volumes"]}
+        self.defaults = self.mounts, self.environment
+
+    def _start(self, container):
+        assert container["image"] == self.host.tag and "command" not in container
+        assert container["securityContext"]["readOnlyRootFilesystem"]
+        self.mounts, self.environment = map(dict, self.defaults)
+        for mount in container["volumeMounts"]:
+            self.mount(mount["mountPath"], self.volumes[mount["name"]], mount.get("readOnly", False))
+        for source in container["envFrom"]:
+            if "secretRef" in source:
+                secret = self.cluster.api("secrets/" + source["secretRef"]["name"])["data"]
+                self.environment.update({name: base64.b64decode(value).decode() for name, value in secret.items()})
+            else:
+                self.environment.update(self.cluster.api("configmaps/" + source["configMapRef"]["name"])["data"])
+        for variable in container.get("env", []):
             if "valueFrom" in variable:
                 assert variable["valueFrom"]["fieldRef"]["fieldPath"] == "metadata.name"
             value = self.name if "valueFrom" in variable else variable.get("value", "")
             self.environment[variable["name"]] = re.sub(r"\$\((\w+)\)", lambda name: self.environment[name[1]], value)
+        self.start(container["args"])
 
     def _volume(self, volume):
         """Creates a volume with the owner and the modes that the kubelet gives it under fsGroup."""
@@ -131,11 +140,11 @@ class Pod(Sandbox):
         if "persistentVolumeClaim" in volume:
             path = "persistentvolumeclaims/" + volume["persistentVolumeClaim"]["claimName"]
             claim = self.cluster.api(f"{path}/status", "PATCH", {"status": {"phase": "Bound"}})
-            self.data = self.host.work / claim["metadata"]["uid"]
-            (self.data / "lost+found").mkdir(parents=True, exist_ok=True)
-            os.chown(self.data, 0, self.group)
-            self.data.chmod(0o2775)
-            return self.data
+            directory = self.host.work / claim["metadata"]["uid"]
+            (directory / "lost+found").mkdir(parents=True, exist_ok=True)
+            os.chown(directory, 0, self.group)
+            directory.chmod(0o2775)
+            return directory
         directory = self.directory / volume["name"]
         (directory / "..data").mkdir(parents=True)
         for name, value in self.cluster.api("secrets/" + volume["secret"]["secretName"])["data"].items():
@@ -158,16 +167,21 @@ class Pod(Sandbox):
             "phase": phase, "podIP": self.address, "podIPs": [{"ip": self.address}], "conditions": ready}})
 
     def supervise(self):
-        """Runs the container until the pod is deleted or has finished."""
-        self.start(self.container["args"])
-        self._report("Running")
+        """Runs the init containers, and then the container until the pod is deleted or has finished."""
+        containers = [*self.spec.get("initContainers", []), self.container]
+        self._start(containers[0])
+        self._report("Pending" if containers[1:] else "Running")
         while "deletionTimestamp" not in (self.cluster.api(self.path) or {"metadata": {"deletionTimestamp": 0}})["metadata"]:
             if self.process.poll() is not None and self.spec["restartPolicy"] == "Never":
                 self.exit_code = self.process.returncode
                 return self._report("Succeeded" if self.exit_code == 0 else "Failed")
             if self.process.poll() is not None:
-                self.restarts += 1
-                self.start(self.container["args"])
+                if containers[1:] and self.process.returncode == 0:
+                    del containers[0]
+                    self._report("Pending" if containers[1:] else "Running")
+                else:
+                    self.restarts += 1
+                self._start(containers[0])
             if "readinessProbe" in self.container and self.is_ready != (self.probe("readinessProbe")[0] == 200):
                 self.is_ready = not self.is_ready
                 self._report("Running")

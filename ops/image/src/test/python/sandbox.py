@@ -20,13 +20,14 @@ TIMEOUT_S = 180
 _numbers = itertools.count(2)
 
 
-def run(*command, check=True, **options):
-    """Runs a command and returns its output, including standard error."""
-    result = subprocess.run([str(word) for word in command], text=True, stdout=subprocess.PIPE,
-                            stderr=subprocess.STDOUT, timeout=2 * TIMEOUT_S, **options)
+def run(*command, check=True, stdout=None, **options):
+    """Runs a command. Returns its standard error, and its output unless that goes to a file."""
+    result = subprocess.run([str(word) for word in command], text=True, stdout=stdout or subprocess.PIPE,
+                            stderr=subprocess.PIPE if stdout else subprocess.STDOUT, timeout=2 * TIMEOUT_S, **options)
+    text = result.stderr if stdout else result.stdout
     if check and result.returncode != 0:
-        raise AssertionError(f"{command} exited with {result.returncode}:\n{result.stdout}")
-    return result.stdout
+        raise AssertionError(f"{command} exited with {result.returncode}:\n{text}")
+    return text
 
 
 def until(description, condition):
@@ -112,7 +113,7 @@ class Sandbox:
         run("mount", "-t", "tmpfs", "-o", options, name, directory)
         return directory
 
-    def start(self, arguments=None):
+    def start(self, arguments=None, stdin=subprocess.DEVNULL, stdout=None):
         """Starts the image's entry point as process 1 of a new PID namespace."""
         root = self.host.root
         script = [f"mount --bind {root} {root}", f"mkdir -p {root}/proc {root}/dev {root}/sys",
@@ -128,7 +129,7 @@ class Sandbox:
         with self.log_file.open("a") as log:
             self.process = subprocess.Popen(
                 ["nsenter", f"--net={self.network}", "unshare", "-mipf", "sh", "-ec", "\n".join(script)],
-                stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+                stdin=stdin, stdout=stdout or log, stderr=log)
 
     def _confined(self, command):
         user, group = self.user.split(":")
@@ -144,9 +145,9 @@ class Sandbox:
     def signal(self, number):
         os.kill(self.pid(), number)
 
-    def exec(self, *command, check=True):
+    def exec(self, *command, **options):
         """Runs a command in the container, as kubectl exec does."""
-        return run("nsenter", "-t", self.pid(), "-m", "-n", "-i", "-p", *self._confined(command), check=check)
+        return run("nsenter", "-t", self.pid(), "-m", "-n", "-i", "-p", *self._confined(command), **options)
 
     def log(self):
         return self.log_file.read_text()

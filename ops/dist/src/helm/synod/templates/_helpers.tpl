@@ -13,7 +13,7 @@ app.kubernetes.io/name: synod
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 
-{{/* Selects the nodes' pods, but not the pod of the bootstrap Job. */}}
+{{/* Selects the nodes' pods, but not those of the bootstrap Job and the archiver. */}}
 {{- define "synod.nodeLabels" -}}
 {{ include "synod.labels" . }}
 app.kubernetes.io/component: node
@@ -33,7 +33,7 @@ SYNOD_{{ $name | upper | replace "." "_" }}: {{ kindIs "float64" $value | ternar
 {{- end }}
 {{- end }}
 
-{{/* The fields that the pods of the nodes and of the Job share. */}}
+{{/* The fields that all pods share. */}}
 {{- define "synod.pod" -}}
 automountServiceAccountToken: false
 # The variables of a Service named synod would look like settings.
@@ -44,13 +44,10 @@ securityContext: {{- toYaml .Values.podSecurityContext | nindent 2 }}
 {{- end }}
 {{- end }}
 
-{{/* The fields that the containers of the nodes and of the Job share. */}}
+{{/* The fields that all containers share. */}}
 {{- define "synod.container" -}}
 image: "{{ .Values.image.repository }}:{{ kindIs "float64" .Values.image.tag | ternary (int64 .Values.image.tag) .Values.image.tag | default .Chart.AppVersion }}"
 imagePullPolicy: {{ .Values.image.pullPolicy }}
-envFrom:
-  - configMapRef:
-      name: {{ include "synod.name" . }}
 terminationMessagePolicy: FallbackToLogsOnError
 securityContext:
   allowPrivilegeEscalation: false
@@ -59,13 +56,47 @@ securityContext:
     drop: [ALL]
 {{- end }}
 
+{{/* Takes the context and the name of a Secret with further variables, which may be empty. */}}
+{{- define "synod.envFrom" -}}
+- configMapRef:
+    name: {{ include "synod.name" (first .) }}
+{{- with last . }}
+# A node that has its data must start even if this Secret is gone.
+- secretRef:
+    name: {{ . | quote }}
+    optional: true
+{{- end }}
+{{- end }}
+
+{{/* The variables of a node and of its restore. */}}
+{{- define "synod.nodeEnv" -}}
+- name: POD_NAME
+  valueFrom:
+    fieldRef:
+      fieldPath: metadata.name
+- name: SYNOD_ADDRESS
+  value: $(POD_NAME){{ include "synod.addressSuffix" . }}
+- name: SYNOD_TLS_CERTIFICATE_FILE
+  value: /etc/synod/$(POD_NAME).crt
+- name: SYNOD_TLS_KEY_FILE
+  value: /etc/synod/$(POD_NAME).key
+- name: SYNOD_TLS_CA_FILE
+  value: /etc/synod/ca.crt
+- name: SYNOD_JAVA_OPTS
+  value: {{ .Values.javaOptions | quote }}
+{{- with .Values.env }}
+{{ toYaml . }}
+{{- end }}
+{{- end }}
+
+{{/* Takes the context and the suffix of the name of the Secret with the certificates. */}}
 {{- define "synod.volumes" -}}
-# Native libraries are unpacked here.
+# Native libraries are unpacked here, and a backup or an archiver keeps a snapshot here.
 - name: tmp
   emptyDir: {}
 - name: secrets
   secret:
-    secretName: {{ .Values.secret | default (include "synod.name" .) | quote }}
+    secretName: {{ print ((first .).Values.secret | default (include "synod.name" (first .))) (last .) | quote }}
     # The files belong to root and fsGroup. The node refuses them if others can read them.
     defaultMode: 0440
 {{- end }}

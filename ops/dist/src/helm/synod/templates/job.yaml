@@ -31,6 +31,7 @@ spec:
         - name: bootstrap
           {{- include "synod.container" . | nindent 10 }}
           args: [bootstrap]
+          envFrom: {{- include "synod.envFrom" (list . "") | nindent 12 }}
           resources:
             requests:
               cpu: 100m
@@ -38,5 +39,5 @@ spec:
             limits:
               memory: 256Mi
           volumeMounts: {{- include "synod.volumeMounts" . | nindent 12 }}
-      volumes: {{- include "synod.volumes" . | nindent 8 }}
+      volumes: {{- include "synod.volumes" (list . "") | nindent 8 }}
 {{- end }}

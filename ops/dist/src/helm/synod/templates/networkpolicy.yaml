@@ -1,6 +1,6 @@
 {{- if .Values.networkPolicy.enabled }}
 {{- $pods := dict "podSelector" (dict "matchLabels" (include "synod.labels" . | fromYaml)) -}}
-# Admits only the release's own pods, and the clients and admins that the values name.
+# Admits only the release's own pods, including the archiver, and the clients and admins that the values name.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

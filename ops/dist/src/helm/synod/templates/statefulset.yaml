@@ -36,28 +36,32 @@ spec:
             - weight: 100
               podAffinityTerm: {{- toYaml $apart | nindent 16 }}
           {{- end }}
+      {{- if .Values.restore.from }}
+      # This keeps its result only if the bootstrap finds all pods without data. A pod that loses
+      # its volume later is therefore never restored, which would make it forget its votes.
+      initContainers:
+        - name: restore
+          {{- include "synod.container" . | nindent 10 }}
+          args: {{ concat (list "restore" "--supervised" "--from" .Values.restore.from) .Values.restore.args | toJson }}
+          envFrom: {{- include "synod.envFrom" (list . .Values.restore.secret) | nindent 12 }}
+          env: {{- include "synod.nodeEnv" . | nindent 12 }}
+          resources: {{- toYaml .Values.resources | nindent 12 }}
+          volumeMounts:
+            {{- include "synod.volumeMounts" . | nindent 12 }}
+            - name: data
+              mountPath: /var/lib/synod
+            {{- if .Values.restore.claim }}
+            - name: archive
+              mountPath: /archive
+              readOnly: true
+            {{- end }}
+      {{- end }}
       containers:
         - name: node
           {{- include "synod.container" . | nindent 10 }}
           args: {{ concat (list "node" "--supervised" "--stay-if-removed") .Values.args | toJson }}
-          env:
-            - name: POD_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
-            - name: SYNOD_ADDRESS
-              value: $(POD_NAME){{ include "synod.addressSuffix" . }}
-            - name: SYNOD_TLS_CERTIFICATE_FILE
-              value: /etc/synod/$(POD_NAME).crt
-            - name: SYNOD_TLS_KEY_FILE
-              value: /etc/synod/$(POD_NAME).key
-            - name: SYNOD_TLS_CA_FILE
-              value: /etc/synod/ca.crt
-            - name: SYNOD_JAVA_OPTS
-              value: {{ .Values.javaOptions | quote }}
-            {{- with .Values.env }}
-            {{- toYaml . | nindent 12 }}
-            {{- end }}
+          envFrom: {{- include "synod.envFrom" (list . "") | nindent 12 }}
+          env: {{- include "synod.nodeEnv" . | nindent 12 }}
           ports:
             - {name: synod, containerPort: 9000}
             - {name: replication, containerPort: 9000, protocol: UDP}
@@ -86,7 +90,13 @@ spec:
             - name: shm
               mountPath: /dev/shm
       volumes:
-        {{- include "synod.volumes" . | nindent 8 }}
+        {{- include "synod.volumes" (list . "") | nindent 8 }}
+        {{- if and .Values.restore.from .Values.restore.claim }}
+        - name: archive
+          persistentVolumeClaim:
+            claimName: {{ .Values.restore.claim | quote }}
+            readOnly: true
+        {{- end }}
         - name: shm
           emptyDir:
             medium: Memory
