@@ -69,7 +69,13 @@ public final class Archive implements AutoCloseable {
    * @param location a directory, {@code s3://BUCKET/PREFIX}, a stream's file, or {@link #STREAM}.
    */
   public static Archive open(final String location, final StoreOptions options) {
-    final ObjectStore store = storeToRead(location, options);
+    return open(location, options, Path.of(System.getProperty("java.io.tmpdir")));
+  }
+
+  /** Opens an existing archive, and unpacks a stream in the directory {@code scratch}. */
+  public static Archive open(
+      final String location, final StoreOptions options, final Path scratch) {
+    final ObjectStore store = storeToRead(location, options, scratch);
     try {
       return open(store);
     } catch (final RuntimeException e) {
@@ -78,15 +84,16 @@ public final class Archive implements AutoCloseable {
     }
   }
 
-  private static ObjectStore storeToRead(final String location, final StoreOptions options) {
+  private static ObjectStore storeToRead(
+      final String location, final StoreOptions options, final Path scratch) {
     final String source = location.equals(STREAM) ? "standard input" : location;
     try {
       if (location.equals(STREAM)) {
-        return StreamStore.unpack(System.in, source);
+        return StreamStore.unpack(System.in, source, scratch);
       }
       final Path path = Path.of(location);
       return Files.exists(path) && !Files.isDirectory(path)
-          ? StreamStore.unpack(Files.newInputStream(path), source)
+          ? StreamStore.unpack(Files.newInputStream(path), source, scratch)
           : ObjectStore.at(location, options);
     } catch (final IOException e) {
       throw new ArchiveException(

@@ -13,11 +13,13 @@ public final class Backup implements AutoCloseable {
    * Checks that a destination is empty, but does not create it yet.
    *
    * @param location a directory, {@code s3://BUCKET/PREFIX} or {@link Archive#STREAM}.
+   * @param scratch the directory in which a stream is assembled.
    */
-  public Backup(final String location, final StoreOptions options) throws IOException {
+  public Backup(final String location, final StoreOptions options, final Path scratch)
+      throws IOException {
     store =
         location.equals(Archive.STREAM)
-            ? StreamStore.empty("the backup")
+            ? StreamStore.empty("the backup", scratch)
             : ObjectStore.at(location, options);
     try {
       if (!store.page("", "").isEmpty()) {

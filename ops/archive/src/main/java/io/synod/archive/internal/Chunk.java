@@ -155,7 +155,7 @@ final class Chunk {
   }
 
   Encoded encode(final long clusterId) {
-    final byte[] room = new byte[HEADER_LENGTH + (int) Zstd.compressBound(length())];
+    final byte[] room = new byte[HEADER_LENGTH + compressBound(length())];
     ByteBuffer.wrap(room)
         .order(ByteOrder.LITTLE_ENDIAN)
         .asLongBuffer()
@@ -189,7 +189,7 @@ final class Chunk {
     if (entry.length() > MAX_LENGTH) {
       throw ArchiveException.damaged(object, "no chunk is that long");
     }
-    final int limit = HEADER_LENGTH + (int) Zstd.compressBound(entry.length()) + 1;
+    final int limit = HEADER_LENGTH + compressBound(entry.length()) + 1;
     final byte[] bytes = store.get(entry.name(), input -> input.readNBytes(limit));
     if (bytes.length < HEADER_LENGTH || !Checksum.of(bytes).equals(entry.checksum())) {
       throw ArchiveException.damaged(object, Checksum.MISMATCH);
@@ -227,5 +227,17 @@ final class Chunk {
       index(length);
     }
     return length() == total;
+  }
+
+  /** This is the first native call of a writer and of a reader. */
+  private static int compressBound(final long length) {
+    try {
+      return (int) Zstd.compressBound(length);
+    } catch (final LinkageError e) {
+      throw new ArchiveException(
+          ArchiveException.Kind.FATAL,
+          "the zstd library cannot be loaded. It needs a directory that is writable and not mounted noexec: name one with SYNOD_JAVA_OPTS=-DZstdTempFolder=DIR",
+          e);
+    }
   }
 }

@@ -28,12 +28,13 @@ final class StreamStore extends DirectoryStore {
     this.source = source;
   }
 
-  static StreamStore empty(final String source) throws IOException {
-    return new StreamStore(Files.createTempDirectory("synod-archive-"), source);
+  static StreamStore empty(final String source, final Path scratch) throws IOException {
+    return new StreamStore(Files.createTempDirectory(scratch, "synod-archive-"), source);
   }
 
-  static StreamStore unpack(final InputStream input, final String source) throws IOException {
-    final StreamStore store = empty(source);
+  static StreamStore unpack(final InputStream input, final String source, final Path scratch)
+      throws IOException {
+    final StreamStore store = empty(source, scratch);
     try (ZipInputStream zip = new ZipInputStream(input)) {
       for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
         if (!entry.getName().matches("([-\\w]+/){0,3}[-\\w]+")) {

@@ -386,7 +386,8 @@ class StoredArchiveTest {
   @Test
   void shouldNeverAcceptAStreamThatLacksAnObjectOrAPartOfOne() throws IOException {
     final ByteArrayOutputStream stream = new ByteArrayOutputStream();
-    try (StreamStore store = StreamStore.empty("test")) {
+    try (StreamStore store =
+        StreamStore.empty("test", Path.of(System.getProperty("java.io.tmpdir")))) {
       snapshot(Histories.create(store), temp, 5);
       store.pack(stream);
     }

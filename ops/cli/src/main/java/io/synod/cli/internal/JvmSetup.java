@@ -36,8 +36,8 @@ public final class JvmSetup {
   }
 
   /**
-   * Unpacks native libraries into the data directory if no temporary directory allows execution.
-   * Call this before the first native call.
+   * Unpacks native libraries into a data or work directory if no temporary directory allows
+   * execution. Call this before the first native call.
    *
    * @param dataDirectory need not exist yet.
    */

@@ -68,7 +68,7 @@ public final class BackupCommand implements Callable<Integer> {
     return Termination.guard(
         () -> {
           final Path file = Files.createTempFile(workDirectory, "synod-snapshot-", "");
-          try (Backup backup = new Backup(location, store.options());
+          try (Backup backup = new Backup(location, store.options(), workDirectory);
               LogSubscriber log = subscribers.get()) {
             final LogSubscriber.Cluster source = log.cluster();
             if (source.appliedThrough() == 0) {

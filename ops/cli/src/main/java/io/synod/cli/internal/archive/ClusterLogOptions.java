@@ -3,6 +3,7 @@ package io.synod.cli.internal.archive;
 import io.synod.cli.internal.Arguments;
 import io.synod.cli.internal.ClusterOptions;
 import io.synod.cli.internal.IdentityOption;
+import io.synod.cli.internal.JvmSetup;
 import io.synod.cli.internal.UserException;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.client.internal.protocol.Greeting;
@@ -59,6 +60,7 @@ final class ClusterLogOptions {
         spec,
         Files.isDirectory(workDirectory) && Files.isWritable(workDirectory),
         "--work-dir=" + workDirectory + " is not a writable directory");
+    JvmSetup.allowNativeLibrariesIn(workDirectory);
     return workDirectory;
   }
 }

@@ -33,7 +33,7 @@ public final class SourceOptions {
     }
     Archive archive = null;
     try {
-      archive = Archive.open(source, store.options());
+      archive = Archive.open(source, store.options(), scratch);
       return new ArchiveHistory(archive, scratch);
     } catch (final ArchiveException e) {
       CloseHelper.quietClose(archive);
