@@ -84,6 +84,14 @@ public final class SupervisedSettings {
     final NodeConfig founding;
     try {
       founding = founding(builder.set(MEMBERS, members), self);
+      if (founding.tls() != null && founding.tls().own().clusterId() != founding.clusterId()) {
+        throw new IllegalArgumentException(
+            "tls.certificate.file is for cluster "
+                + founding.tls().own().clusterId()
+                + ", but cluster.id="
+                + founding.clusterId()
+                + ", which suits only a restored cluster");
+      }
     } catch (final IllegalArgumentException e) {
       // Settings that suit a running cluster need not describe a new one.
       try (NodeLogger log = new NodeLogger()) {
@@ -101,15 +109,15 @@ public final class SupervisedSettings {
   }
 
   /**
-   * Returns the settings with which this node would take part in a bootstrap, or null if it has
-   * data, is not in members, or finds a running member.
+   * Returns the settings with which this node would be restored, or null if it has data, is not in
+   * members, or finds a running member.
    */
   public NodeConfig founder() throws InterruptedException {
     if (self == null || !ClusterBootstrap.running(joining, new Discovery(joining)).isEmpty()) {
       return null;
     }
     try {
-      return founding(builder, self);
+      return builder.unset(JOIN).set(NODE_ID, self.member().id()).build();
     } catch (final IllegalArgumentException e) {
       throw new UserException(e.getMessage(), e);
     }

@@ -129,6 +129,7 @@ class SupervisedNodeTest {
     while (!CommandRun.of("bootstrap", settings(1), "--timeout=1s")
         .err()
         .contains("restored state")) {
+      assertTrue(nodes.values().stream().allMatch(Thread::isAlive));
       assertFalse(Files.exists(data(1)));
     }
     stop(3);
@@ -155,7 +156,8 @@ class SupervisedNodeTest {
             () -> {
               final CommandRun restore =
                   CommandRun.of("restore", "--supervised", "--from", source, settings(id));
-              if (restore.exitCode() == 0) {
+              if (!Thread.currentThread().isInterrupted()) {
+                assertEquals(0, restore.exitCode(), restore.toString());
                 CommandRun.of("node", settings(id), "--supervised", application());
               }
             });
