@@ -72,7 +72,8 @@ public final class Verifier {
   }
 
   private void report(final ArchiveException failure) {
-    if (failure.kind() == Kind.UNAVAILABLE) {
+    // These say nothing about the object.
+    if (failure.kind() == Kind.UNAVAILABLE || failure.getCause() instanceof LinkageError) {
       throw failure;
     }
     problems++;

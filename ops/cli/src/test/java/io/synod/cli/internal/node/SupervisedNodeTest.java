@@ -109,6 +109,7 @@ class SupervisedNodeTest {
 
   @Test
   @Tag("slow")
+  @Timeout(600)
   void shouldRestoreOnlyIfAllMembersAreWithoutDataAndHaveTheSameResult() throws Exception {
     start(1, 2, 3);
     assertRun(0, "created cluster 7", "bootstrap", operator);
