@@ -325,7 +325,10 @@ class StoredArchiveTest {
   @Test
   void shouldReadTheFirstFormat() throws IOException {
     try (InputStream input = getClass().getResourceAsStream("format-1.zip");
-        Archive frozen = Archive.open(StreamStore.unpack(input, "the fixture"))) {
+        Archive frozen =
+            Archive.open(
+                StreamStore.unpack(
+                    input, "the fixture", Path.of(System.getProperty("java.io.tmpdir"))))) {
       assertEquals(Histories.CLUSTER, frozen.clusterId());
       assertEquals(
           List.of(5L, 25L), frozen.snapshots().stream().map(SnapshotEntry::instance).toList());

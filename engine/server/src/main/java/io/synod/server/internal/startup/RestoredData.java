@@ -55,7 +55,10 @@ public final class RestoredData {
    * @throws UncheckedIOException if the directory cannot be written.
    */
   public static SnapshotMetadata create(
-      final NodeConfig config, final Path snapshot, final Configuration former, final LongConsumer progress) {
+      final NodeConfig config,
+      final Path snapshot,
+      final Configuration former,
+      final LongConsumer progress) {
     return create(config, snapshot, former, progress, restored -> true);
   }
 
