@@ -21,11 +21,11 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Either end of a connection to the log service, for one thread that may block. Every frame has a
- * {@link Type}, two numbers and a body. The node speaks first, with a status or a refusal.
+ * {@link FrameType}, two numbers and a body. The node speaks first, with a status or a refusal.
  */
 final class LogConnection implements AutoCloseable {
   /** The code of a type is its ordinal. */
-  enum Type {
+  enum FrameType {
     /** The body says why the node ends the connection. */
     REFUSAL,
     /** The body is a {@link NodeStatus}. */
@@ -52,7 +52,7 @@ final class LogConnection implements AutoCloseable {
 
   static final DirectBuffer EMPTY = new UnsafeBuffer(new byte[0]);
 
-  private static final Type[] TYPES = Type.values();
+  private static final FrameType[] TYPES = FrameType.values();
   private static final int READ_LENGTH = 64 * 1024;
   private static final long POLL_INTERVAL_MS = 2;
 
@@ -99,7 +99,7 @@ final class LogConnection implements AutoCloseable {
 
   /** Passes a whole frame to the operating system. */
   void send(
-      final Type type,
+      final FrameType type,
       final long first,
       final long second,
       final DirectBuffer bytes,
@@ -126,7 +126,7 @@ final class LogConnection implements AutoCloseable {
    * @return null after the timeout.
    * @throws ProtocolException if the frame is invalid or is a refusal.
    */
-  Type poll(final long timeoutNs) throws IOException {
+  FrameType poll(final long timeoutNs) throws IOException {
     final long startNs = System.nanoTime();
     frameLength = -1;
     while (true) {
@@ -144,8 +144,8 @@ final class LogConnection implements AutoCloseable {
   }
 
   /** Waits for a frame of one type. */
-  void expect(final Type type, final long timeoutNs) throws IOException {
-    final Type received = poll(timeoutNs);
+  void expect(final FrameType type, final long timeoutNs) throws IOException {
+    final FrameType received = poll(timeoutNs);
     if (received == null) {
       throw new SocketTimeoutException("it does not answer");
     }
@@ -184,11 +184,11 @@ final class LogConnection implements AutoCloseable {
     return true;
   }
 
-  private Type decode() throws ProtocolException {
+  private FrameType decode() throws ProtocolException {
     require(frameLength >= HEAD_LENGTH && frame.getByte(0) >= 0 && frame.getByte(0) < TYPES.length);
     body.wrap(frame.byteArray(), HEAD_LENGTH, frameLength - HEAD_LENGTH);
-    final Type type = TYPES[frame.getByte(0)];
-    if (type == Type.REFUSAL) {
+    final FrameType type = TYPES[frame.getByte(0)];
+    if (type == FrameType.REFUSAL) {
       throw new ProtocolException(body.getStringWithoutLengthUtf8(0, body.capacity()));
     }
     return type;

@@ -8,7 +8,7 @@ import io.synod.client.internal.tls.Identity;
 import io.synod.server.internal.control.ControlMessage.Description;
 import io.synod.server.internal.group.LogReaders;
 import io.synod.server.internal.group.ReplicaGroup;
-import io.synod.server.internal.log.LogConnection.Type;
+import io.synod.server.internal.log.LogConnection.FrameType;
 import io.synod.server.internal.runtime.ThreadWorker;
 import io.synod.server.internal.snapshot.SnapshotDirectory;
 import java.io.IOException;
@@ -134,13 +134,13 @@ public final class LogServer implements AutoCloseable {
                   readers.chosenThrough(),
                   description.get())
               .encode();
-      connection.send(Type.STATUS, 0, 0, status, status.capacity());
-      final Type type = connection.poll(LogConnection.TIMEOUT_NS);
+      connection.send(FrameType.STATUS, 0, 0, status, status.capacity());
+      final FrameType type = connection.poll(LogConnection.TIMEOUT_NS);
       final long instance = connection.first();
       checkAccess(connection);
       LogConnection.require(instance >= -1 && instance < Long.MAX_VALUE);
-      if (type != Type.REPORT) {
-        LogConnection.require((type == Type.READ || type == Type.FETCH) && instance >= 0);
+      if (type != FrameType.REPORT) {
+        LogConnection.require((type == FrameType.READ || type == FrameType.FETCH) && instance >= 0);
         transfer(connection, type, instance);
         return;
       }
@@ -152,13 +152,13 @@ public final class LogServer implements AutoCloseable {
   }
 
   /** During the transfer of a snapshot, the cursor only keeps the log that follows it. */
-  private void transfer(final LogConnection connection, final Type type, final long instance)
+  private void transfer(final LogConnection connection, final FrameType type, final long instance)
       throws IOException {
-    final long after = type == Type.READ ? instance : awaitSnapshot(connection, instance);
+    final long after = type == FrameType.READ ? instance : awaitSnapshot(connection, instance);
     try (LogReaders.Cursor cursor = readers.open(after, BUFFER_LENGTH)) {
       if (cursor == null) {
         throw new ProtocolException("it has too many readers of its log; try again later");
-      } else if (type == Type.READ) {
+      } else if (type == FrameType.READ) {
         sendValues(connection, cursor);
       } else {
         sendSnapshot(connection, after);
@@ -179,7 +179,7 @@ public final class LogServer implements AutoCloseable {
       }
       checkAccess(connection);
       if (cursor.length() > 0 || requestNs - sentNs >= HEARTBEAT_NS) {
-        connection.send(Type.VALUES, after, 0, cursor.buffer(), cursor.length());
+        connection.send(FrameType.VALUES, after, 0, cursor.buffer(), cursor.length());
         sentNs = requestNs;
       }
       if (!cursor.isFull()) {
@@ -203,7 +203,7 @@ public final class LogServer implements AutoCloseable {
     final CompletableFuture<Long> taken = group.takeSnapshot();
     while (!taken.isDone()) {
       checkAccess(connection);
-      connection.send(Type.PART, 0, 0, EMPTY, 0);
+      connection.send(FrameType.PART, 0, 0, EMPTY, 0);
       LockSupport.parkNanos(LINGER_NS);
     }
     try {
@@ -222,7 +222,7 @@ public final class LogServer implements AutoCloseable {
       int length;
       while ((length = in.read(part.byteArray())) > 0) {
         checkAccess(connection);
-        connection.send(Type.PART, instance, total, part, length);
+        connection.send(FrameType.PART, instance, total, part, length);
       }
     } catch (final FileSystemException e) {
       throw new ProtocolException("it cannot read its snapshot: " + e);

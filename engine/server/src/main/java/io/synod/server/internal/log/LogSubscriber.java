@@ -7,7 +7,7 @@ import io.synod.client.internal.protocol.Greeting;
 import io.synod.client.internal.tls.TlsContext;
 import io.synod.paxos.internal.Configuration;
 import io.synod.server.internal.control.ControlMessage.Description;
-import io.synod.server.internal.log.LogConnection.Type;
+import io.synod.server.internal.log.LogConnection.FrameType;
 import io.synod.server.internal.log.MemberWatch.Node;
 import io.synod.server.internal.snapshot.SnapshotException;
 import io.synod.server.internal.snapshot.SnapshotReader;
@@ -218,7 +218,7 @@ public final class LogSubscriber implements AutoCloseable {
     disconnect();
     current = best.node;
     connection = current.connect();
-    connection.send(Type.READ, position, 0, EMPTY, 0);
+    connection.send(FrameType.READ, position, 0, EMPTY, 0);
     say("reads the log from " + current);
   }
 
@@ -246,11 +246,11 @@ public final class LogSubscriber implements AutoCloseable {
   }
 
   private int receive(final ValueHandler handler, final long timeoutNs) throws IOException {
-    final Type type = connection.poll(timeoutNs);
+    final FrameType type = connection.poll(timeoutNs);
     if (type == null) {
       return 0;
     }
-    LogConnection.require(type == Type.VALUES && connection.first() == position);
+    LogConnection.require(type == FrameType.VALUES && connection.first() == position);
     try {
       return deliver(connection.body(), handler);
     } catch (final RuntimeException e) {
@@ -294,10 +294,10 @@ public final class LogSubscriber implements AutoCloseable {
       throws IOException {
     try (LogConnection from = source.node.connect();
         OutputStream out = Files.newOutputStream(file)) {
-      from.send(Type.FETCH, minInstance, 0, EMPTY, 0);
+      from.send(FrameType.FETCH, minInstance, 0, EMPTY, 0);
       long received = 0;
       while (received == 0 || received < from.second()) {
-        from.expect(Type.PART, Long.MAX_VALUE);
+        from.expect(FrameType.PART, Long.MAX_VALUE);
         final DirectBuffer part = from.body();
         try {
           out.write(part.byteArray(), part.wrapAdjustment(), part.capacity());

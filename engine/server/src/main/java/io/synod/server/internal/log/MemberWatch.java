@@ -10,7 +10,7 @@ import io.synod.client.internal.tls.TlsContext;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
 import io.synod.server.internal.control.ControlMessage.Description;
-import io.synod.server.internal.log.LogConnection.Type;
+import io.synod.server.internal.log.LogConnection.FrameType;
 import io.synod.server.internal.runtime.ThreadWorker;
 import java.io.IOException;
 import java.net.ProtocolException;
@@ -73,7 +73,7 @@ final class MemberWatch implements AutoCloseable {
               SocketStream.connect(routes.get(route), Service.LOG, id, clusterId, tls),
               MAX_FRAME_LENGTH);
       try {
-        connection.expect(Type.STATUS, ANSWER_TIMEOUT_NS);
+        connection.expect(FrameType.STATUS, ANSWER_TIMEOUT_NS);
         return connection;
       } catch (final IOException e) {
         connection.close();
@@ -121,8 +121,8 @@ final class MemberWatch implements AutoCloseable {
         LockSupport.parkNanos(isDropped ? 0 : LogConnection.HEARTBEAT_NS);
         isLast = isDropped;
         final Report current = report;
-        connection.send(Type.REPORT, current.archivedThrough, current.gaps, EMPTY, 0);
-        connection.expect(Type.STATUS, ANSWER_TIMEOUT_NS);
+        connection.send(FrameType.REPORT, current.archivedThrough, current.gaps, EMPTY, 0);
+        connection.expect(FrameType.STATUS, ANSWER_TIMEOUT_NS);
       }
     }
   }

@@ -25,7 +25,7 @@ import io.synod.server.internal.control.ControlMessage.Describe;
 import io.synod.server.internal.group.LogReaders;
 import io.synod.server.internal.host.InProcessCluster.Mode;
 import io.synod.server.internal.host.TestPorts;
-import io.synod.server.internal.log.LogConnection.Type;
+import io.synod.server.internal.log.LogConnection.FrameType;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.snapshot.SnapshotReader;
 import java.io.IOException;
@@ -243,7 +243,7 @@ class LogSubscriberTest {
     cluster.await("the end of its threads", () -> serverThreads() == 0);
 
     for (int i = 0; i < LogReaders.MAX_READERS; i++) {
-      openReader().expect(Type.VALUES, Long.MAX_VALUE);
+      openReader().expect(FrameType.VALUES, Long.MAX_VALUE);
     }
     assertRefused("too many readers", () -> openReader().poll(Long.MAX_VALUE));
     assertRefused(
@@ -374,13 +374,13 @@ class LogSubscriberTest {
   private LogConnection open() throws IOException {
     final LogConnection connection = new LogConnection(dial(Service.LOG, null), 1 << 20);
     resources.add(connection);
-    connection.expect(Type.STATUS, Long.MAX_VALUE);
+    connection.expect(FrameType.STATUS, Long.MAX_VALUE);
     return connection;
   }
 
   private LogConnection openReader() throws IOException {
     final LogConnection connection = open();
-    connection.send(Type.READ, 0, 0, LogConnection.EMPTY, 0);
+    connection.send(FrameType.READ, 0, 0, LogConnection.EMPTY, 0);
     return connection;
   }
 
