@@ -147,7 +147,7 @@ class SupervisedNodeTest {
     restoreAndStart(2, "a source that is gone");
     assertRun(0, "nothing was changed", "bootstrap", settings(3));
     assertFalse(Files.exists(data(3)));
-    assertRun(0, "node 4", "members", "replace", "3", "--config", settings(1));
+    assertRun(0, "node 4", "members", "replace", "3", "--config", settings(1), operator);
   }
 
   /** Does what a pod with an init container does. */
