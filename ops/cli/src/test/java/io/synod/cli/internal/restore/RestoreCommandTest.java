@@ -66,11 +66,11 @@ class RestoreCommandTest {
         public void onCommand(CommandContext context, DirectBuffer buffer, int offset, int length) {
           long n = buffer.getLong(offset);
           sum.putLong(0, sum.getLong(0) + n);
-          %s
+          CODE
         }
         public void saveSnapshot(SnapshotOutput output) { output.write(sum, 0, 16); }
         public void loadSnapshot(SnapshotInput input) { input.read(sum, 0, 16); }
-        public int maxVersion() { return %d; }
+        public int maxVersion() { return VERSION; }
       }
       """;
   private static final String ANSWER = "context.publish(sum, 0, 1); context.reply(sum, 0, 2);";
@@ -367,7 +367,9 @@ class RestoreCommandTest {
   private Path compile(final String name, final String code, final int version) throws IOException {
     final Path directory = Files.createDirectory(temp.resolve(name));
     final Path file =
-        Files.writeString(directory.resolve("Adder.java"), String.format(MACHINE, code, version));
+        Files.writeString(
+            directory.resolve("Adder.java"),
+            MACHINE.replace("CODE", code).replace("VERSION", Integer.toString(version)));
     final String classPath = System.getProperty("java.class.path");
     assertEquals(
         0,
