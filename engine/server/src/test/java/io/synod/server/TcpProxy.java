@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 
 /** A port mapping or a load balancer, which gives its targets new connections in turn. */
-final class TcpProxy implements AutoCloseable {
+public final class TcpProxy implements AutoCloseable {
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
   private final AtomicLong creditForCallers = new AtomicLong(Long.MAX_VALUE);
   private final ServerSocket server = new ServerSocket();
@@ -26,7 +26,7 @@ final class TcpProxy implements AutoCloseable {
   private int next;
 
   /** Listens at {@code host:port}. */
-  TcpProxy(final String address, final String... targets) throws IOException {
+  public TcpProxy(final String address, final String... targets) throws IOException {
     final Endpoint own = Endpoint.parse(address);
     this.targets = Stream.of(targets).map(Endpoint::parse).toList();
     server.setReuseAddress(true);

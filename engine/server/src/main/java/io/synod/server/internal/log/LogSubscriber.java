@@ -320,7 +320,7 @@ public final class LogSubscriber implements AutoCloseable {
   /** Waits for the first answers. After failures, it waits a little for a node that is starting. */
   private void awaitSurvey() throws IOException {
     final long startNs = System.nanoTime();
-    while (System.nanoTime() - startNs < (watch.isSurveyed() ? 2 * SECOND_NS : PATIENCE_NS)
+    while (System.nanoTime() - startNs < (watch.mayAnswerLate() ? PATIENCE_NS : 2 * SECOND_NS)
         && (!watch.isSurveyed() || (sources().isEmpty() && !watch.isRefused()))) {
       pause(PAUSE_NS);
     }

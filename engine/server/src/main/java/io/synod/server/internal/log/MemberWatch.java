@@ -14,6 +14,7 @@ import io.synod.server.internal.log.LogConnection.FrameType;
 import io.synod.server.internal.runtime.ThreadWorker;
 import java.io.IOException;
 import java.net.ProtocolException;
+import java.net.SocketTimeoutException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -156,6 +157,12 @@ final class MemberWatch implements AutoCloseable {
   /** Returns true after every member has been tried, or every seed if no member is known. */
   synchronized boolean isSurveyed() {
     return known().allMatch(node -> node.isTried);
+  }
+
+  /** Returns true if a node has not been tried yet, or was only too slow, as on a busy host. */
+  synchronized boolean mayAnswerLate() {
+    return known()
+        .anyMatch(node -> !node.isTried || node.failure instanceof SocketTimeoutException);
   }
 
   /** Returns true if every node refuses this subscriber, so that waiting would not help. */

@@ -19,6 +19,7 @@ import io.synod.client.internal.tls.TlsContext;
 import io.synod.server.EchoMachine;
 import io.synod.server.MembershipChange;
 import io.synod.server.NodeContext;
+import io.synod.server.TcpProxy;
 import io.synod.server.TestCluster;
 import io.synod.server.internal.control.ControlClient;
 import io.synod.server.internal.control.ControlMessage.Describe;
@@ -30,6 +31,7 @@ import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.snapshot.SnapshotReader;
 import java.io.IOException;
 import java.net.ProtocolException;
+import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
@@ -95,6 +97,21 @@ class LogSubscriberTest {
     readAll(subscriber);
     IntStream.range(0, moved.size())
         .forEach(i -> assertTrue(Arrays.equals(moved.get(i), values.get(i))));
+  }
+
+  @Test
+  void shouldTryAgainIfTheFirstAnswerIsLate() throws Exception {
+    start(1, false, context -> {});
+    final Endpoint address = new Endpoint("127.0.0.1", TestPorts.reserve());
+    final LogSubscriber subscriber;
+    try (ServerSocket silent = new ServerSocket(address.port())) {
+      subscriber = new LogSubscriber(List.of(address), Greeting.ANY_CLUSTER, null, messages::add);
+      resources.add(subscriber);
+      resources.add(silent.accept());
+    }
+    resources.add(new TcpProxy(address.toString(), seed().toString()));
+
+    assertEquals(cluster.clusterId(), subscriber.cluster().clusterId());
   }
 
   @Test
