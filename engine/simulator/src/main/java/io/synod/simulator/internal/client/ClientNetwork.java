@@ -51,6 +51,7 @@ public final class ClientNetwork {
   final SimulationPlan plan;
   final Scheduler scheduler;
   final SeededRandom random;
+  final Map<Long, Long> confirmedBySession = new HashMap<>();
   double loss;
   double tail;
   double refusal;

@@ -74,7 +74,7 @@ public final class SimulatedConnection {
     random = network.random;
     port = endpoint.substring(endpoint.indexOf(':'));
     window = MIN_WINDOW << (random.nextInt(4) == 0 ? random.nextInt(8) : 8);
-    replyCheck = new ReplyCheck(node);
+    replyCheck = new ReplyCheck(node, network.confirmedBySession);
     network.scheduler.schedule(delayNs(), () -> establish(firstTimeoutNs()));
   }
 
@@ -164,6 +164,8 @@ public final class SimulatedConnection {
       session = reader.connected() == null ? session : reader.connected().sessionId();
     } else if (reader.templateId() == ConnectDecoder.TEMPLATE_ID) {
       receiver.onConnectSent(reader.connectEpoch());
+    } else {
+      replyCheck.onRequest(reader);
     }
     if (network.observer != null) {
       trace(isDead || !network.passes(client, entry));

@@ -55,6 +55,13 @@ public final class ClientMessages {
     return connect.wrapAndApplyHeader(buffer, 0, header).epoch();
   }
 
+  /** Returns the last reply that the message confirms, or 0 if it is not a Commands message. */
+  public long confirmedThrough() {
+    return header.templateId() == CommandsDecoder.TEMPLATE_ID
+        ? commands.wrapAndApplyHeader(buffer, 0, header).confirmedThrough()
+        : 0;
+  }
+
   /** Returns the message as a Connected message, or null if it is of another type. */
   public ConnectedDecoder connected() {
     return header.templateId() == ConnectedDecoder.TEMPLATE_ID
