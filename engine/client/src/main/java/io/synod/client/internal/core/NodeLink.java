@@ -91,9 +91,15 @@ final class NodeLink {
     return channel == null && (failures == 0 || nowNs - retryNs >= 0);
   }
 
-  /** Returns true if no attempt has succeeded for a leader timeout, and one has failed. */
+  /**
+   * Returns true if no attempt has succeeded for a leader timeout, and one has failed or hangs. A
+   * handshake may take longer than a session lives, so a relay must not wait for its end.
+   */
   boolean isUnreachable(final long nowNs) {
-    return !isAuthenticated && failures > 0 && nowNs - downNs >= config.leaderTimeoutNs();
+    final boolean hangs = channel != null && ageNs(nowNs) >= 2 * config.leaderTimeoutNs();
+    return !isAuthenticated
+        && (failures > 0 || hangs)
+        && nowNs - downNs >= config.leaderTimeoutNs();
   }
 
   boolean hasFailed() {

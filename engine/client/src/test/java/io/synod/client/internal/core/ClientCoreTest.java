@@ -126,6 +126,14 @@ class ClientCoreTest {
   }
 
   @Test
+  void shouldUseARelayIfTheHandshakeWithTheLeaderHangs() {
+    start("b:1").accept(2).name(1, 0);
+    nodes.get("a:1").stream.other().isConnecting = false;
+    run(1500);
+    assertTrue(nodes.containsKey("b:1>1"), nodes.keySet()::toString);
+  }
+
+  @Test
   void shouldOpenANewConnectionIfTheLeaderIsSilent() {
     final Node leader = start("a:1").lead(1);
     leader.isSilent = true;
