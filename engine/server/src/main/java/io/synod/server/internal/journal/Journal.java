@@ -373,6 +373,7 @@ public final class Journal implements LogStore, AutoCloseable {
     if (nowNs - markedNs >= MARK_INTERVAL_NS) {
       markedNs = nowNs;
       syncer.mark();
+      appender.measureRate();
     }
     preallocator.doSlowWork(nowNs);
   }

@@ -23,11 +23,10 @@ import org.agrona.DirectBuffer;
 final class Pretoucher implements AutoCloseable {
   private static final int MIN_AHEAD = 1024 * 1024;
 
-  // Under sustained writes, a disk occasionally stalls its writers for about 100 ms.
   private static final int MAX_AHEAD = 16 * 1024 * 1024;
 
   private static final int PAGE_LENGTH = 4096;
-  private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(SegmentLengths.ZEROS);
+  private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(SegmentLengths.MAX_PIECE);
 
   // This is Linux's value. The POSIX library lacks it.
   private static final int MADV_POPULATE_WRITE = 23;
@@ -38,21 +37,19 @@ final class Pretoucher implements AutoCloseable {
   private final PosixAPI posix;
   private final long address;
   private final long length;
-  private final long usedBefore;
+  private final int piece;
   private final Worker worker;
   private volatile long ready;
   private volatile long wanted;
   private volatile boolean isClosed;
 
   /**
-   * Starts the thread, after pretouching the first pages unless this is the first segment. The
-   * distance that the thread works ahead grows with the bytes used so far, within bounds, so an
-   * idle node needs little memory.
+   * Starts the thread, after pretouching the first pages unless this is the first segment.
    *
    * @param file the mapped file, whose blocks are all allocated.
    * @param mapped a mapping of at least the whole file.
    * @param used the end of the data in the file. Nothing before this offset is touched.
-   * @param usedBefore the number of bytes that were used in earlier segments.
+   * @param isFirst whether this is the first segment of the incarnation.
    * @throws IOException if the file cannot be opened or written.
    */
   Pretoucher(
@@ -60,11 +57,11 @@ final class Pretoucher implements AutoCloseable {
       final DirectBuffer mapped,
       final long used,
       final SegmentLengths lengths,
-      final long usedBefore,
+      final boolean isFirst,
       final Worker.Factory workers)
       throws IOException {
     this.file = file;
-    this.usedBefore = usedBefore;
+    piece = lengths.piece();
     length = lengths.allocated();
     address = mapped.addressOffset();
     ready = BitUtil.align(used, PAGE_LENGTH);
@@ -76,7 +73,7 @@ final class Pretoucher implements AutoCloseable {
     try {
       // This skips the first segment, so that opening a journal does not wait for pages that it may
       // never use.
-      while (ready < Math.min(Math.min(MIN_AHEAD, usedBefore), length)) {
+      while (!isFirst && ready < Math.min(MIN_AHEAD, length)) {
         prepare();
       }
     } catch (final IOException ex) {
@@ -90,9 +87,10 @@ final class Pretoucher implements AutoCloseable {
    * Ensures that the pages up to an offset are ready. It blocks only if the appender has overtaken
    * the background thread.
    *
+   * @param ahead how many further bytes the thread should prepare. It is kept between 1 and 16 MiB.
    * @throws IOException if the file cannot be written.
    */
-  void ensure(final long through) throws IOException {
+  void ensure(final long through, final long ahead) throws IOException {
     if (through > length) {
       throw new IllegalStateException(
           "an append exceeds the allocated length of the segment: through="
@@ -103,7 +101,7 @@ final class Pretoucher implements AutoCloseable {
     while (through > ready && ready < length) {
       prepare();
     }
-    final long aheadLength = Math.max(MIN_AHEAD, Math.min(MAX_AHEAD, usedBefore + through));
+    final long aheadLength = Math.max(MIN_AHEAD, Math.min(MAX_AHEAD, ahead));
     if (through + aheadLength - MIN_AHEAD / 2 > ready && wanted <= ready) {
       wanted = Math.min(through + aheadLength, length);
       if (wanted > ready) {
@@ -142,7 +140,7 @@ final class Pretoucher implements AutoCloseable {
 
   private synchronized void prepare() throws IOException {
     final long from = ready;
-    final long to = Math.min((from / SegmentLengths.ZEROS + 1) * SegmentLengths.ZEROS, length);
+    final long to = Math.min((from / piece + 1) * piece, length);
     if (isClosed) {
       throw new IOException("the segment is closed: file=" + file);
     }

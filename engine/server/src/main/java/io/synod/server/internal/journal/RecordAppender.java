@@ -30,6 +30,8 @@ final class RecordAppender implements AutoCloseable {
   private SegmentAppender appender;
   private int offset;
   private long appendedBytes;
+  private long measuredBytes;
+  private long recentBytes;
   private boolean isFresh;
 
   RecordAppender(
@@ -42,7 +44,9 @@ final class RecordAppender implements AutoCloseable {
     this.state = state;
     incarnation = manifest.incarnation();
     salt = manifest.salt();
-    writeBehind = new WriteBehind(PageCache.of(settings.directory()), workers);
+    writeBehind =
+        new WriteBehind(
+            PageCache.of(settings.directory()), SegmentLengths.of(settings).piece(), workers);
   }
 
   SegmentMemory memory() {
@@ -68,7 +72,7 @@ final class RecordAppender implements AutoCloseable {
     appender = next;
     next.memory().salt(salt);
     writeBehind.begin(next.file(), next.memory().buffer().addressOffset());
-    offset = appender.claim(RecordView.HEADER_LENGTH + RecordView.SEGMENT_BODY_LENGTH);
+    offset = appender.claim(RecordView.HEADER_LENGTH + RecordView.SEGMENT_BODY_LENGTH, recentBytes);
     segmentHeader
         .wrap(appender.memory().buffer(), offset + RecordView.MESSAGE_HEADER_LENGTH)
         .clusterId(settings.clusterId())
@@ -99,13 +103,24 @@ final class RecordAppender implements AutoCloseable {
       final int bodyOffset,
       final int bodyLength)
       throws IOException {
-    offset = appender.claim(RecordView.HEADER_LENGTH + bodyLength);
+    offset = appender.claim(RecordView.HEADER_LENGTH + bodyLength, recentBytes);
     appender
         .memory()
         .buffer()
         .putBytes(offset + RecordView.HEADER_LENGTH, body, bodyOffset, bodyLength);
     encode(templateId, VoteEncoder.BLOCK_LENGTH, instance, ballot, bodyLength);
     return offset;
+  }
+
+  /**
+   * Measures the bytes that were appended since the last call, and keeps as many pretouched from
+   * now on. The journal calls this every 100 ms, which is about as long as a busy disk stalls its
+   * writers. Working further ahead would do harm, because every fsync of the segment writes the
+   * pretouched zeros too.
+   */
+  void measureRate() {
+    recentBytes = appendedBytes - measuredBytes;
+    measuredBytes = appendedBytes;
   }
 
   @Override

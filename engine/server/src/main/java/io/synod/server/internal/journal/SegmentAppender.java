@@ -57,7 +57,7 @@ final class SegmentAppender implements AutoCloseable {
    * @param blank a zeroed, fully allocated file from {@link SegmentPool#take}. It has the name that
    *     the queue gives to this segment, and a directory of its own.
    * @param directory the directory to which the file is moved.
-   * @param usedBefore the number of bytes that were used in earlier segments.
+   * @param isFirst whether this is the first segment of the incarnation.
    * @param workers creates the pretoucher's thread.
    * @throws IOException if a file operation fails. The file may then be in either directory.
    */
@@ -66,7 +66,7 @@ final class SegmentAppender implements AutoCloseable {
       final Path directory,
       final long segment,
       final SegmentLengths lengths,
-      final long usedBefore,
+      final boolean isFirst,
       final Worker.Factory workers)
       throws IOException {
     this.segment = segment;
@@ -95,7 +95,7 @@ final class SegmentAppender implements AutoCloseable {
       Files.move(aside, blank, StandardCopyOption.ATOMIC_MOVE);
       newAppender.singleThreadedCheckDisabled(true);
       tail = map(newAppender) - Integer.BYTES;
-      newPretoucher = new Pretoucher(blank, memory.buffer(), tail, lengths, usedBefore, workers);
+      newPretoucher = new Pretoucher(blank, memory.buffer(), tail, lengths, isFirst, workers);
       Files.move(blank, file, StandardCopyOption.ATOMIC_MOVE);
     } catch (final IOException | RuntimeException | Error ex) {
       CloseHelper.quietCloseAll(newPretoucher, channel);
@@ -137,12 +137,13 @@ final class SegmentAppender implements AutoCloseable {
    * Claims space for a record and returns its offset in {@link #memory()}. The record is appended
    * only by {@link #commit()}.
    *
+   * @param ahead how many further bytes should be pretouched.
    * @throws IOException if the file cannot be written.
    */
-  int claim(final int length) throws IOException {
+  int claim(final int length, final long ahead) throws IOException {
     claimed = length;
     offset = SegmentScanner.align(tail) + Integer.BYTES;
-    pretoucher.ensure(offset + length + SegmentLengths.FRAME_SLACK);
+    pretoucher.ensure(offset + length + SegmentLengths.FRAME_SLACK, ahead);
     if (length > MAX_IN_PLACE_LENGTH) {
       context = appender.writingDocument();
       final Bytes<?> bytes = context.wire().bytes();

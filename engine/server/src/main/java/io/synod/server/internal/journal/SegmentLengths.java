@@ -1,5 +1,6 @@
 package io.synod.server.internal.journal;
 
+import io.synod.api.Durability;
 import org.agrona.BitUtil;
 
 /**
@@ -10,8 +11,9 @@ import org.agrona.BitUtil;
  * @param maxRecord the length of the longest record.
  * @param allocated the disk space that is allocated for each segment when it is created.
  * @param redo the length of the redo log. A segment sync has time until half of it is written.
+ * @param piece the number of bytes that are pretouched, written back or evicted at once.
  */
-record SegmentLengths(int segmentLength, int maxRecord, int allocated, int redo) {
+record SegmentLengths(int segmentLength, int maxRecord, int allocated, int redo, int piece) {
   /** The space after a record for the next frame header. */
   static final int FRAME_SLACK = 64;
 
@@ -24,14 +26,18 @@ record SegmentLengths(int segmentLength, int maxRecord, int allocated, int redo)
   private static final int MAX_REDO = 64 * 1024 * 1024;
 
   /**
-   * The number of bytes that are pretouched at once. If the file system supports large folios (XFS,
-   * and ext4 since Linux 6.16), the kernel caches one write in a single page of that size and maps
-   * 2 MiB with one fault. The first touch then costs a thirtieth of what small pages would.
-   *
-   * <p>In return, the kernel writes the whole page if one byte of it has changed, so an fsync of a
-   * segment takes milliseconds. Only promises wait for one, and votes if there is no redo log.
+   * The longest piece, and that of REPLICATED. If the file system supports large folios (XFS, and
+   * ext4 since Linux 6.16), the kernel caches one write in a single page of that size and maps 2
+   * MiB with one fault. The first touch then costs a thirtieth of what small pages would. In
+   * return, the kernel writes the whole page if one byte of it has changed.
    */
-  static final int ZEROS = 2 * 1024 * 1024;
+  static final int MAX_PIECE = 2 * 1024 * 1024;
+
+  /**
+   * The piece of DURABLE, where a vote waits for the disk to finish every earlier write. A quorum
+   * does not hide that wait, because all nodes complete a piece at the same instance.
+   */
+  private static final int DURABLE_PIECE = 256 * 1024;
 
   /**
    * Returns the offset after which the next segment is requested. It is early, because the disk may
@@ -66,6 +72,7 @@ record SegmentLengths(int segmentLength, int maxRecord, int allocated, int redo)
         BitUtil.align(needed + FRAME_SLACK, PAGE_LENGTH),
         BitUtil.align(
             Math.max(MIN_REDO, Math.min(MAX_REDO, settings.segmentLengthBytes() / REDO_DIVISOR)),
-            PAGE_LENGTH));
+            PAGE_LENGTH),
+        settings.durability() == Durability.DURABLE ? DURABLE_PIECE : MAX_PIECE);
   }
 }

@@ -72,7 +72,7 @@ final class SegmentPreallocator implements AutoCloseable {
    * @throws IOException if there is no space for the segment.
    */
   SegmentAppender first(final long segment, final List<Segment> earlier) throws IOException {
-    final SegmentAppender first = prepare(segment, 0);
+    final SegmentAppender first = prepare(segment, true);
     earlier.stream()
         .skip(Math.max(0, earlier.size() - 2))
         .forEach(each -> release(() -> Fallocate.releaseUnwritten(each.file())));
@@ -185,7 +185,7 @@ final class SegmentPreallocator implements AutoCloseable {
       return;
     }
     try {
-      next.set(prepare(segment, lengths.segmentLength()));
+      next.set(prepare(segment, false));
       outOfSpaceReason = null;
     } catch (final IOException | RuntimeException | Error ex) {
       outOfSpaceReason = describe(ex);
@@ -202,12 +202,12 @@ final class SegmentPreallocator implements AutoCloseable {
         : failure.toString();
   }
 
-  private SegmentAppender prepare(final long segment, final long usedBefore) throws IOException {
+  private SegmentAppender prepare(final long segment, final boolean isFirst) throws IOException {
     checkSpace();
     final Path blank = pool.take(segment);
     try {
       final SegmentAppender made =
-          new SegmentAppender(blank, directory, segment, lengths, usedBefore, host.workers());
+          new SegmentAppender(blank, directory, segment, lengths, isFirst, host.workers());
       prepared = segment;
       return made;
     } catch (final IOException | RuntimeException | Error ex) {

@@ -19,20 +19,13 @@ import net.openhft.posix.PosixAPI;
  * <p>This class makes nothing durable. Evicted records are read back from the disk.
  */
 final class WriteBehind implements AutoCloseable {
-  /** The number of appended bytes that triggers a write-back. */
-  static final int STEP_LENGTH = 4 * 1024 * 1024;
-
   /**
    * The number of bytes that stay cached behind the appender, for followers that lag a little. It
    * is about one second at full load.
    */
   static final int KEPT_LENGTH = 64 * 1024 * 1024;
 
-  // The bytes per system call. The call does not yield the CPU, so a longer piece would take
-  // milliseconds. A shorter one would be part of a large page (see SegmentLengths), of which the
-  // kernel writes all and evicts nothing.
-  static final int PIECE_LENGTH = SegmentLengths.ZEROS;
-
+  private final int piece;
   private final PageCache pageCache;
   private final Queue<Written> begun = new ConcurrentLinkedQueue<>();
   private final Worker worker;
@@ -43,8 +36,11 @@ final class WriteBehind implements AutoCloseable {
    * Starts the thread.
    *
    * @param pageCache null if the host takes no hints, in which case this object does nothing.
+   * @param piece the bytes per system call, which must be those of the {@link Pretoucher}. If a
+   *     call covers a part of a large page, the kernel writes all of that page and evicts nothing.
    */
-  WriteBehind(final PageCache pageCache, final Worker.Factory workers) {
+  WriteBehind(final PageCache pageCache, final int piece, final Worker.Factory workers) {
+    this.piece = piece;
     this.pageCache = pageCache;
     worker = workers.create("synod-journal-write-behind");
     if (pageCache != null) {
@@ -65,8 +61,9 @@ final class WriteBehind implements AutoCloseable {
 
   /** Reports the offset before which the active segment no longer changes. This call is cheap. */
   void through(final long offset) {
-    if (current != null && offset - current.through >= STEP_LENGTH) {
-      current.through = offset;
+    if (current != null && offset - current.through >= piece) {
+      // The piece that is still being appended to is left out, or it would be written twice.
+      current.through = offset - (offset % piece);
       worker.wake();
     }
   }
@@ -81,7 +78,7 @@ final class WriteBehind implements AutoCloseable {
     Written older = null;
     Written newest = null;
     while (!isClosed) {
-      if (newest != null && newest.writeOut(STEP_LENGTH)) {
+      if (newest != null && newest.writeOut()) {
         newest.drop(newest.writtenOut - KEPT_LENGTH);
         if (older != null) {
           older.drop(older.writtenOut + newest.writtenOut - KEPT_LENGTH);
@@ -92,7 +89,7 @@ final class WriteBehind implements AutoCloseable {
           older.close();
         }
         if (newest != null) {
-          newest.writeOut(1);
+          newest.writeOut();
         }
         older = newest;
         newest = begun.remove();
@@ -130,39 +127,25 @@ final class WriteBehind implements AutoCloseable {
       descriptor = PosixAPI.posix().open(file.toString(), OpenFlag.O_RDWR, 0);
     }
 
-    /**
-     * Starts the write-back if at least this many new bytes were appended, and returns whether so.
-     */
-    boolean writeOut(final int atLeast) {
-      final long length = through - writtenOut;
-      if (length < atLeast) {
-        return false;
+    /** Starts the write-back of the pieces that are new, and returns whether there were any. */
+    boolean writeOut() {
+      final long end = through;
+      final boolean hasNewPieces = writtenOut < end;
+      for (; writtenOut < end; writtenOut += piece) {
+        if (descriptor >= 0) {
+          pageCache.writeOut(descriptor, writtenOut, piece);
+          worker.yieldCore();
+        }
       }
-      // Leave out the piece that is still being appended to, or it would be written twice.
-      final long end = atLeast < PIECE_LENGTH ? through : wholePieces(through);
-      while (descriptor >= 0 && writtenOut < end) {
-        final long piece = Math.min(PIECE_LENGTH, end - writtenOut);
-        pageCache.writeOut(descriptor, writtenOut, piece);
-        writtenOut += piece;
-        worker.yieldCore();
-      }
-      writtenOut = end;
-      return true;
+      return hasNewPieces;
     }
 
-    /** Evicts the pages before an offset, but none whose write-back has not been started. */
+    /** Evicts the pieces before an offset, but none whose write-back has not been started. */
     void drop(final long to) {
-      final long end = to < writtenOut ? wholePieces(to) : writtenOut;
-      while (end > dropped && descriptor >= 0) {
-        final long piece = Math.min(PIECE_LENGTH, end - dropped);
+      for (; dropped + piece <= Math.min(to, writtenOut) && descriptor >= 0; dropped += piece) {
         pageCache.drop(descriptor, address, dropped, piece);
-        dropped += piece;
         worker.yieldCore();
       }
-    }
-
-    private static long wholePieces(final long length) {
-      return length - Math.floorMod(length, PIECE_LENGTH);
     }
 
     void close() {

@@ -12,16 +12,20 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class PretoucherTest {
   private static final int LENGTH = 64 * 1024 * 1024;
-  private static final SegmentLengths LENGTHS = new SegmentLengths(LENGTH, 1024, LENGTH, 0);
+  private static final SegmentLengths LENGTHS =
+      new SegmentLengths(LENGTH, 1024, LENGTH, 0, SegmentLengths.MAX_PIECE);
   private static final int ROUND_LENGTH = 2 * 1024 * 1024;
 
   @TempDir Path temp;
@@ -48,12 +52,12 @@ class PretoucherTest {
   void shouldNeverTouchWhatWasWrittenWhenTheCallerAndTheThreadBothPrepare() throws IOException {
     final int step = 5003 * Long.BYTES;
     mapped.setMemory(0, 1000, (byte) 1);
-    try (Pretoucher space = new Pretoucher(file, mapped, 1000, LENGTHS, 0, ThreadWorker::new)) {
+    try (Pretoucher space = new Pretoucher(file, mapped, 1000, LENGTHS, true, ThreadWorker::new)) {
       for (int at = 1000; at + step <= LENGTH; at += step) {
-        space.ensure(at + step);
+        space.ensure(at + step, LENGTH);
         mapped.setMemory(at, step, (byte) 1);
       }
-      space.ensure(LENGTH);
+      space.ensure(LENGTH, LENGTH);
     }
     final int end = 1000 + (LENGTH - 1000) / step * step;
     for (int at = 0; at < LENGTH; at++) {
@@ -61,15 +65,31 @@ class PretoucherTest {
     }
   }
 
+  /** Every fsync of the segment writes the pretouched zeros, and delays the votes behind them. */
+  @Test
+  @Timeout(60)
+  void shouldWorkNoFurtherAheadThanAsked() throws IOException {
+    mapped.setMemory(0, LENGTH, (byte) 1);
+    try (Pretoucher space = new Pretoucher(file, mapped, 0, LENGTHS, true, ThreadWorker::new)) {
+      space.ensure(10 * ROUND_LENGTH, ROUND_LENGTH);
+      while (mapped.getByteVolatile(11 * ROUND_LENGTH - 1) != 0) {
+        Thread.onSpinWait();
+      }
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
+    }
+
+    assertEquals(1, mapped.getByte(11 * ROUND_LENGTH));
+  }
+
   @Test
   void shouldAllocateNothingWhenTheCallerOvertakesTheThread() throws IOException {
     final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     final long thread = Thread.currentThread().getId();
     long minAllocated = Long.MAX_VALUE;
-    try (Pretoucher space = new Pretoucher(file, mapped, 0, LENGTHS, 0, ThreadWorker::new)) {
+    try (Pretoucher space = new Pretoucher(file, mapped, 0, LENGTHS, true, ThreadWorker::new)) {
       for (int through = ROUND_LENGTH; through <= LENGTH; through += ROUND_LENGTH) {
         final long before = threads.getThreadAllocatedBytes(thread);
-        space.ensure(through);
+        space.ensure(through, LENGTH);
         minAllocated = Math.min(minAllocated, threads.getThreadAllocatedBytes(thread) - before);
       }
     }
@@ -78,7 +98,7 @@ class PretoucherTest {
 
   @Test
   void shouldLeaveOtherFilesOpenWhenClosedTwice() throws IOException {
-    final Pretoucher space = new Pretoucher(file, mapped, 0, LENGTHS, 0, ThreadWorker::new);
+    final Pretoucher space = new Pretoucher(file, mapped, 0, LENGTHS, true, ThreadWorker::new);
     space.close();
     final List<FileChannel> others = new ArrayList<>();
     try {

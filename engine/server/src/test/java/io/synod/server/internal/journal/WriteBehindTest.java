@@ -22,12 +22,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
 class WriteBehindTest {
-  private static final long STEP = WriteBehind.STEP_LENGTH;
+  private static final int STEP = 256 * 1024;
   private static final long KEPT = WriteBehind.KEPT_LENGTH;
 
   @TempDir Path temp;
   private final Recording pageCache = new Recording();
-  private final WriteBehind writeBehind = new WriteBehind(pageCache, ThreadWorker::new);
+  private final WriteBehind writeBehind = new WriteBehind(pageCache, STEP, ThreadWorker::new);
 
   @AfterEach
   void tearDown() {
@@ -40,8 +40,8 @@ class WriteBehindTest {
     writeBehind.through(STEP - 1);
     writeBehind.through(STEP + 5);
     pageCache.expect("first write", 0, STEP);
+    writeBehind.through(2 * STEP - 1);
     writeBehind.through(2 * STEP);
-    writeBehind.through(2 * STEP + 5);
     pageCache.expect("first write", STEP, 2 * STEP);
   }
 
@@ -69,8 +69,8 @@ class WriteBehindTest {
     writeBehind.through(2 * STEP);
     writeBehind.begin(file("second"), 0);
     writeBehind.begin(file("third"), 0);
-    pageCache.expect("first write", 0, 8388608);
-    pageCache.expect("first drop", 0, 8388608);
+    pageCache.expect("first write", 0, 2 * STEP);
+    pageCache.expect("first drop", 0, 2 * STEP);
   }
 
   @Test
@@ -79,12 +79,12 @@ class WriteBehindTest {
     writeBehind.through(STEP);
     writeBehind.begin(file("second"), 0);
     writeBehind.through(STEP);
-    pageCache.expect("second write", 0, 4194304);
+    pageCache.expect("second write", 0, STEP);
   }
 
   @Test
   void shouldLoseNoDataWithTheRealPageCache() throws Exception {
-    final byte[] bytes = new byte[(int) (KEPT + STEP)];
+    final byte[] bytes = new byte[(int) KEPT + STEP];
     Arrays.fill(bytes, (byte) 7);
     final Path first = Files.write(temp.resolve("first"), bytes);
     final Path second = Files.write(temp.resolve("second"), bytes);
@@ -108,6 +108,7 @@ class WriteBehindTest {
                 }
               }
             },
+            STEP,
             ThreadWorker::new)) {
       real.begin(first, 0);
       real.through(KEPT + STEP);
@@ -145,8 +146,8 @@ class WriteBehindTest {
 
     /** Expects consecutive calls that cover a range piece by piece. */
     void expect(final String what, final long from, final long to) throws InterruptedException {
-      for (long at = from; at < to; at += WriteBehind.PIECE_LENGTH) {
-        final long end = Math.min(at + WriteBehind.PIECE_LENGTH, to);
+      for (long at = from; at < to; at += STEP) {
+        final long end = Math.min(at + STEP, to);
         assertEquals(what + " " + at + ".." + end, calls.poll(30, TimeUnit.SECONDS));
       }
     }
