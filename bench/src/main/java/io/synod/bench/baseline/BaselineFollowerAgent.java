@@ -19,7 +19,7 @@ final class BaselineFollowerAgent implements Agent {
   private final Subscription commands;
   private final ExclusivePublication acknowledgements;
   private final FragmentHandler handler;
-  private final BaselineLog log;
+  private final BaselineSyncer log;
   private long received;
   private long acknowledged;
 
@@ -30,7 +30,10 @@ final class BaselineFollowerAgent implements Agent {
    * @param log stores the received messages, or is null if they are not stored.
    */
   BaselineFollowerAgent(
-      final BaselineSettings settings, final Aeron aeron, final int index, final BaselineLog log) {
+      final BaselineSettings settings,
+      final Aeron aeron,
+      final int index,
+      final BaselineSyncer log) {
     this.log = log;
     commands = aeron.addSubscription(settings.follower(index), BaselineSettings.STREAM_ID);
     acknowledgements =

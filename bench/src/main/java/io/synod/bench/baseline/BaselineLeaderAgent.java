@@ -33,7 +33,7 @@ final class BaselineLeaderAgent implements Agent {
   private final ExclusivePublication egress;
   private final ControlledFragmentHandler ingressHandler = this::onCommand;
   private final FragmentHandler acknowledgementHandler = this::onAcknowledgement;
-  private final BaselineLog log;
+  private final BaselineSyncer log;
   private final long[] acknowledged = new long[BaselineSettings.FOLLOWERS];
   private int follower;
   private long received;
@@ -44,7 +44,8 @@ final class BaselineLeaderAgent implements Agent {
    *
    * @param log stores the received messages, or is null if they are not stored.
    */
-  BaselineLeaderAgent(final BaselineSettings settings, final Aeron aeron, final BaselineLog log) {
+  BaselineLeaderAgent(
+      final BaselineSettings settings, final Aeron aeron, final BaselineSyncer log) {
     this.log = log;
     length = settings.messageLength();
     slotLength = BitUtil.align(length, Long.BYTES);

@@ -10,32 +10,22 @@ import org.agrona.concurrent.Agent;
  * thread.
  */
 public final class BaselineNode implements AutoCloseable {
-  /** The ways in which a node stores a message before it acknowledges it. */
-  public enum Storage {
-    NONE,
-    /** Appends it to Synod's journal without fsync, as at REPLICATED. */
-    JOURNAL,
-    /** Writes it to a file with fsync. */
-    SYNCED
-  }
-
   private final BaselineSettings settings;
-  private final Storage storage;
+  private final Path file;
   private final Thread thread;
 
   /**
    * Starts a node. A failure ends its thread, whose uncaught exception handler prints it.
    *
    * @param index 0 for the leader; 1 or 2 for a follower.
-   * @param path the file or directory that the storage creates.
+   * @param file the new file in which the node syncs each message before it counts, or null if it
+   *     stores nothing.
    */
-  public BaselineNode(
-      final BaselineSettings settings, final int index, final Storage storage, final Path path) {
+  public BaselineNode(final BaselineSettings settings, final int index, final Path file) {
     this(
         settings,
         index,
-        storage,
-        path,
+        file,
         (aeron, log) ->
             index == 0
                 ? new BaselineLeaderAgent(settings, aeron, log)
@@ -45,19 +35,18 @@ public final class BaselineNode implements AutoCloseable {
   private BaselineNode(
       final BaselineSettings settings,
       final int index,
-      final Storage storage,
-      final Path path,
-      final BiFunction<Aeron, BaselineLog, Agent> role) {
+      final Path file,
+      final BiFunction<Aeron, BaselineSyncer, Agent> role) {
     this.settings = settings;
-    this.storage = storage;
-    thread = new Thread(() -> run(index, path, role), "baseline-" + index);
+    this.file = file;
+    thread = new Thread(() -> run(index, role), "baseline-" + index);
     thread.start();
   }
 
   /** Starts a node that takes the leader's place, has no followers, and replies at once. */
   public static BaselineNode echo(final BaselineSettings settings) {
     return new BaselineNode(
-        settings, 0, Storage.NONE, null, (aeron, log) -> new BaselineEchoAgent(settings, aeron));
+        settings, 0, null, (aeron, log) -> new BaselineEchoAgent(settings, aeron));
   }
 
   boolean isRunning() {
@@ -81,18 +70,13 @@ public final class BaselineNode implements AutoCloseable {
         + BaselineSettings.LOG_TERM_LENGTH
         + "\nsocketBufferLength="
         + BaselineSettings.SOCKET_BUFFER_LENGTH
-        + "\nstorage="
-        + storage;
+        + "\nfsync="
+        + (file != null);
   }
 
-  private void run(
-      final int index, final Path path, final BiFunction<Aeron, BaselineLog, Agent> role) {
-    try (BaselineLog log =
-            switch (storage) {
-              case NONE -> null;
-              case JOURNAL -> new BaselineJournal(path, settings.messageLength());
-              case SYNCED -> new BaselineSyncer(path, settings.messageLength());
-            };
+  private void run(final int index, final BiFunction<Aeron, BaselineSyncer, Agent> role) {
+    try (BaselineSyncer log =
+            file == null ? null : new BaselineSyncer(file, settings.messageLength());
         BaselineTransport transport = new BaselineTransport(settings)) {
       transport.run(role.apply(transport.aeron(), log));
     } catch (final Exception e) {

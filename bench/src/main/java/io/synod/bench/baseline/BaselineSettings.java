@@ -8,16 +8,9 @@ import io.synod.cli.internal.process.Hosts;
  *
  * @param basePort the first of {@link #PORT_COUNT} UDP ports.
  * @param messageLength the length of a command in bytes, at least 8.
- * @param hasSynodDriverLoop true to run the media driver as Synod does, false for Aeron's standard
- *     duty cycle.
  */
 public record BaselineSettings(
-    Hosts hosts,
-    int basePort,
-    int messageLength,
-    int mtuLength,
-    Idle idle,
-    boolean hasSynodDriverLoop) {
+    Hosts hosts, int basePort, int messageLength, int mtuLength, Idle idle) {
   /** The term length of the stream from the leader to its followers. */
   public static final int LOG_TERM_LENGTH = 16 * 1024 * 1024;
 
@@ -38,7 +31,7 @@ public record BaselineSettings(
 
   /** Returns settings for loopback, 64-byte messages and an MTU of 8 KiB. */
   public static BaselineSettings of(final int basePort, final Idle idle) {
-    return new BaselineSettings(Hosts.LOOPBACK, basePort, 64, 8 * 1024, idle, false);
+    return new BaselineSettings(Hosts.LOOPBACK, basePort, 64, 8 * 1024, idle);
   }
 
   String ingress() {

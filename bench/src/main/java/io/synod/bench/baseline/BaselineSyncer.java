@@ -16,7 +16,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * covers all messages that arrived since the previous one (group commit). This is the minimum work
  * for a vote that must survive a host crash.
  */
-final class BaselineSyncer implements BaselineLog {
+final class BaselineSyncer implements AutoCloseable {
   private static final int FILE_LENGTH = 16 * 1024 * 1024;
   private static final int BLOCK_LENGTH = 4096;
   private static final int CAPACITY = 1024 * 1024;
@@ -56,20 +56,19 @@ final class BaselineSyncer implements BaselineLog {
     thread.start();
   }
 
-  @Override
-  public boolean hasCapacity(final int count) {
+  /** Returns true if {@code count} more messages can be appended. */
+  boolean hasCapacity(final int count) {
     return appended - synced <= slots - count;
   }
 
-  @Override
-  public void append(final DirectBuffer buffer, final int offset) {
+  void append(final DirectBuffer buffer, final int offset) {
     received.putBytes((int) (count % slots) * length, buffer, offset, length);
     count++;
     appended = count;
   }
 
-  @Override
-  public void flush() {
+  /** Starts to store the appended messages. Call it once per duty cycle. */
+  void flush() {
     if (flushed != count) {
       flushed = count;
       LockSupport.unpark(thread);
@@ -81,8 +80,7 @@ final class BaselineSyncer implements BaselineLog {
    *
    * @throws UncheckedIOException if a write has failed.
    */
-  @Override
-  public long storedCount() {
+  long storedCount() {
     if (failure != null) {
       throw new UncheckedIOException(failure);
     }

@@ -4,9 +4,6 @@ import io.aeron.Aeron;
 import io.aeron.CommonContext;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
-import io.aeron.logbuffer.LogBufferDescriptor;
-import io.synod.server.internal.transport.DriverDutyCycle;
-import io.synod.server.internal.transport.DriverGuard;
 import io.synod.server.internal.transport.DriverTuning;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
@@ -24,9 +21,6 @@ public final class BaselineTransport implements AutoCloseable {
   private final AgentInvoker driverInvoker;
   private final AgentInvoker clientInvoker;
   private final IdleStrategy idleStrategy;
-
-  /** This is null if the driver runs Aeron's standard duty cycle. */
-  private final DriverDutyCycle synodDriverLoop;
 
   private boolean isBusy;
 
@@ -46,11 +40,7 @@ public final class BaselineTransport implements AutoCloseable {
             .initialWindowLength(BaselineSettings.SOCKET_BUFFER_LENGTH)
             .socketSndbufLength(BaselineSettings.SOCKET_BUFFER_LENGTH)
             .socketRcvbufLength(BaselineSettings.SOCKET_BUFFER_LENGTH);
-    final DriverGuard guard = new DriverGuard(LogBufferDescriptor.TERM_MAX_LENGTH, null);
-    final DriverTuning tuning = new DriverTuning(guard, true);
-    driver =
-        MediaDriver.launch(
-            settings.hasSynodDriverLoop() ? tuning.configure(driverContext) : driverContext);
+    driver = MediaDriver.launch(driverContext);
     driverInvoker = driver.sharedAgentInvoker();
     idleStrategy = settings.idle().strategy();
     try {
@@ -66,8 +56,6 @@ public final class BaselineTransport implements AutoCloseable {
       throw ex;
     }
     clientInvoker = aeron.conductorAgentInvoker();
-    synodDriverLoop =
-        settings.hasSynodDriverLoop() ? tuning.newDutyCycle(driver, clientInvoker) : null;
   }
 
   /** Returns the Aeron client, which only the invoking thread may use. */
@@ -80,9 +68,6 @@ public final class BaselineTransport implements AutoCloseable {
    * repeatedly.
    */
   public int invoke() {
-    if (synodDriverLoop != null) {
-      return synodDriverLoop.doWork(System.nanoTime(), isBusy);
-    }
     final int invokes = isBusy ? BaselineSettings.MAX_INVOKES : 1;
     int workCount = clientInvoker.invoke();
     for (int i = 0; i < invokes; i++) {

@@ -41,7 +41,7 @@ import picocli.CommandLine.TypeConversionException;
       "Compares Synod, Aeron Cluster and plain Aeron.",
       "The systems run interleaved, each in new JVMs, on loopback or on --hosts. Writes a page with tables, plots"
           + " and all settings. Separate multiple values of an option with commas. --quick"
-          + " defaults to one short round of 64-byte commands in four JVMs at REPLICATED."
+          + " defaults to one short round of 64-byte commands at REPLICATED."
     })
 public final class CompareCommand implements Callable<Integer> {
   /** The headers of Aeron and Aeron Cluster that precede each command. */
@@ -111,12 +111,9 @@ public final class CompareCommand implements Callable<Integer> {
       names = "--systems",
       paramLabel = "NAME",
       split = ",",
-      defaultValue =
-          "aeron-cluster,synod,synod-tls,baseline,transport,journal,order-book,round-trip",
+      defaultValue = "aeron-cluster,synod,synod-tls,baseline,order-book,round-trip",
       description =
-          "Systems under test (default: ${DEFAULT-VALUE}). synod-tls does not run on --hosts. baseline is plain Aeron. transport adds"
-              + " Synod's media driver loop, and runs in the setups that have a target. journal also"
-              + " adds Synod's journal. journal and order-book run in the first setup only."
+          "Systems under test (default: ${DEFAULT-VALUE}). synod-tls does not run on --hosts. baseline is plain Aeron. order-book runs in the first setup only."
               + " round-trip is one echo over plain Aeron; latencies are also given in multiples of it.")
   private List<SystemUnderTest> systems;
 
@@ -129,18 +126,17 @@ public final class CompareCommand implements Callable<Integer> {
 
   @Option(
       names = "--jvms",
+      defaultValue = "4",
       paramLabel = "4|1",
       split = ",",
-      description =
-          "One JVM for each node and the client, or one for all (default: 4,1; with --hosts: 4).")
+      description = "One JVM for each node and the client, or one for all (default: 4).")
   private List<Integer> jvms;
 
   @Option(
       names = "--durability",
       paramLabel = "replicated|durable",
       split = ",",
-      description =
-          "Whether to fsync before acknowledging (default: replicated, and durable with the first payload).")
+      description = "Whether to fsync before acknowledging (default: both).")
   private List<Level> levels;
 
   @Option(
@@ -275,14 +271,10 @@ public final class CompareCommand implements Callable<Integer> {
       Arguments.check(
           spec,
           plan.trials(1).stream().anyMatch(trial -> trial.situation() == situation),
-          situation == Situation.STEADY
-              ? "the journal system is only measured with --durability=replicated; use transport for durable"
-              : "--situations=%s needs one of these --systems: %s"
-                  .formatted(
-                      Choice.word(situation),
-                      situation.systems.stream()
-                          .map(Choice::word)
-                          .collect(Collectors.joining(", "))));
+          "--situations=%s needs one of these --systems: %s"
+              .formatted(
+                  Choice.word(situation),
+                  situation.systems.stream().map(Choice::word).collect(Collectors.joining(", "))));
     }
   }
 
@@ -294,13 +286,11 @@ public final class CompareCommand implements Callable<Integer> {
           spec,
           hosts.size() == LoopbackCluster.NODES,
           "--hosts needs three hosts, separated by commas");
-      Arguments.check(
-          spec, jvms == null || !jvms.contains(1), "--jvms=1 cannot run on several --hosts");
+      Arguments.check(spec, !jvms.contains(1), "--jvms=1 cannot run on several --hosts");
       Arguments.check(
           spec,
           situations.stream().allMatch(Situation.STEADY::equals),
           "only --situations=steady can run on several --hosts");
-      jvms = jvms == null ? List.of(4) : jvms;
     }
     if (mtu == null) {
       mtu = hosts == null ? LoopbackCluster.MTU : Deployment.MIN_MTU;
@@ -382,7 +372,7 @@ public final class CompareCommand implements Callable<Integer> {
   }
 
   private List<Setup> setups() {
-    final List<Integer> lengths = orDefault(payloads, List.of(64), List.of(64, 288, 1344));
+    final List<Integer> lengths = orDefault(payloads, List.of(64), Setup.DEFAULT_LENGTHS);
     for (final int length : lengths) {
       Arguments.checkRange(
           spec, "--payloads", length, Deployment.MIN_PAYLOAD, Deployment.MAX_PAYLOAD);
@@ -393,13 +383,13 @@ public final class CompareCommand implements Callable<Integer> {
           "--payloads=" + length + " does not fit into a datagram of --mtu=" + mtu);
     }
     final Set<Setup> setups = new LinkedHashSet<>();
-    for (final int count : orDefault(jvms, List.of(4), List.of(4, 1))) {
+    for (final int count : jvms) {
       Arguments.check(spec, count == 1 || count == 4, "--jvms=" + count + " is neither 4 nor 1");
       for (final Level level :
           orDefault(levels, List.of(Level.REPLICATED), List.of(Level.values()))) {
-        final boolean isDurable = level == Level.DURABLE;
-        for (final int length : isDurable && levels == null ? lengths.subList(0, 1) : lengths) {
-          setups.add(new Setup(count == 1, isDurable, length));
+
+        for (final int length : lengths) {
+          setups.add(new Setup(count == 1, level == Level.DURABLE, length));
         }
       }
     }

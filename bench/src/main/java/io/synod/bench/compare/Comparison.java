@@ -5,9 +5,7 @@ import io.synod.cli.internal.Durations;
 import io.synod.cli.internal.TaskProgress;
 import io.synod.cli.internal.UserException;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /** Runs the trials of a plan. The systems are interleaved, so that host noise affects them all. */
 final class Comparison {
@@ -15,17 +13,12 @@ final class Comparison {
   private final Report report;
   private final Results results = new Results();
 
-  /** The open-loop rate of each setup, so that all systems get the same one. */
-  private final Map<Setup, Long> rates = new HashMap<>();
-
-  private double lastPerSecond;
-
   Comparison(final Plan plan, final Report report) {
     this.plan = plan;
     this.report = report;
   }
 
-  /** Saves the page after every round, because a full comparison takes over an hour. */
+  /** Saves the page after every round, because a full comparison takes long. */
   void run() throws IOException, InterruptedException {
     final int trials = plan.rounds() * plan.trials(1).size();
     report.progress(
@@ -41,7 +34,7 @@ final class Comparison {
             part = trial.part();
             report.progress("%nround %d of %d, %s".formatted(round, plan.rounds(), part));
           }
-          measure(trial.situation() == Situation.STEADY ? withSharedRate(trial) : trial);
+          measure(trial.withRates(setup -> rate(trial.system(), setup)));
           progress.to(++done);
         }
         checkAnySuccess();
@@ -66,18 +59,27 @@ final class Comparison {
     }
   }
 
-  private Trial withSharedRate(final Trial trial) {
-    final long known = rates.getOrDefault(trial.setup(), plan.workload().ratePerSecond());
-    return trial.withRate(
-        known == 0 && trial.loads().get(0) == Trial.OPEN ? Math.round(lastPerSecond / 2) : known);
+  /**
+   * Returns the rate of a setup's open loop, which all systems share, or 0 if it is not known yet.
+   */
+  private long rate(final SystemUnderTest system, final Setup setup) {
+    if (plan.workload().ratePerSecond() > 0) {
+      return plan.workload().ratePerSecond();
+    }
+    for (final LoadResult result : results.all()) {
+      if (result.setup().equals(setup) && result.load() == Trial.OPEN) {
+        return result.ratePerSecond();
+      }
+    }
+    final List<LoadResult> preceding = results.of(system, setup, plan.loadBeforeOpen());
+    return preceding.isEmpty() ? 0 : Math.round(preceding.get(0).perSecond() / 2);
   }
 
   private void measure(final Trial trial) throws IOException, InterruptedException {
-    if (trial.loads().get(0) == Trial.OPEN && trial.workload().ratePerSecond() == 0) {
+    if (trial.loads().get(0) == Trial.OPEN && trial.payloads().get(0).ratePerSecond() == 0) {
       results.fail(trial, "the open loop takes its rate from the previous trial, which failed");
       return;
     }
-    lastPerSecond = 0;
     final Outcome outcome;
     try {
       outcome = TrialCommand.fork(trial, plan.data());
@@ -98,14 +100,11 @@ final class Comparison {
               + (outcome.failure == null ? " is measured" : " failed: " + outcome.failure));
     }
     for (final LoadResult result : outcome.loads) {
-      lastPerSecond = result.perSecond();
-      if (result.load() == Trial.OPEN) {
-        rates.put(result.setup(), result.ratePerSecond());
-      }
       report.progress(
-          "  %-22s%-16s%,10.0f/s   p50 %9s   p99 %9s   CPU %5.1f µs   pauses: %s"
+          "  %-18s%,6d bytes, %-14s%,10.0f/s   p50 %9s   p99 %9s   CPU %5.1f µs   pauses: %s"
               .formatted(
                   result.system(),
+                  result.setup().length(),
                   Trial.describeLoad(result.load()),
                   result.perSecond(),
                   Durations.format(result.percentileUs(50)),

@@ -30,16 +30,10 @@ final class ComparisonPage {
       sleeping thread woke at least %d ms late. A pause of the client's JVM counts too."""
           .formatted(PauseMeter.THRESHOLD_MS);
 
-  private static final String TARGETS =
-      """
-      These are the targets for two cores, with each process in its own JVM. The last two columns \
-      replace Synod with a part of it. *Transport only* is the baseline with Synod's media driver \
-      loop. *Transport and journal* also appends every message to Synod's journal. They show what \
-      Synod could reach if Paxos, sessions, snapshots and the state machine cost nothing.""";
-
   private static final String METHOD =
       """
-      Every trial starts new JVMs in an empty directory. CPU time covers all processes, including \
+      Every trial starts new JVMs in an empty directory, and measures all lengths in turn. Only the \
+      baseline starts again for each length. CPU time covers all processes, including \
       the client. The baseline is plain Aeron without a log or a protocol: the leader forwards a \
       command to two followers and replies after the first acknowledgement.
 
@@ -165,20 +159,11 @@ final class ComparisonPage {
 
   private void writeTargets() {
     final Table table =
-        new Table(
-            "statistic",
-            "load",
-            "commands",
-            "ratio",
-            "target",
-            "measured",
-            "met",
-            SystemUnderTest.TRANSPORT.toString(),
-            SystemUnderTest.JOURNAL.toString());
+        new Table("statistic", "load", "commands", "ratio", "target", "measured", "met");
     int measured = 0;
     int missed = 0;
     for (final PerformanceTarget target : PerformanceTarget.ALL) {
-      final Optional<Spread> ratio = target.ratio(target.system(), results);
+      final Optional<Spread> ratio = target.ratio(results);
       if (ratio.isEmpty()) {
         continue;
       }
@@ -192,12 +177,10 @@ final class ComparisonPage {
           target.system() + " / " + target.reference(),
           target.describeBound(),
           format(ratio.get()),
-          isMissed ? "**no**" : "yes",
-          partRatio(target, SystemUnderTest.TRANSPORT),
-          partRatio(target, SystemUnderTest.JOURNAL));
+          isMissed ? "**no**" : "yes");
     }
     if (measured > 0) {
-      report.markdown("## Targets for a host with two cores\n\n" + TARGETS);
+      report.markdown("## Targets");
       report.markdown(
           "Synod misses %d of the %d targets that this run measured.".formatted(missed, measured));
       report.markdown(table.toMarkdown());
@@ -211,12 +194,6 @@ final class ComparisonPage {
       report.markdown("## Latency in round trips\n\n" + RoundTrips.EXPLANATION);
       report.markdown(RoundTrips.table(multiples).toMarkdown());
     }
-  }
-
-  private String partRatio(final PerformanceTarget target, final SystemUnderTest part) {
-    return target.system() == SystemUnderTest.SYNOD
-        ? target.ratio(part, results).map(ComparisonPage::format).orElse("")
-        : "";
   }
 
   private void writeResults(final Setup setup, final int load) {

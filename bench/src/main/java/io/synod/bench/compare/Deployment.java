@@ -76,19 +76,13 @@ record Deployment(SystemUnderTest system, Setup setup, Tuning tuning, int port, 
 
   AeronClusterSettings aeronClusterSettings() {
     return new AeronClusterSettings(
-        new BaselineSettings(hosts, port, setup.length(), tuning.mtu(), tuning.idle(), false),
+        new BaselineSettings(hosts, port, setup.length(), tuning.mtu(), tuning.idle()),
         tuning.threads(),
         setup.isDurable() ? 1 : 0);
   }
 
   BaselineSettings baselineSettings() {
-    return new BaselineSettings(
-        hosts,
-        port,
-        setup.length(),
-        tuning.mtu(),
-        tuning.otherIdle(),
-        system == SystemUnderTest.TRANSPORT || system == SystemUnderTest.JOURNAL);
+    return new BaselineSettings(hosts, port, setup.length(), tuning.mtu(), tuning.otherIdle());
   }
 
   Map<String, String> synodSettings() {
@@ -117,16 +111,7 @@ record Deployment(SystemUnderTest system, Setup setup, Tuning tuning, int port, 
     } else if (system == SystemUnderTest.ROUND_TRIP) {
       node = BaselineNode.echo(baselineSettings());
     } else {
-      final BaselineNode.Storage replicated =
-          system == SystemUnderTest.JOURNAL
-              ? BaselineNode.Storage.JOURNAL
-              : BaselineNode.Storage.NONE;
-      node =
-          new BaselineNode(
-              baselineSettings(),
-              index,
-              setup.isDurable() ? BaselineNode.Storage.SYNCED : replicated,
-              data);
+      node = new BaselineNode(baselineSettings(), index, setup.isDurable() ? data : null);
     }
     if (index == 0) {
       Files.writeString(directory.resolve(SETTINGS_FILE), node.toString());

@@ -51,8 +51,9 @@ final class IdleSearch {
               SystemUnderTest.AERON_CLUSTER,
               false,
               setup,
+              List.of(new Trial.Payload(LENGTH, rate)),
               List.of(1, WINDOW, Trial.OPEN),
-              plan.workload().withRate(rate),
+              plan.workload(),
               plan.port(),
               plan.tuning(setup).withIdle(idle),
               plan.agents());

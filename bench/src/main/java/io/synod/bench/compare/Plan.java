@@ -2,8 +2,11 @@ package io.synod.bench.compare;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * The plan of a comparison. {@link Trial} documents the components that both records share.
@@ -38,21 +41,28 @@ record Plan(
   List<Trial> trials(final int round) {
     final List<Trial> trials = new ArrayList<>();
     for (final Situation situation : situations) {
-      for (final Setup setup : setups(situation)) {
+      for (final List<Setup> group : groups(situation)) {
         final List<SystemUnderTest> order = new ArrayList<>(systems);
-        order.removeIf(system -> !takesPart(system, situation, setup));
+        order.removeIf(system -> !takesPart(system, situation, group.get(0)));
         Collections.rotate(order, 1 - round);
         for (final SystemUnderTest system : order) {
           if (situation == Situation.COLD_START && system.isSynod()) {
-            trials.add(trial(round, situation, system, setup, List.of(1), true));
+            trials.add(trial(round, situation, system, group, List.of(1), true));
           }
-          for (final List<Integer> run : runs(system, situation, setup)) {
-            trials.add(trial(round, situation, system, setup, run, false));
+          for (final List<Setup> shared : shareNodes(system, group)) {
+            for (final List<Integer> run : runs(system, situation, shared.get(0))) {
+              trials.add(trial(round, situation, system, shared, run, false));
+            }
           }
         }
       }
     }
     return trials;
+  }
+
+  /** Returns the load from whose throughput the open loop takes its rate, if there is one. */
+  int loadBeforeOpen() {
+    return loads.get(Math.max(0, loads.indexOf(Trial.OPEN) - 1));
   }
 
   long estimatedMs() {
@@ -61,7 +71,9 @@ record Plan(
         * trials(1).stream()
             .mapToLong(
                 each ->
-                    each.situation() == Situation.STEADY ? each.loads().size() : TYPICAL_PERIODS)
+                    each.situation() == Situation.STEADY
+                        ? each.payloads().size() * each.loads().size()
+                        : TYPICAL_PERIODS)
             .map(periods -> overheadMs + periods * workload.measuredMs())
             .sum();
   }
@@ -70,22 +82,45 @@ record Plan(
       final int round,
       final Situation situation,
       final SystemUnderTest system,
-      final Setup setup,
+      final List<Setup> shared,
       final List<Integer> run,
       final boolean warmsUp) {
+    final Setup setup = shared.get(0);
+    final List<Trial.Payload> payloads =
+        shared.stream().map(each -> new Trial.Payload(each.length(), 0)).toList();
     final Tuning chosen = tuning(setup).withIdle(tuning(setup).idleFor(run.get(0)));
-    return new Trial(round, situation, system, warmsUp, setup, run, workload, port, chosen, agents);
+    return new Trial(
+        round, situation, system, warmsUp, setup, payloads, run, workload, port, chosen, agents);
   }
 
-  /** The other situations kill or watch processes, so each node needs its own. */
-  private List<Setup> setups(final Situation situation) {
+  /**
+   * Groups the setups that differ only in their length. The other situations kill or watch
+   * processes, so each node needs its own.
+   */
+  private Collection<List<Setup>> groups(final Situation situation) {
     final Setup first = setups.get(0);
     return situation == Situation.STEADY
-        ? setups
-        : List.of(new Setup(false, first.isDurable(), first.length()));
+        ? setups.stream()
+            .collect(
+                Collectors.groupingBy(
+                    Setup::describeNodes, LinkedHashMap::new, Collectors.toList()))
+            .values()
+        : List.of(List.of(new Setup(false, first.isDurable(), first.length())));
   }
 
-  /** Orders have a fixed length, and the partial systems only serve to explain the targets. */
+  /**
+   * Splits a group into the setups that can share warm JVMs. Orders have a fixed length, and the
+   * nodes of plain Aeron are built for one length.
+   */
+  private static List<List<Setup>> shareNodes(
+      final SystemUnderTest system, final List<Setup> group) {
+    return switch (system) {
+      case ORDER_BOOK -> List.of(group.subList(0, 1));
+      case BASELINE, ROUND_TRIP -> group.stream().map(List::of).toList();
+      default -> List.of(group);
+    };
+  }
+
   private boolean takesPart(
       final SystemUnderTest system, final Situation situation, final Setup setup) {
     if (system == SystemUnderTest.SYNOD_TLS && !agents.isEmpty()) {
@@ -94,15 +129,7 @@ record Plan(
     if (situation != Situation.STEADY) {
       return situation.systems.contains(system);
     }
-    final boolean isFirst = setup.equals(setups.get(0));
-    return switch (system) {
-      case ORDER_BOOK -> isFirst;
-      case JOURNAL ->
-          setups.stream().filter(each -> !each.isDurable()).limit(1).anyMatch(setup::equals);
-      case TRANSPORT ->
-          isFirst || PerformanceTarget.ALL.stream().anyMatch(each -> each.setup().equals(setup));
-      default -> true;
-    };
+    return system != SystemUnderTest.ORDER_BOOK || setup.equals(setups.get(0));
   }
 
   /** Groups the loads into trials. Aeron Cluster restarts if it needs another idle strategy. */

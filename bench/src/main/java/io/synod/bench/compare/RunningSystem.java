@@ -117,8 +117,7 @@ final class RunningSystem implements AutoCloseable {
                     client.maxInFlightCommands(), BitUtil.findNextPositivePowerOfTwo(window))));
       }
       case AERON_CLUSTER -> new AeronClusterConnection(deployment.aeronClusterSettings());
-      case BASELINE, TRANSPORT, JOURNAL, ROUND_TRIP ->
-          new BaselineConnection(deployment.baselineSettings());
+      case BASELINE, ROUND_TRIP -> new BaselineConnection(deployment.baselineSettings());
     };
   }
 }

@@ -1,5 +1,6 @@
 package io.synod.bench.compare;
 
+import java.util.List;
 import java.util.Locale;
 
 /**
@@ -10,6 +11,12 @@ import java.util.Locale;
  * @param length the length of a command in bytes.
  */
 record Setup(boolean isOneJvm, boolean isDurable, int length) {
+  static final List<Integer> DEFAULT_LENGTHS = List.of(64, 288, 1344);
+
+  Setup withLength(final int other) {
+    return new Setup(isOneJvm, isDurable, other);
+  }
+
   /** Returns a name for this setup that is usable in file names. */
   String fileName() {
     return (isOneJvm ? "one-jvm-" : "four-jvms-") + (isDurable ? "durable-" : "") + length;
@@ -17,11 +24,11 @@ record Setup(boolean isOneJvm, boolean isDurable, int length) {
 
   @Override
   public String toString() {
-    return (isOneJvm ? "one JVM" : "four JVMs")
-        + ", "
-        + (isDurable ? "DURABLE" : "REPLICATED")
-        + ", "
-        + String.format(Locale.ROOT, "%,d", length)
-        + " bytes";
+    return String.format(Locale.ROOT, "%s, %,d bytes", describeNodes(), length);
+  }
+
+  /** Describes everything but the length, which can change while the nodes run. */
+  String describeNodes() {
+    return (isOneJvm ? "one JVM" : "four JVMs") + (isDurable ? ", DURABLE" : ", REPLICATED");
   }
 }

@@ -9,7 +9,7 @@ import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Measures the loads of a trial in sequence. */
+/** Measures the loads of a trial in sequence, for each of its payloads. */
 final class SteadyTrial extends SituationTrial {
   private static final int WARM_UP_WINDOW = 256;
   private static final long SETTLE_MS = 3_000;
@@ -30,7 +30,14 @@ final class SteadyTrial extends SituationTrial {
       // The other systems start their leader on the first host.
       system.pollForLeader("a leader on the first host", id -> id == 1);
     }
-    final CommandSource source = trial.source();
+    for (final Trial.Payload payload : trial.payloads()) {
+      measureLoads(trial.setup().withLength(payload.length()), payload.ratePerSecond());
+    }
+  }
+
+  private void measureLoads(final Setup setup, final long ratePerSecond)
+      throws IOException, InterruptedException {
+    final CommandSource source = trial.system().source(setup.length());
     measure(
         system.connection(),
         source,
@@ -41,17 +48,16 @@ final class SteadyTrial extends SituationTrial {
     double lastPerSecond = 0;
     for (final int load : trial.loads()) {
       final long rate =
-          workload.ratePerSecond() > 0
-              ? workload.ratePerSecond()
-              : Math.max(1, Math.round(lastPerSecond / 2));
+          ratePerSecond > 0 ? ratePerSecond : Math.max(1, Math.round(lastPerSecond / 2));
       final boolean showsHeap =
           trial.system().isSynod() && trial.agents().isEmpty() && !trial.setup().isOneJvm();
       final int leader = showsHeap ? system.pollForLeader() : 0;
       final Heap before = showsHeap ? heap(leader) : null;
       final LoadResult result =
-          measureLoad(source, load, load == Trial.OPEN ? Pacing.open(rate) : Pacing.closed(load));
+          measureLoad(
+              setup, source, load, load == Trial.OPEN ? Pacing.open(rate) : Pacing.closed(load));
       if (showsHeap) {
-        addHeap(load, before, heap(leader));
+        addHeap(setup, load, before, heap(leader));
       }
       outcome.loads.add(result);
       lastPerSecond = result.perSecond();
@@ -77,12 +83,11 @@ final class SteadyTrial extends SituationTrial {
         .sum();
   }
 
-  private void addHeap(final int load, final Heap before, final Heap after) {
+  private void addHeap(final Setup setup, final int load, final Heap before, final Heap after) {
     final double collections = after.collections - before.collections;
     outcome
         .sample(
-            "Allocation on the node's thread, and collections, " + trial.setup(),
-            Trial.describeLoad(load))
+            "Allocation on the node's thread, and collections, " + setup, Trial.describeLoad(load))
         .ratio(
             "bytes/command",
             (double) (after.bytes - before.bytes),
@@ -91,7 +96,8 @@ final class SteadyTrial extends SituationTrial {
         .time("mean collection", 1e6 * (after.seconds - before.seconds) / Math.max(1, collections));
   }
 
-  private LoadResult measureLoad(final CommandSource source, final int load, final Pacing pacing)
+  private LoadResult measureLoad(
+      final Setup setup, final CommandSource source, final int load, final Pacing pacing)
       throws InterruptedException {
     final long settleMs =
         Math.min(pacing.isOpen() ? OPEN_LOOP_SETTLE_MS : SETTLE_MS, workload.warmUpMs());
@@ -101,7 +107,7 @@ final class SteadyTrial extends SituationTrial {
     return new LoadResult(
         trial.round(),
         trial.system(),
-        trial.setup(),
+        setup,
         load,
         pacing.ratePerSecond(),
         result.report().perSecond(),

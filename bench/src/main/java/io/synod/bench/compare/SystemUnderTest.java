@@ -21,15 +21,6 @@ enum SystemUnderTest {
    * DURABLE each node syncs every message to a file.
    */
   BASELINE("baseline"),
-  /**
-   * The baseline with Synod's media driver loop, which shows the cost of Synod's messaging alone.
-   */
-  TRANSPORT("transport only"),
-  /**
-   * {@link #TRANSPORT} with Synod's journal in each node. It lacks Paxos, sessions and a state
-   * machine.
-   */
-  JOURNAL("transport and journal"),
   /** Synod with the exchange, driven by a generated order flow of one account. */
   ORDER_BOOK("Synod, order book"),
   /** One node that echoes over plain Aeron. It is measured only with one message in flight. */

@@ -70,8 +70,9 @@ public final class TrialCommand implements Callable<Integer> {
               List.of(
                   "bench-trial", input.toString(), isLossy ? LossyLoopback.namespace() : "none"))) {
         final long limitMs =
-            MAX_WARM_UPS * trial.workload().warmUpMs()
-                + (MAX_PERIODS + trial.loads().size()) * trial.workload().measuredMs();
+            trial.payloads().size()
+                * (MAX_WARM_UPS * trial.workload().warmUpMs()
+                    + (MAX_PERIODS + trial.loads().size()) * trial.workload().measuredMs());
         client.awaitEnd(
             GRACE_S
                 + trial.workload().idleSessions() / 10

@@ -20,8 +20,4 @@ record Workload(
     int sessions,
     int idleSessions,
     double lossPercent,
-    Map<String, String> adapters) {
-  Workload withRate(final long rate) {
-    return new Workload(warmUpMs, measuredMs, rate, sessions, idleSessions, lossPercent, adapters);
-  }
-}
+    Map<String, String> adapters) {}

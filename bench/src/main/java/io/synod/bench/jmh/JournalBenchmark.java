@@ -1,6 +1,5 @@
 package io.synod.bench.jmh;
 
-import io.synod.bench.baseline.EmptyJournal;
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.ValueView;
 import io.synod.paxos.internal.VoteStore;

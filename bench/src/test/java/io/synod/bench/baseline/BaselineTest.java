@@ -7,7 +7,6 @@ import io.synod.bench.load.Idle;
 import io.synod.bench.load.LoadGenerator;
 import io.synod.bench.load.Pacing;
 import io.synod.bench.load.SomeCommands;
-import io.synod.server.internal.journal.Journal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,7 +17,7 @@ import org.agrona.concurrent.IdleStrategy;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 @Tag("essential")
@@ -30,11 +29,11 @@ class BaselineTest {
   @TempDir private Path directory;
 
   @ParameterizedTest
-  @EnumSource
-  void shouldReplyToEveryCommandWhenAllNodesRun(final BaselineNode.Storage storage) {
+  @ValueSource(booleans = {false, true})
+  void shouldReplyToEveryCommandWhenAllNodesRun(final boolean isDurable) {
     final List<BaselineNode> nodes = new ArrayList<>();
     for (int i = 0; i <= BaselineSettings.FOLLOWERS; i++) {
-      nodes.add(new BaselineNode(SETTINGS, i, storage, directory.resolve("node-" + i)));
+      nodes.add(new BaselineNode(SETTINGS, i, isDurable ? directory.resolve("node-" + i) : null));
     }
     try (BaselineConnection connection = new BaselineConnection(SETTINGS)) {
       final LoadGenerator load =
@@ -51,8 +50,6 @@ class BaselineTest {
     } finally {
       CloseHelper.closeAll(nodes);
     }
-    assertEquals(
-        storage == BaselineNode.Storage.JOURNAL,
-        Files.exists(directory.resolve("node-0").resolve(Journal.MANIFEST_FILE_NAME)));
+    assertEquals(isDurable, Files.exists(directory.resolve("node-0")));
   }
 }

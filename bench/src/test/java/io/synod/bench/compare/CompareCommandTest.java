@@ -16,6 +16,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.Tag;
@@ -54,10 +57,29 @@ class CompareCommandTest {
   }
 
   @Test
+  void shouldGiveAllSystemsTheSameRateForEachLength() throws IOException {
+    compare("--jvms=1", "--loads=16,open", "--payloads=64,1344", "--systems=synod,baseline");
+
+    final Map<Integer, List<Long>> rates = new TreeMap<>();
+    for (final LoadResult result :
+        Json.read(directory.resolve("comparison.json"), Page.class).measured()) {
+      if (result.load() == Trial.OPEN) {
+        rates
+            .computeIfAbsent(result.setup().length(), length -> new ArrayList<>())
+            .add(result.ratePerSecond());
+      }
+    }
+    assertEquals(Set.of(64, 1344), rates.keySet());
+    rates.values().forEach(both -> assertEquals(List.of(both.get(0), both.get(0)), both));
+  }
+
+  private record Page(List<LoadResult> measured) {}
+
+  @Test
   void shouldEnableFsyncInEverySystemAtDurable() throws IOException {
     assertEquals(
-        List.of("AERON_CLUSTER", "TRANSPORT"),
-        compare("--durability=durable", "--loads=64", "--systems=aeron-cluster,transport"));
+        List.of("AERON_CLUSTER", "BASELINE"),
+        compare("--durability=durable", "--loads=64", "--systems=aeron-cluster,baseline"));
     final String page = Files.readString(directory.resolve("comparison.md"));
     assertTrue(page.contains("catalogFileSyncLevel=1"), page);
     assertTrue(page.contains("\n    fileSyncLevel=1"), page);

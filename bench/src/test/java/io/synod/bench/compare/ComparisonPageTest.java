@@ -29,6 +29,7 @@ class ComparisonPageTest {
     measured(2, SystemUnderTest.SYNOD, 50, 900_000);
     measured(3, SystemUnderTest.AERON_CLUSTER, 100, 1_000_000);
     measured(3, SystemUnderTest.SYNOD, 50, 1_300_000);
+    measured(1, SystemUnderTest.BASELINE, 100, 100_000);
 
     final String page = page();
     assertTrue(page.contains("worse than Aeron Cluster in 5 of 5 results"), page);
@@ -39,7 +40,7 @@ class ComparisonPageTest {
         page);
     assertTrue(
         page.contains(
-            "| commands/s | 256 in flight | 64 bytes | Synod / Aeron Cluster | at least 4.0 | 0.50"
+            "| commands/s | 256 in flight | 64 bytes | Synod / baseline | at least 0.8 | 0.50"
                 + " | **no** |"),
         page);
     assertTrue(page.contains("Synod misses 2 of the 2 targets"), page);
@@ -49,10 +50,11 @@ class ComparisonPageTest {
   void shouldSayThatSynodLosesNowhereWhenItDoesNot() throws IOException {
     measured(1, SystemUnderTest.AERON_CLUSTER, 100, 1_000_000);
     measured(1, SystemUnderTest.SYNOD, 500, 100_000);
+    measured(1, SystemUnderTest.BASELINE, 100, 100_000);
 
     final String page = page();
     assertTrue(page.contains("worse than Aeron Cluster in 0 of 5 results."), page);
-    assertTrue(page.contains("| at least 4.0 | 5.00 | yes |"), page);
+    assertTrue(page.contains("| at least 0.8 | 5.00 | yes |"), page);
     assertTrue(page.contains("Synod misses 0 of the 2 targets"), page);
     assertTrue(page.contains(" | 1.2% |"), page);
   }

@@ -1,11 +1,10 @@
 package io.synod.bench.compare;
 
 import static io.synod.bench.compare.SystemUnderTest.AERON_CLUSTER;
-import static io.synod.bench.compare.SystemUnderTest.JOURNAL;
+import static io.synod.bench.compare.SystemUnderTest.BASELINE;
 import static io.synod.bench.compare.SystemUnderTest.ORDER_BOOK;
 import static io.synod.bench.compare.SystemUnderTest.ROUND_TRIP;
 import static io.synod.bench.compare.SystemUnderTest.SYNOD;
-import static io.synod.bench.compare.SystemUnderTest.TRANSPORT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.synod.bench.load.Idle;
@@ -41,11 +40,15 @@ class PlanTest {
   }
 
   @Test
-  void shouldMeasureOrdersOnceAndTheTransportInSetupsWithATarget() {
-    setups = List.of(Trials.SETUP, new Setup(false, true, 64), new Setup(true, false, 64));
+  void shouldMeasureAllLengthsInTheSameJvmsExceptForOrdersAndTheBaseline() {
+    setups = List.of(Trials.SETUP, Trials.SETUP.withLength(288), new Setup(false, true, 64));
+
     assertEquals(
-        List.of(SYNOD, TRANSPORT, JOURNAL, ORDER_BOOK, SYNOD, TRANSPORT, SYNOD),
-        trials(1, Trial::system, SYNOD, TRANSPORT, JOURNAL, ORDER_BOOK));
+        List.of(SYNOD, BASELINE, BASELINE, ORDER_BOOK, SYNOD, BASELINE),
+        trials(1, Trial::system, SYNOD, BASELINE, ORDER_BOOK));
+    assertEquals(
+        List.of(2, 1, 1, 1, 1, 1),
+        trials(1, trial -> trial.payloads().size(), SYNOD, BASELINE, ORDER_BOOK));
   }
 
   @Test
@@ -59,7 +62,7 @@ class PlanTest {
     setups = List.of(new Setup(true, false, 64), new Setup(false, true, 64));
     assertEquals(
         List.of("Synod with warm-up", "Synod", "Aeron Cluster"),
-        trials(2, Trial::subject, AERON_CLUSTER, SYNOD, TRANSPORT));
+        trials(2, Trial::subject, AERON_CLUSTER, SYNOD, BASELINE));
     assertEquals(List.of(Trials.SETUP), trials(1, Trial::setup, AERON_CLUSTER));
   }
 

@@ -18,6 +18,16 @@ final class Trials {
 
   static Trial of(final int round, final Situation situation, final SystemUnderTest system) {
     return new Trial(
-        round, situation, system, false, SETUP, List.of(256), WORKLOAD, 9000, TUNING, Agents.NONE);
+        round,
+        situation,
+        system,
+        false,
+        SETUP,
+        List.of(new Trial.Payload(SETUP.length(), 0)),
+        List.of(256),
+        WORKLOAD,
+        9000,
+        TUNING,
+        Agents.NONE);
   }
 }

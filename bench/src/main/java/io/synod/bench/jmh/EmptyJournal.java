@@ -1,4 +1,4 @@
-package io.synod.bench.baseline;
+package io.synod.bench.jmh;
 
 import io.synod.paxos.internal.VoteStore;
 import io.synod.server.internal.journal.Journal;
@@ -6,7 +6,7 @@ import io.synod.server.internal.journal.JournalSettings;
 import java.nio.file.Path;
 
 /** Creates a journal that is ready for votes, for benchmarks that run without a replica. */
-public final class EmptyJournal {
+final class EmptyJournal {
   private EmptyJournal() {}
 
   /**
@@ -15,7 +15,7 @@ public final class EmptyJournal {
    *
    * @param directory a directory that does not contain a journal.
    */
-  public static Journal open(final Path directory, final long ballot) {
+  static Journal open(final Path directory, final long ballot) {
     final Journal journal = new Journal(JournalSettings.standalone(directory, 1, 1, true));
     journal.recover(
         new VoteStore.Recovery() {
