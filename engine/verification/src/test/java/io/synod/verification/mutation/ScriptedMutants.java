@@ -14,6 +14,7 @@ final class ScriptedMutants {
   private static final String FALSE_CLAIM = "paxos.internal.FalseClaimTest";
   private static final String TAIL_LOSS = "simulator.internal.run.TailLossTest";
   private static final String CATCH_UP = "simulator.internal.run.CatchUpTest";
+  private static final String ADMISSION = "server.internal.frontend.SessionAdmissionTest";
 
   static final List<Mutant> ALL =
       List.of(
@@ -48,6 +49,15 @@ final class ScriptedMutants {
               .failsTest(
                   "server.internal.snapshot.SnapshotTransferTest",
                   "shouldFinishATransferAlthoughNewerSnapshotsDeleteTheFile"),
+          mutant("admitted by an inherited entry", "a leader admits a client by its own entry")
+              .edit("SessionAdmission", "|| applier.instance() <= inheritedThrough", "")
+              .failsTest(ADMISSION, "shouldNotAdmitAClientByItsEntryFromAnEarlierLeadership"),
+          mutant("last inherited entry admits", "a leader admits a client by its own entry")
+              .edit("SessionAdmission", "<= inheritedThrough", "< inheritedThrough")
+              .failsTest(ADMISSION, "shouldNotAdmitAClientByItsEntryFromAnEarlierLeadership"),
+          mutant("inherited entries end with the log", "a leader need not be an acceptor")
+              .edit("Replica", "return leader.tail();", "return tail();")
+              .failsTest(ADMISSION, "shouldAdmitAClientIfTheLeaderIsNotAnAcceptor"),
           mutant("election during an fsync", "no campaign starts while a promise is synced")
               .edit("Log", "return store.durablePosition() < promisePosition;", "return false;")
               .failsTest(SLOW_DISK, "shouldNotCampaignWhileItSyncsAPromise"),
