@@ -92,9 +92,10 @@ public final class ExecutionCheck {
     return events;
   }
 
-  /** Returns true if a state machine has closed a session. */
-  public boolean hasClosedSessions() {
-    return events.stream().anyMatch(event -> event.kind() == AppliedEvent.Kind.TERMINATED);
+  /** Returns true if the state machine has closed a session. */
+  public boolean isTerminated(final long sessionId) {
+    return events.stream()
+        .anyMatch(event -> event.kind() == AppliedEvent.Kind.TERMINATED && event.id() == sessionId);
   }
 
   /** Returns the next timer deadline, or {@link Long#MAX_VALUE} if no timer is set. */

@@ -74,6 +74,11 @@ public final class SessionProcess extends ClientProcess implements ReplyListener
     pushedThrough = session.tokens.isEmpty() ? 0 : UNKNOWN;
   }
 
+  /** Returns the id of the session, or 0 if it has not been opened. */
+  public long sessionId() {
+    return session.tokens.isEmpty() ? 0 : session.id();
+  }
+
   /** Returns the node that admitted this process last, or 0. */
   int node() {
     return node;
@@ -178,7 +183,7 @@ public final class SessionProcess extends ClientProcess implements ReplyListener
         throw failure("a client reports a takeover that has not happened: " + name(0));
       }
     } else {
-      environment.recorder().onEnded(session.tokens.isEmpty() ? 0 : session.id());
+      environment.recorder().onEnded(sessionId());
     }
     if (session.owner == this && !hasSuccessor) {
       if (end.firstUnknown() != session.firstUnanswered()) {

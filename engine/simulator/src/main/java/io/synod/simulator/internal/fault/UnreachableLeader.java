@@ -15,8 +15,8 @@ import io.synod.simulator.internal.plan.SimulationPlan;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
+import java.util.function.LongPredicate;
 
 /**
  * Partitions clients from the leader, so that followers must relay them.
@@ -74,11 +74,10 @@ public final class UnreachableLeader {
   /**
    * Checks a lasting partition. The other faults must have stopped, and the leader be stable.
    *
-   * @param hasClosedSessions tells if the state machine has closed a session, which explains a
-   *     loss.
+   * @param isTerminated tells by its id if the state machine has closed a session.
    */
   public void attempt(
-      final Set<Integer> dead, final ClientLoad load, final BooleanSupplier hasClosedSessions) {
+      final Set<Integer> dead, final ClientLoad load, final LongPredicate isTerminated) {
     final SimulatedNode leader = cluster.leader();
     if (!plan.has(Fault.UNREACHABLE_LEADER) || leader == null || !hasRelay(leader, dead)) {
       return;
@@ -103,8 +102,9 @@ public final class UnreachableLeader {
     }
     load.commit(COMMANDS, "the clients returned to the direct path");
     if (plan.clientRetryNs() >= MIN_CLIENT_TIMEOUT_NS
-        && !processes().equals(before)
-        && !hasClosedSessions.getAsBoolean()) {
+        && before.stream()
+            .filter(process -> process != null && !processes().contains(process))
+            .anyMatch(process -> !isTerminated.test(process.sessionId()))) {
       throw new SimulationFailure("a client lost its session although it could reach a follower");
     }
     clients.all().forEach(client -> client.keepSession(false));

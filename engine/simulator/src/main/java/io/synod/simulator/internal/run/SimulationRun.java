@@ -423,7 +423,7 @@ public final class SimulationRun {
     }
     final StableLeaderCheck stableLeader = new StableLeaderCheck(plan, cluster, faults, dead);
     stableLeader.awaitLastingLeader();
-    unreachableLeader.attempt(dead, this::commit, checker.executions()::hasClosedSessions);
+    unreachableLeader.attempt(dead, this::commit, checker.executions()::isTerminated);
     stableLeader.isolate(random);
     awaitTimers();
     crashHints.check(dead, this::commit);
