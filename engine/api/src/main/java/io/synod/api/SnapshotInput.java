@@ -40,9 +40,17 @@ public interface SnapshotInput {
 
   /** Reads what {@link SnapshotOutput#writeString} wrote. */
   default String readString() {
+    final int prefix = readInt();
+    if (prefix == SnapshotStreams.CHARS) {
+      final StringBuilder chars = new StringBuilder();
+      for (int left = SnapshotStreams.checkLength(readInt(), Integer.MAX_VALUE); left > 0; left--) {
+        chars.append((char) readInt());
+      }
+      return chars.toString();
+    }
     // Reading in parts lets a wrong length reach the end of the snapshot, and not that of the heap.
     final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    final int length = SnapshotStreams.readLength(this, Integer.MAX_VALUE);
+    final int length = SnapshotStreams.checkLength(prefix, Integer.MAX_VALUE);
     for (int left = length; left > 0; left -= SnapshotStreams.CHUNK_LENGTH) {
       bytes.writeBytes(next(Math.min(left, SnapshotStreams.CHUNK_LENGTH)).byteArray());
     }

@@ -39,8 +39,17 @@ public interface SnapshotOutput {
     write(bytes, 0, Long.BYTES);
   }
 
-  /** Appends a string in UTF-8, preceded by its length in bytes as an {@code int}. */
+  /**
+   * Appends a string in UTF-8, preceded by its length in bytes as an {@code int}. A string with an
+   * unpaired surrogate has no UTF-8 form, so it gets a longer one that preserves every char.
+   */
   default void writeString(final String value) {
+    if (value.codePoints().anyMatch(each -> Character.getType(each) == Character.SURROGATE)) {
+      writeInt(SnapshotStreams.CHARS);
+      writeInt(value.length());
+      value.chars().forEach(this::writeInt);
+      return;
+    }
     final byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
     writeInt(bytes.length);
     write(new UnsafeBuffer(bytes), 0, bytes.length);

@@ -14,6 +14,9 @@ final class SnapshotStreams {
   /** This length is part of the format of snapshots, so it must never change. */
   static final int CHUNK_LENGTH = 8192;
 
+  /** Stands in place of a string's length if its length in chars and then its chars follow. */
+  static final int CHARS = Integer.MIN_VALUE;
+
   private SnapshotStreams() {}
 
   static final class Output extends OutputStream {
@@ -83,7 +86,7 @@ final class SnapshotStreams {
 
     private boolean hasBytes() {
       if (position == CHUNK_LENGTH) {
-        length = readLength(input, CHUNK_LENGTH);
+        length = checkLength(input.readInt(), CHUNK_LENGTH);
         input.read(chunk, 0, length);
         position = 0;
       }
@@ -91,8 +94,7 @@ final class SnapshotStreams {
     }
   }
 
-  static int readLength(final SnapshotInput input, final int max) {
-    final int length = input.readInt();
+  static int checkLength(final int length, final int max) {
     if (length < 0 || length > max) {
       throw new IllegalArgumentException(
           "the snapshot has no valid length at this position: length="

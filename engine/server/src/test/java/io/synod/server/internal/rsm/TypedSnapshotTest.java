@@ -9,6 +9,7 @@ import io.synod.api.SnapshotInput;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -62,6 +63,16 @@ class TypedSnapshotTest {
             assertEquals(text, input.readString());
           },
           snapshot);
+    }
+  }
+
+  /** A restored node would otherwise hold other strings than a node that has kept running. */
+  @Test
+  void shouldRestoreAStringThatWasCutWithinASurrogatePair() {
+    final String whole = "a\ud83d\ude00b";
+    for (final String text : List.of(whole, whole.substring(0, 2), whole.substring(2))) {
+      final byte[] snapshot = SnapshotBytes.save(output -> output.writeString(text));
+      SnapshotBytes.load(input -> assertEquals(text, input.readString()), snapshot);
     }
   }
 
