@@ -18,9 +18,10 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
@@ -49,8 +50,9 @@ final class Relay {
 
   private final TlsContext tls;
   private final Routes routes;
-  private final Semaphore permits = new Semaphore(MAX_IN_FLIGHT);
-  private final ExecutorService threads = Executors.newCachedThreadPool(Relay::newThread);
+  private final ExecutorService threads =
+      new ThreadPoolExecutor(
+          0, MAX_IN_FLIGHT, 1, TimeUnit.MINUTES, new SynchronousQueue<>(), Relay::newThread);
   private HttpClient http;
 
   /**
@@ -95,58 +97,60 @@ final class Relay {
       exchange.send(JsonResponses.error(NOT_FOUND_404, "node " + id + " is not a member"));
       return;
     }
-    try {
-      final URI uri = HostLookup.httpUri(api, target.group(2) + (query == null ? "" : "?" + query));
-      send(exchange, id, request(exchange, method, uri));
-    } catch (final UnknownHostException e) {
-      exchange.send(failure(e));
-    }
+    send(exchange, id, method, api, target.group(2) + (query == null ? "" : "?" + query));
   }
 
-  private HttpRequest request(final AdminExchange exchange, final String method, final URI plain) {
-    final HttpRequest.Builder request =
-        HttpRequest.newBuilder(
-                tls == null ? plain : URI.create("https:" + plain.getRawSchemeSpecificPart()))
-            .header("Via", "1.1 synod")
-            .timeout(READ_TIMEOUT);
+  private static HttpRequest.Builder request(final AdminExchange exchange, final String method) {
+    final HttpRequest.Builder request = HttpRequest.newBuilder().header("Via", "1.1 synod");
     if (method.equals("POST")) {
-      request
-          .POST(HttpRequest.BodyPublishers.ofString(exchange.body().toString()))
-          .timeout(ACTION_TIMEOUT);
+      request.POST(HttpRequest.BodyPublishers.ofString(exchange.body().toString()));
     }
     if (exchange.authorization() != null) {
       request.header("Authorization", exchange.authorization());
     }
-    return request.build();
+    return request;
+  }
+
+  /** This may wait for the name service, so it must not run on a thread of the HTTP server. */
+  private URI uri(final Endpoint api, final String path) throws UnknownHostException {
+    final URI plain = HostLookup.httpUri(api, path);
+    return tls == null ? plain : URI.create("https:" + plain.getRawSchemeSpecificPart());
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // Jetty reports the outcome to its callback.
-  private void send(final AdminExchange exchange, final int id, final HttpRequest request) {
-    final HttpClient client = client();
-    if (!permits.tryAcquire()) {
+  private void send(
+      final AdminExchange exchange,
+      final int id,
+      final String method,
+      final Endpoint api,
+      final String path) {
+    final Duration timeout = method.equals("POST") ? ACTION_TIMEOUT : READ_TIMEOUT;
+    final HttpRequest.Builder request = request(exchange, method).timeout(timeout);
+    // The client's sendAsync would complete in the common pool, which the application may occupy.
+    final CompletableFuture<HttpResponse<byte[]>> pending = new CompletableFuture<>();
+    final Future<?> call;
+    try {
+      call =
+          threads.submit(
+              () -> {
+                try {
+                  pending.complete(client().send(request.uri(uri(api, path)).build(), Relay::body));
+                } catch (final IOException | InterruptedException | RuntimeException e) {
+                  pending.completeExceptionally(e);
+                }
+              });
+    } catch (final RejectedExecutionException e) {
       exchange.send(
           JsonResponses.error(BAD_GATEWAY_502, "too many requests are being relayed; try again"));
       return;
     }
-    // The client's sendAsync would complete in the common pool, which the application may occupy.
-    final CompletableFuture<HttpResponse<byte[]>> pending = new CompletableFuture<>();
-    final Future<?> call =
-        threads.submit(
-            () -> {
-              try {
-                pending.complete(client.send(request, Relay::body));
-              } catch (final IOException | InterruptedException | RuntimeException e) {
-                pending.completeExceptionally(e);
-              }
-            });
     // The request's own timeout ends at the headers.
     pending
         .thenApply(response -> answer(id, response))
-        .orTimeout(request.timeout().orElseThrow().toMillis(), TimeUnit.MILLISECONDS)
+        .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
         .whenComplete(
             (answer, error) -> {
               call.cancel(error instanceof TimeoutException);
-              permits.release();
               exchange.send(error == null ? answer : failure(error));
             });
   }

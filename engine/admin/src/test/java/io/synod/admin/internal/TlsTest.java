@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.client.internal.net.TestDns;
 import io.synod.client.internal.tls.Identity;
 import io.synod.client.internal.tls.Pem;
 import io.synod.client.internal.tls.TestAuthority;
@@ -151,6 +152,20 @@ class TlsTest {
     assertEquals(502, status(tls(browser()), "GET /relay/2/v1/status", token));
   }
 
+  /** The threads that handle requests are few, and the probes of a supervisor need them. */
+  @Test
+  void shouldNotWaitForTheNameServiceWhenItRelays() throws Exception {
+    start();
+    resources.add(TestDns.install());
+    addMember("synod_2." + TestDns.SLOW + ":9000");
+    final SSLSocket socket = tls(browser());
+    socket.setSoTimeout(30_000);
+    assertEquals(
+        502,
+        status(
+            socket, "GET /relay/2/v1/status", "Authorization: Bearer " + TestSecrets.READ_TOKEN));
+  }
+
   /** Starts another server, and makes it member 2 in the eyes of the server under test. */
   private void addPeer(final TlsContext context) throws IOException {
     final InetAddress host = InetAddress.getAllByName(NODE_HOST)[0];
@@ -161,7 +176,11 @@ class TlsTest {
             line -> {});
     resources.add(peer);
     peer.serve(new AdminServerTest());
-    final Member member = Member.server(2).withAddress(NODE_HOST + ":" + (peer.port() - 1));
+    addMember(NODE_HOST + ":" + (peer.port() - 1));
+  }
+
+  private void addMember(final String address) {
+    final Member member = Member.server(2).withAddress(address);
     server.serve(
         new AdminServerTest() {
           @Override

@@ -49,7 +49,7 @@ public final class HostLookup {
     if (uri.getHost() != null) {
       return uri;
     }
-    final InetAddress address = InetAddress.getByName(endpoint.host());
+    final InetAddress address = resolver.resolve(endpoint.host()).get(0);
     return URI.create("http://" + numeric(address, endpoint.port()) + path);
   }
 

@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Replaces the name service of clients and feed subscribers until it is closed. */
 public final class TestDns implements AutoCloseable {
-  /** Look-ups of this name block until the name service is closed. */
+  /** Look-ups of names with this ending block until the name service is closed. */
   public static final String SLOW = "slow.test";
 
   private final HostLookup.Resolver system = HostLookup.resolver;
@@ -41,7 +41,7 @@ public final class TestDns implements AutoCloseable {
   }
 
   private List<InetAddress> resolve(final String name) throws UnknownHostException {
-    if (name.equals(SLOW)) {
+    if (name.endsWith(SLOW)) {
       closed.join();
     }
     if (!addresses.containsKey(name)) {
