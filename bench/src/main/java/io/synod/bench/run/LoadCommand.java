@@ -102,6 +102,11 @@ public final class LoadCommand implements Callable<Integer> {
           "--plot=" + plot + " must end in .png or .svg");
       FileProblem.checkWritable("--plot", plot);
     }
+    Arguments.check(
+        spec,
+        cluster.isGiven(),
+        "specify the cluster with --nodes, --identity or CONFIG: a load changes the state, so it"
+            + " never defaults to the installed node");
     try {
       client().conclude();
     } catch (final IllegalArgumentException e) {

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
@@ -32,6 +33,21 @@ class RunningClusterTest {
   private static final int NICE = 17;
 
   @TempDir private Path directory;
+
+  @Test
+  @Timeout(20)
+  void shouldNotLoadTheInstalledNodeUnlessItIsNamed() throws Exception {
+    Files.writeString(
+        directory.resolve("node.properties"), "cluster.id=1\nmembers=1=127.0.0.1:7\n");
+    System.setProperty("synod.etc", directory.toString());
+    try {
+      final CommandRun load = CommandRun.of("load");
+      assertEquals(2, load.exitCode(), load.err());
+      assertTrue(load.err().contains("never defaults to the installed node"), load.err());
+    } finally {
+      System.clearProperty("synod.etc");
+    }
+  }
 
   @Test
   void shouldLoadAndShowEveryNodeWhenOneIsDown() throws Exception {

@@ -158,6 +158,13 @@ public final class ClusterOptions {
     return stored().map(NodeConfig::clusterId).orElseGet(() -> setting(NodeSettings.CLUSTER_ID));
   }
 
+  /** Returns true if an option or the environment names a cluster, and not just the host. */
+  public boolean isGiven() {
+    return source != null
+        || SettingsSources.isClusterInEnvironment()
+        || IdentityOption.settingsOf(spec) != null;
+  }
+
   /** Whether the settings or the identity name the cluster's id. */
   public boolean hasClusterId() {
     return hasSettings() || IdentityOption.settingsOf(spec) != null;
