@@ -102,6 +102,12 @@ public final class ApplicationLoader implements AutoCloseable {
               "--application is %s, but application.name=%s: correct one of them",
               application.name(), configuredName));
     }
+    if (application instanceof Bare && provider(application.name()) instanceof NodeApplication) {
+      throw new UserException(
+          "--application names only a state machine, which would run without its application's"
+              + " authenticator and authoriser: use --application="
+              + application.name());
+    }
     return application;
   }
 

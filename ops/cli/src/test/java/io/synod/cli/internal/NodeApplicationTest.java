@@ -3,8 +3,10 @@ package io.synod.cli.internal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.api.Application;
 import io.synod.api.Authenticator;
 import io.synod.api.Authoriser;
 import io.synod.api.StateMachine;
@@ -12,8 +14,11 @@ import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
 import io.synod.server.NodeApplication;
 import io.synod.server.common.BackgroundAgent;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -30,7 +35,7 @@ class NodeApplicationTest {
   private static final AtomicInteger CLOSED = new AtomicInteger();
 
   /** Admits any client that gives a name, and accepts commands only from alice. */
-  public static final class Guarded implements NodeApplication {
+  public static class Guarded implements NodeApplication {
     @Override
     public String name() {
       return "guarded";
@@ -58,6 +63,14 @@ class NodeApplicationTest {
     @Override
     public List<BackgroundAgent> backgroundAgents() {
       return List.of(new Reporter(), new Reporter());
+    }
+  }
+
+  /** Cannot create its agents. */
+  public static final class Broken extends Guarded {
+    @Override
+    public List<BackgroundAgent> backgroundAgents() {
+      throw new UserException("no broker is configured");
     }
   }
 
@@ -106,6 +119,36 @@ class NodeApplicationTest {
     }
     assertEquals(0, node.get().exitCode(), node.get().err());
     assertEquals(2, CLOSED.get());
+  }
+
+  /** A failure after the bootstrap would leave the cluster without this member. */
+  @Test
+  void shouldFailBeforeItWaitsForTheBootstrap(@TempDir final Path directory) {
+    assertFails(directory, "no broker is configured", "--application=" + Broken.class.getName());
+  }
+
+  @Test
+  void shouldNotRunAStateMachineWithoutTheChecksOfItsApplication(@TempDir final Path directory)
+      throws IOException {
+    final Path services = Files.createDirectories(directory.resolve("META-INF/services"));
+    Files.writeString(services.resolve(Application.class.getName()), Guarded.class.getName());
+    assertFails(
+        directory.resolve("data"),
+        "use --application=guarded",
+        "--class-path=" + directory,
+        "--application=guarded=" + SumMachine.class.getName());
+  }
+
+  private static void assertFails(final Path data, final String message, final String... options) {
+    final List<String> arguments = new ArrayList<>(List.of("node", "--supervised"));
+    arguments.add("--set=members=1=127.0.0.1:" + CommandRun.freePort());
+    arguments.addAll(List.of("--set=cluster.id=1", "--set=node.id=1", "--data-dir=" + data));
+    arguments.addAll(List.of(options));
+    final CommandRun run =
+        assertTimeoutPreemptively(
+            Duration.ofSeconds(15), () -> CommandRun.of(arguments.toArray(String[]::new)));
+    assertEquals(1, run.exitCode(), run.err());
+    assertTrue(run.err().contains(message), run.err());
   }
 
   private static void add(final ClientContext context, final String name) throws Exception {

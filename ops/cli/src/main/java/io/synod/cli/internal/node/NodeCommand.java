@@ -9,6 +9,7 @@ import io.synod.cli.internal.LogOptions;
 import io.synod.cli.internal.Termination;
 import io.synod.cli.internal.UserException;
 import io.synod.server.NodeApplication;
+import io.synod.server.common.BackgroundAgent;
 import io.synod.server.common.NodeRemovedException;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
@@ -110,6 +111,8 @@ public class NodeCommand implements Callable<Integer> {
       final Optional<NodeApplication> part = ApplicationLoader.nodePartOf(application);
       part.flatMap(NodeApplication::authenticator).ifPresent(builder::authenticator);
       part.flatMap(NodeApplication::authoriser).ifPresent(builder::authoriser);
+      final List<BackgroundAgent> agents =
+          part.isEmpty() ? List.of() : List.copyOf(part.get().backgroundAgents());
       final SupervisedSettings supervised = isSupervised ? new SupervisedSettings(builder) : null;
       final NodeConfig config =
           isSupervised ? supervised.preliminary() : SettingsOptions.build(builder);
@@ -123,7 +126,7 @@ public class NodeCommand implements Callable<Integer> {
         CompilerThreads.lowerPriority();
       }
       return Termination.guard(
-          () -> run(isSupervised ? supervised.await(application) : config, application));
+          () -> run(isSupervised ? supervised.await(application) : config, application, agents));
     }
   }
 
@@ -132,8 +135,9 @@ public class NodeCommand implements Callable<Integer> {
     return loader.forNode(configuredName);
   }
 
-  private int run(final NodeConfig config, final Application application) {
-    final int result = runUntilEnd(config, application);
+  private int run(
+      final NodeConfig config, final Application application, final List<BackgroundAgent> agents) {
+    final int result = runUntilEnd(config, application, agents);
     // Apart from a signal, only a removal ends a node successfully.
     if (result == 0 && staysIfRemoved && !Termination.isInProgress()) {
       Standby.stayRemoved(config);
@@ -141,9 +145,10 @@ public class NodeCommand implements Callable<Integer> {
     return result;
   }
 
-  private int runUntilEnd(final NodeConfig config, final Application application) {
+  private int runUntilEnd(
+      final NodeConfig config, final Application application, final List<BackgroundAgent> agents) {
     final PrintWriter out = spec.commandLine().getOut();
-    try (NodeRunner node = launch(config, application)) {
+    try (NodeRunner node = launch(config, application, agents)) {
       return awaitEnd(node);
     } catch (final NodeRemovedException e) {
       // A supervisor that restarts the node only after a failure then leaves it alone.
@@ -152,14 +157,10 @@ public class NodeCommand implements Callable<Integer> {
     }
   }
 
-  private static NodeRunner launch(final NodeConfig config, final Application application) {
+  private static NodeRunner launch(
+      final NodeConfig config, final Application application, final List<BackgroundAgent> agents) {
     try {
-      return NodeRunner.launch(
-          config,
-          application.createStateMachine(),
-          ApplicationLoader.nodePartOf(application)
-              .map(NodeApplication::backgroundAgents)
-              .orElse(List.of()));
+      return NodeRunner.launch(config, application.createStateMachine(), agents);
     } catch (final NodeRemovedException e) {
       throw e;
     } catch (final RuntimeException e) {
