@@ -75,17 +75,16 @@ public final class AdminExchange {
    */
   public long after() {
     final String query = query();
-    if (query != null && !query.startsWith("after=")) {
+    if (query == null) {
+      return 0;
+    }
+    if (!query.startsWith("after=")) {
       throw new BadRequestException("the only parameter is after=N, where N is an event number");
     }
-    return query == null ? 0 : number("after", query.substring("after=".length()));
-  }
-
-  static long number(final String name, final String text) {
-    if (text.isEmpty() || text.length() > 18 || !text.chars().allMatch(c -> c >= '0' && c <= '9')) {
-      throw new BadRequestException(name + " must be a number of at most 18 digits");
+    if (!query.matches("after=[0-9]{1,18}")) {
+      throw new BadRequestException("after must be a number of at most 18 digits");
     }
-    return Long.parseLong(text);
+    return Long.parseLong(query.substring("after=".length()));
   }
 
   /** Waits for the body of a POST request, and parses it as a JSON object. */

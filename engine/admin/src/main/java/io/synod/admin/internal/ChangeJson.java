@@ -69,7 +69,7 @@ public final class ChangeJson {
       OPERATIONS.stream()
           .filter(operation -> operation.type().isInstance(edit))
           .forEach(operation -> json.addProperty("op", operation.name()));
-      json.asMap().putAll(GsonCodec.GSON.toJsonTree(edit).getAsJsonObject().asMap());
+      json.asMap().putAll(JsonResponses.GSON.toJsonTree(edit).getAsJsonObject().asMap());
       edits.add(json);
     }
     final JsonObject body = new JsonObject();

@@ -1,5 +1,6 @@
 package io.synod.admin.internal;
 
+import static io.synod.admin.internal.JsonResponses.put;
 import static org.eclipse.jetty.http.HttpStatus.OK_200;
 import static org.eclipse.jetty.http.HttpStatus.SERVICE_UNAVAILABLE_503;
 
@@ -49,20 +50,6 @@ final class HealthRoutes {
 
   private static void events(final AdminExchange exchange) {
     final List<NodeEvent> events = exchange.node().events(exchange.after());
-    exchange.sendJson(
-        OK_200,
-        json -> {
-          json.name("events").beginArray();
-          for (final NodeEvent event : events) {
-            json.beginObject();
-            json.name("number").value(event.number());
-            json.name("timeMs").value(event.timeMs());
-            json.name("level").value(event.level().toString());
-            json.name("kind").value(event.kind().toString());
-            json.name("message").value(event.message());
-            json.endObject();
-          }
-          json.endArray();
-        });
+    exchange.sendJson(OK_200, json -> put(json, "events", events));
   }
 }

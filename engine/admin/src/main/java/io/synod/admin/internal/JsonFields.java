@@ -32,7 +32,7 @@ final class JsonFields {
   /** Parses the body of a request. An empty body stands for an empty object. */
   static JsonFields parse(final String body) {
     try {
-      final JsonElement element = GsonCodec.GSON.fromJson(body, JsonElement.class);
+      final JsonElement element = JsonResponses.GSON.fromJson(body, JsonElement.class);
       return new JsonFields(body.isBlank() ? new JsonObject() : element, "the body");
     } catch (final JsonParseException e) {
       final Matcher position = POSITION.matcher(String.valueOf(e.getMessage()));

@@ -1,11 +1,16 @@
 package io.synod.admin.internal;
 
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonPrimitive;
+import com.google.gson.JsonSerializer;
+import com.google.gson.Strictness;
 import com.google.gson.stream.JsonWriter;
 import io.synod.server.internal.admin.AdminResponse;
+import io.synod.server.internal.config.Setting;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
-import java.util.Locale;
 
 /**
  * Creates JSON responses with Gson's streaming writer, which builds no tree and so leaves little
@@ -17,6 +22,16 @@ public final class JsonResponses {
   public interface Fields {
     void writeTo(JsonWriter json) throws IOException;
   }
+
+  static final Gson GSON =
+      new GsonBuilder()
+          .disableHtmlEscaping()
+          .setStrictness(Strictness.STRICT)
+          .registerTypeHierarchyAdapter(
+              Enum.class,
+              (JsonSerializer<Enum<?>>)
+                  (constant, type, context) -> new JsonPrimitive(Setting.format(constant)))
+          .create();
 
   /** Each of the few HTTP threads keeps its buffer, which saves growing one for each response. */
   private static final ThreadLocal<StringWriter> BUFFER =
@@ -42,8 +57,8 @@ public final class JsonResponses {
     return response(status, json -> json.name("error").value(reason));
   }
 
-  /** Spells a constant in lower case with hyphens. */
-  public static String name(final Enum<?> constant) {
-    return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+  /** Writes a field whose value is a record, a collection or a map. */
+  static void put(final JsonWriter json, final String name, final Object value) throws IOException {
+    GSON.toJson(value, Object.class, json.name(name));
   }
 }

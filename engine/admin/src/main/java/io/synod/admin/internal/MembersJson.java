@@ -1,5 +1,7 @@
 package io.synod.admin.internal;
 
+import static io.synod.admin.internal.JsonResponses.put;
+
 import com.google.gson.stream.JsonWriter;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.server.common.Membership;
@@ -10,7 +12,6 @@ import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.membership.ClusterHealth;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,33 +33,20 @@ final class MembersJson {
     json.name("leaderId").value(membership.leaderId());
     json.name("ballot").value(node.metrics().getOrDefault(Metric.BALLOT.key(), 0L).longValue());
     json.name("stale").value(node.isStale());
-    json.name("members").beginArray();
-    for (final Membership.Member member : membership.members()) {
-      json.beginObject();
-      json.name("id").value(member.id());
-      json.name("role").value(JsonResponses.name(member.role()));
-      json.name("address").value(member.address());
-      json.name("upstream").value(member.upstream());
-      json.endObject();
-    }
-    json.endArray();
+    put(json, "members", membership.members());
     json.name("phase1Quorum").value(membership.phase1Quorum());
     json.name("phase2Quorum").value(membership.phase2Quorum());
     json.name("applicationVersion").value(membership.applicationVersion());
     json.name("formatVersion").value(membership.formatVersion());
-    StatusJson.strings(json.name("settings"), membership.settings());
-    json.name("revoked").beginArray();
-    for (final String certificate : membership.revoked()) {
-      json.value(certificate);
-    }
-    json.endArray();
-    json.name("statuses").beginObject();
-    for (final Map.Entry<Integer, Membership.Status> status : membership.statuses().entrySet()) {
-      status(json.name(status.getKey().toString()), status.getValue());
-    }
-    json.endObject();
+    put(json, "settings", membership.settings());
+    put(json, "revoked", membership.revoked());
+    put(json, "statuses", membership.statuses());
     if (!membership.statuses().isEmpty()) {
-      health(json.name("health"), ClusterHealth.probed(membership));
+      final ClusterHealth health = ClusterHealth.probed(membership);
+      json.name("health").beginObject().name("tolerance").value(health.tolerance());
+      put(json, "canTakeOver", health.candidates());
+      put(json, "problems", health.problems());
+      json.endObject();
     }
     json.name("adminApis").beginObject();
     for (final Membership.Member member : membership.members()) {
@@ -81,7 +69,7 @@ final class MembersJson {
         status,
         json -> {
           json.name("error").value(failure.getMessage());
-          json.name("reason").value(JsonResponses.name(failure.reason()));
+          put(json, "reason", failure.reason());
           if (leader.isPresent()) {
             json.name("leaderId").value(leader.get().id());
             json.name("leader").value(adminApi(node.settings(), leader.get()));
@@ -107,42 +95,5 @@ final class MembersJson {
   static String adminApi(final Map<String, String> settings, final Membership.Member member) {
     final String port = settings.getOrDefault(NodeSettings.HTTP_PORT.name(), NodeSettings.AUTO);
     return adminApi(port, Endpoint.parse(member.address())).toString();
-  }
-
-  private static void health(final JsonWriter json, final ClusterHealth health) throws IOException {
-    json.beginObject();
-    json.name("tolerance").value(health.tolerance());
-    ids(json.name("canTakeOver"), health.candidates());
-    json.name("problems").beginArray();
-    for (final String problem : health.problems()) {
-      json.value(problem);
-    }
-    json.endArray().endObject();
-  }
-
-  private static void ids(final JsonWriter json, final Collection<Integer> ids) throws IOException {
-    json.beginArray();
-    for (final int id : ids) {
-      json.value(id);
-    }
-    json.endArray();
-  }
-
-  private static void status(final JsonWriter json, final Membership.Status status)
-      throws IOException {
-    json.beginObject();
-    json.name("storedThrough").value(status.storedThrough());
-    json.name("appliedThrough").value(status.appliedThrough());
-    json.name("lag").value(status.lag());
-    json.name("isCaughtUp").value(status.isCaughtUp());
-    json.name("problem").value(status.problem());
-    json.name("isReady").value(status.isReady());
-    ids(json.name("unreachable"), status.unreachable());
-    json.name("minApplicationVersion").value(status.minApplicationVersion());
-    json.name("maxApplicationVersion").value(status.maxApplicationVersion());
-    json.name("maxFormatVersion").value(status.maxFormatVersion());
-    json.name("durability").value(JsonResponses.name(status.durability()));
-    json.name("maxCommandLength").value(status.maxCommandLength());
-    json.endObject();
   }
 }

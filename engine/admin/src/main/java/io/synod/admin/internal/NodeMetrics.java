@@ -97,7 +97,7 @@ public final class NodeMetrics {
   public NodeMetrics(final AdminSource node) {
     this.node = node;
     final Map<String, String> settings = node.settings();
-    nodeId = Integer.parseInt(settings.getOrDefault("node.id", "0"));
+    nodeId = StatusJson.nodeId(settings);
     identity =
         Labels.of(
             "cluster_id", settings.getOrDefault("cluster.id", ""),
@@ -128,7 +128,7 @@ public final class NodeMetrics {
     snapshots.add(gauge(FAILED, node.failure().isEmpty() ? 0 : 1));
     snapshots.add(gauge(STALE, node.isStale() ? 1 : 0));
     snapshots.add(gauge(WARNINGS, node.warnings().size()));
-    snapshots.add(info(NODE, identity.add("role", role())));
+    snapshots.add(info(NODE, identity.add("role", StatusJson.role(node, nodeId))));
     snapshots.add(BUILD);
     return snapshots;
   }
@@ -140,13 +140,6 @@ public final class NodeMetrics {
 
   private static InfoSnapshot info(final MetricMetadata metadata, final Labels labels) {
     return new InfoSnapshot(metadata, List.of(new InfoDataPointSnapshot(labels)));
-  }
-
-  private String role() {
-    return node.knownMembership()
-        .member(nodeId)
-        .map(member -> JsonResponses.name(member.role()))
-        .orElse("removed");
   }
 
   /** A key is {@code name} or {@code name{label="value"}}, and contains no escapes. */

@@ -1,5 +1,6 @@
 package io.synod.admin.internal;
 
+import static io.synod.admin.internal.JsonResponses.put;
 import static org.eclipse.jetty.http.HttpStatus.ACCEPTED_202;
 import static org.eclipse.jetty.http.HttpStatus.CONFLICT_409;
 import static org.eclipse.jetty.http.HttpStatus.OK_200;
@@ -66,7 +67,8 @@ final class NodeRoutes {
 
   private static void recentLatency(final AdminExchange exchange) {
     final long afterMs = exchange.after();
-    exchange.sendJson(OK_200, json -> StatusJson.recentLatency(json, exchange.node(), afterMs));
+    exchange.sendJson(
+        OK_200, json -> put(json, "intervals", exchange.node().recentLatency(afterMs)));
   }
 
   private static void listMembers(final AdminExchange exchange) {

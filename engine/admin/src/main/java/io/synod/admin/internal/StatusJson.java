@@ -1,10 +1,12 @@
 package io.synod.admin.internal;
 
+import static io.synod.admin.internal.JsonResponses.put;
+
 import com.google.gson.stream.JsonWriter;
 import io.synod.server.common.StateHash;
 import io.synod.server.internal.admin.AdminSource;
+import io.synod.server.internal.config.Setting;
 import io.synod.server.internal.latency.LatencyEvent;
-import io.synod.server.internal.latency.LatencyInterval;
 import io.synod.server.internal.latency.LatencyStats;
 import io.synod.server.internal.latency.Stage;
 import java.io.IOException;
@@ -17,17 +19,18 @@ final class StatusJson {
 
   static void status(final JsonWriter json, final AdminSource node) throws IOException {
     final Map<String, String> settings = node.settings();
-    strings(json.name("settings"), settings);
+    // The console polls these two long maps, for which Gson's binding would leave more garbage.
+    json.name("settings").beginObject();
+    for (final Map.Entry<String, String> setting : settings.entrySet()) {
+      json.name(setting.getKey()).value(setting.getValue());
+    }
+    json.endObject();
     json.name("metrics").beginObject();
     for (final Map.Entry<String, Long> metric : node.metrics().entrySet()) {
       json.name(metric.getKey()).value(metric.getValue().longValue());
     }
     json.endObject();
-    json.name("warnings").beginArray();
-    for (final String warning : node.warnings()) {
-      json.value(warning);
-    }
-    json.endArray();
+    put(json, "warnings", node.warnings());
     json.name("role").value(role(node, nodeId(settings)));
     json.name("failure").value(node.failure());
     final String notReadyReason = node.notReadyReason();
@@ -68,46 +71,14 @@ final class StatusJson {
     json.endArray();
   }
 
-  static void recentLatency(final JsonWriter json, final AdminSource node, final long afterMs)
-      throws IOException {
-    json.name("intervals").beginArray();
-    for (final LatencyInterval interval : node.recentLatency(afterMs)) {
-      json.beginObject();
-      json.name("timeMs").value(interval.timeMs());
-      json.name("stages").beginObject();
-      for (final Map.Entry<String, LatencyInterval.Summary> stage : interval.stages().entrySet()) {
-        final LatencyInterval.Summary summary = stage.getValue();
-        json.name(stage.getKey()).beginObject();
-        json.name("count").value(summary.count());
-        json.name("meanNs").value(summary.meanNs());
-        json.name("p50Ns").value(summary.p50Ns());
-        json.name("p90Ns").value(summary.p90Ns());
-        json.name("p99Ns").value(summary.p99Ns());
-        json.name("p999Ns").value(summary.p999Ns());
-        json.name("maxNs").value(summary.maxNs());
-        json.endObject();
-      }
-      json.endObject().endObject();
-    }
-    json.endArray();
-  }
-
-  static void strings(final JsonWriter json, final Map<String, String> values) throws IOException {
-    json.beginObject();
-    for (final Map.Entry<String, String> entry : values.entrySet()) {
-      json.name(entry.getKey()).value(entry.getValue());
-    }
-    json.endObject();
-  }
-
   static int nodeId(final Map<String, String> settings) {
     return Integer.parseInt(settings.getOrDefault("node.id", "0"));
   }
 
-  private static String role(final AdminSource node, final int id) {
+  static String role(final AdminSource node, final int id) {
     return node.knownMembership()
         .member(id)
-        .map(self -> JsonResponses.name(self.role()))
+        .map(self -> Setting.format(self.role()))
         .orElse("removed");
   }
 }

@@ -14,11 +14,6 @@ public record AdminResponse(int status, Map<String, String> headers, byte[] body
   private static final Map<String, String> JSON =
       Map.of("Content-Type", "application/json; charset=utf-8");
 
-  /** Creates a response whose body is {@code {"error": reason}}. */
-  public static AdminResponse error(final int status, final String reason) {
-    return json(status, JsonCodec.get().write(Map.of("error", String.valueOf(reason))));
-  }
-
   public static AdminResponse json(final int status, final String json) {
     return new AdminResponse(status, JSON, json.getBytes(StandardCharsets.UTF_8));
   }
