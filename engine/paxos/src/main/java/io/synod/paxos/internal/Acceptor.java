@@ -99,7 +99,7 @@ final class Acceptor {
       final int count = Math.min(perPage, answer.size() - first);
       if (!peers.promise(
           candidate, ballot, attempt, held, pagesSent, pages, answer, first, count)) {
-        counts.increment(ReplicaCounter.BACK_PRESSURED);
+        counts.increment(ReplicaCounter.REPLICA_BACK_PRESSURE);
         return false;
       }
       pagesSent++;

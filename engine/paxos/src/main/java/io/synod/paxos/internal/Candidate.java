@@ -115,11 +115,11 @@ final class Candidate {
       lateNs = Math.min(nowNs - preparedNs, MAX_LATENESS_FACTOR * timeoutNs);
     }
     if (!active || ballot != this.ballot || !asked || attempt > this.attempt) {
-      counts.increment(ReplicaCounter.STALE);
+      counts.increment(ReplicaCounter.STALE_MESSAGES);
       return;
     }
     if (!promises.addPage(index, incarnation, attempt, chosenThrough, page, pages, ranges)) {
-      counts.increment(ReplicaCounter.STALE);
+      counts.increment(ReplicaCounter.STALE_MESSAGES);
     }
   }
 
@@ -152,7 +152,7 @@ final class Candidate {
     for (int i = 0; i < members.size(); i++) {
       if (i != ownIndex && members.get(i).isAcceptor() && !promises.isComplete(i)) {
         if (!peers.prepare(members.get(i).id(), ballot, log.chosenThrough() + 1, attempt)) {
-          counts.increment(ReplicaCounter.BACK_PRESSURED);
+          counts.increment(ReplicaCounter.REPLICA_BACK_PRESSURE);
         }
       }
     }

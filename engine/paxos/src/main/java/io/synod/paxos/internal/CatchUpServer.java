@@ -162,10 +162,10 @@ final class CatchUpServer {
           view.buffer(),
           view.offset(),
           view.length())) {
-        counts.increment(ReplicaCounter.BACK_PRESSURED);
+        counts.increment(ReplicaCounter.REPLICA_BACK_PRESSURE);
         break;
       }
-      counts.increment(ReplicaCounter.RESENT);
+      counts.increment(ReplicaCounter.ACCEPTS_RESENT);
       next++;
       sent++;
     }
@@ -193,7 +193,7 @@ final class CatchUpServer {
         break;
       }
       if (!peers.learn(to, next, ballot, view.buffer(), view.offset(), view.length())) {
-        counts.increment(ReplicaCounter.BACK_PRESSURED);
+        counts.increment(ReplicaCounter.REPLICA_BACK_PRESSURE);
         // The request of a dead member never ends, and must not cost a read in every duty cycle.
         paused |= isFed(index) ? 1 << index : 0;
         break;
@@ -222,7 +222,7 @@ final class CatchUpServer {
       if (voted > VoteStore.NOT_HELD
           && !peers.votedValue(
               to, votesBallot[index], next, voted, view.buffer(), view.offset(), view.length())) {
-        counts.increment(ReplicaCounter.BACK_PRESSURED);
+        counts.increment(ReplicaCounter.REPLICA_BACK_PRESSURE);
         break;
       }
       next++;

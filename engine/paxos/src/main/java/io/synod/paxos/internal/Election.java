@@ -215,13 +215,13 @@ final class Election {
     final boolean grant =
         !leads && !hearsLeader(nowNs) && !fresher && mayPromise && !log.isPromising();
     if (!peers.preVoteReply(from, ballot, grant)) {
-      counts.increment(ReplicaCounter.BACK_PRESSURED);
+      counts.increment(ReplicaCounter.REPLICA_BACK_PRESSURE);
     }
   }
 
   void onPreVoteReply(final int index, final long ballot, final boolean granted) {
     if (!isPreVoting || ballot != this.ballot) {
-      counts.increment(ReplicaCounter.STALE);
+      counts.increment(ReplicaCounter.STALE_MESSAGES);
       return;
     }
     answered |= 1 << index;
@@ -322,7 +322,7 @@ final class Election {
       final boolean needed = i != ownIndex && members.get(i).isAcceptor();
       if (needed && (granted & 1 << i) == 0) {
         if (!peers.preVote(members.get(i).id(), ballot, learner.appliedThrough())) {
-          counts.increment(ReplicaCounter.BACK_PRESSURED);
+          counts.increment(ReplicaCounter.REPLICA_BACK_PRESSURE);
         }
       }
     }

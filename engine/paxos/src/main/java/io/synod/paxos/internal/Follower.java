@@ -135,7 +135,7 @@ final class Follower {
       return;
     }
     if (!log.vote(instance, ballot, value, offset, length)) {
-      counts.increment(ReplicaCounter.STORE_REFUSED);
+      counts.increment(ReplicaCounter.JOURNAL_BACK_PRESSURE);
       return;
     }
     if (votes) {
@@ -189,7 +189,7 @@ final class Follower {
     }
     tracer.onDurable(accepted);
     if (!peers.accepted(leader, ballot, accepted, learner.readyThrough(), sequence)) {
-      counts.increment(ReplicaCounter.BACK_PRESSURED);
+      counts.increment(ReplicaCounter.REPLICA_BACK_PRESSURE);
       return 0;
     }
     if (sequence != answeredSequence) {
@@ -230,11 +230,11 @@ final class Follower {
       return 0;
     }
     if (!peers.resend(leader, ballot, resends.first(), resends.last())) {
-      counts.increment(ReplicaCounter.BACK_PRESSURED);
+      counts.increment(ReplicaCounter.REPLICA_BACK_PRESSURE);
       return 0;
     }
     resends.onSent(request, nowNs);
-    counts.increment(ReplicaCounter.RESENDS_REQUESTED);
+    counts.increment(ReplicaCounter.RESEND_REQUESTS);
     return 1;
   }
 

@@ -333,7 +333,7 @@ final class Leader {
   private boolean append(final DirectBuffer value, final int offset, final int length) {
     final long instance = next;
     if (!log.vote(instance, ballot, value, offset, length)) {
-      counts.increment(ReplicaCounter.STORE_REFUSED);
+      counts.increment(ReplicaCounter.JOURNAL_BACK_PRESSURE);
       return false;
     }
     tracer.onWritten(instance);
@@ -370,14 +370,14 @@ final class Leader {
     // The acknowledged instance may be above the tail, if the acceptor knows of chosen values that
     // this leader has not re-proposed yet.
     if (!active || ballot != this.ballot || through < firstInstanceOfBallot - 1) {
-      counts.increment(ReplicaCounter.STALE);
+      counts.increment(ReplicaCounter.STALE_MESSAGES);
       return;
     }
     // Neither number may vouch for messages that this leader has yet to send.
     final long voted = Math.min(through, Math.max(tail(), reproposals.through()));
     final long heard = sequence <= this.sequence ? sequence : 0;
     if (!progress.onAccepted(index, incarnation, voted, heard, firstInstanceOfBallot, nowNs)) {
-      counts.increment(ReplicaCounter.STALE);
+      counts.increment(ReplicaCounter.STALE_MESSAGES);
       return;
     }
     progress.onApplied(index, appliedThrough);
@@ -547,7 +547,7 @@ final class Leader {
     }
     final int to = settings.configuration().members().get(reproposalSource).id();
     if (!peers.fetchVotes(to, ballot, reproposalWindow.first(), reproposalWindow.last())) {
-      counts.increment(ReplicaCounter.BACK_PRESSURED);
+      counts.increment(ReplicaCounter.REPLICA_BACK_PRESSURE);
       if (request != FetchWindow.Request.PROBE) {
         nextReproposalSource(holders);
       }
@@ -567,7 +567,7 @@ final class Leader {
       final long instance, final DirectBuffer value, final int offset, final int length) {
     if (!peers.accept(
         ballot, firstInstanceOfBallot, instance, chosenThrough, value, offset, length)) {
-      counts.increment(ReplicaCounter.BACK_PRESSURED);
+      counts.increment(ReplicaCounter.REPLICA_BACK_PRESSURE);
       return false;
     }
     tracer.onSent(instance);
@@ -651,7 +651,7 @@ final class Leader {
             : progress.incarnations();
     if (!peers.heartbeat(
         ballot, firstInstanceOfBallot, chosenThrough, tail(), sequence + 1, named)) {
-      counts.increment(ReplicaCounter.BACK_PRESSURED);
+      counts.increment(ReplicaCounter.REPLICA_BACK_PRESSURE);
       return 0;
     }
     sequence++;
@@ -688,7 +688,7 @@ final class Leader {
           unannounced &= ~(1 << i);
           told++;
         } else {
-          counts.increment(ReplicaCounter.BACK_PRESSURED);
+          counts.increment(ReplicaCounter.REPLICA_BACK_PRESSURE);
         }
       }
     }

@@ -66,7 +66,7 @@ final class LeadershipTransfer {
     }
     if (!peers.resign(
         leader.ballot(), leader.firstInstanceOfBallot(), leader.chosenThrough(), successor)) {
-      counts.increment(ReplicaCounter.BACK_PRESSURED);
+      counts.increment(ReplicaCounter.REPLICA_BACK_PRESSURE);
       return false;
     }
     counts.increment(ReplicaCounter.LEADERSHIP_TRANSFERS);

@@ -202,11 +202,11 @@ final class Learner {
       return;
     }
     if (log.learn(instance, ballot, value, offset, length)) {
-      counts.increment(ReplicaCounter.LEARNED);
+      counts.increment(ReplicaCounter.CATCH_UP_VALUES);
       source = indexOf(from);
       trustOwnRecords();
     } else {
-      counts.increment(ReplicaCounter.STORE_REFUSED);
+      counts.increment(ReplicaCounter.JOURNAL_BACK_PRESSURE);
     }
   }
 
@@ -281,7 +281,7 @@ final class Learner {
   private int send(final FetchWindow.Request request, final long nowNs) {
     final int to = request == FetchWindow.Request.EXTEND ? rangeSource : source;
     if (!peers.fetchChosen(id(to), window.first(), window.last())) {
-      counts.increment(ReplicaCounter.BACK_PRESSURED);
+      counts.increment(ReplicaCounter.REPLICA_BACK_PRESSURE);
       if (request != FetchWindow.Request.PROBE) {
         source = nextMember(source);
       }
@@ -293,7 +293,7 @@ final class Learner {
     if (request != FetchWindow.Request.PROBE) {
       rangeSource = to;
     }
-    counts.increment(ReplicaCounter.FETCHES);
+    counts.increment(ReplicaCounter.CATCH_UP_REQUESTS);
     window.onSent(request, nowNs);
     return 1;
   }

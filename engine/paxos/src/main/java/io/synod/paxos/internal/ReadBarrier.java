@@ -82,7 +82,7 @@ final class ReadBarrier {
     if (incarnation == log.incarnation() && request == inFlightRound && isIndexWanted()) {
       index = index == UNKNOWN ? through : Math.min(index, through);
     } else {
-      counts.increment(ReplicaCounter.STALE);
+      counts.increment(ReplicaCounter.STALE_MESSAGES);
     }
   }
 
@@ -150,7 +150,7 @@ final class ReadBarrier {
       return 0;
     }
     if (!peers.requestReadIndex(leaderId, inFlightRound)) {
-      counts.increment(ReplicaCounter.BACK_PRESSURED);
+      counts.increment(ReplicaCounter.REPLICA_BACK_PRESSURE);
       return 0;
     }
     askedOf = leaderId;

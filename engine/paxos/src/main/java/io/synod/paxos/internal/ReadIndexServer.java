@@ -73,7 +73,7 @@ final class ReadIndexServer {
           open &= ~(1 << i);
           work++;
         } else {
-          counts.increment(ReplicaCounter.BACK_PRESSURED);
+          counts.increment(ReplicaCounter.REPLICA_BACK_PRESSURE);
         }
       }
     }

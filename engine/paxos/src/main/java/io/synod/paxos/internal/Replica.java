@@ -180,7 +180,7 @@ public final class Replica implements PeerHandler {
     final long stallNs = nowNs - this.nowNs - settings.electionTimeoutNs() / STALL_DIVISOR;
     this.nowNs = nowNs;
     if (stallNs > 0) {
-      counts.increment(ReplicaCounter.STALLS);
+      counts.increment(ReplicaCounter.DUTY_CYCLE_STALLS);
       election.onStall(stallNs);
       leader.onStall(stallNs);
     }
@@ -867,7 +867,7 @@ public final class Replica implements PeerHandler {
     // Only the current leader may resign. A late Resign from an older leader must not release the
     // lease granted to the current one.
     if (Ballot.nodeId(ballot) != from || ballot != follower.ballot()) {
-      counts.increment(ReplicaCounter.STALE);
+      counts.increment(ReplicaCounter.STALE_MESSAGES);
       return;
     }
     if (follower.isPlausible(chosenThrough)) {

@@ -1,13 +1,16 @@
 package io.synod.paxos.internal;
 
-/** The events that a replica counts in its {@link ReplicaCounts}. */
+/**
+ * The events that a replica counts in its {@link ReplicaCounts}. A node publishes each as the
+ * metric of the same name.
+ */
 public enum ReplicaCounter {
   /** Pre-votes that this node started. */
   PRE_VOTES,
   /** Times this node began phase 1. */
   ELECTIONS,
   /** Times this node became leader. */
-  LEADERSHIPS,
+  ELECTIONS_WON,
   /** Times this node stepped down as leader. */
   STEP_DOWNS,
   /** Leadership transfers that this node completed by resigning. */
@@ -27,23 +30,23 @@ public enum ReplicaCounter {
   /** Reject messages that this node received. */
   REJECTS_RECEIVED,
   /** Requests for lost Accepts. */
-  RESENDS_REQUESTED,
+  RESEND_REQUESTS,
   /** Accepts retransmitted. */
-  RESENT,
+  ACCEPTS_RESENT,
   /** Heartbeats sent early because acknowledgements were overdue. */
   TAIL_LOSS_PROBES,
   /** Requests for chosen values. */
-  FETCHES,
+  CATCH_UP_REQUESTS,
   /** Chosen values learned from another node. */
-  LEARNED,
+  CATCH_UP_VALUES,
   /** Messages dropped because they belonged to an earlier ballot, incarnation or attempt. */
-  STALE,
+  STALE_MESSAGES,
   /** Sends that failed because the transport was back-pressured. */
-  BACK_PRESSURED,
+  REPLICA_BACK_PRESSURE,
   /** Completed rounds of linearizable reads. One round may serve many reads. */
   READ_ROUNDS,
   /** Appends that the store refused for lack of capacity. */
-  STORE_REFUSED,
+  JOURNAL_BACK_PRESSURE,
   /** Gaps in the duty cycle that were longer than a quarter of the election timeout. */
-  STALLS
+  DUTY_CYCLE_STALLS
 }

@@ -193,7 +193,7 @@ final class RoleTransitions {
     } else if (leader.isSteady() && !leading) {
       leading = true;
       times.lead(nowNs);
-      counts.increment(ReplicaCounter.LEADERSHIPS);
+      counts.increment(ReplicaCounter.ELECTIONS_WON);
       listener.onLeading(leader.ballot());
     }
     return work;

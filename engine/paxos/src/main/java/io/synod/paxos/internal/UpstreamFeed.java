@@ -113,10 +113,10 @@ final class UpstreamFeed {
       return 0;
     }
     if (!peers.fetchChosen(upstream, missing, missing + UNLIMITED)) {
-      counts.increment(ReplicaCounter.BACK_PRESSURED);
+      counts.increment(ReplicaCounter.REPLICA_BACK_PRESSURE);
       return 0;
     }
-    counts.increment(ReplicaCounter.FETCHES);
+    counts.increment(ReplicaCounter.CATCH_UP_REQUESTS);
     requested = missing;
     requestedNs = nowNs;
     progressNs = nowNs;

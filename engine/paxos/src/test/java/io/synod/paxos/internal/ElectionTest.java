@@ -231,7 +231,7 @@ class ElectionTest {
     fixture.nowNs += 50 * ReplicaFixture.TIMEOUT_NS;
     fixture.replica.doWork(fixture.nowNs);
     assertTrue(fixture.peers.take().stream().noneMatch(line -> line.startsWith("preVote")));
-    assertEquals(1, fixture.replica.counts().of(ReplicaCounter.STALLS));
+    assertEquals(1, fixture.replica.counts().of(ReplicaCounter.DUTY_CYCLE_STALLS));
   }
 
   @Test

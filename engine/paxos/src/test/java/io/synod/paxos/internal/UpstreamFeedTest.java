@@ -123,7 +123,7 @@ class UpstreamFeedTest {
     node.peers.refuse("learn");
     node.accept(BALLOT, 1, 1, 1, "a");
     node.pass(10 * RETRY_NS);
-    assertEquals(10, node.replica.counts().of(ReplicaCounter.BACK_PRESSURED));
+    assertEquals(10, node.replica.counts().of(ReplicaCounter.REPLICA_BACK_PRESSURE));
 
     node.peers.refuse();
     assertEquals(List.of("4:1"), learns(node.pass(RETRY_NS)));

@@ -42,7 +42,7 @@ public final class ReplicaMetrics {
     metrics.register(Metric.LAST_REPROPOSAL_NANOSECONDS, times::reproposeNs);
     metrics.register(Metric.LEADER_SINCE_NANOSECONDS, times::leadNs);
     for (final ReplicaCounter counter : ReplicaCounter.values()) {
-      metrics.register(metricOf(counter), () -> replica.counts().of(counter));
+      metrics.register(Metric.valueOf(counter.name()), () -> replica.counts().of(counter));
     }
   }
 
@@ -62,32 +62,5 @@ public final class ReplicaMetrics {
       publishedNs = nowNs;
       metrics.publish();
     }
-  }
-
-  private static Metric metricOf(final ReplicaCounter counter) {
-    return switch (counter) {
-      case PRE_VOTES -> Metric.PRE_VOTES;
-      case ELECTIONS -> Metric.ELECTIONS;
-      case LEADERSHIPS -> Metric.ELECTIONS_WON;
-      case STEP_DOWNS -> Metric.STEP_DOWNS;
-      case LEADERSHIP_TRANSFERS -> Metric.LEADERSHIP_TRANSFERS;
-      case PROPOSALS -> Metric.PROPOSALS;
-      case PROPOSED_BYTES -> Metric.PROPOSED_BYTES;
-      case REPROPOSALS -> Metric.REPROPOSALS;
-      case NO_OPS -> Metric.NO_OPS;
-      case VOTES -> Metric.VOTES;
-      case REJECTS_SENT -> Metric.REJECTS_SENT;
-      case REJECTS_RECEIVED -> Metric.REJECTS_RECEIVED;
-      case RESENDS_REQUESTED -> Metric.RESEND_REQUESTS;
-      case RESENT -> Metric.ACCEPTS_RESENT;
-      case TAIL_LOSS_PROBES -> Metric.TAIL_LOSS_PROBES;
-      case FETCHES -> Metric.CATCH_UP_REQUESTS;
-      case LEARNED -> Metric.CATCH_UP_VALUES;
-      case STALE -> Metric.STALE_MESSAGES;
-      case BACK_PRESSURED -> Metric.REPLICA_BACK_PRESSURE;
-      case READ_ROUNDS -> Metric.READ_ROUNDS;
-      case STORE_REFUSED -> Metric.JOURNAL_BACK_PRESSURE;
-      case STALLS -> Metric.DUTY_CYCLE_STALLS;
-    };
   }
 }

@@ -39,8 +39,8 @@ class MetricsTest {
       feed's metrics exist only if the feed is enabled. The series with the label `peer` follow the membership; two
       members that both do not vote have none for each other.
 
-      | name | kind | unit | description |
-      | --- | --- | --- | --- |
+      | name | kind | description |
+      | --- | --- | --- |
       """;
 
   private static final String COMPUTED =
@@ -155,18 +155,6 @@ class MetricsTest {
   }
 
   @Test
-  void shouldEndNamesWithTheirUnit() {
-    for (final Metric metric : Metric.values()) {
-      assertEquals(
-          metric.unit() == Metric.Unit.BYTES, metric.name().endsWith("_BYTES"), metric.name());
-      assertEquals(
-          metric.unit() == Metric.Unit.NANOSECONDS,
-          metric.name().endsWith("_NANOSECONDS"),
-          metric.name());
-    }
-  }
-
-  @Test
   void shouldKeepTheReferencePageUpToDate() throws IOException {
     final StringBuilder page = new StringBuilder(INTRODUCTION);
     for (final Metric metric : Metric.values()) {
@@ -192,9 +180,6 @@ class MetricsTest {
             " | ",
             "| `" + Metric.exportedName(metric.metricName()) + "`",
             metric.kind().name().toLowerCase(Locale.ROOT),
-            metric.unit() == Metric.Unit.NONE
-                ? ""
-                : metric.unit().name().toLowerCase(Locale.ROOT).replace("nano", ""),
             metric.help() + label)
         + " |\n";
   }

@@ -11,14 +11,14 @@ import io.synod.simulator.internal.cluster.PeerEndpoint;
 /** Compares a replica's counters with the events that the simulator saw in the same incarnation. */
 public final class CounterCheck implements PeerEndpoint.Observer {
   private static final ReplicaCounter[] CHECKED = {
-    ReplicaCounter.LEADERSHIPS,
+    ReplicaCounter.ELECTIONS_WON,
     ReplicaCounter.STEP_DOWNS,
     ReplicaCounter.LEADERSHIP_TRANSFERS,
     ReplicaCounter.PROPOSALS,
     ReplicaCounter.REJECTS_SENT,
     ReplicaCounter.REJECTS_RECEIVED,
-    ReplicaCounter.RESENDS_REQUESTED,
-    ReplicaCounter.RESENT
+    ReplicaCounter.RESEND_REQUESTS,
+    ReplicaCounter.ACCEPTS_RESENT
   };
 
   private final int nodeId;
@@ -45,13 +45,13 @@ public final class CounterCheck implements PeerEndpoint.Observer {
     if (message instanceof Message.Reject) {
       count(ReplicaCounter.REJECTS_SENT);
     } else if (message instanceof Message.Resend) {
-      count(ReplicaCounter.RESENDS_REQUESTED);
+      count(ReplicaCounter.RESEND_REQUESTS);
     } else if (message instanceof Message.Resign resign
         && (!history.isChange(resign.chosenThrough())
             || history.ofBallot(resign.ballot()).instance() == resign.chosenThrough())) {
       count(ReplicaCounter.LEADERSHIP_TRANSFERS);
     } else if (message instanceof Message.Accept && to != PeerOutput.FOLLOWERS) {
-      count(ReplicaCounter.RESENT);
+      count(ReplicaCounter.ACCEPTS_RESENT);
     }
   }
 

@@ -170,7 +170,7 @@ final class GroupObserver implements Interceptor {
 
       @Override
       public void onLeading(final long ballot) {
-        counters.count(ReplicaCounter.LEADERSHIPS);
+        counters.count(ReplicaCounter.ELECTIONS_WON);
         target.onLeading(ballot);
       }
 
