@@ -172,13 +172,7 @@ class NodeContextTest {
   }
 
   @Test
-  void shouldNameTheSuccessorOfARenamedSetting() {
-    assertContains(
-        problems(valid().set("snapshots.kept", 3)),
-        "there is no setting snapshots.kept; it was renamed to snapshot.retain.count");
-    assertContains(
-        problems(valid().set("snapshot.interval.entries", 3)),
-        "there is no setting snapshot.interval.entries; use snapshot.interval.bytes");
+  void shouldListTheChoicesOfASetting() {
     assertContains(
         problems(valid().set("durability", "memory")), "must be one of replicated, durable");
     assertContains(

@@ -1,5 +1,7 @@
 package io.synod.client.internal.protocol;
 
+import java.util.regex.Pattern;
+
 /**
  * A validated host and port. Only characters that cannot change the meaning of an Aeron channel URI
  * are accepted, so an endpoint from the network cannot inject channel parameters.
@@ -11,6 +13,9 @@ public record Endpoint(String host, int port) {
 
   private static final int MAX_HOST_LENGTH = 253;
   private static final int MAX_PORT = 0xFFFF;
+  private static final Pattern HOST = Pattern.compile("[\\w.-]+|\\[[\\p{XDigit}:.]+]");
+  private static final String OCTET = "(25[0-5]|2[0-4]\\d|[01]?\\d?\\d)";
+  private static final Pattern IPV4 = Pattern.compile("(" + OCTET + "\\.){3}" + OCTET);
 
   /**
    * Validates the endpoint.
@@ -18,7 +23,7 @@ public record Endpoint(String host, int port) {
    * @throws IllegalArgumentException if the host is invalid or the port is out of range.
    */
   public Endpoint {
-    if (host.isEmpty() || host.length() > MAX_HOST_LENGTH || !isHost(host)) {
+    if (host.length() > MAX_HOST_LENGTH || !HOST.matcher(host).matches()) {
       throw new IllegalArgumentException(
           "invalid host name or address: host=" + host + " (write IPv6 addresses in brackets)");
     }
@@ -54,48 +59,11 @@ public record Endpoint(String host, int port) {
 
   /** Returns true if the host is an IP address, which needs no name resolution. */
   public boolean isNumeric() {
-    if (host.startsWith("[")) {
-      return true;
-    }
-    final String[] parts = host.split("\\.", -1);
-    if (parts.length != 4) {
-      return false;
-    }
-    for (final String part : parts) {
-      if (part.isEmpty() || part.length() > 3 || !part.chars().allMatch(Endpoint::isDigit)) {
-        return false;
-      }
-      if (Integer.parseInt(part) > 255) {
-        return false;
-      }
-    }
-    return true;
+    return host.startsWith("[") || IPV4.matcher(host).matches();
   }
 
   @Override
   public String toString() {
     return host + ":" + port;
-  }
-
-  private static boolean isHost(final String host) {
-    if (host.startsWith("[")) {
-      return host.endsWith("]")
-          && host.length() > 2
-          && host.substring(1, host.length() - 1).chars().allMatch(Endpoint::isIpv6);
-    }
-    return host.chars()
-        .allMatch(c -> isDigit(c) || isLetter(c) || c == '.' || c == '-' || c == '_');
-  }
-
-  private static boolean isIpv6(final int c) {
-    return isDigit(c) || (c >= 'a' && c <= 'f') || (c >= 'A' && c <= 'F') || c == ':' || c == '.';
-  }
-
-  private static boolean isLetter(final int c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-  }
-
-  private static boolean isDigit(final int c) {
-    return c >= '0' && c <= '9';
   }
 }

@@ -3,7 +3,6 @@ package io.synod.server.internal.config;
 import io.synod.codec.internal.peer.Durability;
 import io.synod.paxos.internal.ClusterTerms;
 import io.synod.server.internal.rsm.BatchBuilder;
-import java.util.Locale;
 
 /**
  * The limits of a running node, which follow from its build and its local settings. The cluster may
@@ -66,12 +65,8 @@ public record Capabilities(
 
   private String durabilityShortfall(final ClusterTerms terms) {
     return "runs at durability="
-        + name(durability)
+        + Setting.format(durability)
         + ": restart it with durability="
-        + name(terms.durability());
-  }
-
-  private static String name(final Durability level) {
-    return level.name().toLowerCase(Locale.ROOT);
+        + Setting.format(terms.durability());
   }
 }

@@ -790,6 +790,10 @@ public final class NodeConfig {
     return get(NodeSettings.HTTP_PORT);
   }
 
+  public boolean hasHttp() {
+    return !httpPort().equals(NodeSettings.OFF);
+  }
+
   /** Returns whether the node has a feed. A witness applies no commands, so it never has one. */
   public boolean hasFeed() {
     return feedMaxBytes() > 0 && self().member().isLearner();

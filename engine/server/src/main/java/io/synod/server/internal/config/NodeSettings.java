@@ -18,7 +18,6 @@ import io.synod.server.common.IdleStrategyType;
 import io.synod.server.internal.rsm.ReplyCache;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 
 /**
@@ -46,21 +45,6 @@ public final class NodeSettings {
 
   /** With TLS, this much of mtu is set aside for a datagram's nonce and tag, and for alignment. */
   public static final int SEAL_LENGTH = 32;
-
-  /** What to do instead of using a former setting, by its name. */
-  static final Map<String, String> FORMER =
-      Map.ofEntries(
-          Map.entry("founding", "it was renamed to bootstrap"),
-          Map.entry("snapshots.kept", "it was renamed to snapshot.retain.count"),
-          Map.entry("audit.interval.entries", "it was renamed to state.hash.interval"),
-          Map.entry("check.interval.commands", "it was renamed to determinism.check.interval"),
-          Map.entry(
-              "snapshot.interval.entries", "use snapshot.interval.bytes or snapshot.interval.ms"),
-          Map.entry("window.bytes", "term.length limits the bytes in flight"),
-          Map.entry("heartbeat.interval.ms", "it follows from election.timeout.ms"),
-          Map.entry("journal.recycled.segments", "it follows from profile"),
-          Map.entry("session.window", "it is fixed at 65,536 commands"),
-          Map.entry("latency.tracing.enabled", "tracing is always on"));
 
   private static final long KIB = 1024;
   private static final long MIB = 1024 * KIB;

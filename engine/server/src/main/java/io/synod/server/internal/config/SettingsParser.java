@@ -126,9 +126,6 @@ final class SettingsParser {
   }
 
   private static String suggestion(final String unknownName) {
-    if (NodeSettings.FORMER.containsKey(unknownName)) {
-      return "; " + NodeSettings.FORMER.get(unknownName);
-    }
     final String nearest =
         nearest(unknownName, NodeSettings.all().stream().map(Setting::name).toList());
     return nearest == null ? "" : "; did you mean " + nearest + "?";

@@ -53,8 +53,7 @@ final class NodeListener {
               + config.sessionLimit()
               + ": raise the limit on open files (ulimit -n)");
     }
-    final int adminPort =
-        config.httpPort().equals(NodeSettings.OFF) ? 0 : EndpointCheck.httpPort(config);
+    final int adminPort = config.hasHttp() ? EndpointCheck.httpPort(config) : 0;
     try {
       return new Listener(config.bindAddress(), config.tls(), limits, adminPort, log);
     } catch (final IOException e) {

@@ -11,7 +11,6 @@ import io.synod.server.internal.admin.AdminProvider;
 import io.synod.server.internal.admin.AdminService;
 import io.synod.server.internal.admin.AdminSource;
 import io.synod.server.internal.config.NodeConfig;
-import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.config.OverruledSettings;
 import io.synod.server.internal.config.WarmUpMode;
 import io.synod.server.internal.control.ControlServer;
@@ -185,7 +184,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
 
   /** Starts the HTTP server unless it runs, and sets why the starting node is not ready. */
   private void listen(final NodeConfig settings, final String notReadyReason) {
-    if (settings.httpPort().equals(NodeSettings.OFF)) {
+    if (!settings.hasHttp()) {
       return;
     }
     if (adminServer == null) {
@@ -227,7 +226,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   /** Checks the admin settings, or turns HTTP off if the module that serves it is missing. */
   private NodeConfig withAvailableHttp(final NodeConfig config) {
     final AdminProvider provider = AdminProvider.find().orElse(null);
-    if (config.httpPort().equals(NodeSettings.OFF)) {
+    if (!config.hasHttp()) {
       return config;
     }
     if (provider != null) {
@@ -678,15 +677,10 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
             agent.archiveProgress());
     listener.serve(Service.LOG, logServer::accept);
     listener.serve(Service.MEMBER, control::accept);
-    startAdminServer();
-    search = new ConfigurationSearch(config, agent.group(), ended::isDone, log);
-  }
-
-  private void startAdminServer() {
-    if (!config.httpPort().equals(NodeSettings.OFF)) {
-
+    if (config.hasHttp()) {
       adminServer.serve(this);
     }
+    search = new ConfigurationSearch(config, agent.group(), ended::isDone, log);
   }
 
   private static String describe(final Throwable failure) {

@@ -5,7 +5,6 @@ import io.synod.client.internal.protocol.Service;
 import io.synod.server.internal.admin.AdminProvider;
 import io.synod.server.internal.admin.AdminService;
 import io.synod.server.internal.config.NodeConfig;
-import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.control.ControlServer;
 import io.synod.server.internal.datadir.JournalException;
 import io.synod.server.internal.datadir.StoredMembership;
@@ -59,7 +58,7 @@ public final class Standby {
       throws InterruptedException {
     // The other members rely on a ticket: this node has no votes, and will be able to start.
     StoredMembership.requireEmpty(bootstrapConfig.dataDirectory(), bootstrapConfig.nodeId());
-    final boolean hasHttp = !config.httpPort().equals(NodeSettings.OFF);
+    final boolean hasHttp = config.hasHttp();
     if (hasHttp) {
       AdminProvider.find().orElseThrow().check(bootstrapConfig);
     }
@@ -100,7 +99,7 @@ public final class Standby {
   /** Reports that a removed node is alive but not ready, until this thread is interrupted. */
   public static void stayRemoved(final NodeConfig settings) {
     final NodeConfig config = NodeEntry.withStoredIdentity(settings);
-    final boolean hasHttp = !config.httpPort().equals(NodeSettings.OFF);
+    final boolean hasHttp = config.hasHttp();
     try (NodeLogger log = new NodeLogger()) {
       log.identify(config.nodeId());
       log.onWarning(REMOVED);

@@ -2,9 +2,9 @@ package io.synod.server.internal.membership;
 
 import io.synod.paxos.internal.Configuration;
 import io.synod.server.common.Membership;
+import io.synod.server.internal.config.Setting;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * Describes for the log what a configuration has changed. The text is built only in {@link
@@ -28,7 +28,8 @@ public record ConfigurationDiff(Configuration before, Configuration after) {
         parts.add("added " + describe(member));
       } else {
         final String node = " of node " + member.id();
-        compare(parts, "the role" + node, name(old.role()), name(member.role()));
+        compare(
+            parts, "the role" + node, Setting.format(old.role()), Setting.format(member.role()));
         compare(parts, "the address" + node, old.address(), member.address());
         compare(parts, "the upstream" + node, old.upstream(), member.upstream());
       }
@@ -53,14 +54,10 @@ public record ConfigurationDiff(Configuration before, Configuration after) {
   }
 
   private static String describe(final Membership.Member member) {
-    return name(member.role()) + " " + member.id() + " at " + member.address();
+    return Setting.format(member.role()) + " " + member.id() + " at " + member.address();
   }
 
   private static String quorums(final Membership membership) {
     return membership.phase1Quorum() + "," + membership.phase2Quorum();
-  }
-
-  private static String name(final Membership.Role role) {
-    return role.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 }

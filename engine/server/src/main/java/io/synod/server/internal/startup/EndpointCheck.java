@@ -79,8 +79,10 @@ public final class EndpointCheck {
             + endpoint
             + ": "
             + e.getMessage()
-            + (isInUse(e)
-                ? owner(config, e) + "; the ports come from members"
+            + (String.valueOf(e.getMessage()).contains("in use")
+                ? "; another process holds the port: check whether this node is already running with data.dir="
+                    + config.dataDirectory()
+                    + "; the ports come from members"
                 : "; bind.address must be an address of this host"),
         e);
   }
@@ -95,17 +97,5 @@ public final class EndpointCheck {
               + directory
               + "; start it first, or set another driver.mode");
     }
-  }
-
-  private static boolean isInUse(final IOException e) {
-    return String.valueOf(e.getMessage()).contains("in use");
-  }
-
-  private static String owner(final NodeConfig config, final IOException e) {
-    return isInUse(e)
-        ? "; another process holds the port: check whether this node is already running with"
-            + " data.dir="
-            + config.dataDirectory()
-        : "";
   }
 }
