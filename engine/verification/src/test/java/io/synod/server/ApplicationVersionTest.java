@@ -253,7 +253,7 @@ class ApplicationVersionTest {
   private static NodeContext restore(final Path backup, final Map<String, String> settings) {
     final NodeConfig.Builder builder = NodeConfig.builder();
     settings.forEach(builder::set);
-    RestoredData.create(builder.build(), backup, null, bytes -> {});
+    RestoredData.create(builder.build(), backup, null, bytes -> {}, approved -> true);
     final NodeContext context = new NodeContext();
     settings.forEach(context::set);
     return context;

@@ -200,7 +200,8 @@ class FrozenFormatsTest {
           NodeInternals.config(cluster.context(1).clusterId(1)),
           fixtures.directory().resolve(Fixtures.SNAPSHOT),
           null,
-          read -> {});
+          read -> {},
+          settings -> true);
       try (SynodNode node =
           SynodNode.launchOnCallerThread(cluster.context(1).clusterId(1), machine)) {
         cluster.await(

@@ -141,6 +141,11 @@ public record Member(
     return roles.contains(Role.LEARNER);
   }
 
+  /** Returns true if the member votes or may lead, and so must never forget its promises. */
+  public boolean takesPart() {
+    return isAcceptor() || isProposer();
+  }
+
   /** Returns true if the member applies the log, but neither votes nor leads. */
   public boolean isObserver() {
     return isLearner() && !isAcceptor() && !isProposer();

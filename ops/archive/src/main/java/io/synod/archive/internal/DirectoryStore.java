@@ -1,10 +1,10 @@
 package io.synod.archive.internal;
 
-import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.synod.archive.internal.ArchiveException.Kind;
 import io.synod.server.internal.datadir.Directories;
+import io.synod.server.internal.datadir.Disk;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -17,7 +17,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +42,7 @@ class DirectoryStore implements ObjectStore {
   public void put(final String name, final long length, final Content content) {
     final Path file = root.resolve(name);
     try {
-      createDirectory(file.getParent());
+      Directories.create(Disk.SYSTEM, file.getParent());
       sweep();
       final Path partial = Files.createTempFile(root, PARTIAL, "");
       try (FileChannel channel = FileChannel.open(partial, WRITE);
@@ -54,7 +53,7 @@ class DirectoryStore implements ObjectStore {
       } finally {
         Files.deleteIfExists(partial);
       }
-      sync(file.getParent());
+      Disk.SYSTEM.sync(file.getParent());
     } catch (final IOException e) {
       throw failure("write", name, e);
     }
@@ -82,28 +81,6 @@ class DirectoryStore implements ObjectStore {
         }
       }
       isSwept = true;
-    }
-  }
-
-  private static void createDirectory(final Path directory) throws IOException {
-    if (!Files.isDirectory(directory)) {
-      createDirectory(directory.getParent());
-      try {
-        Files.createDirectory(
-            directory,
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-      } catch (final FileAlreadyExistsException e) {
-        if (!Files.isDirectory(directory)) {
-          throw e;
-        }
-      }
-      sync(directory.getParent());
-    }
-  }
-
-  private static void sync(final Path directory) throws IOException {
-    try (FileChannel channel = FileChannel.open(directory, READ)) {
-      channel.force(true);
     }
   }
 

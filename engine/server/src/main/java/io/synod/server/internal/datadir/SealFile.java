@@ -9,7 +9,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.zip.CRC32C;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -180,8 +179,6 @@ public final class SealFile {
   }
 
   private static int checksum(final ByteBuffer slot, final int length) {
-    final CRC32C crc = new CRC32C();
-    crc.update(slot.slice(Integer.BYTES, Integer.BYTES + length));
-    return (int) crc.getValue();
+    return new Checksum().compute(slot.duplicate(), Integer.BYTES, Integer.BYTES + length);
   }
 }

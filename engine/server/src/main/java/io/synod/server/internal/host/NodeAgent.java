@@ -313,11 +313,6 @@ public final class NodeAgent implements Agent {
     return latency;
   }
 
-  /** The current faults of the links to other nodes. Any thread may call this. */
-  public List<String> transportWarnings() {
-    return peers.warnings();
-  }
-
   /** The transport, for the methods that any thread may call. */
   PeerTransport peers() {
     return peers;

@@ -10,15 +10,11 @@ import io.synod.server.internal.latency.CommitTracer;
 import io.synod.server.internal.latency.HiccupMeter;
 import io.synod.server.internal.latency.LatencyEvent;
 import io.synod.server.internal.latency.LatencyEventLog;
-import io.synod.server.internal.latency.LatencyInterval;
 import io.synod.server.internal.latency.LatencyStats;
-import io.synod.server.internal.latency.Stage;
+import io.synod.server.internal.latency.StageHistograms;
 import io.synod.server.internal.runtime.ErrorLog;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import org.HdrHistogram.Histogram;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.SystemNanoClock;
 
@@ -114,14 +110,9 @@ final class NodeLatency implements AutoCloseable {
         latencyEvents.after(afterEvent));
   }
 
-  /** See {@link StageHistograms#read}. */
-  void read(final BiConsumer<Stage, Histogram> reader) {
-    times.histograms().read(reader);
-  }
-
-  /** See {@link StageHistograms#recent}. */
-  List<LatencyInterval> recent(final long afterMs) {
-    return times.histograms().recent(afterMs);
+  /** Any thread may read the histograms. */
+  StageHistograms histograms() {
+    return times.histograms();
   }
 
   @Override

@@ -423,17 +423,17 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
 
   @Override
   public void readLatencies(final BiConsumer<Stage, Histogram> reader) {
-    agent.latency().read(reader);
+    agent.latency().histograms().read(reader);
   }
 
   @Override
   public List<LatencyInterval> recentLatency(final long afterMs) {
-    return agent.latency().recent(afterMs);
+    return agent.latency().histograms().recent(afterMs);
   }
 
   @Override
   public List<String> warnings() {
-    final List<String> links = agent.transportWarnings();
+    final List<String> links = agent.peers().warnings();
     return warnings.list(hostState(), links, id -> PeerTransport.reportsDown(links, id));
   }
 

@@ -173,9 +173,7 @@ public final class WarmUp {
    */
   private boolean isNeeded() {
     final Member self = config.self().member();
-    if (config.warmUp() == WarmUpMode.ALWAYS
-        || config.bootstrap()
-        || !(self.isAcceptor() || self.isProposer())) {
+    if (config.warmUp() == WarmUpMode.ALWAYS || config.bootstrap() || !self.takesPart()) {
       return false;
     }
     final List<Endpoint> voters =

@@ -40,27 +40,28 @@ public final class JournalDirectory implements AutoCloseable {
   private final String bootId;
   private NodeManifest manifest;
 
+  /** Validates a directory that the caller has locked. */
   private JournalDirectory(
-      final Disk disk,
-      final Path directory,
-      final DirectoryLock lock,
-      final NodeManifest previous,
-      final TruncationMark truncated,
-      final SyncWatermark synced,
-      final SealFile seal,
-      final List<Segment> segments,
-      final String bootId,
-      final NodeManifest manifest) {
-    this.disk = disk;
-    this.directory = directory;
+      final JournalSettings settings, final Host host, final DirectoryLock lock)
+      throws IOException {
     this.lock = lock;
-    this.previous = previous;
-    this.truncated = truncated;
-    this.synced = synced;
-    this.seal = seal;
-    this.segments = segments;
-    this.bootId = bootId;
-    this.manifest = manifest;
+    disk = host.disk();
+    bootId = host.bootId();
+    directory = settings.directory();
+    previous = previous(settings, host);
+    truncated = TruncationMark.read(directory);
+    synced = previous.segment() == 0 ? SyncWatermark.NONE : SyncWatermark.read(directory);
+    checkPromiseIsKnown(directory, previous, synced, bootId);
+    segments = segments(directory, previous, truncated);
+    checkSalts(segments, previous);
+    seal = SealFile.read(directory, previous);
+    lock.checkPlace(disk);
+    deleteTruncated(segments, truncated);
+    final boolean mayHaveLostVotes =
+        previous.mayHaveLostVotes()
+            || (hasHostCrashed(previous, bootId) && previous.durability() == Durability.REPLICATED);
+    manifest = previous.started(mayHaveLostVotes, settings.application());
+    manifest.write(disk, directory);
   }
 
   /**
@@ -70,34 +71,15 @@ public final class JournalDirectory implements AutoCloseable {
    * @throws JournalException if the directory is refused.
    */
   static JournalDirectory open(final JournalSettings settings, final Host host) {
-    final Disk disk = host.disk();
-    final String bootId = host.bootId();
     final Path directory = settings.directory();
     try {
       checkBootstrap(settings);
       if (settings.bootstrap()) {
-        Directories.create(disk, directory);
+        Directories.create(host.disk(), directory);
       }
       final DirectoryLock lock = DirectoryLock.take(directory);
       try {
-        final NodeManifest previous = previous(settings, host);
-        final TruncationMark truncated = TruncationMark.read(directory);
-        final SyncWatermark synced =
-            previous.segment() == 0 ? SyncWatermark.NONE : SyncWatermark.read(directory);
-        checkPromiseIsKnown(directory, previous, synced, bootId);
-        final List<Segment> segments = segments(directory, previous, truncated);
-        checkSalts(segments, previous);
-        final SealFile seal = SealFile.read(directory, previous);
-        lock.checkPlace(disk);
-        deleteTruncated(segments, truncated);
-        final boolean mayHaveLostVotes =
-            previous.mayHaveLostVotes()
-                || (hasHostCrashed(previous, bootId)
-                    && previous.durability() == Durability.REPLICATED);
-        final NodeManifest manifest = previous.started(mayHaveLostVotes, settings.application());
-        manifest.write(disk, directory);
-        return new JournalDirectory(
-            disk, directory, lock, previous, truncated, synced, seal, segments, bootId, manifest);
+        return new JournalDirectory(settings, host, lock);
       } catch (final RuntimeException | IOException ex) {
         lock.close();
         throw ex;

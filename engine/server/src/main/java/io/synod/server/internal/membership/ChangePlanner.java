@@ -133,7 +133,7 @@ final class ChangePlanner {
               Member.BOOTSTRAP_DISK,
               upstream));
       hasNewAddress = true;
-    } else if (takesPart(existing) || existing.isLearner() != isLearner) {
+    } else if (existing.takesPart() || existing.isLearner() != isLearner) {
       throw invalid(
           "node %d already has the address %s: choose another address, or run synod members"
               + " replace %1$d if that node is lost",
@@ -209,7 +209,7 @@ final class ChangePlanner {
     }
     final Member old = members.get(id);
     // The roles of a node that is still a member may have changed since the first step.
-    if (old == null ? successor.predecessor().isPending() : takesPart(old)) {
+    if (old == null ? successor.predecessor().isPending() : old.takesPart()) {
       grant(successor, old == null ? successor.predecessor().pendingRoles() : old.roles());
     } else if (old != null) {
       mustCatchUp.add(successor.id());
@@ -244,17 +244,17 @@ final class ChangePlanner {
     final Member old = current.peers().get(index);
     final String address = text.isEmpty() ? old.address() : normalised(text);
     final Member next = memberAt(address);
-    if (next != null && next.id() == id && !takesPart(old)) {
+    if (next != null && next.id() == id && !old.takesPart()) {
       awaitReturn(old);
     } else if (next == null || next.id() == id) {
       beginReplacement(old, address);
-    } else if (takesPart(next) || next.isLearner() != old.isLearner()) {
+    } else if (next.takesPart() || next.isLearner() != old.isLearner()) {
       if (members.containsKey(id) || !next.roles().equals(old.roles())) {
         throw invalid(
             "node %d already has the address %s and cannot replace node %d: choose another address",
             next.id(), address, id);
       }
-    } else if (takesPart(old)) {
+    } else if (old.takesPart()) {
       remove(id);
       grant(member(next.id()), old.roles());
       setPredecessor(next.id(), id, Set.of());
@@ -295,8 +295,8 @@ final class ChangePlanner {
           old.id(), address);
     }
     add(address, old.isLearner(), old.upstream());
-    setPredecessor(memberAt(address).id(), old.id(), takesPart(old) ? old.roles() : Set.of());
-    isLastStep = !isRunning && !takesPart(old);
+    setPredecessor(memberAt(address).id(), old.id(), old.takesPart() ? old.roles() : Set.of());
+    isLastStep = !isRunning && !old.takesPart();
   }
 
   /** A configuration remembers only the members that its own change removed. */
@@ -304,7 +304,7 @@ final class ChangePlanner {
     if (id < 1 || id > current.highestId()) {
       throw notAMember(id);
     }
-    if (replacement == null || !takesPart(replacement) || replacement.id() < id) {
+    if (replacement == null || !replacement.takesPart() || replacement.id() < id) {
       throw invalid(
           "node %d was removed by an earlier change, and no member is waiting to take its place:"
               + " see synod members list, and use synod members add or promote if a voter is"
@@ -444,10 +444,6 @@ final class ChangePlanner {
 
   private MembershipChangeException notAMember(final int id) {
     return invalid("node %d is not a member: the members are %s", id, members.keySet());
-  }
-
-  private static boolean takesPart(final Member member) {
-    return member.isAcceptor() || member.isProposer();
   }
 
   private static Set<Role> nonVotingRoles(final boolean isLearner) {

@@ -62,7 +62,7 @@ record Reports(Map<Integer, Answer> byId, boolean isComplete, long maxLag) {
   ClusterHealth health(final Configuration configuration, final Function<Member, String> problem) {
     final Map<Integer, ClusterHealth.Condition> conditions = new HashMap<>();
     for (final Member member : configuration.members()) {
-      if (member.isAcceptor() || member.isProposer()) {
+      if (member.takesPart()) {
         conditions.put(
             member.id(),
             new ClusterHealth.Condition(

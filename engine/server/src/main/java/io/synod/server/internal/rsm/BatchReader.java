@@ -27,6 +27,7 @@ public final class BatchReader {
   private final OriginDecoder origin = new OriginDecoder();
   private final SessionOpenDecoder open = new SessionOpenDecoder();
   private final SessionEventDecoder sessionEvent = new SessionEventDecoder();
+  private long instance;
   private boolean hasOrigin;
   private long sessionId;
   private long sequence;
@@ -46,56 +47,39 @@ public final class BatchReader {
       final int offset,
       final int length,
       final EntryHandler handler) {
-    require(
-        length >= BatchBuilder.HEADER_LENGTH,
-        instance,
-        "the header is truncated",
-        "length",
-        length);
+    this.instance = instance;
+    require(length >= BatchBuilder.HEADER_LENGTH, "the header is truncated: length=", length);
     header.wrap(buffer, offset);
     require(
         header.schemaId() == BatchDecoder.SCHEMA_ID,
-        instance,
-        "unknown schema",
-        "schemaId",
+        "unknown schema: schemaId=",
         header.schemaId());
     require(
         header.templateId() == BatchDecoder.TEMPLATE_ID,
-        instance,
-        "unknown template",
-        "templateId",
+        "unknown template: templateId=",
         header.templateId());
-    require(
-        header.version() >= OLDEST_VERSION,
-        instance,
-        "unknown version",
-        "version",
-        header.version());
+    require(header.version() >= OLDEST_VERSION, "unknown version: version=", header.version());
     require(
         header.blockLength() >= BatchDecoder.BLOCK_LENGTH
             && header.blockLength() <= length - MessageHeaderDecoder.ENCODED_LENGTH,
-        instance,
-        "unexpected block length",
-        "blockLength",
+        "unexpected block length: blockLength=",
         header.blockLength());
     batch.wrapAndApplyHeader(buffer, offset, header);
     final int entryCount = batch.entryCount();
     require(
         batch.length() == length,
-        instance,
-        "the batch is truncated or has trailing bytes",
-        "batch length",
+        "the batch is truncated or has trailing bytes: batch length=",
         batch.length());
-    require(entryCount >= 1, instance, "the batch has no entries", "entryCount", entryCount);
+    require(entryCount >= 1, "the batch has no entries: entryCount=", entryCount);
     final long clusterTimeNs = batch.clusterTimeNs();
     final int end = offset + length;
     // A later version may have a longer block.
     int at = batch.limit();
     hasOrigin = false;
     for (int i = 0; i < entryCount; i++) {
-      at = readEntry(instance, clusterTimeNs, i, buffer, at, end, handler);
+      at = readEntry(clusterTimeNs, i, buffer, at, end, handler);
     }
-    require(at == end, instance, "bytes follow the last entry", "bytes", end - at);
+    require(at == end, "bytes follow the last entry: bytes=", end - at);
     return entryCount;
   }
 
@@ -123,7 +107,6 @@ public final class BatchReader {
   }
 
   private int readEntry(
-      final long instance,
       final long clusterTimeNs,
       final int index,
       final DirectBuffer buffer,
@@ -131,35 +114,27 @@ public final class BatchReader {
       final int end,
       final EntryHandler handler) {
     require(
-        end - at >= BatchBuilder.NEXT_COMMAND_OVERHEAD,
-        instance,
-        "an entry is truncated",
-        "bytes",
-        end - at);
+        end - at >= BatchBuilder.NEXT_COMMAND_OVERHEAD, "an entry is truncated: bytes=", end - at);
     entry.wrap(buffer, at, EntryDecoder.BLOCK_LENGTH, EntryDecoder.SCHEMA_VERSION);
     final int kind = entry.kindRaw();
-    final int payloadAt = at + overhead(instance, kind);
+    final int payloadAt = at + overhead(kind);
     final int payloadLength = entry.payloadLength();
     require(
         payloadLength >= 0 && payloadLength <= end - payloadAt,
-        instance,
-        "an entry extends past the end of the batch",
-        "payloadLength",
+        "an entry extends past the end of the batch: payloadLength=",
         payloadLength);
     final int next =
         at + BitUtil.align(payloadAt - at + payloadLength, BatchBuilder.ENTRY_ALIGNMENT);
-    require(next <= end, instance, "an entry's padding is missing", "bytes", end - at);
+    require(next <= end, "an entry's padding is missing: bytes=", end - at);
     if (kind > EntryKind.NEXT_COMMAND.value() && kind != EntryKind.REJECTED_COMMAND.value()) {
       final int maxLength =
           kind == EntryKind.SESSION_OPEN.value() ? BatchBuilder.MAX_TEXT_LENGTH : 0;
       require(
           payloadLength <= maxLength,
-          instance,
-          "an entry's payload is too long for its kind",
-          "payloadLength",
+          "an entry's payload is too long for its kind: payloadLength=",
           payloadLength);
       hasOrigin = false;
-      readEvent(instance, clusterTimeNs, index, buffer, at, payloadLength, handler);
+      readEvent(clusterTimeNs, index, buffer, at, payloadLength, handler);
       return next;
     }
     readOrigin(buffer, at, payloadAt, handler);
@@ -173,13 +148,11 @@ public final class BatchReader {
     return next;
   }
 
-  private int overhead(final long instance, final int kind) {
+  private int overhead(final int kind) {
     if (kind == EntryKind.NEXT_COMMAND.value()) {
       require(
           hasOrigin,
-          instance,
-          "a command continues a run, but the previous entry names no session",
-          "kind",
+          "a command continues a run, but the previous entry names no session: kind=",
           kind);
       return BatchBuilder.NEXT_COMMAND_OVERHEAD;
     }
@@ -196,15 +169,12 @@ public final class BatchReader {
         kind == EntryKind.SESSION_CLOSE.value()
             || kind == EntryKind.SESSION_KEEP_ALIVE.value()
             || kind == EntryKind.SESSION_EXPIRE.value(),
-        instance,
-        "unknown entry kind",
-        "kind",
+        "unknown entry kind: kind=",
         kind);
     return BatchBuilder.SESSION_EVENT_LENGTH;
   }
 
   private void readEvent(
-      final long instance,
       final long clusterTimeNs,
       final int index,
       final DirectBuffer buffer,
@@ -223,20 +193,17 @@ public final class BatchReader {
       handler.onSessionEvent(clusterTimeNs, kind, sessionEvent.sessionId(), sessionEvent.epoch());
       return;
     }
-    require(index < 1 << SessionTable.INDEX_BITS, instance, "too many entries", "index", index);
+    require(index < 1 << SessionTable.INDEX_BITS, "too many entries: index=", index);
     open.wrap(buffer, block, SessionOpenDecoder.BLOCK_LENGTH, SessionOpenDecoder.SCHEMA_VERSION);
-    require(open.window() >= 1, instance, "invalid session window", "window", open.window());
+    require(open.window() >= 1, "invalid session window: window=", open.window());
     final long cacheBytes = open.replyCacheBytes();
-    require(
-        ReplyCache.isLimit(cacheBytes), instance, "invalid reply cache limit", "bytes", cacheBytes);
+    require(ReplyCache.isLimit(cacheBytes), "invalid reply cache limit: bytes=", cacheBytes);
     final String principal =
         buffer.getStringWithoutLengthUtf8(at + BatchBuilder.SESSION_OPEN_LENGTH, payloadLength);
     // Decoding replaces invalid bytes with longer ones, which a snapshot might be unable to hold.
     require(
         principal.getBytes(StandardCharsets.UTF_8).length == payloadLength,
-        instance,
-        "a principal is not UTF-8",
-        "bytes",
+        "a principal is not UTF-8: bytes=",
         payloadLength);
     handler.onReplyCacheLimit(cacheBytes);
     handler.onSessionOpen(
@@ -267,14 +234,9 @@ public final class BatchReader {
     handler.onOrigin(sessionId, origin.epoch(), origin.confirmedThrough());
   }
 
-  private static void require(
-      final boolean condition,
-      final long instance,
-      final String problem,
-      final String name,
-      final long value) {
+  private void require(final boolean condition, final String problem, final long value) {
     if (!condition) {
-      throw new MalformedBatchException(instance, problem + ": " + name + "=" + value);
+      throw new MalformedBatchException(instance, problem + value);
     }
   }
 }

@@ -1,8 +1,8 @@
 package io.synod.server.internal.rsm;
 
+import io.synod.codec.internal.frame.CommandEntry;
 import io.synod.codec.internal.log.EntryKind;
 import java.nio.ByteOrder;
-import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 
 /**
@@ -48,7 +48,7 @@ public final class CommandRun {
       }
       maxLength = Math.max(maxLength, length);
       payloadBytes += length;
-      next += entryLength(length);
+      next += CommandEntry.lengthOf(length);
     }
     this.buffer = buffer;
     this.cursor = offset;
@@ -129,7 +129,7 @@ public final class CommandRun {
 
   /** Returns the length in bytes of the next command, including its entry header and padding. */
   int entryLength() {
-    return entryLength(length());
+    return CommandEntry.lengthOf(length());
   }
 
   /** Returns the length of the next command's payload in bytes. */
@@ -141,10 +141,5 @@ public final class CommandRun {
   public void advance() {
     cursor += entryLength();
     sequence++;
-  }
-
-  private static int entryLength(final int commandLength) {
-    return BitUtil.align(
-        BatchBuilder.NEXT_COMMAND_OVERHEAD + commandLength, BatchBuilder.ENTRY_ALIGNMENT);
   }
 }

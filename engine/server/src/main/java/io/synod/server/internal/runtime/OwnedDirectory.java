@@ -87,23 +87,13 @@ public final class OwnedDirectory implements AutoCloseable {
     OwnedDirectory owned = null;
     try {
       owned = unique(parent, name);
-      make(owned.path);
+      Files.createDirectory(owned.path);
+      restrict(owned.path);
       return owned;
     } catch (final IOException | UncheckedIOException e) {
       CloseHelper.quietClose(owned);
       throw e instanceof UncheckedIOException unchecked ? unchecked.getCause() : (IOException) e;
     }
-  }
-
-  /**
-   * Creates a directory that only its owner can access, and any missing parents.
-   *
-   * @throws IOException if the directory cannot be created or already exists.
-   */
-  public static void make(final Path path) throws IOException {
-    Files.createDirectories(path.toAbsolutePath().getParent());
-    Files.createDirectory(path);
-    restrict(path);
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.synod.server.internal.snapshot;
 
 import io.synod.server.internal.datadir.Directories;
+import io.synod.server.internal.datadir.Disk;
 import io.synod.server.internal.datadir.FreeSpaceProbe;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -9,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -20,12 +20,7 @@ import java.util.stream.Stream;
 @FunctionalInterface
 public interface SnapshotDisk {
   /** The host's file system. */
-  SnapshotDisk SYSTEM =
-      path -> {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-          channel.force(true);
-        }
-      };
+  SnapshotDisk SYSTEM = Disk.SYSTEM::sync;
 
   /** Makes the content of a file, or the names in a directory, durable. */
   void sync(Path path) throws IOException;

@@ -67,7 +67,7 @@ public final class NodeEntry {
         checkBootstrap(config);
         return config;
       }
-      return takesPart(config.self().member()) ? config : new NodeEntry(config, log).rejoin();
+      return config.self().member().takesPart() ? config : new NodeEntry(config, log).rejoin();
     } catch (final InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted while waiting to enter the cluster", e);
@@ -120,7 +120,7 @@ public final class NodeEntry {
   /** Refuses to create a second directory for a node that the other members have already met. */
   private static void checkBootstrap(final NodeConfig config) throws InterruptedException {
     final Member self = config.self().member();
-    if (!takesPart(self)) {
+    if (!self.takesPart()) {
       return;
     }
     final Discovery discovery = new Discovery(config);
@@ -199,10 +199,6 @@ public final class NodeEntry {
             new NodeIdentity(
                 description.clusterId(), self, description.origin(), description.latest()))
         .supporting(description.latest());
-  }
-
-  private static boolean takesPart(final Member member) {
-    return member.isAcceptor() || member.isProposer();
   }
 
   /** Returns true if a description shows that a node with this id has taken part in the cluster. */
@@ -308,7 +304,7 @@ public final class NodeEntry {
               + ", or synod members replace ID if it takes the place of a node");
       return null;
     }
-    if (takesPart(self)) {
+    if (self.takesPart()) {
       report(
           "waits, because its address belongs to node "
               + self.id()

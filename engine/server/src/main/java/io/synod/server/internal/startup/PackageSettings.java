@@ -35,8 +35,7 @@ public final class PackageSettings {
     // A node that neither votes nor leads has nothing to forget, so it may start empty at any time.
     // If it has been promoted meanwhile, the new disk id keeps it from voting.
     final Member self = config.self().member();
-    final boolean isNewLearner =
-        !self.isAcceptor() && !self.isProposer() && !StoredMembership.exists(directory);
+    final boolean isNewLearner = !self.takesPart() && !StoredMembership.exists(directory);
     return journal(config, directory, config.bootstrap() || isNewLearner, config.bootstrap());
   }
 

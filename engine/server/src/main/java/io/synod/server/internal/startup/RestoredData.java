@@ -43,30 +43,17 @@ public final class RestoredData {
   private RestoredData() {}
 
   /**
-   * Creates the directory atomically.
+   * Creates the directory atomically. It is assembled under a hidden name until it is approved.
    *
    * @param config the node's settings. Its data directory must be absent or empty.
    * @param snapshot a snapshot of the other cluster.
    * @param former the first configuration of the other cluster, or null if it is not known.
    * @param progress receives the total number of bytes read so far. The snapshot is read twice.
-   * @return the metadata of the snapshot that the node starts from.
+   * @param approval receives the settings with the new cluster's identity, and may block.
+   * @return the metadata of the snapshot that the node starts from, or null without approval.
    * @throws IllegalArgumentException if a setting is unsuitable. Nothing has been written then.
    * @throws io.synod.server.internal.snapshot.SnapshotException if the snapshot is corrupt.
    * @throws UncheckedIOException if the directory cannot be written.
-   */
-  public static SnapshotMetadata create(
-      final NodeConfig config,
-      final Path snapshot,
-      final Configuration former,
-      final LongConsumer progress) {
-    return create(config, snapshot, former, progress, restored -> true);
-  }
-
-  /**
-   * Assembles the directory under a hidden name, and then asks whether to keep it.
-   *
-   * @param approval receives the settings with the new cluster's identity, and may block.
-   * @return null if the directory was not approved.
    */
   public static SnapshotMetadata create(
       final NodeConfig config,

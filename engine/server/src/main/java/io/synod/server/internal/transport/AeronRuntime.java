@@ -1,5 +1,8 @@
 package io.synod.server.internal.transport;
 
+import static java.net.StandardSocketOptions.SO_RCVBUF;
+import static java.net.StandardSocketOptions.SO_SNDBUF;
+
 import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.MediaDriverVersion;
@@ -15,7 +18,8 @@ import io.synod.server.internal.metrics.Metrics;
 import io.synod.server.internal.runtime.ErrorLog;
 import io.synod.server.internal.runtime.NodeEvent;
 import io.synod.server.internal.runtime.OwnedDirectory;
-import java.io.UncheckedIOException;
+import java.io.IOException;
+import java.nio.channels.DatagramChannel;
 import java.nio.file.Path;
 import java.security.Provider;
 import java.util.Locale;
@@ -372,9 +376,11 @@ public final class AeronRuntime implements AutoCloseable {
     }
   }
 
+  /** Returns the length, at most the wanted one, that a UDP socket gets for both of its buffers. */
   private static int grantedSocketBuffer(final int wanted, final ErrorLog listener) {
-    try {
-      final int granted = SocketBuffers.granted(wanted);
+    try (DatagramChannel channel = DatagramChannel.open()) {
+      channel.setOption(SO_RCVBUF, wanted).setOption(SO_SNDBUF, wanted);
+      final int granted = Math.min(channel.getOption(SO_RCVBUF), channel.getOption(SO_SNDBUF));
       if (granted < wanted) {
         listener.onWarning(
             String.format(
@@ -385,9 +391,9 @@ public final class AeronRuntime implements AutoCloseable {
                 granted,
                 wanted));
       }
-      return granted;
-    } catch (final UncheckedIOException ex) {
-      throw new TransportException("cannot open a UDP socket: reason=" + ex.getMessage(), ex);
+      return Math.min(wanted, granted);
+    } catch (final IOException ex) {
+      throw new TransportException("cannot open a UDP socket: reason=" + ex, ex);
     }
   }
 }

@@ -120,7 +120,8 @@ class UnusualHostTest {
         snapshot = cluster.runner(1).snapshotFile(taken.join());
         restored = cluster.context(1).clusterId(2).dataDirectory(directory.resolve("volume"));
       }
-      RestoredData.create(NodeInternals.config(restored), snapshot, null, bytes -> {});
+      RestoredData.create(
+          NodeInternals.config(restored), snapshot, null, bytes -> {}, settings -> true);
       SynodNode.launchOnCallerThread(restored, new EchoMachine()).close();
       System.out.println(DONE);
     }

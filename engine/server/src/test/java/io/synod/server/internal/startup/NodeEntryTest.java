@@ -183,7 +183,8 @@ class NodeEntryTest {
             .set("data.dir", host.resolve("data").toString())
             .build();
     try (Stream<Path> files = Files.list(backup)) {
-      RestoredData.create(config, files.findFirst().orElseThrow(), null, bytes -> {});
+      RestoredData.create(
+          config, files.findFirst().orElseThrow(), null, bytes -> {}, settings -> true);
     }
     return NodeEntry.resolve(config, log::add);
   }

@@ -24,6 +24,7 @@ import io.synod.server.internal.journal.SegmentMaps;
 import io.synod.server.internal.journal.SegmentMemory;
 import io.synod.server.internal.journal.SegmentOwner;
 import io.synod.server.internal.journal.SegmentScanner;
+import io.synod.server.internal.journal.tools.JournalCorruption.Kind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
@@ -214,17 +215,10 @@ public final class JournalReader implements AutoCloseable {
     } catch (final JournalException ex) {
       final boolean isMissing = !Files.isReadable(segment.file());
       report(
-          isMissing ? JournalCorruption.Kind.UNREADABLE : JournalCorruption.Kind.NEWER,
-          segment,
-          scanner.position(),
-          ex.getMessage());
+          isMissing ? Kind.UNREADABLE : Kind.NEWER, segment, scanner.position(), ex.getMessage());
     } catch (final InternalError ex) {
       // The JVM reports SIGBUS this way: the disk could not read a mapped page.
-      report(
-          JournalCorruption.Kind.UNREADABLE,
-          segment,
-          scanner.position(),
-          "the disk cannot read these bytes");
+      report(Kind.UNREADABLE, segment, scanner.position(), "the disk cannot read these bytes");
     }
     return true;
   }
@@ -254,7 +248,7 @@ public final class JournalReader implements AutoCloseable {
         } else {
           if (next == SegmentScanner.Found.CORRUPTION) {
             report(
-                JournalCorruption.Kind.FRAME,
+                Kind.FRAME,
                 segment,
                 corruptAt,
                 (scanner.record().offset() - corruptAt) + " bytes are not a valid record");
@@ -298,7 +292,7 @@ public final class JournalReader implements AutoCloseable {
     if (next == SegmentScanner.Found.CORRUPTION) {
       final boolean isTorn = index == segments.size() - 1 && !isCleanShutdown();
       report(
-          isTorn ? JournalCorruption.Kind.TORN : JournalCorruption.Kind.FRAME,
+          isTorn ? Kind.TORN : Kind.FRAME,
           segment,
           at,
           "invalid data, with no record after it in this file");
@@ -312,7 +306,7 @@ public final class JournalReader implements AutoCloseable {
     final long number = record.recordNumber();
     if (record.incarnation() != segment.incarnation() || number < nextRecord) {
       report(
-          JournalCorruption.Kind.FOREIGN,
+          Kind.FOREIGN,
           segment,
           view.offset(),
           "a record is out of sequence or from another incarnation: recordNumber="
@@ -328,13 +322,13 @@ public final class JournalReader implements AutoCloseable {
         isForeign = true;
         return true;
       }
-      report(JournalCorruption.Kind.LOST, segment, at, lost(nextRecord, number - 1));
+      report(Kind.LOST, segment, at, lost(nextRecord, number - 1));
     }
     nextRecord = number + 1;
     visited.wrap(segment, index, memory, view);
     if (!visited.isIntact()) {
       report(
-          JournalCorruption.Kind.BODY,
+          Kind.BODY,
           segment,
           view.offset(),
           "the body of record " + number + " is corrupt, instance=" + record.instance());
@@ -351,8 +345,7 @@ public final class JournalReader implements AutoCloseable {
 
   private boolean isOwn(final Segment segment, final RecordView view) {
     if (view.bodyLength() < RecordView.SEGMENT_BODY_LENGTH) {
-      report(
-          JournalCorruption.Kind.BODY, segment, view.offset(), "the segment's header is too short");
+      report(Kind.BODY, segment, view.offset(), "the segment's header is too short");
       return true;
     }
     final SegmentHeaderDecoder header = view.segmentHeader();
@@ -367,7 +360,7 @@ public final class JournalReader implements AutoCloseable {
       return true;
     }
     report(
-        JournalCorruption.Kind.FOREIGN,
+        Kind.FOREIGN,
         segment,
         view.offset(),
         "the segment belongs to another data directory or has the wrong name: clusterId="
@@ -401,7 +394,7 @@ public final class JournalReader implements AutoCloseable {
       final boolean isSegmentMissing =
           index + 1 < segments.size() && segments.get(index + 1).number() > segment.number() + 1;
       report(
-          JournalCorruption.Kind.LOST,
+          Kind.LOST,
           segment,
           Math.min(scanner.position(), ends.get(index)),
           lost(nextRecord, successor - 1)
@@ -436,7 +429,7 @@ public final class JournalReader implements AutoCloseable {
       }
       found.add(
           new JournalCorruption(
-              JournalCorruption.Kind.MANIFEST,
+              Kind.MANIFEST,
               file,
               0,
               Files.exists(file) ? ex.getMessage() : "the file is missing"));
@@ -454,7 +447,7 @@ public final class JournalReader implements AutoCloseable {
       } catch (final JournalException ex) {
         found.add(
             new JournalCorruption(
-                JournalCorruption.Kind.MANIFEST,
+                Kind.MANIFEST,
                 directory.resolve(NodeManifest.FILE_NAME),
                 0,
                 "the node would refuse to start: " + ex.getMessage()));
@@ -470,10 +463,7 @@ public final class JournalReader implements AutoCloseable {
     } catch (final JournalException ex) {
       found.add(
           new JournalCorruption(
-              JournalCorruption.Kind.FOREIGN,
-              file,
-              0,
-              "the file name is not a valid segment name"));
+              Kind.FOREIGN, file, 0, "the file name is not a valid segment name"));
     }
   }
 
@@ -507,7 +497,7 @@ public final class JournalReader implements AutoCloseable {
       if (segments.get(i).number() == segments.get(i - 1).number()) {
         found.add(
             new JournalCorruption(
-                JournalCorruption.Kind.FOREIGN,
+                Kind.FOREIGN,
                 segments.get(i).file(),
                 0,
                 "another file has the same segment number: " + segments.get(i - 1).file()));
@@ -556,10 +546,7 @@ public final class JournalReader implements AutoCloseable {
   }
 
   private void report(
-      final JournalCorruption.Kind kind,
-      final Segment segment,
-      final long at,
-      final String description) {
+      final Kind kind, final Segment segment, final long at, final String description) {
     if (isTruncatedMeanwhile(segment)) {
       return;
     }
