@@ -22,14 +22,14 @@ final class SessionMutants {
           mutant("entries of a batch reversed", "a session's commands are applied in order")
               .edit(
                   "BatchReader",
-                  "at = readEntry(instance, clusterTimeNs, i, buffer, at, end, handler);",
+                  "at = readEntry(clusterTimeNs, i, buffer, at, end, handler);",
                   """
                       int from = offset + BatchBuilder.HEADER_LENGTH;
                       for (int j = 0; j < entryCount - 1 - i; j++) {
-                        from = readEntry(instance, clusterTimeNs, j, buffer, from, end,
+                        from = readEntry(clusterTimeNs, j, buffer, from, end,
                             (a, b, c, d, e, f, g) -> {});
                       }
-                      from = readEntry(instance, clusterTimeNs, entryCount - 1 - i, buffer, from, end,
+                      from = readEntry(clusterTimeNs, entryCount - 1 - i, buffer, from, end,
                           handler);
                       at = Math.max(at, from);
                       """),
