@@ -4,6 +4,7 @@ import io.synod.archive.internal.ArchiveException.Kind;
 import io.synod.archive.internal.Catalog.Mark;
 import io.synod.server.internal.log.LogCompactedException;
 import io.synod.server.internal.log.LogSubscriber;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.agrona.DirectBuffer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +50,7 @@ public final class Archiver {
   private static final long MAX_BACK_OFF_MS = 10_000;
   private static final long STOP_S = 10;
   private static final int MAX_UPLOADS = 8;
+  private static final Pattern WORK_FILE = Pattern.compile("synod-archiver-(\\d{1,9})-\\d+");
 
   /** The number of archived values that a restart compares with the cluster's. */
   private static final int OVERLAP = 16;
@@ -120,6 +124,7 @@ public final class Archiver {
   }
 
   private void start(final ObjectStore store) throws InterruptedException {
+    deleteAbandonedFiles();
     // A wrong bucket is reported even if the cluster is down.
     retry(() -> store.page(Catalog.FOLDER, ""));
     final LogSubscriber.Cluster cluster = retry(log::cluster);
@@ -258,7 +263,7 @@ public final class Archiver {
   }
 
   private boolean skipToSnapshot() throws IOException, InterruptedException {
-    final Path file = Files.createTempFile(settings.workDirectory(), "synod-snapshot-", "");
+    final Path file = newWorkFile();
     try {
       final long instance = log.downloadSnapshot(stored + 1, file, done -> {});
       if (stored > 0) {
@@ -269,9 +274,10 @@ public final class Archiver {
         new Mark(Catalog.Type.GAP, stored + 1, instance).put(archive.store());
         countGaps();
       }
-      // The nodes must keep the log that follows the snapshot while it is uploaded.
-      report(instance);
+      // While the snapshot is uploaded, the nodes must keep the log after it and show a lag.
+      report(instance - 1);
       retry(() -> archive.addSnapshot(file));
+      report(instance);
       chunk = new Chunk(instance);
       log.seek(instance);
       stored = instance;
@@ -292,7 +298,7 @@ public final class Archiver {
     if (storedTimeNs - snapshotTimeNs < intervalNs) {
       return null;
     }
-    final Path file = Files.createTempFile(settings.workDirectory(), "synod-snapshot-", "");
+    final Path file = newWorkFile();
     try (LogSubscriber source = subscribers.get()) {
       final long instance = source.downloadSnapshot(stored, file, done -> {});
       // A restart continues after the newest snapshot, so the log before it must be stored.
@@ -304,6 +310,27 @@ public final class Archiver {
       return null;
     } finally {
       Files.deleteIfExists(file);
+    }
+  }
+
+  private Path newWorkFile() throws IOException {
+    final String prefix = "synod-archiver-" + ProcessHandle.current().pid() + "-";
+    return Files.createTempFile(settings.workDirectory(), prefix, "");
+  }
+
+  /** A file that is older than the process in its name is from an earlier one with the same id. */
+  private void deleteAbandonedFiles() {
+    final File[] files = settings.workDirectory().toFile().listFiles();
+    for (final File file : files == null ? new File[0] : files) {
+      final Matcher name = WORK_FILE.matcher(file.getName());
+      if (name.matches()
+          && ProcessHandle.of(Long.parseLong(name.group(1)))
+              .flatMap(process -> process.info().startInstant())
+              .filter(start -> start.toEpochMilli() <= file.lastModified())
+              .isEmpty()
+          && file.delete()) {
+        LOG.info("deleted {}, which a killed archiver has left", file);
+      }
     }
   }
 

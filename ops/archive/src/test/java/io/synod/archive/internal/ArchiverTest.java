@@ -11,6 +11,7 @@ import io.synod.server.internal.log.LogSubscriber;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +32,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class ArchiverTest {
   private static final String GAPS = "synod_archive_gaps";
+
+  private static final String INSTANCE = "synod_archive_instance";
 
   @TempDir private Path temp;
 
@@ -159,7 +163,7 @@ class ArchiverTest {
       try (LogSubscriber other = cluster.subscriber()) {
         final long applied = cluster.applied();
         other.report(applied, 0);
-        cluster.await(() -> cluster.nodes.node(1).metric("synod_archive_instance", 0) == applied);
+        cluster.await(() -> cluster.nodes.node(1).metric(INSTANCE, 0) == applied);
       }
       cluster.nodes.takeSnapshot(1);
       cluster.archiver(this::store);
@@ -209,5 +213,49 @@ class ArchiverTest {
       assertTrue(message.contains("another cluster"), message);
       assertEquals(before, names(other, ""));
     }
+  }
+
+  @Test
+  void shouldReportALagAndHoldTheLogUntilItsFirstSnapshotIsStored() throws IOException {
+    final AtomicBoolean isFull = new AtomicBoolean(true);
+    final AtomicInteger refusals = new AtomicInteger();
+    final ObjectStore store =
+        new DirectoryStore(temp.resolve("archive")) {
+          @Override
+          public void put(final String name, final long length, final Content content) {
+            if (isFull.get() && name.startsWith(SnapshotEntry.FOLDER)) {
+              refusals.incrementAndGet();
+              throw new ArchiveException(ArchiveException.Kind.UNAVAILABLE, "full", null);
+            }
+            super.put(name, length, content);
+          }
+        };
+    try (ArchivedCluster cluster = new ArchivedCluster(temp, 1)) {
+      cluster.commit(20);
+      final long compacted = cluster.nodes.takeSnapshot(1);
+      cluster.archiver(() -> store);
+      cluster.await(() -> refusals.get() > 0 && cluster.nodes.node(1).metric(INSTANCE, 0) > 0);
+      assertTrue(cluster.nodes.node(1).metric(INSTANCE, 0) < compacted);
+
+      cluster.commit(20);
+      cluster.nodes.takeSnapshot(1);
+      isFull.set(false);
+      cluster.awaitArchived(this::store);
+      assertEquals("0", verify(Archive.open(store())));
+    }
+  }
+
+  @Test
+  void shouldDeleteTheSnapshotsOfKilledArchiversOnly() throws IOException {
+    final String own = "synod-archiver-" + ProcessHandle.current().pid();
+    final Path dead = Files.createFile(temp.resolve("synod-archiver-99999999-1"));
+    final Path live = Files.createFile(temp.resolve(own + "-1"));
+    final Path reused = Files.createFile(temp.resolve(own + "-2"));
+    Files.setLastModifiedTime(reused, FileTime.fromMillis(0));
+    try (ArchivedCluster cluster = new ArchivedCluster(temp, 1)) {
+      cluster.archiver(this::store);
+      cluster.awaitArchived(this::store);
+    }
+    assertEquals(List.of(live), Stream.of(dead, live, reused).filter(Files::exists).toList());
   }
 }

@@ -138,7 +138,10 @@ public final class LogReaders {
    * Long#MAX_VALUE}. A reader that has already lost its next value holds nothing back.
    */
   long neededAfter(final long archivedThrough) {
-    long lowest = retained(archivedThrough);
+    // An archiver that is uploading a snapshot reports the instance before it.
+    final boolean isUploading =
+        archivedThrough >= 0 && archivedThrough + 1 == replica.exportableAfter();
+    long lowest = retained(isUploading ? archivedThrough + 1 : archivedThrough);
     for (final Cursor cursor : cursors) {
       lowest = Math.min(lowest, retained(cursor.position));
     }
