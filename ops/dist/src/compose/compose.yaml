@@ -45,7 +45,7 @@ services:
     command: [archive, run, --to, /archive/current, --work-dir, /var/lib/synod]
     environment:
       SYNOD_IDENTITY: /etc/synod
-      SYNOD_JAVA_OPTS: -Xmx256m
+      SYNOD_TOOL_OPTS: -Xmx256m
     # AWS_ACCESS_KEY_ID and the like, for an archive in S3.
     env_file: [{path: archiver.env, required: false}]
     restart: unless-stopped

@@ -12,13 +12,13 @@ drop_jvm_variables() {
   unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
 }
 
-# Succeeds if a command line starts the main process of a unit or a container. Any other command
+# Succeeds if a command line starts the main process of a node's unit or container. Any other command
 # may run beside that process and with its environment, and must not take the same flags.
 is_service() {
   [ "${1:-}" != --debug ] || shift
   case " $* " in
     *' -h '* | *' --help '*) return 1 ;;
-    ' node '* | ' archive run '* | ' restore'*' --supervised '*) return 0 ;;
+    ' node '* | ' restore'*' --supervised '*) return 0 ;;
   esac
   return 1
 }

@@ -29,7 +29,7 @@ spec:
           args: {{ concat (list "archive" "run" "--to" .Values.archiver.to) .Values.archiver.args | toJson }}
           envFrom: {{- include "synod.envFrom" (list . .Values.archiver.secret) | nindent 12 }}
           env:
-            - name: SYNOD_JAVA_OPTS
+            - name: SYNOD_TOOL_OPTS
               value: {{ .Values.archiver.javaOptions | quote }}
             {{- with .Values.archiver.env }}
             {{- toYaml . | nindent 12 }}

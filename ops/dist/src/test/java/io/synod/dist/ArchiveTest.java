@@ -141,7 +141,7 @@ class ArchiveTest {
         "17 | SYNOD_JAVA_OPTS=-Da SYNOD_TOOL_OPTS=-Db synod status | <-Db> | <-Da>",
         "17 | SYNOD_JAVA_OPTS=-Da SYNOD_TOOL_OPTS=-Db synod --debug node | <-Da> | <-Db>",
         "17 | SYNOD_JAVA_OPTS=-Da SYNOD_TOOL_OPTS=-Db synod node --help | <-Db> | <-Da>",
-        "17 | SYNOD_JAVA_OPTS=-Da SYNOD_TOOL_OPTS=-Db synod archive run | <-Da> | <-Db>",
+        "17 | SYNOD_JAVA_OPTS=-Da SYNOD_TOOL_OPTS=-Db synod archive run | <-Db> | <-Da>",
         "17 | SYNOD_JAVA_OPTS=-Da SYNOD_TOOL_OPTS=-Db synod archive list | <-Db> | <-Da>",
         "17 | SYNOD_JAVA_OPTS=-Da SYNOD_TOOL_OPTS=-Db synod restore --supervised | <-Da> | <-Db>",
         "17 | SYNOD_JAVA_OPTS=-Da SYNOD_TOOL_OPTS=-Db synod restore | <-Db> | <-Da>",
