@@ -3,8 +3,11 @@ package io.synod.cli;
 import io.synod.api.CommandProvider;
 import io.synod.archive.internal.ArchiveException;
 import io.synod.cli.internal.Choice;
+import io.synod.cli.internal.ClusterOptions;
 import io.synod.cli.internal.FlagsCommand;
+import io.synod.cli.internal.IdentityOption;
 import io.synod.cli.internal.JvmSetup;
+import io.synod.cli.internal.SettingsSources;
 import io.synod.cli.internal.Termination;
 import io.synod.cli.internal.UserException;
 import io.synod.cli.internal.archive.ArchiveCommand;
@@ -25,6 +28,7 @@ import io.synod.cli.internal.recover.UnsafeRecoverCommand;
 import io.synod.cli.internal.restore.RestoreCommand;
 import io.synod.cli.internal.snapshot.SnapshotCommand;
 import io.synod.cli.internal.status.StatusCommand;
+import io.synod.client.ClientContext;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -149,11 +153,28 @@ public final class Synod implements Runnable {
 
   /** Builds the tree of all commands on the class path. */
   static CommandLine commandLine() {
-    final CommandLine commandLine = new CommandLine(new Synod());
+    final CommandLine commandLine = new CommandLine(new Synod(), Synod::create);
     for (final CommandProvider provider : ServiceLoader.load(CommandProvider.class)) {
       provider.commands().forEach(commandLine::addSubcommand);
     }
     return Choice.register(commandLine);
+  }
+
+  /** Implements picocli's factory, with the addition that {@link CommandProvider} describes. */
+  private static <T> T create(final Class<T> type) throws Exception {
+    if (!type.equals(ClientContext.class)) {
+      return CommandLine.defaultFactory().create(type);
+    }
+    if (!SettingsSources.hasLocalNode()) {
+      return null;
+    }
+    final ClusterOptions cluster = ClusterOptions.of(SettingsSources.installed());
+    final ClientContext client =
+        new ClientContext()
+            .clusterId(cluster.clusterId(null))
+            .ingressEndpoints(
+                cluster.endpoints().stream().map(Object::toString).toArray(String[]::new));
+    return type.cast(new IdentityOption().secure(client, cluster.config()));
   }
 
   private static int onWrongArguments(final ParameterException error, final String[] arguments) {

@@ -1,5 +1,6 @@
 package io.synod.verification.conformance;
 
+import io.synod.cli.internal.LogOptions;
 import io.synod.server.internal.datadir.Directories;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -91,6 +92,7 @@ public final class ConformanceCommand implements Callable<Integer> {
         cases.keySet().forEach(this::print);
         return 0;
       }
+      LogOptions.logErrorsOnly();
       final int failed = run(cases);
       print(
           "%d of %d cases passed with --seed %d."

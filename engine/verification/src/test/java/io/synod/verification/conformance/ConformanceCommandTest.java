@@ -1,9 +1,13 @@
 package io.synod.verification.conformance;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.cli.Synod;
 import io.synod.cli.internal.CommandRun;
+import io.synod.cli.internal.process.ChildProcess;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -53,6 +57,26 @@ class ConformanceCommandTest {
     final CommandRun run = CommandRun.of(arguments.toArray(String[]::new));
     assertEquals(1, run.exitCode(), run.out());
     assertTrue(run.out().matches("(?s)FAIL " + name + ".*" + report + ".*"), run.out());
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldPrintOnlyResultsWhileNodesFail() throws Exception {
+    final List<String> command =
+        new ArrayList<>(
+            ChildProcess.javaCommand(
+                List.of(
+                    "-XX:TieredStopAtLevel=1",
+                    "-Dslf4j.internal.verbosity=WARN",
+                    "-Dslf4j.provider=ch.qos.logback.classic.spi.LogbackServiceProvider"),
+                Synod.class.getName()));
+    command.addAll(List.of("conformance", "--only=real-failovers"));
+    final Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    final String output =
+        new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+    assertEquals(0, process.waitFor(), output);
+    assertFalse(output.contains("WARN "), output);
   }
 
   @Test

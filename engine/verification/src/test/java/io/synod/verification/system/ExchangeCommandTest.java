@@ -5,17 +5,22 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.cli.internal.CommandRun;
 import io.synod.client.SynodClient;
+import io.synod.client.internal.ClientDirectory;
 import io.synod.examples.exchange.ExchangeApplication;
 import io.synod.examples.exchange.client.ExchangeCommands;
 import io.synod.examples.exchange.codec.Side;
 import io.synod.examples.exchange.protocol.ClientOrderId;
 import io.synod.examples.exchange.protocol.Symbols;
 import io.synod.testkit.LocalCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 class ExchangeCommandTest {
@@ -32,11 +37,12 @@ class ExchangeCommandTest {
       assertRun(1, "use the certificate of the client operator", ann, "account ann");
       assertRun(1, "check --identity", null, "positions");
       assertRun(1, "UNKNOWN_ACCOUNT", ann, "positions");
-      assertRun(0, "defined account 'ann'", operator, "account ann --max-notional 5000.5");
+      assertRun(
+          0, "set the limits of account 'ann'", operator, "account ann --max-notional 5000.5");
       assertRun(1, "NO_CAPACITY", operator, "account bob --max-open-orders 1000000");
       assertRun(1, "multiples of --tick", operator, "instrument ACME --low 9.005 --high 11");
       assertRun(2, "4 decimal places", operator, "instrument ACME --low 9.00001 --high 11");
-      assertRun(0, "defined instrument ACME", operator, "instrument ACME --low 9 --high 11");
+      assertRun(0, "set the terms of ACME", operator, "instrument ACME --low 9 --high 11");
       bid(ann);
 
       assertRun(0, "BUY 10.25 100 1", ann, "depth ACME");
@@ -49,9 +55,10 @@ class ExchangeCommandTest {
       assertRun(0, "resumed ACME", operator, "resume ACME");
       assertRun(0, "ACME 0.01 1 9 11 trading", ann, "instruments");
 
-      assertRun(0, "defined", operator, "account ann --max-message-rate 7 --max-position=500");
+      assertRun(
+          0, "set the limits", operator, "account ann --max-message-rate 7 --max-position=500");
       assertRun(0, "open notional: 1025 of 5000.5", ann, "positions");
-      assertRun(0, "defined", operator, "account ann --max-notional 6000");
+      assertRun(0, "set the limits", operator, "account ann --max-notional 6000");
       assertRun(0, "messages per second: 7", ann, "positions");
       assertRun(0, "largest position: 500", ann, "positions");
       assertRun(0, "1 ACME BUY 10.25 100 1", operator, "orders ann");
@@ -65,6 +72,25 @@ class ExchangeCommandTest {
       assertRun(1, "--force discards", operator, "close ann");
       assertRun(0, "closed", operator, "close ann --force");
       assertRun(1, "UNKNOWN_ACCOUNT", ann, "positions");
+    }
+  }
+
+  @Test
+  void shouldFindTheInstalledNode(@TempDir final Path etc) throws IOException {
+    try (LocalCluster started =
+        LocalCluster.startWithTls(1, new ExchangeApplication()::createStateMachine, node -> {})) {
+      final Path certificate = started.certificate("operator");
+      ClientDirectory.write(certificate, started.clusterId(), "1=" + started.endpoint(1));
+      final String settings = Files.readString(certificate.resolve(ClientDirectory.FILE));
+      Files.writeString(
+          etc.resolve("node.properties"), settings.replace("file=", "file=" + certificate + "/"));
+      assertEquals(2, CommandRun.of("exchange", "instruments").exitCode());
+
+      System.setProperty("synod.etc", etc.toString());
+      final CommandRun run = CommandRun.of("exchange", "instruments");
+      assertEquals(0, run.exitCode(), run.err());
+    } finally {
+      System.clearProperty("synod.etc");
     }
   }
 

@@ -48,9 +48,18 @@ public final class LogOptions {
     final String name = choose("--log-level", level, "SYNOD_LOG_LEVEL", environment, LEVELS);
     isJson =
         choose("--log-format", format, "SYNOD_LOG_FORMAT", environment, FORMATS).equals("json");
+    apply(Level.toLevel(name), isJson);
+  }
+
+  /** Hides the warnings of nodes in this process, for a command that makes them fail on purpose. */
+  public static void logErrorsOnly() {
+    apply(Level.ERROR, false);
+  }
+
+  private static void apply(final Level threshold, final boolean asJson) {
     if (System.getProperty(LogConfigurator.FILE_PROPERTY) == null
         && LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
-      LogConfigurator.apply(context, Level.toLevel(name), isJson);
+      LogConfigurator.apply(context, threshold, asJson);
     }
   }
 

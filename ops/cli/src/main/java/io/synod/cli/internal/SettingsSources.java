@@ -13,6 +13,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
 
 /**
  * Combines a node's settings file with the {@code SYNOD_} environment variables. Every command
@@ -97,6 +99,23 @@ public final class SettingsSources {
       }
     }
     return file;
+  }
+
+  /** Returns the given path, or if it is null the data directory of the node on this host. */
+  public static Path orDataDirectory(final Path given, final CommandSpec command) {
+    if (given != null) {
+      return given;
+    }
+    if (!hasLocalNode()) {
+      throw new ParameterException(
+          command.commandLine(), "no node is installed on this host: name a data directory");
+    }
+    return Path.of(read(installed()).parse(NodeSettings.DATA_DIR));
+  }
+
+  /** Returns true if a node is installed on this host, or the environment describes one. */
+  public static boolean hasLocalNode() {
+    return isClusterInEnvironment() || installed() != null;
   }
 
   /** Returns the installed node's class path, or an empty string if the JVM already has one. */

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -58,6 +59,21 @@ class InstalledNodeTest {
       succeed("leader", "transfer", "--to=1");
       succeed("snapshot", "take", address);
       assertTrue(Files.exists(root.resolve("data/manifest")), "synod.env overrides the file");
+      for (final String command :
+          List.of(
+              "snapshot list",
+              "snapshot verify",
+              "journal stats",
+              "journal dump",
+              "journal replay")) {
+        final String[] arguments = command.split(" ", -1);
+        final CommandRun run = CommandRun.of(arguments);
+        assertEquals(
+            CommandRun.of(arguments[0], arguments[1], root + "/data").exitCode(),
+            run.exitCode(),
+            run.err());
+      }
+      assertTrue(succeed("snapshot", "verify").contains(root + "/data"));
 
       // After a replacement, the file has the former id.
       Files.writeString(

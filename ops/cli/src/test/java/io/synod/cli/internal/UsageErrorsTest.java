@@ -37,7 +37,7 @@ class UsageErrorsTest {
         "status --nodes here:99999|the port must be from 0",
         "node x --set y|--set y must have the form name=value",
         "journal|Missing required subcommand",
-        "journal dump|Missing required parameter: 'DIR'",
+        "journal dump|name a data directory",
         "journal dump d --limit 0|--limit=0 must be at least 1",
         "journal dump d --instances 9..5|not a range of instances",
         "journal dump d --instances x|not a range of instances",

@@ -64,7 +64,7 @@ public final class ExchangeCommand {
         "no limit may be negative, --max-reports and --max-message-rate must be positive,"
             + " and no count may exceed "
             + AccountLimits.MAX_COUNT);
-    print("defined account '%s'", name);
+    print("set the limits of account '%s'", name);
   }
 
   @Command(description = "Suspend an account: cancel its orders and reject new ones.")
@@ -182,7 +182,7 @@ public final class ExchangeCommand {
         "--low and --high must be ascending multiples of --tick, at most 200000 and fewer than "
             + InstrumentSpec.MAX_TICKS
             + " ticks apart; --tick and --lot must be positive, and cannot change after the listing");
-    print("defined instrument %s", symbol);
+    print("set the terms of %s", symbol);
   }
 
   @Command(description = "Halt an instrument. Its orders stay in the book and can be cancelled.")

@@ -40,21 +40,35 @@ final class ExchangeOptions {
 
   /** Returns a new context, with the certificate of {@code --identity} if there is one. */
   ClientContext context() {
-    return hasIdentity() ? contextWithoutCertificate().tls(identity) : contextWithoutCertificate();
+    return hasIdentity() ? baseContext().tls(identity) : baseContext();
   }
 
-  /** The other options override the settings in the directory of {@code --identity}. */
-  ClientContext contextWithoutCertificate() {
+  /** The options override the settings of {@code --identity}, or else those of this host's node. */
+  ClientContext baseContext() {
+    if (nodes == null && !hasIdentity()) {
+      return clusterId == null ? localContext() : localContext().clusterId(clusterId);
+    }
     final boolean needsSettings = hasIdentity() && (nodes == null || clusterId == null);
     final ClientContext context = needsSettings ? readSettings() : new ClientContext().clusterId(1);
     if (nodes != null) {
       context.ingressEndpoints(nodes.toArray(String[]::new));
-    } else if (!hasIdentity()) {
-      throw new ParameterException(
-          spec.commandLine(), "specify the cluster with --identity=DIR or --nodes=HOST:PORT,...");
     }
     if (clusterId != null) {
       context.clusterId(clusterId);
+    }
+    return context;
+  }
+
+  private ClientContext localContext() {
+    final ClientContext context;
+    try {
+      context = spec.commandLine().getFactory().create(ClientContext.class);
+    } catch (final Exception e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
+    if (context == null) {
+      throw new ParameterException(
+          spec.commandLine(), "specify the cluster with --identity=DIR or --nodes=HOST:PORT,...");
     }
     return context;
   }

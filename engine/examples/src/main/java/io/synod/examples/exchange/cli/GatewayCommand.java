@@ -54,7 +54,7 @@ final class GatewayCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     final FixGateway gateway;
     try {
-      gateway = FixGateway.start(settings(), store, cluster::contextWithoutCertificate);
+      gateway = FixGateway.start(settings(), store, cluster::baseContext);
     } catch (final IOException e) {
       throw new IllegalStateException("cannot start the gateway: " + e, e);
     }

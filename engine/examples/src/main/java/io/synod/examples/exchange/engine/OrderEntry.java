@@ -302,7 +302,10 @@ final class OrderEntry {
         : checkRisk(context, account, instrument, order, price, quantity);
   }
 
-  /** Marked orders give way, because other accounts can delay the timer that closes them. */
+  /**
+   * Before it rejects an order, this closes the account's marked orders, which still count against
+   * its limits. Other accounts can delay the timer that would close them.
+   */
   private Reason checkRisk(
       final EventContext context,
       final Account account,

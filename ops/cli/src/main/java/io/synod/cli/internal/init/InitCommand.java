@@ -288,20 +288,8 @@ public final class InitCommand implements Callable<Integer> {
     for (final ClusterMember member : members) {
       out.println("  scp -rp " + quote(localPath(member)) + " " + member.endpoint().host() + ":");
     }
-    out.println("To run the nodes under systemd, continue with operations/install.md in the");
-    out.println(
-        "documentation. To start them by hand, give bootstrap=true at the first start only.");
-    for (final ClusterMember member : members) {
-      final Path name = localPath(member).getFileName();
-      final Path target = Path.of(sharesHost(member) ? "/etc/synod-" + name : "/etc/synod");
-      final String data = quote(dataDirectoryOf(member));
-      out.println("On " + member.endpoint().host() + ":");
-      out.println("  id synod || sudo useradd --system --user-group synod");
-      out.println("  sudo mv -T " + name + " " + target);
-      out.println("  sudo install -d -m 700 " + data);
-      out.println("  sudo chown -R synod: " + target + " " + data);
-      out.println("  sudo -u synod " + nodeCommand(target));
-    }
+    out.println("Install the nodes as operations/install.md describes, and create the cluster:");
+    out.println("  synod bootstrap --identity " + quote(directory.resolve(OPERATOR)));
   }
 
   private void printConsole(final PrintWriter out) {

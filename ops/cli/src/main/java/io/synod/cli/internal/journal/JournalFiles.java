@@ -1,6 +1,7 @@
 package io.synod.cli.internal.journal;
 
 import io.synod.cli.internal.FileProblem;
+import io.synod.cli.internal.SettingsSources;
 import io.synod.cli.internal.UserException;
 import io.synod.server.internal.datadir.JournalException;
 import io.synod.server.internal.datadir.StoredMembership;
@@ -10,11 +11,19 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** The DIR argument of the journal commands, and access to the files in that data directory. */
 final class JournalFiles {
-  @Parameters(paramLabel = "DIR", description = "A node's data.dir.")
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec;
+
+  @Parameters(
+      paramLabel = "DIR",
+      arity = "0..1",
+      description = "A node's data.dir (default: this host's).")
   private Path directory;
 
   JournalFiles() {}
@@ -24,11 +33,12 @@ final class JournalFiles {
   }
 
   Path directory() {
+    directory = SettingsSources.orDataDirectory(directory, spec);
     return directory;
   }
 
   JournalReader open() {
-    if (!Files.isDirectory(directory)) {
+    if (!Files.isDirectory(directory())) {
       throw new UserException(
           directory
               + (Files.exists(directory)
@@ -45,7 +55,7 @@ final class JournalFiles {
   /** Returns null if the directory's manifest is unreadable. */
   StoredMembership membership() {
     try {
-      return StoredMembership.read(directory);
+      return StoredMembership.read(directory());
     } catch (final JournalException e) {
       return null;
     }
@@ -54,7 +64,7 @@ final class JournalFiles {
   /** The directory's snapshots, newest first. */
   List<Path> snapshots() {
     try {
-      return SnapshotDirectory.list(directory.resolve("snapshots"));
+      return SnapshotDirectory.list(directory().resolve("snapshots"));
     } catch (final IOException e) {
       throw new UserException(
           "the snapshots in " + directory + " cannot be listed: " + FileProblem.describe(e), e);
@@ -63,6 +73,6 @@ final class JournalFiles {
 
   /** Returns a file's path relative to the data directory. */
   String name(final Path file) {
-    return directory.relativize(file).toString();
+    return directory().relativize(file).toString();
   }
 }

@@ -3,6 +3,7 @@ package io.synod.cli.internal.journal;
 import io.synod.api.Application;
 import io.synod.cli.internal.ApplicationLoader;
 import io.synod.cli.internal.Arguments;
+import io.synod.cli.internal.SettingsSources;
 import io.synod.cli.internal.UserException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -17,7 +18,10 @@ final class PeriodOptions {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
 
-  @Parameters(paramLabel = "SOURCE", description = "A node's data.dir, an archive or a backup.")
+  @Parameters(
+      paramLabel = "SOURCE",
+      arity = "0..1",
+      description = "An archive, a backup, or a node's data.dir (default: this host's).")
   private String source;
 
   @Mixin private SourceOptions options;
@@ -41,6 +45,7 @@ final class PeriodOptions {
         spec,
         from == null || from.isTime() != to.isTime() || to.includes(from.instance(), from.timeNs()),
         "--from is after --to");
+    source = source == null ? SettingsSources.orDataDirectory(null, spec).toString() : source;
     return options.open(source, Path.of(System.getProperty("java.io.tmpdir")));
   }
 

@@ -1,6 +1,7 @@
 package io.synod.cli.internal.snapshot;
 
 import io.synod.cli.internal.Json;
+import io.synod.cli.internal.SettingsSources;
 import io.synod.server.internal.snapshot.SnapshotException;
 import io.synod.server.internal.snapshot.SnapshotMetadata;
 import io.synod.server.internal.snapshot.SnapshotReader;
@@ -38,7 +39,8 @@ final class ListSnapshotsCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "DIR",
-      description = "A node's data directory, or the directory of its snapshots.")
+      arity = "0..1",
+      description = "A directory of snapshots, or a node's data.dir (default: this host's).")
   private Path place;
 
   @Option(names = "--json", description = "Print one JSON object.")
@@ -47,6 +49,7 @@ final class ListSnapshotsCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     final PrintWriter out = spec.commandLine().getOut();
+    place = SettingsSources.orDataDirectory(place, spec);
     return json ? printJson(out) : print(out);
   }
 

@@ -3,6 +3,7 @@ package io.synod.cli.internal.snapshot;
 import io.synod.cli.internal.ApplicationLoader;
 import io.synod.cli.internal.ApplicationOptions;
 import io.synod.cli.internal.Json;
+import io.synod.cli.internal.SettingsSources;
 import io.synod.cli.internal.SnapshotVerifier;
 import io.synod.server.internal.snapshot.SnapshotException;
 import io.synod.server.internal.snapshot.SnapshotMetadata;
@@ -42,7 +43,8 @@ final class VerifySnapshotCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "DIR|FILE",
-      description = "A node's data directory, the directory of its snapshots, or one snapshot.")
+      arity = "0..1",
+      description = "A snapshot, a directory of them, or a node's data.dir (default: this host's).")
   private Path place;
 
   @Option(names = "--json", description = "Print one JSON object.")
@@ -61,7 +63,7 @@ final class VerifySnapshotCommand implements Callable<Integer> {
     final PrintWriter out = spec.commandLine().getOut();
     int exitCode = 0;
     final List<Map<String, Object>> all = new ArrayList<>();
-    for (final Path file : SnapshotFiles.of(place)) {
+    for (final Path file : SnapshotFiles.of(SettingsSources.orDataDirectory(place, spec))) {
       final Map<String, Object> fields = new LinkedHashMap<>();
       fields.put("file", file.toString());
       String line;

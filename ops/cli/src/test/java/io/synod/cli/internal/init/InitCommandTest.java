@@ -35,14 +35,14 @@ class InitCommandTest {
     assertEquals(0, run.exitCode(), run.err());
     for (final String step :
         List.of(
-            "sudo install -d -m 700 /var/lib/synod\n",
-            "synod node /etc/synod/node.properties",
-            "synod node /etc/synod-node-3/node.properties",
-            "systemd",
+            "operations/install.md",
+            "synod bootstrap --identity",
             "operator/ca.crt",
             "https://a.example:9001/")) {
       assertTrue(run.out().contains(step), run.out());
     }
+
+    assertFalse(run.out().contains("bootstrap=true"), run.out());
 
     final Path root = Files.move(parent.resolve("c"), parent.resolve("moved"));
     assertEquals(List.of("moved"), names(parent));
