@@ -119,7 +119,8 @@ final class RecordAppender implements AutoCloseable {
    * pretouched zeros too.
    */
   void measureRate() {
-    recentBytes = appendedBytes - measuredBytes;
+    // A backlog often follows a slow interval, so the distance shrinks gradually.
+    recentBytes = Math.max(appendedBytes - measuredBytes, recentBytes / 2);
     measuredBytes = appendedBytes;
   }
 
