@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -38,7 +37,7 @@ class CliReferenceTest {
       <!-- Generated from the picocli annotations. To update, run CliReferenceTest with -Dsynod.docs.update=true. -->
 
       In a source checkout, run these commands with `./ops/synod`. The commands that are marked *checkout only* are not in
-      the [release archive](../operations/install.md). Their options, and those of `bench`, are described only by `--help`.
+      the [release archive](../operations/install.md). `synod COMMAND --help` describes each argument and option.
 
       """;
 
@@ -90,16 +89,13 @@ class CliReferenceTest {
 
   private static String page() {
     final CommandSpec root = Synod.commandLine().getCommandSpec();
-    final Map<String, ArgSpec> shared = sharedOptions(root);
+
     final StringBuilder page = new StringBuilder(INTRODUCTION);
     page.append("Unless a command says otherwise, its exit codes are: ");
-    page.append(exitCodes(root, Map.of())).append("\n\nEvery command accepts these options:\n\n");
-    page.append(list(options(root).toList()));
-    page.append("\n## Shared options\n\nA command accepts those that its synopsis names.\n\n");
-    page.append(list(List.copyOf(shared.values())));
+    page.append(exitCodes(root, Map.of())).append('\n');
     for (final CommandSpec command : children(root)) {
       if (isProduction(command)) {
-        withDescendants(command).forEach(each -> appendSection(each, shared, page));
+        withDescendants(command).forEach(each -> appendSection(each, page));
       } else {
         page.append("\n## ").append(command.qualifiedName()).append("\n\n");
         page.append(text(command.usageMessage().description()[0]).split("(?<=\\.) ", 2)[0]);
@@ -109,42 +105,18 @@ class CliReferenceTest {
     return page.toString();
   }
 
-  /**
-   * Returns, by label, the options that several commands describe alike. If a label has several
-   * descriptions, only the most frequent one is shared.
-   */
-  private static Map<String, ArgSpec> sharedOptions(final CommandSpec root) {
-    final Map<String, List<ArgSpec>> uses =
-        children(root).stream()
-            .filter(CliReferenceTest::isProduction)
-            .flatMap(CliReferenceTest::withDescendants)
-            .flatMap(CliReferenceTest::arguments)
-            .filter(ArgSpec::isOption)
-            .collect(
-                Collectors.groupingBy(CliReferenceTest::row, TreeMap::new, Collectors.toList()));
-    final Map<String, ArgSpec> shared = new TreeMap<>();
-    uses.values().stream()
-        .filter(alike -> alike.size() > 1)
-        .sorted(Comparator.comparingInt(List::size))
-        .forEachOrdered(alike -> shared.put(label(alike.get(0)), alike.get(0)));
-    return shared;
-  }
-
-  private static void appendSection(
-      final CommandSpec command, final Map<String, ArgSpec> shared, final StringBuilder page) {
+  private static void appendSection(final CommandSpec command, final StringBuilder page) {
     final String name = command.qualifiedName();
     page.append('\n').append("#".repeat(name.split(" ", -1).length)).append(' ').append(name);
-    final List<ArgSpec> own = arguments(command).filter(each -> !isShared(each, shared)).toList();
+
     page.append('\n');
     if (children(command).isEmpty() || arguments(command).findAny().isPresent()) {
-      page.append("\n`").append(synopsis(command, shared)).append("`\n");
+      page.append("\n`").append(synopsis(command)).append("`\n");
     }
     for (final String paragraph : command.usageMessage().description()) {
       page.append('\n').append(text(paragraph)).append('\n');
     }
-    if (!own.isEmpty()) {
-      page.append('\n').append(list(own));
-    }
+
     final String codes = exitCodes(command, command.root().usageMessage().exitCodeList());
     if (!codes.isEmpty()) {
       final String first =
@@ -158,37 +130,20 @@ class CliReferenceTest {
     }
   }
 
-  private static String synopsis(final CommandSpec command, final Map<String, ArgSpec> shared) {
+  private static String synopsis(final CommandSpec command) {
     final StringBuilder line = new StringBuilder(command.qualifiedName());
-    if (arguments(command).anyMatch(each -> each.isOption() && !isShared(each, shared))) {
-      line.append(" [OPTIONS]");
-    }
+
     for (final ArgSpec argument : arguments(command).toList()) {
       if (argument.required() && argument.group() == null) {
         line.append(' ').append(label(argument));
-      } else if (argument.isPositional()) {
+      } else {
         line.append(" [").append(label(argument)).append(']');
-      } else if (isShared(argument, shared)) {
-        line.append(" [").append(((OptionSpec) argument).longestName()).append(']');
       }
     }
     if (!children(command).isEmpty()) {
       line.append(' ').append(command.usageMessage().synopsisSubcommandLabel());
     }
     return line.toString();
-  }
-
-  private static boolean isShared(final ArgSpec argument, final Map<String, ArgSpec> shared) {
-    final ArgSpec option = shared.get(label(argument));
-    return option != null && row(option).equals(row(argument));
-  }
-
-  private static String list(final List<? extends ArgSpec> arguments) {
-    return arguments.stream().map(CliReferenceTest::row).collect(Collectors.joining());
-  }
-
-  private static String row(final ArgSpec argument) {
-    return "- `" + label(argument) + "`: " + text(String.join(" ", argument.description())) + "\n";
   }
 
   private static Stream<ArgSpec> arguments(final CommandSpec command) {
@@ -204,7 +159,7 @@ class CliReferenceTest {
   private static String label(final ArgSpec argument) {
     if (argument instanceof OptionSpec option) {
       final String value = option.arity().max() == 0 ? "" : "=" + option.paramLabel();
-      return String.join(", ", option.names()) + value;
+      return option.longestName() + value;
     }
     return argument.paramLabel() + (argument.isMultiValue() ? "..." : "");
   }
