@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -81,6 +82,23 @@ class PublicApiTest {
         .dependOnClassesThat()
         .resideInAPackage("io.synod..internal..")
         .check(MainCode.CLASSES);
+  }
+
+  /** The guides' samples are not shipped, so they are compiled with their tests. */
+  @Test
+  void shouldSufficeForTheSamplesOfTheGuides() {
+    noClasses()
+        .that()
+        .haveNameNotMatching(".*Test([$].*)?")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("io.synod..internal..")
+        .check(
+            new ClassFileImporter()
+                .importPackages(
+                    "io.synod.examples.guide",
+                    "io.synod.examples.quickstart",
+                    "io.synod.examples.upgrade"));
   }
 
   private static boolean isAccessible(final Class<?> type) {
