@@ -75,8 +75,7 @@ public final class TraceCommand implements Callable<Integer> {
     }
     final PrintWriter terminal = spec.commandLine().getOut();
     for (final Scenario scenario : scenarios) {
-      final String rendered = scenario.run().render(format);
-      final String diagram = format == Format.MERMAID ? MermaidText.escaped(rendered) : rendered;
+      final String diagram = scenario.run().render(format);
       if (out == null) {
         terminal.println(diagram);
       } else {

@@ -3,6 +3,7 @@ package io.synod.simulator.internal.report;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /**
  * A sequence diagram of messages in the order in which they were sent, which renders as text,
@@ -30,6 +31,31 @@ public final class SequenceDiagram {
   }
 
   private static final int GAP = 3;
+
+  /** These characters would begin an entity or end a statement. */
+  private static final Pattern MERMAID_SYNTAX = Pattern.compile("[#;]");
+
+  private static final int COLUMN_WIDTH = 210;
+  private static final int ROW_HEIGHT = 26;
+  private static final int TOP = 70;
+  private static final String SVG_HEAD =
+      """
+      <svg xmlns="http://www.w3.org/2000/svg" width="%d" height="%d" \
+      font-family="sans-serif" font-size="11" text-anchor="middle">
+      <rect width="100%%" height="100%%" fill="#ffffff"/>
+      <text x="%d" y="20" font-size="14">%s</text>""";
+  private static final String SVG_PARTICIPANT =
+      """
+      <line x1="%1$d" y1="56" x2="%1$d" y2="%2$d" stroke="#b0b0b0"/>
+      <rect x="%3$d" y="32" width="110" height="24" rx="4" fill="#e8eef7" stroke="#4a6fa5"/>
+      <text x="%1$d" y="48">%4$s</text>""";
+  private static final String SVG_MESSAGE =
+      """
+      <line x1="%1$d" y1="%4$d" x2="%2$d" y2="%4$d" stroke="%7$s"/>
+      <path d="M%2$d %4$d L%3$d %5$d L%3$d %6$d Z" fill="%7$s"/>
+      <text x="%8$d" y="%5$d">%9$s</text>""";
+  private static final String SVG_NOTE =
+      "<text x=\"%d\" y=\"%d\" fill=\"#806000\" font-style=\"italic\">%s</text>";
 
   private final String title;
   private final List<String> participants;
@@ -100,118 +126,64 @@ public final class SequenceDiagram {
   }
 
   private String mermaid() {
-    final StringBuilder out = new StringBuilder("---\ntitle: ").append(title).append("\n---\n");
-    out.append("sequenceDiagram\n");
+    final StringBuilder out = new StringBuilder();
+    print(out, "---\ntitle: '%s'\n---\nsequenceDiagram", title.replace("'", "''"));
     for (int i = 0; i < participants.size(); i++) {
-      out.append("  participant P").append(i).append(" as ").append(participants.get(i));
-      out.append('\n');
+      print(out, "  participant P%d as %s", i, participants.get(i));
     }
-    final String all = "P0,P" + (participants.size() - 1);
     for (final Line line : lines) {
+      final String text =
+          MERMAID_SYNTAX
+              .matcher(line.text())
+              .replaceAll(found -> "#" + (int) found.group().charAt(0) + ";");
       if (line.isNote()) {
-        out.append("  Note over ").append(all).append(": ").append(line.text()).append('\n');
+        print(out, "  Note over P0,P%d: %s", participants.size() - 1, text);
       } else {
-        out.append("  P").append(at(line.from())).append(line.isIntact() ? "->>" : "-x");
-        out.append('P').append(at(line.to())).append(": ").append(line.text()).append('\n');
+        final String arrow = line.isIntact() ? "->>" : "-x";
+        print(out, "  P%d%sP%d: %s", at(line.from()), arrow, at(line.to()), text);
       }
     }
     return out.toString();
   }
 
   private String svg() {
-    final int columnWidth = 210;
-    final int rowHeight = 26;
-    final int top = 70;
-    final int width = columnWidth * participants.size();
-    final int height = top + rowHeight * (lines.size() + 1);
+    final int width = COLUMN_WIDTH * participants.size();
+    final int height = TOP + ROW_HEIGHT * (lines.size() + 1);
     final StringBuilder out = new StringBuilder();
-    out.append(
-        String.format(
-            Locale.ROOT,
-            "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%d\" height=\"%d\"",
-            width,
-            height));
-    out.append(" font-family=\"sans-serif\" font-size=\"11\" text-anchor=\"middle\">\n");
-    out.append("<rect width=\"100%\" height=\"100%\" fill=\"#ffffff\"/>\n");
-    out.append(
-        String.format(
-            Locale.ROOT,
-            "<text x=\"%d\" y=\"20\" font-size=\"14\">%s</text>\n",
-            width / 2,
-            xml(title)));
-    for (int i = 0; i < participants.size(); i++) {
-      final int x = columnWidth * i + columnWidth / 2;
-      out.append(
-          String.format(
-              Locale.ROOT,
-              "<line x1=\"%d\" y1=\"%d\" x2=\"%d\" y2=\"%d\" stroke=\"#b0b0b0\"/>\n",
-              x,
-              56,
-              x,
-              height - 8));
-      out.append(
-          String.format(
-              Locale.ROOT,
-              "<rect x=\"%d\" y=\"32\" width=\"110\" height=\"24\" rx=\"4\" fill=\"#e8eef7\" stroke=\"#4a6fa5\"/>\n",
-              x - 55));
-      out.append(
-          String.format(
-              Locale.ROOT, "<text x=\"%d\" y=\"48\">%s</text>\n", x, xml(participants.get(i))));
+    print(out, SVG_HEAD, width, height, width / 2, xml(title));
+    for (final String participant : participants) {
+      final int x = x(participant);
+      print(out, SVG_PARTICIPANT, x, height - 8, x - 55, xml(participant));
     }
     for (int i = 0; i < lines.size(); i++) {
-      svgLine(out, lines.get(i), top + rowHeight * (i + 1), columnWidth, width);
+      final Line line = lines.get(i);
+      final int y = TOP + ROW_HEIGHT * (i + 1);
+      if (line.isNote()) {
+        print(out, SVG_NOTE, width / 2, y - 4, xml(line.text()));
+      } else {
+        svgMessage(out, line, y);
+      }
     }
     return out.append("</svg>\n").toString();
   }
 
-  private void svgLine(
-      final StringBuilder out,
-      final Line line,
-      final int y,
-      final int columnWidth,
-      final int width) {
-    if (line.isNote()) {
-      out.append(
-          String.format(
-              Locale.ROOT,
-              "<text x=\"%d\" y=\"%d\" fill=\"#806000\" font-style=\"italic\">%s</text>\n",
-              width / 2,
-              y - 4,
-              xml(line.text())));
-      return;
-    }
-    final int from = columnWidth * at(line.from()) + columnWidth / 2;
-    final int to = columnWidth * at(line.to()) + columnWidth / 2;
-    final int head = from < to ? -7 : 7;
+  private void svgMessage(final StringBuilder out, final Line line, final int y) {
+    final int from = x(line.from());
+    final int to = x(line.to());
+    final int middle = (from + to) / 2;
+    final int end = line.mark().equals("lost") ? middle : to;
+    final int barb = from < to ? end - 7 : end + 7;
     final String colour = line.isIntact() ? "#203864" : "#c03030";
-    final int end = line.mark().equals("lost") ? (from + to) / 2 : to;
-    out.append(
-        String.format(
-            Locale.ROOT,
-            "<line x1=\"%d\" y1=\"%d\" x2=\"%d\" y2=\"%d\" stroke=\"%s\"/>\n",
-            from,
-            y,
-            end,
-            y,
-            colour));
-    out.append(
-        String.format(
-            Locale.ROOT,
-            "<path d=\"M%d %d L%d %d L%d %d Z\" fill=\"%s\"/>\n",
-            end,
-            y,
-            end + head,
-            y - 4,
-            end + head,
-            y + 4,
-            colour));
-    out.append(
-        String.format(
-            Locale.ROOT,
-            "<text x=\"%d\" y=\"%d\">%s</text>\n",
-            (from + to) / 2,
-            y - 4,
-            xml(line.text())));
+    print(out, SVG_MESSAGE, from, end, barb, y, y - 4, y + 4, colour, middle, xml(line.text()));
+  }
+
+  private int x(final String participant) {
+    return COLUMN_WIDTH * at(participant) + COLUMN_WIDTH / 2;
+  }
+
+  @SuppressWarnings("AnnotateFormatMethod") // Error Prone's annotations are not a dependency.
+  private static void print(final StringBuilder out, final String format, final Object... values) {
+    out.append(String.format(Locale.ROOT, format, values)).append('\n');
   }
 
   private int at(final String participant) {

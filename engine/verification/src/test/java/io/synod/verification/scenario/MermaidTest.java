@@ -1,39 +1,37 @@
-package io.synod.verification.cli;
+package io.synod.verification.scenario;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.simulator.internal.report.SequenceDiagram;
 import io.synod.simulator.internal.report.SequenceDiagram.Format;
-import io.synod.verification.scenario.Scenario;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-class MermaidTextTest {
+class MermaidTest {
   @Test
   void shouldWriteEntitiesWhenCharactersHaveAMeaning() {
+    final SequenceDiagram diagram = new SequenceDiagram("Paxos: it's basic; #1", List.of("A", "B"));
+    diagram.note("one; two #3");
     assertEquals(
         """
         ---
         title: 'Paxos: it''s basic; #1'
         ---
         sequenceDiagram
+          participant P0 as A
+          participant P1 as B
           Note over P0,P1: one#59; two #35;3
         """,
-        MermaidText.escaped(
-            """
-            ---
-            title: Paxos: it's basic; #1
-            ---
-            sequenceDiagram
-              Note over P0,P1: one; two #3
-            """));
+        diagram.render(Format.MERMAID));
   }
 
   @ParameterizedTest
   @EnumSource(Scenario.class)
   void shouldQuoteTheTitleAndEndNoStatementWithinWords(final Scenario scenario) {
-    final String diagram = MermaidText.escaped(scenario.run().render(Format.MERMAID));
+    final String diagram = scenario.run().render(Format.MERMAID);
     assertTrue(diagram.startsWith("---\ntitle: '" + scenario.title() + "'\n---\n"), diagram);
     final String statements = diagram.substring(diagram.indexOf("sequenceDiagram"));
     assertTrue(!statements.replace("#59;", "").contains(";"), diagram);
