@@ -81,16 +81,17 @@ final class CampaignRun {
   }
 
   private void sumUp(final boolean isStopped) {
+    final Campaign.Totals totals = campaign.totals();
     say(statistics());
-    say(String.format(Locale.ROOT, "%,d configuration changes were chosen", campaign.changes()));
-    say(String.format(Locale.ROOT, "trace hash of all runs %016x", campaign.fingerprint()));
-    if (campaign.undecided() > 0) {
+    say(String.format(Locale.ROOT, "%,d configuration changes were chosen", totals.changes()));
+    say(String.format(Locale.ROOT, "trace hash of all runs %016x", totals.fingerprint()));
+    if (totals.undecided() > 0) {
       say(
           String.format(
               Locale.ROOT,
               "in %,d of these runs the linearizability search was inconclusive; each of"
                   + " their histories passed the check against the log",
-              campaign.undecided()));
+              totals.undecided()));
     }
     final long next = campaign.nextSeed();
     final long beyond = campaign.done() - (next - first);
@@ -150,6 +151,7 @@ final class CampaignRun {
 
   private String statistics() {
     final double seconds = (System.nanoTime() - startNs) / NS_PER_SECOND;
+    final Campaign.Totals totals = campaign.totals();
     final Campaign.UnderWay oldest = campaign.oldestRunning();
     return String.format(
             Locale.ROOT,
@@ -158,13 +160,13 @@ final class CampaignRun {
             seconds,
             campaign.done(),
             campaign.failures().size(),
-            campaign.undecided(),
-            campaign.events(),
-            campaign.events() / seconds,
+            totals.undecided(),
+            totals.events(),
+            totals.events() / seconds,
             campaign.eventsPerCpuSecond(),
-            campaign.simulatedNs() / NS_PER_SECOND,
-            campaign.simulatedNs() / NS_PER_SECOND / seconds,
-            campaign.replies())
+            totals.simulatedNs() / NS_PER_SECOND,
+            totals.simulatedNs() / NS_PER_SECOND / seconds,
+            totals.replies())
         + (oldest == null || oldest.seconds() < LONG_S
             ? ""
             : String.format(

@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 
@@ -24,6 +23,34 @@ public final class Campaign {
   /** A run in progress, with the seconds since it started. */
   public record UnderWay(long seed, long seconds) {}
 
+  /**
+   * The sums over the runs that have passed.
+   *
+   * @param chosen the number of instances that were chosen.
+   * @param changes the number of configuration changes that were chosen.
+   * @param undecided the number of runs whose linearizability search reached no verdict.
+   * @param fingerprint a hash that depends on the seeds and the code, but not on their order.
+   */
+  public record Totals(
+      long events,
+      long simulatedNs,
+      long chosen,
+      long replies,
+      long changes,
+      long undecided,
+      long fingerprint) {
+    private Totals plus(final long seed, final SimulationRun run, final SimulationResult result) {
+      return new Totals(
+          events + result.events(),
+          simulatedNs + result.simulatedNs(),
+          chosen + result.chosen(),
+          replies + result.replies(),
+          changes + run.changes(),
+          undecided + (result.isInconclusive() ? 1 : 0),
+          fingerprint + SeededRandom.mix(result.fingerprint() + seed));
+    }
+  }
+
   private final LongFunction<SimulationRun> runs;
   private final long lastSeed;
 
@@ -31,15 +58,9 @@ public final class Campaign {
   private final TreeMap<Long, Long> running = new TreeMap<>();
 
   private long nextSeed;
-  private final AtomicLong done = new AtomicLong();
-  private final AtomicLong events = new AtomicLong();
-  private final AtomicLong cpuNs = new AtomicLong();
-  private final AtomicLong simulatedNs = new AtomicLong();
-  private final AtomicLong chosen = new AtomicLong();
-  private final AtomicLong replies = new AtomicLong();
-  private final AtomicLong changes = new AtomicLong();
-  private final AtomicLong undecided = new AtomicLong();
-  private final AtomicLong fingerprint = new AtomicLong();
+  private long done;
+  private long cpuNs;
+  private Totals totals = new Totals(0, 0, 0, 0, 0, 0, 0);
   private final List<Failure> failures = new CopyOnWriteArrayList<>();
 
   /**
@@ -72,47 +93,20 @@ public final class Campaign {
   }
 
   /** Returns the number of finished seeds. */
-  public long done() {
-    return done.get();
+  public synchronized long done() {
+    return done;
   }
 
-  /** Returns the number of simulator events in all runs. */
-  public long events() {
-    return events.get();
+  public synchronized Totals totals() {
+    return totals;
   }
 
   /**
    * Returns the events per second of CPU time, which does not depend on other load on the machine.
    * Returns 0 if no CPU time is known.
    */
-  public double eventsPerCpuSecond() {
-    final long ns = cpuNs.get();
-    return ns == 0 ? 0 : events.get() * 1e9 / ns;
-  }
-
-  /** Returns the simulated time of all runs in nanoseconds. */
-  public long simulatedNs() {
-    return simulatedNs.get();
-  }
-
-  /** Returns the number of instances chosen in all runs. */
-  public long chosen() {
-    return chosen.get();
-  }
-
-  /** Returns the number of configuration changes chosen in all runs. */
-  public long changes() {
-    return changes.get();
-  }
-
-  /** Returns the number of commands answered in all runs. */
-  public long replies() {
-    return replies.get();
-  }
-
-  /** Returns the number of runs whose linearizability search reached no verdict. */
-  public long undecided() {
-    return undecided.get();
+  public synchronized double eventsPerCpuSecond() {
+    return cpuNs == 0 ? 0 : totals.events() * 1e9 / cpuNs;
   }
 
   /** Returns the first unfinished seed, at which another campaign can continue. */
@@ -132,14 +126,6 @@ public final class Campaign {
         .orElse(null);
   }
 
-  /**
-   * Returns a hash of all runs that does not depend on their order. The same seeds and code give
-   * the same hash.
-   */
-  public long fingerprint() {
-    return fingerprint.get();
-  }
-
   /** Returns a live list of the failures, in the order in which they were found. */
   public List<Failure> failures() {
     return failures;
@@ -154,39 +140,35 @@ public final class Campaign {
     return nextSeed++;
   }
 
-  private synchronized void end(final long seed) {
+  private synchronized void add(
+      final long seed, final SimulationRun run, final SimulationResult result) {
+    totals = totals.plus(seed, run, result);
+  }
+
+  private synchronized void end(final long seed, final long usedCpuNs) {
     running.remove(seed);
-    done.incrementAndGet();
+    done++;
+    cpuNs += usedCpuNs;
   }
 
   private void work(final BooleanSupplier stops) {
     final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-    long startNs = threads.getCurrentThreadCpuTime();
     while (!stops.getAsBoolean()) {
       final long seed = begin();
       if (seed > lastSeed) {
         return;
       }
+      final long startNs = threads.getCurrentThreadCpuTime();
       try {
         final SimulationRun run = runs.apply(seed);
-        final SimulationResult result = run.run();
-        changes.addAndGet(run.changes());
-        events.addAndGet(result.events());
-        simulatedNs.addAndGet(result.simulatedNs());
-        chosen.addAndGet(result.chosen());
-        replies.addAndGet(result.replies());
-        undecided.addAndGet(result.isInconclusive() ? 1 : 0);
-        fingerprint.addAndGet(SeededRandom.mix(result.fingerprint() + seed));
+        add(seed, run, run.run());
       } catch (final SimulationFailure ex) {
         failures.add(new Failure(seed, ex.getMessage()));
       } catch (final RuntimeException | Error ex) {
         // Otherwise the thread would die, and the campaign would end without reporting a failure.
         failures.add(new Failure(seed, "the run threw an exception: " + ex));
       }
-      final long nowNs = threads.getCurrentThreadCpuTime();
-      cpuNs.addAndGet(nowNs - startNs);
-      startNs = nowNs;
-      end(seed);
+      end(seed, threads.getCurrentThreadCpuTime() - startNs);
     }
   }
 }

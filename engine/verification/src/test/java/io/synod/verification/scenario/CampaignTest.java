@@ -43,7 +43,7 @@ class CampaignTest {
 
     campaign.run(1, () -> false);
 
-    assertEquals(1, campaign.undecided());
+    assertEquals(1, campaign.totals().undecided());
   }
 
   @Test

@@ -70,8 +70,10 @@ class SimulationRunTest {
     campaign.run(1, () -> false);
     assertEquals(List.of(), campaign.failures());
     // A simulation that commits almost nothing would prove nothing.
-    assertTrue(campaign.chosen() > 10L * seeds, () -> "chosen=" + campaign.chosen());
-    assertTrue(campaign.replies() > 10L * seeds, () -> "replies=" + campaign.replies());
-    return campaign.fingerprint();
+    assertTrue(
+        campaign.totals().chosen() > 10L * seeds, () -> "chosen=" + campaign.totals().chosen());
+    assertTrue(
+        campaign.totals().replies() > 10L * seeds, () -> "replies=" + campaign.totals().replies());
+    return campaign.totals().fingerprint();
   }
 }
