@@ -4,31 +4,33 @@ import io.synod.cli.internal.FileProblem;
 import io.synod.cli.internal.UserException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 
 /**
  * A strict reader for files of comma-separated numbers, without a header, quoting or empty lines.
- * Errors name the file, line and column. It allocates nothing per row.
+ * Errors name the file, line and column.
  */
 public final class CsvRows implements AutoCloseable {
   /** The maximum length of a line in bytes. */
   public static final int MAX_LINE_LENGTH = 1 << 16;
 
   private static final int MAX_COLUMNS = 1 << 12;
-  private static final int NANO_DIGITS = 9;
+  private static final Pattern SECONDS = Pattern.compile("[0-9]+(\\.[0-9]+)?");
   private static final int MAX_SHOWN_LENGTH = 40;
 
   private final Path file;
   private final InputStream input;
   private final byte[] chunk = new byte[1 << 16];
   private final byte[] line = new byte[MAX_LINE_LENGTH];
-  private final int[] starts = new int[MAX_COLUMNS + 1];
   private int chunkPosition;
   private int chunkLength;
-  private int columns;
+  private String[] fields = {};
   private int row;
 
   /**
@@ -67,7 +69,10 @@ public final class CsvRows implements AutoCloseable {
     if (length == 0) {
       throw error("is empty");
     }
-    split(length);
+    fields = new String(line, 0, length, StandardCharsets.US_ASCII).split(",", -1);
+    if (fields.length > MAX_COLUMNS) {
+      throw error("has more than " + MAX_COLUMNS + " columns");
+    }
     return true;
   }
 
@@ -78,7 +83,7 @@ public final class CsvRows implements AutoCloseable {
 
   /** Returns the number of columns in the current row. */
   public int columns() {
-    return columns;
+    return fields.length;
   }
 
   /**
@@ -89,12 +94,12 @@ public final class CsvRows implements AutoCloseable {
    * @throws UserException if the field is not an integer or is too large.
    */
   public long integer(final int column, final String name) {
-    final int end = starts[column] - 1;
-    int at = starts[column - 1];
-    final boolean isNegative = at < end && line[at] == '-';
-    at += isNegative ? 1 : 0;
-    final long value = digits(column, name, at, end);
-    return isNegative ? -value : value;
+    final String field = fields[column - 1];
+    try {
+      return Long.parseLong(field);
+    } catch (final NumberFormatException e) {
+      throw error(column, name, field.matches("-?[0-9]+") ? "is too large" : "is not a number");
+    }
   }
 
   /**
@@ -105,28 +110,18 @@ public final class CsvRows implements AutoCloseable {
    * @throws UserException if the field is not such a number or is too large.
    */
   public long secondsAsNanos(final int column, final String name) {
-    final int start = starts[column - 1];
-    final int end = starts[column] - 1;
-    int point = start;
-    while (point < end && line[point] != '.') {
-      point++;
+    final String field = fields[column - 1];
+    if (!SECONDS.matcher(field).matches()) {
+      throw error(column, name, "is not a number");
     }
-    final long seconds = digits(column, name, start, point);
-    long fraction = 0;
-    if (point < end) {
-      final int used = Math.min(end, point + 1 + NANO_DIGITS);
-      fraction = digits(column, name, point + 1, used);
-      for (int i = used - point - 1; i < NANO_DIGITS; i++) {
-        fraction *= 10;
-      }
-      if (used < end) {
-        digits(column, name, used, end);
-      }
-    }
-    if (seconds > Long.MAX_VALUE / 1_000_000_000L - 1) {
+    try {
+      return new BigDecimal(field)
+          .movePointRight(9)
+          .setScale(0, RoundingMode.DOWN)
+          .longValueExact();
+    } catch (final ArithmeticException e) {
       throw error(column, name, "is too large");
     }
-    return seconds * 1_000_000_000L + fraction;
   }
 
   /**
@@ -134,32 +129,12 @@ public final class CsvRows implements AutoCloseable {
    * 1.
    */
   public UserException error(final int column, final String name, final String problem) {
-    final int length = starts[column] - 1 - starts[column - 1];
-    final StringBuilder shown =
-        new StringBuilder(
-            new String(
-                line,
-                starts[column - 1],
-                Math.min(length, MAX_SHOWN_LENGTH),
-                StandardCharsets.US_ASCII));
-    for (int i = 0; i < shown.length(); i++) {
-      if (shown.charAt(i) < ' ' || shown.charAt(i) > '~') {
-        shown.setCharAt(i, '?');
-      }
-    }
+    final String field = fields[column - 1].replaceAll("[^ -~]", "?");
+    final String shown =
+        field.length() > MAX_SHOWN_LENGTH ? field.substring(0, MAX_SHOWN_LENGTH) + "…" : field;
     return new UserException(
-        "file="
-            + file
-            + " line="
-            + row
-            + " column="
-            + column
-            + " ("
-            + name
-            + "): '"
-            + shown
-            + (length > MAX_SHOWN_LENGTH ? "…' " : "' ")
-            + problem);
+        "file=%s line=%s column=%s (%s): '%s' %s"
+            .formatted(file, row, column, name, shown, problem));
   }
 
   /** Returns an exception that describes a problem with the current row. */
@@ -174,41 +149,6 @@ public final class CsvRows implements AutoCloseable {
     } catch (final IOException e) {
       throw unreadable(e);
     }
-  }
-
-  private long digits(final int column, final String name, final int start, final int end) {
-    if (start >= end) {
-      throw error(column, name, "is not a number");
-    }
-    long value = 0;
-    for (int i = start; i < end; i++) {
-      final int digit = line[i] - '0';
-      if (digit < 0 || digit > 9) {
-        throw error(column, name, "is not a number");
-      }
-      if (value > (Long.MAX_VALUE - digit) / 10) {
-        throw error(column, name, "is too large");
-      }
-      value = value * 10 + digit;
-    }
-    return value;
-  }
-
-  private void split(final int length) {
-    columns = 0;
-    for (int i = 0; i < length; i++) {
-      if (line[i] == ',') {
-        endColumn(i + 1);
-      }
-    }
-    endColumn(length + 1);
-  }
-
-  private void endColumn(final int nextStart) {
-    if (columns == MAX_COLUMNS) {
-      throw error("has more than " + MAX_COLUMNS + " columns");
-    }
-    starts[++columns] = nextStart;
   }
 
   /** Reads a line and returns its length without the terminator, or -1 at the end of the file. */

@@ -9,56 +9,15 @@ import org.agrona.MutableDirectBuffer;
  */
 public enum Arrivals {
   /** Uses the gaps of the command source. */
-  FLOW {
-    @Override
-    double gap(final CommandSource source, final SplittableRandom random) {
-      return source.gap();
-    }
-  },
+  FLOW,
   /** Spaces the commands evenly. */
-  EVEN {
-    @Override
-    double gap(final CommandSource source, final SplittableRandom random) {
-      return 1;
-    }
-  },
+  EVEN,
   /** A Poisson process, which models many independent clients. */
-  POISSON {
-    @Override
-    double gap(final CommandSource source, final SplittableRandom random) {
-      return exponential(random);
-    }
-  },
+  POISSON,
   /** Sends 32 commands at once on average, followed by a pause. */
-  BURSTS {
-    @Override
-    double gap(final CommandSource source, final SplittableRandom random) {
-      return random.nextInt(BURST) == 0 ? 0.5 + random.nextDouble() : 0;
-    }
-
-    /**
-     * Makes a pause proportional to the preceding burst, because short runs would otherwise miss
-     * their rate.
-     */
-    @Override
-    double scale(final int sinceGap) {
-      return sinceGap;
-    }
-  };
+  BURSTS;
 
   private static final int BURST = 32;
-
-  /** Returns the next gap in units of {@link #scale}. The non-zero gaps have a mean of 1. */
-  abstract double gap(CommandSource source, SplittableRandom random);
-
-  /**
-   * Returns the unit of a gap as a multiple of the mean gap.
-   *
-   * @param sinceGap the number of commands since the last non-zero gap, including the current one.
-   */
-  double scale(final int sinceGap) {
-    return 1;
-  }
 
   /**
    * Returns a source of the same commands with this arrival pattern.
@@ -68,7 +27,7 @@ public enum Arrivals {
   public CommandSource of(final CommandSource source, final long seed) {
     final SplittableRandom random = new SplittableRandom(seed);
     return new CommandSource() {
-      private int sinceGap;
+      private int burstLength;
 
       @Override
       public int next(final MutableDirectBuffer buffer, final int offset) {
@@ -77,19 +36,26 @@ public enum Arrivals {
 
       @Override
       public double gap() {
-        sinceGap++;
-        final double gap = Arrivals.this.gap(source, random);
-        if (gap == 0) {
+        return switch (Arrivals.this) {
+          case FLOW -> source.gap();
+          case EVEN -> 1;
+          case POISSON -> -Math.log(1 - random.nextDouble());
+          case BURSTS -> burstGap();
+        };
+      }
+
+      /**
+       * A pause is proportional to its burst, because short runs would otherwise miss their rate.
+       */
+      private double burstGap() {
+        burstLength++;
+        if (random.nextInt(BURST) != 0) {
           return 0;
         }
-        final double scaled = gap * scale(sinceGap);
-        sinceGap = 0;
-        return scaled;
+        final double pause = (0.5 + random.nextDouble()) * burstLength;
+        burstLength = 0;
+        return pause;
       }
     };
-  }
-
-  private static double exponential(final SplittableRandom random) {
-    return -Math.log(1 - random.nextDouble());
   }
 }
