@@ -13,7 +13,6 @@ import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
@@ -97,12 +96,10 @@ final class MarketDataCommand implements Callable<Integer> {
     final Consumer<String> log = spec.commandLine().getErr()::println;
     final List<Network> networks = allowed.stream().map(Network::parse).toList();
     final List<InetSocketAddress> to = destinations.stream().map(text -> parse(text)).toList();
-    final CountDownLatch closed = new CountDownLatch(1);
     try (DatagramChannel live = DatagramChannel.open();
         DatagramChannel requests = DatagramChannel.open();
         ServerSocketChannel snapshots = ServerSocketChannel.open();
         Publisher publisher = new Publisher(cluster.context(), session, live, to, log)) {
-      interruptAtShutdown(closed);
       configure(live, requests, snapshots);
       final Thread server =
           new Thread(
@@ -125,8 +122,6 @@ final class MarketDataCommand implements Callable<Integer> {
         }
         idle.idle(publisher.poll());
       }
-    } finally {
-      closed.countDown();
     }
     return 0;
   }
@@ -150,21 +145,6 @@ final class MarketDataCommand implements Callable<Integer> {
     } catch (final IOException e) {
       throw new IllegalStateException("cannot use --listen " + listen + ": " + e.getMessage(), e);
     }
-  }
-
-  /** Lets the publisher delete the directory of its media driver. */
-  private static void interruptAtShutdown(final CountDownLatch closed) {
-    final Thread caller = Thread.currentThread();
-    final Runnable hook =
-        () -> {
-          try {
-            caller.interrupt();
-            closed.await();
-          } catch (final InterruptedException e) {
-            Thread.currentThread().interrupt();
-          }
-        };
-    Runtime.getRuntime().addShutdownHook(new Thread(hook));
   }
 
   private InetSocketAddress parse(final String text) {

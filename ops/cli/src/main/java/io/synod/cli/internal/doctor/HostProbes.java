@@ -1,8 +1,11 @@
 package io.synod.cli.internal.doctor;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
@@ -13,6 +16,9 @@ final class HostProbes {
   private static final long MAX_PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(500);
   private static final long MAX_FSYNC_NS = TimeUnit.MILLISECONDS.toNanos(1);
   private static final int FSYNCS = 200;
+  private static final int FILE_LENGTH = 1 << 20;
+  private static final int FILL_LENGTH = 16 * 1024;
+  private static final int BLOCK_LENGTH = 4096;
 
   private HostProbes() {}
 
@@ -35,11 +41,9 @@ final class HostProbes {
 
   /** Measures synchronous writes of one block at a time, like those of the redo log. */
   static Finding fsyncs(final Path directory) {
-    final Histogram times = new Histogram(3);
+    final Histogram times;
     try {
-      final Path file = Files.createTempFile(directory, "synod-doctor", ".tmp");
-      Files.delete(file);
-      times.add(FsyncProbe.measure(file, FSYNCS));
+      times = timeSyncedWrites(Files.createTempFile(directory, "synod-doctor", ".tmp"));
     } catch (final IOException ex) {
       return Finding.unknown(DISK, "cannot be measured in " + directory + ": " + ex);
     }
@@ -51,6 +55,28 @@ final class HostProbes {
                 micros(times.getValueAtPercentile(50)), micros(times.getValueAtPercentile(99))),
         "put data.dir on a disk with power-loss protection, or use durability=replicated:"
             + " at durability=durable each commit waits for an fsync");
+  }
+
+  /** Returns the nanoseconds of each write to a preallocated block, and deletes the file. */
+  private static Histogram timeSyncedWrites(final Path file) throws IOException {
+    final ByteBuffer zeros = ByteBuffer.allocateDirect(FILL_LENGTH);
+    final Histogram durationsNs = new Histogram(3);
+    try (FileChannel buffered = FileChannel.open(file, StandardOpenOption.WRITE);
+        FileChannel synced =
+            FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.DSYNC)) {
+      for (int position = 0; position < FILE_LENGTH; position += FILL_LENGTH) {
+        buffered.write(zeros.clear(), position);
+      }
+      buffered.force(true);
+      for (long i = 0; i < FSYNCS; i++) {
+        final long startNs = System.nanoTime();
+        synced.write(zeros.clear().limit(BLOCK_LENGTH), i * BLOCK_LENGTH % FILE_LENGTH);
+        durationsNs.recordValue(System.nanoTime() - startNs);
+      }
+    } finally {
+      Files.deleteIfExists(file);
+    }
+    return durationsNs;
   }
 
   private static String micros(final long ns) {
