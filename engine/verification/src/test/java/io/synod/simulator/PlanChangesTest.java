@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.paxos.internal.Configuration;
 import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.PlanChanges;
 import io.synod.simulator.internal.plan.SeededRandom;
@@ -102,7 +101,7 @@ class PlanChangesTest {
               1 + random.nextInt(plan.commandsPerClient()));
     }
     if (random.nextBoolean() && plan.configuration().members().size() > 3) {
-      plan = plan.withConfiguration(Configuration.servers(1, 2, 3));
+      plan = plan.withServers(3);
     }
     if (random.nextBoolean()) {
       final Set<Fault> fewer = EnumSet.noneOf(Fault.class);

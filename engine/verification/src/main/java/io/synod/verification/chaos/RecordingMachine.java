@@ -64,20 +64,14 @@ final class RecordingMachine implements StateMachine {
   @Override
   public void saveSnapshot(final SnapshotOutput output) {
     if (output.applicationVersion() >= 2) {
-      final UnsafeBuffer buffer = new UnsafeBuffer(new byte[Long.BYTES]);
-      buffer.putLong(0, nextSerial);
-      output.write(buffer, 0, Long.BYTES);
+      output.writeLong(nextSerial);
     }
     store.saveSnapshot(output);
   }
 
   @Override
   public void loadSnapshot(final SnapshotInput input) {
-    final UnsafeBuffer buffer = new UnsafeBuffer(new byte[Long.BYTES]);
-    if (input.applicationVersion() >= 2) {
-      input.read(buffer, 0, Long.BYTES);
-    }
-    nextSerial = buffer.getLong(0);
+    nextSerial = input.applicationVersion() >= 2 ? input.readLong() : 0;
     store.loadSnapshot(input);
   }
 }

@@ -10,6 +10,7 @@ import io.synod.client.QueryListener;
 import io.synod.client.ReplyListener;
 import io.synod.client.SessionEndedException;
 import io.synod.client.SynodClient;
+import io.synod.codec.internal.frame.Bytes;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
@@ -277,9 +278,7 @@ public final class JavaAdapter implements Callable<Integer> {
   }
 
   private static String hex(final DirectBuffer buffer, final int offset, final int length) {
-    final byte[] bytes = new byte[length];
-    buffer.getBytes(offset, bytes);
-    return Adapter.hex(bytes);
+    return Adapter.hex(Bytes.copy(buffer, offset, length));
   }
 
   /** A closed loop of commands, which counts their latencies. */

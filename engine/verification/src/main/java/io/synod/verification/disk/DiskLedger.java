@@ -73,7 +73,7 @@ final class DiskLedger {
 
   private final int node;
   private final boolean isDurableLevel;
-  private final SimulatedStore.Observer observer;
+  private SimulatedStore.Observer observer = (kind, instance, ballot, value) -> {};
   private final TreeMap<Long, Entry> entries = new TreeMap<>();
   private final RedoneSegments redone = new RedoneSegments();
   private final List<Entry> unreported = new ArrayList<>();
@@ -98,10 +98,13 @@ final class DiskLedger {
   private boolean mayBeFaulty;
   private boolean isVoteRecoveryPending;
 
-  DiskLedger(final int node, final boolean isDurableLevel, final SimulatedStore.Observer observer) {
+  DiskLedger(final int node, final boolean isDurableLevel) {
     this.node = node;
     this.isDurableLevel = isDurableLevel;
-    this.observer = observer;
+  }
+
+  void observer(final SimulatedStore.Observer value) {
+    observer = value;
   }
 
   long incarnation() {

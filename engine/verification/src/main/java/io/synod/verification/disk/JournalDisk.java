@@ -56,7 +56,7 @@ final class JournalDisk implements SimulatedDisk {
   private final long salt;
   private final DiskLedger ledger;
   private final SnapshotLedger snapshotFiles;
-  private final ObserverRelay observer = new ObserverRelay();
+  private SimulatedStore.Observer observer = (kind, instance, ballot, value) -> {};
   private Runnable boundary = () -> {};
   private SimulatedFiles files;
   private SimulatedFiles left;
@@ -113,7 +113,7 @@ final class JournalDisk implements SimulatedDisk {
     salt = SeededRandom.mix(~seed);
     files = new SimulatedFiles(nextRoot());
     snapshotFiles = new SnapshotLedger(node);
-    ledger = new DiskLedger(node, isDurableLevel, observer);
+    ledger = new DiskLedger(node, isDurableLevel);
   }
 
   @Override
@@ -124,7 +124,8 @@ final class JournalDisk implements SimulatedDisk {
 
   @Override
   public void observer(final SimulatedStore.Observer value) {
-    observer.target(value);
+    observer = value;
+    ledger.observer(value);
   }
 
   @Override

@@ -52,17 +52,13 @@ public final class KeyValueMachine implements StateMachine {
   @Override
   public void saveSnapshot(final SnapshotOutput output) {
     final byte[] bytes = content();
-    final UnsafeBuffer length = new UnsafeBuffer(new byte[Long.BYTES]);
-    length.putLong(0, bytes.length);
-    output.write(length, 0, Long.BYTES);
+    output.writeLong(bytes.length);
     output.write(new UnsafeBuffer(bytes), 0, bytes.length);
   }
 
   @Override
   public void loadSnapshot(final SnapshotInput input) {
-    final UnsafeBuffer buffer = new UnsafeBuffer(new byte[Long.BYTES]);
-    input.read(buffer, 0, Long.BYTES);
-    final long length = buffer.getLong(0);
+    final long length = input.readLong();
     if (length < 0 || length > MAX_SNAPSHOT_LENGTH) {
       throw new IllegalArgumentException(
           "key-value snapshot: length=" + length + " max=" + MAX_SNAPSHOT_LENGTH);

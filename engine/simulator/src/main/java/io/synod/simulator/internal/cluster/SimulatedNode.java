@@ -166,7 +166,7 @@ public final class SimulatedNode {
     isInService = value;
   }
 
-  /** Continues the numbers of another node's signatures, as the wall clock does in production. */
+  /** Takes over the address and the installed code of the node whose disk was wiped. */
   void succeed(final SimulatedNode wiped) {
     address = wiped.address;
     release = wiped.release;

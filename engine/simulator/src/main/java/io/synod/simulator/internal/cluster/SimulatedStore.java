@@ -155,11 +155,6 @@ public class SimulatedStore implements SimulatedDisk {
     lose(entries.size() - (int) durablePosition());
   }
 
-  /** Loses a random number of the newest records that are not durable. */
-  public void crash(final RandomGenerator random) {
-    crash(random, false);
-  }
-
   /**
    * Loses some of the records that are not durable. If a later record survives, it reveals the gap,
    * and the missing record reads as corrupt. The newest records vanish without a trace.

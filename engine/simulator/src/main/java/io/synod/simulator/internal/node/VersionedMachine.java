@@ -86,8 +86,7 @@ public final class VersionedMachine implements StateMachine {
   public void saveSnapshot(final SnapshotOutput output) {
     require(output.applicationVersion(), "a snapshot");
     for (int i = 0; i < version; i++) {
-      block.putLong(0, counts[i]);
-      output.write(block, 0, Long.BYTES);
+      output.writeLong(counts[i]);
     }
     machine.saveSnapshot(output);
   }
@@ -98,8 +97,7 @@ public final class VersionedMachine implements StateMachine {
     require(version, "a snapshot");
     Arrays.fill(counts, 0);
     for (int i = 0; i < version; i++) {
-      input.read(block, 0, Long.BYTES);
-      counts[i] = block.getLong(0);
+      counts[i] = input.readLong();
     }
     machine.loadSnapshot(input);
   }

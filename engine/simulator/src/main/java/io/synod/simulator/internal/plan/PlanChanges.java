@@ -1,7 +1,5 @@
 package io.synod.simulator.internal.plan;
 
-import io.synod.paxos.internal.Configuration;
-import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.Set;
@@ -97,8 +95,7 @@ public final class PlanChanges {
               plan.clientWindow(),
               (int) number(name, value, 1, drawn.commandsPerClient()));
       case SERVERS ->
-          plan.withConfiguration(
-              servers((int) number(name, value, 1, drawn.configuration().members().size())));
+          plan.withServers((int) number(name, value, 1, drawn.configuration().members().size()));
       case FAULTS -> plan.withFaults(faults(value, drawn.faults()));
       case LENGTH -> plan.withLength(number(name, value, 1, drawn.length()));
       default ->
@@ -130,12 +127,6 @@ public final class PlanChanges {
     }
     throw new IllegalArgumentException(
         name + "=" + value + " is not a number from " + min + " to " + max);
-  }
-
-  private static Configuration servers(final int count) {
-    final int[] ids = new int[count];
-    Arrays.setAll(ids, i -> i + 1);
-    return Configuration.servers(ids);
   }
 
   private static String format(final Set<Fault> faults) {

@@ -16,6 +16,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * The parameters of a simulated run, all drawn from its seed: the cluster, its settings, its
@@ -298,8 +299,9 @@ public record SimulationPlan(
         seed, workload, configuration, fewerClients, smallerWindow, fewerCommands, rounds, faults);
   }
 
-  /** Returns a copy with another cluster configuration. */
-  public SimulationPlan withConfiguration(final Configuration smaller) {
+  /** Returns a copy whose cluster consists of this many servers. */
+  public SimulationPlan withServers(final int count) {
+    final Configuration smaller = Configuration.servers(IntStream.rangeClosed(1, count).toArray());
     return with(seed, workload, smaller, clients, clientWindow, commandsPerClient, rounds, faults);
   }
 

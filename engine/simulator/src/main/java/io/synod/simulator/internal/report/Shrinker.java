@@ -1,6 +1,5 @@
 package io.synod.simulator.internal.report;
 
-import io.synod.paxos.internal.Configuration;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.SimulationPlan;
@@ -105,7 +104,7 @@ public final class Shrinker {
         dropFaults(attempts);
         shrinkParameter("rounds", SimulationPlan::rounds, SimulationPlan::withRounds, attempts);
         reduceLoad(attempts);
-        shrinkParameter("servers", Shrinker::members, Shrinker::withServers, attempts);
+        shrinkParameter("servers", Shrinker::members, SimulationPlan::withServers, attempts);
       }
       findShorter(attempts);
     }
@@ -160,10 +159,6 @@ public final class Shrinker {
 
   private static int members(final SimulationPlan plan) {
     return plan.configuration().members().size();
-  }
-
-  private static SimulationPlan withServers(final SimulationPlan plan, final int count) {
-    return plan.withConfiguration(Configuration.servers(IntStream.rangeClosed(1, count).toArray()));
   }
 
   /** Keeps a smaller plan if it violates the rule with one of several seeds. */
