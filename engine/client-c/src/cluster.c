@@ -127,8 +127,7 @@ static int load_directory(struct cluster *cluster, char *text, synod_error_t *er
                        : synod_fail(error, error->code, "%s: %s", path, error->message);
     if (properties.ca_file.length == 0)
         return 0;
-    return synod_tls_load(&cluster->tls, cluster->id,
-                          path_in(directory, properties.certificate_file, path),
+    return synod_tls_load(&cluster->tls, path_in(directory, properties.certificate_file, path),
                           path_in(directory, properties.key_file, key),
                           path_in(directory, properties.ca_file, ca), error);
 }

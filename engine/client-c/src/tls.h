@@ -7,8 +7,8 @@
 struct tls_context;
 struct tls;
 
-int synod_tls_load(struct tls_context **context, int64_t cluster_id, const char *certificate_file,
-                   const char *key_file, const char *ca_file, synod_error_t *error);
+int synod_tls_load(struct tls_context **context, const char *certificate_file, const char *key_file,
+                   const char *ca_file, synod_error_t *error);
 void synod_tls_unload(struct tls_context *context);
 
 /* Returns NULL if there is no memory. The caller keeps the socket. */

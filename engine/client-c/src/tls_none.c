@@ -4,8 +4,8 @@
 
 #pragma GCC diagnostic ignored "-Wunused-parameter"
 
-int synod_tls_load(struct tls_context **context, int64_t cluster_id, const char *certificate_file,
-                   const char *key_file, const char *ca_file, synod_error_t *error)
+int synod_tls_load(struct tls_context **context, const char *certificate_file, const char *key_file,
+                   const char *ca_file, synod_error_t *error)
 {
     return synod_fail(error, SYNOD_E_INVALID,
                       "the directory has the certificate %s, but this library was built without "

@@ -12,6 +12,8 @@
 
 /* Holds the records of a full output buffer, so that they take one system call. */
 #define CIPHERTEXT_LENGTH (68 << 10)
+/* Holds the start of a synod: URI, up to the role. */
+#define IDENTITY_SIZE 64
 
 enum {
     CERTIFICATE,
@@ -22,7 +24,6 @@ enum {
 
 struct tls_context {
     SSL_CTX *ssl;
-    int64_t cluster_id;
     char *files[FILES];
     int64_t stamps[FILES][3]; /* Of the files that were loaded. */
 };
@@ -103,15 +104,14 @@ static int refresh(struct tls_context *context, synod_error_t *error)
     return result;
 }
 
-int synod_tls_load(struct tls_context **context, int64_t cluster_id, const char *certificate_file,
-                   const char *key_file, const char *ca_file, synod_error_t *error)
+int synod_tls_load(struct tls_context **context, const char *certificate_file, const char *key_file,
+                   const char *ca_file, synod_error_t *error)
 {
     struct tls_context *created = *context = OPENSSL_zalloc(sizeof **context);
     if (!created || !(created->files[CERTIFICATE] = OPENSSL_strdup(certificate_file)) ||
         !(created->files[KEY] = OPENSSL_strdup(key_file)) ||
         !(created->files[AUTHORITIES] = OPENSSL_strdup(ca_file)))
         return synod_fail(error, SYNOD_E_SYSTEM, "there is no memory for TLS");
-    created->cluster_id = cluster_id;
     return refresh(created, error);
 }
 
@@ -152,26 +152,36 @@ void synod_tls_close(struct tls *tls)
     OPENSSL_free(tls);
 }
 
-/* Returns true if the certificate has exactly one synod: URI, in this cluster and below the path.
- */
-static bool has_identity(const X509 *certificate, int64_t cluster_id, const char *path)
+/* Copies the start of a certificate's synod: URI. Returns false unless it has exactly one. */
+static bool read_identity(const X509 *certificate, char identity[IDENTITY_SIZE])
 {
-    char prefix[64];
-    int length =
-        snprintf(prefix, sizeof prefix, "synod://cluster-%" PRId64 "/%s", cluster_id, path);
-    int identities = 0, matches = 0;
+    int identities = 0;
     GENERAL_NAMES *names = X509_get_ext_d2i(certificate, NID_subject_alt_name, NULL, NULL);
     for (int i = 0; i < sk_GENERAL_NAME_num(names); i++) {
         const GENERAL_NAME *name = sk_GENERAL_NAME_value(names, i);
         if (name->type != GEN_URI)
             continue;
         const char *uri = (const char *)ASN1_STRING_get0_data(name->d.uniformResourceIdentifier);
-        int uri_length = ASN1_STRING_length(name->d.uniformResourceIdentifier);
-        identities += uri_length >= 6 && OPENSSL_strncasecmp(uri, "synod:", 6) == 0;
-        matches += uri_length > length && memcmp(uri, prefix, (size_t)length) == 0;
+        int length = ASN1_STRING_length(name->d.uniformResourceIdentifier);
+        if (length >= 6 && OPENSSL_strncasecmp(uri, "synod:", 6) == 0 && identities++ == 0)
+            snprintf(identity, IDENTITY_SIZE, "%.*s", length, uri);
     }
     GENERAL_NAMES_free(names);
-    return identities == 1 && matches == 1;
+    return identities == 1;
+}
+
+/* Uses the cluster id in our own certificate, because a restored cluster keeps its certificates. */
+static bool is_peer_a_member(const SSL *ssl)
+{
+    const X509 *certificate = SSL_get0_peer_certificate(ssl);
+    char own[IDENTITY_SIZE], peer[IDENTITY_SIZE];
+    int length = 0;
+    if (!certificate || !read_identity(certificate, peer) ||
+        !read_identity(SSL_CTX_get0_certificate(SSL_get_SSL_CTX(ssl)), own))
+        return false;
+    sscanf(own, "synod://cluster-%*19[0-9]/%n", &length);
+    return length > 0 && strncmp(own, peer, (size_t)length) == 0 &&
+           strncmp(peer + length, "member/", 7) == 0;
 }
 
 static bool is_issued_by_our_authority(SSL_CTX *ssl)
@@ -192,8 +202,6 @@ static bool is_issued_by_our_authority(SSL_CTX *ssl)
 static const char *own_fault(const struct tls_context *context)
 {
     const X509 *certificate = SSL_CTX_get0_certificate(context->ssl);
-    if (!has_identity(certificate, context->cluster_id, ""))
-        return "is not for this cluster; get another with `synod cert issue`";
     if (X509_cmp_current_time(X509_get0_notAfter(certificate)) < 0)
         return "has expired; run `synod cert renew`, or correct the clock";
     if (X509_cmp_current_time(X509_get0_notBefore(certificate)) > 0)
@@ -282,12 +290,10 @@ static int shake_hands(struct tls *tls, synod_error_t *error)
         send_ciphertext(tls);
         return result;
     }
-    const X509 *peer = SSL_get0_peer_certificate(tls->ssl);
-    if (!peer || !has_identity(peer, tls->context->cluster_id, "member/"))
+    if (!is_peer_a_member(tls->ssl))
         return synod_fail(error, SYNOD_E_REFUSED,
-                          "has a TLS certificate that is not that of a member of cluster "
-                          "%" PRId64 "; check the address",
-                          tls->context->cluster_id);
+                          "has a TLS certificate that is not that of a member of the cluster in "
+                          "this client's certificate; use the files and addresses of one cluster");
     tls->is_verified = true;
     return 0;
 }

@@ -13,7 +13,7 @@ from typing import Any, NamedTuple, TypeVar, cast
 from . import _wire as wire
 from ._config import Cluster, Config, Member
 from ._errors import ConfigError, ConnectError, Failure, Refusal, SynodError
-from ._tls import Identity, check_member
+from ._tls import Identity
 
 T = TypeVar("T")
 log = logging.getLogger("synod")
@@ -77,7 +77,7 @@ class Connection(asyncio.Protocol):
             self._tls = dialer.identity.context().wrap_bio(self._incoming, self._outgoing)
             while not self._shake_hands(self._tls):
                 await self._fill()
-            check_member(self._tls, self.cluster_id)
+            dialer.identity.check_member(self._tls)
         if dialer.cluster_id == -1:
             dialer.cluster_id = self.cluster_id
         if self.cluster_id not in (-1, dialer.cluster_id):
@@ -209,7 +209,7 @@ class Connection(asyncio.Protocol):
 
     def _explain(self, error: ssl.SSLError) -> Failure:
         assert self._dialer.identity
-        return self._dialer.identity.explain(error, self.cluster_id)
+        return self._dialer.identity.explain(error)
 
     def _read(self) -> bytes:
         if not self._tls:

@@ -1,8 +1,11 @@
 """Loads certificates, checks a node's identity, and explains a rejected certificate."""
 
+import base64
 import contextlib
 import os
+import re
 import ssl
+from pathlib import Path
 
 from ._config import Tls
 from ._errors import ConfigError, Failure, Refusal
@@ -14,16 +17,28 @@ class Identity:
     def __init__(self, files: Tls) -> None:
         self._files = files
         self._stamps = self._stat()
-        self._context = self._load(ssl.PROTOCOL_TLS_CLIENT)
+        self._context, self._cluster = self._load(ssl.PROTOCOL_TLS_CLIENT), self._read_cluster()
 
     def context(self) -> ssl.SSLContext:
         """Returns a context with the latest files that were valid together."""
         with contextlib.suppress(ConfigError):
             if (stamps := self._stat()) != self._stamps:
-                self._context, self._stamps = self._load(ssl.PROTOCOL_TLS_CLIENT), stamps
+                loaded = self._load(ssl.PROTOCOL_TLS_CLIENT), self._read_cluster(), stamps
+                self._context, self._cluster, self._stamps = loaded
         return self._context
 
-    def explain(self, error: ssl.SSLError, cluster_id: int) -> Failure:
+    def check_member(self, tls: ssl.SSLObject) -> None:
+        """Raises Refusal unless the peer is a member. Otherwise any client could pose as a node."""
+        names = (tls.getpeercert() or {}).get("subjectAltName", ())
+        uris = [str(name[1]) for name in names if name[0] == "URI"]
+        uris = [uri for uri in uris if uri.lower().startswith("synod:")]
+        if len(uris) != 1 or not uris[0].startswith(f"synod://cluster-{self._cluster}/member/"):
+            raise Refusal(
+                f"has a TLS certificate for {uris}, not for a member of cluster {self._cluster}; "
+                "use the files and the addresses of one cluster"
+            )
+
+    def explain(self, error: ssl.SSLError) -> Failure:
         """Names the cause of a failed handshake or record."""
         if isinstance(error, ssl.SSLCertVerificationError):
             return Refusal(
@@ -34,12 +49,12 @@ class Identity:
         if "ALERT" in reason and ("CERTIFICATE" in reason or "UNKNOWN_CA" in reason):
             return Refusal(
                 f"rejects the TLS certificate {self._files.certificate} ({reason}): "
-                + self._diagnose(cluster_id)
+                + self._diagnose()
             )
         return Failure(f"failed in TLS ({reason}); see the node's log")
 
-    def _diagnose(self, cluster_id: int) -> str:
-        # The standard library parses only a peer's certificate, so shake hands with ourselves.
+    def _diagnose(self) -> str:
+        # The standard library verifies only a peer's certificate, so shake hands with ourselves.
         up, down = ssl.MemoryBIO(), ssl.MemoryBIO()
         try:
             context = self._load(ssl.PROTOCOL_TLS_CLIENT)
@@ -49,16 +64,22 @@ class Identity:
             for side in (client, server, client, server):
                 with contextlib.suppress(ssl.SSLWantReadError):
                     side.do_handshake()
-            names = _synod_names(server)
         except ssl.SSLCertVerificationError as error:
             if error.verify_code in (9, 10):  # X509_V_ERR_CERT_NOT_YET_VALID and _HAS_EXPIRED
                 return f"{error.verify_message}; run `synod cert renew`, or correct the clock"
             return f"its authority is unknown ({error.verify_message}); copy the current files"
         except (ValueError, ssl.SSLError) as error:
             return str(error)
-        if not any(name.startswith(f"synod://cluster-{cluster_id}/") for name in names):
-            return f"it is not for cluster {cluster_id}; run `synod cert issue`"
         return "it is revoked, unless the node's log names another cause; run `synod cert renew`"
+
+    def _read_cluster(self) -> str:
+        """Returns the id in the client's certificate. A restored cluster keeps its certificates."""
+        file = self._files.certificate
+        with contextlib.suppress(OSError, ValueError):
+            pem = re.search(rb"BEGIN CERTIFICATE-----([^-]*)", Path(file).read_bytes())
+            if pem and (uri := re.search(rb"synod://cluster-(\d+)/", base64.b64decode(pem[1]))):
+                return uri[1].decode()
+        raise ConfigError(f"the certificate {file} names no cluster; run `synod cert issue`")
 
     def _stat(self) -> list[tuple[int, int]]:
         try:
@@ -82,19 +103,3 @@ class Identity:
             remedy = "copy the files that `synod cert issue` wrote, and check their permissions"
             raise ConfigError(f"TLS cannot load {what}: {error}; {remedy}") from None
         return context
-
-
-def check_member(tls: ssl.SSLObject, cluster_id: int) -> None:
-    """Raises Refusal unless the peer is a member. Otherwise any client could pose as a node."""
-    names = _synod_names(tls)
-    if len(names) != 1 or not names[0].startswith(f"synod://cluster-{cluster_id}/member/"):
-        raise Refusal(
-            f"has a TLS certificate for {names}, not for a member of cluster {cluster_id}; "
-            "check the address"
-        )
-
-
-def _synod_names(tls: ssl.SSLObject) -> list[str]:
-    names = (tls.getpeercert() or {}).get("subjectAltName", ())
-    uris = [str(name[1]) for name in names if name[0] == "URI"]
-    return [uri for uri in uris if uri.lower().startswith("synod:")]

@@ -82,17 +82,20 @@ def test_an_idle_client_outlives_the_session_timeout(venue):
 
 
 def test_names_the_fault_of_a_certificate_or_a_cluster_id(venue, tmp_path):
-    run_synod("init", tmp_path / "other", "--example", "--hosts", "127.0.0.1", "--clients", "eve")
-    eve, good = tmp_path / "other/client-eve", synod.Config.load(venue / "client-ann")
-    both = tmp_path / "both.crt"
-    both.write_text((eve / "ca.crt").read_text() + good.tls.ca.read_text())
-    foreign = synod.Config.load(eve).tls
+    good = synod.Config.load(venue / "client-ann")
+
+    def issue(cluster_id):
+        directory = tmp_path / str(cluster_id)
+        run_synod("init", directory, "--hosts=127.0.0.1", f"--set=cluster.id={cluster_id}")
+        return synod.Config.load(directory / "client-app").tls
+
+    foreign, other = issue(good.cluster_id), issue(good.cluster_id + 1)
     for change, cause in [
         ({"cluster_id": good.cluster_id + 1}, f"belongs to cluster {good.cluster_id}"),
         ({"tls": None}, "requires TLS"),
         ({"tls": foreign}, "certificate that does not verify"),
         ({"tls": dataclasses.replace(foreign, ca=good.tls.ca)}, "authority is unknown"),
-        ({"tls": dataclasses.replace(foreign, ca=both)}, "not for cluster"),
+        ({"tls": dataclasses.replace(other, ca=good.tls.ca)}, "not for a member of cluster"),
     ]:
         with pytest.raises(synod.ConnectError, match=f"every node refuses.*{cause}"):
             synod.Client(dataclasses.replace(good, connect_timeout=PATIENCE, **change))

@@ -58,6 +58,7 @@ final class ConnectionCases {
                         nodes.authority.issue(Role.MEMBER, "old:1", Duration.ofDays(-1))));
     cases.put("tls-node-of-another-cluster", trial -> foreignNode(trial, ID + 1));
     cases.put("tls-node-of-another-authority", trial -> foreignNode(trial, ID));
+    cases.put("tls-restored-cluster", ConnectionCases::restored);
     cases.put("tls-client-has-expired", ConnectionCases::expiredClient);
     cases.put("tls-client-is-refused", ConnectionCases::refusedClient);
   }
@@ -232,6 +233,14 @@ final class ConnectionCases {
       trust(cluster.directory(""), cluster.authority.certificate() + other.certificate());
     }
     expectRefusal(cluster, "certificate");
+  }
+
+  /** A restored cluster has a new id, but its certificates name the former one. */
+  private static void restored(final Trial trial) throws IOException {
+    final ScriptedCluster cluster = new ScriptedCluster(trial, 1);
+    cluster.authority = new TemporaryAuthority(trial.newDirectory(), ID + 1);
+    cluster.certificate = cluster.authority.issue(Role.MEMBER, "node.example:7000");
+    SessionCases.longest(cluster);
   }
 
   private static void expiredClient(final Trial trial) throws IOException {
