@@ -58,7 +58,10 @@ final class PackageDocumentation {
               .forEach(child -> pending.add(checkout.relativize(child)));
         }
       } else if (file.toString().endsWith(".md")) {
-        Files.writeString(copy, rewrite(checkout, file, pending));
+        final String page = rewrite(checkout, file, pending);
+        final boolean isForUsers = file.startsWith(PAGES.resolve("guides"));
+        Files.writeString(
+            copy, isForUsers ? page.replaceAll("\\./ops/synod (?!demo)", "synod ") : page);
       } else {
         Files.write(copy, Files.readAllBytes(source));
       }
