@@ -339,7 +339,10 @@ class Dialer:
         addresses: dict[str, list[str]] = {}
         for address in self.addresses():
             addresses.setdefault(str(self._problems.get(address, silent)), []).append(address)
-        return ". ".join(f"{' and '.join(each)} {state}" for state, each in addresses.items())
+        return ". ".join(
+            f"{'each of ' if len(each) > 1 else ''}{' and '.join(each)} {state}"
+            for state, each in addresses.items()
+        )
 
     def on_writable(self) -> None:
         """Is called when a connection accepts data again."""
