@@ -80,7 +80,7 @@ END
   await kubectl wait --for=condition=Ready node/machine --timeout=5s
   # The controller that would remove this taint does not run.
   kubectl taint node machine node.kubernetes.io/not-ready-
-  for each in {1..12}; do
+  for each in {1..13}; do
     mkdir -p "/var/lib/volumes/$each"
     echo "---
 {apiVersion: v1, kind: PersistentVolume, metadata: {name: volume-$each}, spec: {capacity: {storage: 1Gi},
@@ -151,8 +151,30 @@ restore_backup() {
   helm install synod $CHART -f values.yaml --set clusterId=9,bootstrap=false
   for n in 0 1 2; do await prints bootstrap kubectl logs synod-$n; done
   follow kubernetes 'restore --from -'
-  sed -i 's/^cluster.id=.*/cluster.id=9/' "$CLIENT/cluster.properties"
+  follow backup 'cluster/*/*.properties' id=8 id=9
   trading :
+}
+
+evict() {
+  echo "{\"apiVersion\": \"policy/v1\", \"kind\": \"Eviction\", \"metadata\": {\"name\": \"$1\"}}" |
+    kubectl create --raw "/api/v1/namespaces/trading/pods/$1/eviction" -f -
+}
+
+evict_two() {
+  await evict synod-1
+  prints 'disruption budget' evict synod-2
+  await kubectl wait --for=condition=Ready pod/synod-1
+}
+
+scale() {
+  follow kubernetes replicas=5
+  operator members add synod-{3,4}.synod.trading.svc.cluster.local:9000
+  operator members promote 4 5 --timeout 4m
+  await prints '5 of 5 members' operator status
+  for id in 4 5; do operator members remove $id; done
+  await prints 'stays idle' kubectl logs synod-4
+  prints '^0$' container 4 restartCount
+  helm upgrade synod $CHART --reuse-values --set replicas=3 --wait
 }
 
 # Checks the values that the other steps do not use.
@@ -175,6 +197,8 @@ further_steps() {
   step "check the chart's other values" check_chart
   step "replace a node of the restored cluster" trading lose_restored_disk
   step "restore a backup" restore_backup
+  step "evict only one pod at a time" trading evict_two
+  step "grow to five nodes, and shrink again" trading scale
 }
 
 save_logs() {
