@@ -8,7 +8,6 @@ import io.synod.bench.jmh.JmhSuite;
 import io.synod.bench.jmh.MatchingCommand;
 import io.synod.cli.internal.Arguments;
 import io.synod.cli.internal.Choice;
-import io.synod.cli.internal.CompilerThreads;
 import io.synod.cli.internal.FileProblem;
 import io.synod.cli.internal.Termination;
 import java.io.PrintWriter;
@@ -69,7 +68,6 @@ public final class BenchCommand implements Callable<Integer> {
     final List<JmhSuite> suites =
         names.contains(ALL) ? List.of(JmhSuite.values()) : names.stream().map(this::suite).toList();
     FileProblem.checkWritable("--json", json);
-    CompilerThreads.lowerPriority();
     Termination.guard(
         () -> JmhSuite.run(suites, quick ? JmhSuite.Length.QUICK : JmhSuite.Length.FULL, json));
     return 0;

@@ -45,7 +45,7 @@ final class ComparisonPage {
       Cluster use Aeron's standard driver duty cycle, while Synod has its own. An Aeron Cluster node \
       has four polling threads (three if INVOKER) and the other systems have one, which explains \
       much of the difference if cores are scarce. In all systems the yielding idle strategy also \
-      sleeps occasionally, JIT compiler threads have a lower priority, and the JVMs have the flags \
+      sleeps occasionally, and the JVMs have the flags \
       of `synod node`. Unless it is given, the rate of the open loop is half of the throughput that the \
       first system reached in the first round.""";
 

@@ -1,6 +1,5 @@
 package io.synod.bench.compare;
 
-import io.synod.cli.internal.CompilerThreads;
 import io.synod.cli.internal.Json;
 import io.synod.cli.internal.Termination;
 import java.nio.file.Path;
@@ -24,7 +23,6 @@ public final class ReferenceNodeCommand implements Callable<Integer> {
   @Override
   @SuppressWarnings("try") // The node runs while it is open.
   public Integer call() throws Exception {
-    CompilerThreads.lowerPriority();
     final Deployment deployment = Json.read(file, Deployment.class);
     return Termination.guard(
         () -> {

@@ -1,7 +1,6 @@
 package io.synod.bench.compare;
 
 import io.synod.bench.run.WorkDirectory;
-import io.synod.cli.internal.CompilerThreads;
 import io.synod.cli.internal.Json;
 import io.synod.cli.internal.Termination;
 import io.synod.cli.internal.process.ChildProcess;
@@ -87,7 +86,6 @@ public final class TrialCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    CompilerThreads.lowerPriority();
     final Path directory = file.toAbsolutePath().getParent();
     final Trial trial = Json.read(file, Trial.class);
     if (heldSessions > 0) {

@@ -11,7 +11,6 @@ import io.synod.bench.run.LoadOptions;
 import io.synod.bench.run.WorkDirectory;
 import io.synod.cli.internal.AdminClient;
 import io.synod.cli.internal.Arguments;
-import io.synod.cli.internal.CompilerThreads;
 import io.synod.cli.internal.Termination;
 import io.synod.cli.internal.UserException;
 import io.synod.cli.internal.process.LoopbackCluster;
@@ -119,7 +118,6 @@ public final class DemoCommand implements Callable<Integer> {
     options.pacing();
     options.defaultDuration(DURATION);
     final CommandSource source = options.source();
-    CompilerThreads.lowerPriority();
     return Termination.guard(
         () -> {
           if (data != null) {

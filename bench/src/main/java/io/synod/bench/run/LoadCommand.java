@@ -6,7 +6,6 @@ import io.synod.bench.report.LatencyReport;
 import io.synod.bench.report.PercentilePlot;
 import io.synod.cli.internal.Arguments;
 import io.synod.cli.internal.ClusterOptions;
-import io.synod.cli.internal.CompilerThreads;
 import io.synod.cli.internal.FileProblem;
 import io.synod.cli.internal.IdentityOption;
 import io.synod.cli.internal.Termination;
@@ -113,7 +112,6 @@ public final class LoadCommand implements Callable<Integer> {
       throw new UserException(e.getMessage(), e);
     }
     final CommandSource source = options.source();
-    CompilerThreads.lowerPriority();
     return Termination.guard(() -> run(source));
   }
 

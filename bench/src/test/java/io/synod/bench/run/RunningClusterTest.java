@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,9 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class RunningClusterTest {
   private static final int VICTIM = 3;
-
-  /** The index of the nice value in a stat file of proc(5), counted from the thread's name. */
-  private static final int NICE = 17;
 
   @TempDir private Path directory;
 
@@ -99,7 +95,6 @@ class RunningClusterTest {
       assertEquals(1, all.out().lines().skip(1).filter(line -> line.contains(" leader ")).count());
 
       assertAnswersBesideHalfRequests(cluster.endpoints().get(0));
-      assertCompilersHaveLowPriority(cluster.pid(1));
 
       final CommandRun other = CommandRun.of("load", "--nodes", nodes, "--cluster=77");
       assertEquals(1, other.exitCode(), other.out());
@@ -142,28 +137,6 @@ class RunningClusterTest {
           none.out().startsWith("unavailable: no leader, and 1 of 3 members are running"),
           none.out());
     }
-  }
-
-  /**
-   * Unless the JIT threads have a low priority, a node that shares their core waits a time slice
-   * whenever it yields.
-   */
-  private static void assertCompilersHaveLowPriority(final long pid) throws IOException {
-    final Path tasks = Path.of("/proc", Long.toString(pid), "task");
-    if (!Files.isDirectory(tasks)) {
-      return;
-    }
-    int compilers = 0;
-    try (Stream<Path> threads = Files.list(tasks)) {
-      for (final Path thread : threads.toList()) {
-        final String[] stat = Files.readString(thread.resolve("stat")).split("[()]", -1);
-        if (stat[1].contains("CompilerThre")) {
-          compilers++;
-          assertEquals("5", stat[2].split(" ", -1)[NICE], stat[1]);
-        }
-      }
-    }
-    assertTrue(compilers > 0);
   }
 
   /**

@@ -31,8 +31,7 @@ public final class CompilerActivity {
     return sum;
   }
 
-  /** Returns the directories of the compiler threads, whose names are the thread ids. */
-  public static List<Path> threads(final long pid) {
+  private static List<Path> threads(final long pid) {
     try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {
       return threads.filter(CompilerActivity::isCompiler).toList();
     } catch (final IOException | UncheckedIOException unknown) {

@@ -28,8 +28,8 @@ import org.agrona.CloseHelper;
 
 /**
  * Both ends of the control connections with one peer. Each member calls the other, and either call
- * exchanges the keys for both directions. The called side then parks its socket, and the caller
- * takes the end of the connection as a crash hint.
+ * exchanges the keys for both directions. The called side then keeps its socket open, and the
+ * caller takes the end of the connection as a crash hint.
  *
  * <p>A thread calls again whenever the connection has ended, datagrams do not get through or a key
  * is due, so nothing waits for TCP's timers. If a call fails, the present keys stay in use.
@@ -58,7 +58,7 @@ final class ControlConnection implements AutoCloseable {
   /** Null if datagrams are not sealed. */
   private final KeyRing.Link keys;
 
-  private ParkedSocket parked;
+  private SocketStream answered;
   private long calledNs;
   private volatile BlockingStream connection;
   private volatile InetSocketAddress address;
@@ -136,24 +136,22 @@ final class ControlConnection implements AutoCloseable {
     return ownLink(caller);
   }
 
-  /** Parks the socket of a call that has been answered, and closes that of the previous call. */
-  void keep(final SocketStream stream) {
-    final ParkedSocket next =
-        new ParkedSocket(stream, new ThreadWorker("synod-parked-" + peer.id()));
-    final ParkedSocket unused;
-    synchronized (this) {
-      unused = isClosed ? next : parked;
-      parked = next;
+  /** Keeps the socket of an answered call open and silent, and closes that of the previous call. */
+  synchronized void keep(final SocketStream stream) {
+    if (isClosed) {
+      stream.close();
+    } else {
+      CloseHelper.close(answered);
+      answered = stream;
     }
-    CloseHelper.close(unused);
   }
 
-  /** Withdraws the keys at once. It does not wait for the threads. */
+  /** Withdraws the keys at once. It does not wait for the thread. */
   @Override
   public synchronized void close() {
     if (!isClosed) {
       isClosed = true;
-      CloseHelper.closeAll(keys, parked);
+      CloseHelper.closeAll(keys, answered);
       worker.interrupt();
     }
   }
@@ -221,7 +219,7 @@ final class ControlConnection implements AutoCloseable {
     failure = reason;
   }
 
-  /** A parked socket sends nothing, so data ends the connection as well. */
+  /** The called side sends nothing, so data ends the connection as well. */
   private void watch(final long timeoutMs) {
     if (connection.poll(ignored.clear(), timeoutMs) != 0) {
       hasHint.set(true);

@@ -17,8 +17,6 @@ final class SystemCalls {
    * wrongly on x86-64, which rules out {@code recvfrom}.
    */
   public interface Libc {
-    @IgnoreError
-    long syscall(long number, long first, long last, long flags);
 
     @IgnoreError
     long recvmsg(int socket, long message, int flags);

@@ -3,7 +3,6 @@ package io.synod.cli.internal.node;
 import io.synod.api.Application;
 import io.synod.cli.internal.ApplicationLoader;
 import io.synod.cli.internal.ApplicationOptions;
-import io.synod.cli.internal.CompilerThreads;
 import io.synod.cli.internal.JvmSetup;
 import io.synod.cli.internal.LogOptions;
 import io.synod.cli.internal.Termination;
@@ -18,7 +17,6 @@ import io.synod.server.internal.host.NodeRunner;
 import io.synod.server.internal.host.Standby;
 import io.synod.server.internal.journal.NativeLibraries;
 import io.synod.server.internal.runtime.NodeEvent;
-import io.synod.server.internal.transport.DriverTuning;
 import io.synod.server.internal.transport.TransportException;
 import java.io.PrintWriter;
 import java.util.HashMap;
@@ -121,9 +119,6 @@ public class NodeCommand implements Callable<Integer> {
         NativeLibraries.load();
       } catch (final IllegalArgumentException | IllegalStateException e) {
         throw new UserException(e.getMessage(), e);
-      }
-      if (config.driverTuning() && DriverTuning.isAllowed()) {
-        CompilerThreads.lowerPriority();
       }
       return Termination.guard(
           () -> run(isSupervised ? supervised.await(application) : config, application, agents));
