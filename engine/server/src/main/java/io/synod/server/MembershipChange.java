@@ -42,17 +42,12 @@ public final class MembershipChange {
    * @param address the new node's advertised {@code host:port}.
    */
   public MembershipChange addObserver(final String address) {
-    return addObserver(address, 0);
-  }
-
-  /** Adds an observer that is fed by another member, as {@link #upstream} describes. */
-  public MembershipChange addObserver(final String address, final int upstreamId) {
-    return with(new Edit.Add(Objects.requireNonNull(address, "address"), false, upstreamId));
+    return with(new Edit.Add(Objects.requireNonNull(address, "address"), false));
   }
 
   /** Adds a node that only stores the log. It becomes a witness when it is promoted. */
   public MembershipChange addWitness(final String address) {
-    return with(new Edit.Add(Objects.requireNonNull(address, "address"), true, 0));
+    return with(new Edit.Add(Objects.requireNonNull(address, "address"), true));
   }
 
   /** Lets a member vote. It must be running and caught up; see {@link #timeout}. */
@@ -92,15 +87,6 @@ public final class MembershipChange {
    */
   public MembershipChange move(final int nodeId, final String address) {
     return with(new Edit.Move(nodeId, Objects.requireNonNull(address, "address")));
-  }
-
-  /**
-   * Lets a member that neither votes nor leads fetch the log from another member.
-   *
-   * @param upstreamId the member that feeds it, or 0 for the leader.
-   */
-  public MembershipChange upstream(final int nodeId, final int upstreamId) {
-    return with(new Edit.Upstream(nodeId, upstreamId));
   }
 
   /**

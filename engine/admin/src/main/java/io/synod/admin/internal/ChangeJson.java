@@ -33,10 +33,6 @@ public final class ChangeJson {
               Edit.Move.class,
               json -> new Edit.Move(json.count("id"), json.string("address"))),
           new Operation(
-              "upstream",
-              Edit.Upstream.class,
-              json -> new Edit.Upstream(json.count("id"), json.count("upstream"))),
-          new Operation(
               "quorums",
               Edit.QuorumSizes.class,
               json -> new Edit.QuorumSizes(json.count("phase1"), json.count("phase2"))),
@@ -105,9 +101,6 @@ public final class ChangeJson {
   }
 
   private static Edit add(final JsonFields json) {
-    return new Edit.Add(
-        json.string("address"),
-        json.has("isWitness") && json.flag("isWitness"),
-        json.has("upstream") ? json.count("upstream") : 0);
+    return new Edit.Add(json.string("address"), json.has("isWitness") && json.flag("isWitness"));
   }
 }

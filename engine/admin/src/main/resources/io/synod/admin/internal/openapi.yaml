@@ -465,14 +465,13 @@ components:
           type: array
           items:
             type: object
-            required: [id, role, address, upstream]
+            required: [id, role, address]
             properties:
               id: {type: integer}
               role:
                 type: string
                 enum: [server, witness, proposer, observer, non-voting-witness]
               address: {type: string}
-              upstream: {type: integer, description: "The member that feeds this one, or 0 for the leader."}
         phase1Quorum: {type: integer, description: The number of voters that elect a leader.}
         phase2Quorum: {type: integer, description: The number of voters that commit a command.}
         applicationVersion: {type: integer}
@@ -541,7 +540,6 @@ components:
             op: {type: string, enum: [add]}
             address: {type: string}
             isWitness: {type: boolean, default: false}
-            upstream: {type: integer, minimum: 0, default: 0}
         - description: Lets a member vote, stops it from voting, or removes it.
           type: object
           required: [op, id]
@@ -565,14 +563,6 @@ components:
             op: {type: string, enum: [move]}
             id: {type: integer, minimum: 0}
             address: {type: string}
-        - description: Chooses the member that feeds a non-voting one; 0 for the leader.
-          type: object
-          required: [op, id, upstream]
-          additionalProperties: false
-          properties:
-            op: {type: string, enum: [upstream]}
-            id: {type: integer, minimum: 0}
-            upstream: {type: integer, minimum: 0}
         - description: Sets the quorums; 0 for a majority.
           type: object
           required: [op, phase1, phase2]

@@ -13,14 +13,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ChangeJsonTest {
   static final List<Edit> EDITS =
       List.of(
-          new Edit.Add("[::1]:9000", false, 2),
-          new Edit.Add("b:1&remove=1", true, 0),
+          new Edit.Add("[::1]:9000", false),
+          new Edit.Add("b:1&remove=1", true),
           new Edit.Promote(1),
           new Edit.Demote(2),
           new Edit.Remove(3),
           new Edit.Replace(4, ""),
           new Edit.Move(5, "c:2"),
-          new Edit.Upstream(6, 7),
           new Edit.QuorumSizes(3, 2),
           new Edit.Setting("lease.ms", "1,5"),
           new Edit.ApplicationVersion(8),
@@ -37,9 +36,9 @@ class ChangeJsonTest {
   }
 
   @Test
-  void shouldNeedNeitherAnUpstreamNorARequestId() {
+  void shouldNeedNoOptionalField() {
     assertEquals(
-        ChangeRequest.of(0, new Edit.Add("a:1", false, 0), new Edit.Replace(3, "")),
+        ChangeRequest.of(0, new Edit.Add("a:1", false), new Edit.Replace(3, "")),
         parse("{'edits':[{'op':'add','address':'a:1'},{'op':'replace','id':3}]}"));
   }
 

@@ -7,9 +7,6 @@ import java.util.List;
  * Serves the values that other nodes request: retransmitted Accepts for a follower, chosen values
  * for a lagging node, and votes for a new leader. It sends a bounded number of values in each duty
  * cycle, and pauses if the transport is back-pressured.
- *
- * <p>A request for chosen values ends at this node's chosen prefix, unless this node is the
- * requester's upstream. The rest of the request then stays pending (see {@link UpstreamFeed}).
  */
 final class CatchUpServer {
   private static final int VALUES_PER_CYCLE = 32;
@@ -20,15 +17,13 @@ final class CatchUpServer {
    */
   private static final int BYTES_PER_CYCLE = 64 * 1024;
 
-  private final int nodeId;
-  private final long retryIntervalNs;
   private final Log log;
   private final PeerSender peers;
   private final ReplicaListener listener;
   private final ReplicaCounts counts;
   private final ValueView view = new ValueView();
 
-  private List<Member> nodes = List.of();
+  private List<Member> nodes;
   private long[] resendNext;
   private long[] resendLast;
   private long[] chosenNext;
@@ -37,20 +32,12 @@ final class CatchUpServer {
   private long[] votesLast;
   private long[] votesBallot;
 
-  /** A bit mask of the fed members that are skipped until {@link #resumeNs}. */
-  private int paused;
-
-  private long resumeNs;
-
   CatchUpServer(
       final ReplicaSettings settings,
       final Log log,
       final PeerSender peers,
       final ReplicaListener listener,
       final ReplicaCounts counts) {
-
-    nodeId = settings.nodeId();
-    retryIntervalNs = settings.retryIntervalNs();
     this.log = log;
     this.peers = peers;
     this.listener = listener;
@@ -59,13 +46,9 @@ final class CatchUpServer {
   }
 
   /**
-   * Serves the given nodes from now on, by their indexes in the list. Pending requests are lost,
-   * except those of the members that this node feeds, which still wait for the change itself.
+   * Serves the given nodes from now on, by their indexes in the list. Pending requests are lost.
    */
   void serve(final List<Member> nodes) {
-    final List<Member> previous = this.nodes;
-    final long[] previousNext = chosenNext;
-    final long[] previousLast = chosenLast;
     this.nodes = nodes;
     final int size = nodes.size();
     resendNext = new long[size];
@@ -78,14 +61,6 @@ final class CatchUpServer {
     Arrays.fill(votesNext, 1);
     votesLast = new long[size];
     votesBallot = new long[size];
-    paused = 0;
-    for (int i = 0; i < previous.size(); i++) {
-      final int index = Configuration.indexOf(nodes, previous.get(i).id());
-      if (index >= 0 && previous.get(i).upstream() == nodeId) {
-        chosenNext[index] = previousNext[i];
-        chosenLast[index] = previousLast[i];
-      }
-    }
   }
 
   void onResend(final int index, final long first, final long last) {
@@ -120,18 +95,14 @@ final class CatchUpServer {
    * Sends the next values of all pending requests. Accepts are retransmitted only while this node
    * is the leader.
    */
-  int doWork(final Leader leader, final long nowNs) {
-    if (paused == 0 || nowNs - resumeNs >= 0) {
-      paused = 0;
-      resumeNs = nowNs + retryIntervalNs;
-    }
+  int doWork(final Leader leader) {
     int work = 0;
     for (int i = 0; i < resendNext.length; i++) {
       final int to = nodes.get(i).id();
       if (leader.isActive() && resendNext[i] <= resendLast[i]) {
         work += resend(i, to, leader);
       }
-      if (chosenNext[i] <= chosenLast[i] && chosenNext[i] > 0 && (paused & 1 << i) == 0) {
+      if (chosenNext[i] <= chosenLast[i] && chosenNext[i] > 0) {
         work += serveChosen(i, to);
       }
       if (votesNext[i] <= votesLast[i] && votesNext[i] > 0) {
@@ -194,8 +165,6 @@ final class CatchUpServer {
       }
       if (!peers.learn(to, next, ballot, view.buffer(), view.offset(), view.length())) {
         counts.increment(ReplicaCounter.REPLICA_BACK_PRESSURE);
-        // The request of a dead member never ends, and must not cost a read in every duty cycle.
-        paused |= isFed(index) ? 1 << index : 0;
         break;
       }
       bytes += view.length();
@@ -203,14 +172,10 @@ final class CatchUpServer {
       sent++;
     }
     chosenNext[index] = next;
-    if (next > last && !isFed(index)) {
+    if (next > last) {
       chosenLast[index] = last;
     }
     return sent;
-  }
-
-  private boolean isFed(final int index) {
-    return nodes.get(index).upstream() == nodeId;
   }
 
   private int serveVotes(final int index, final int to) {

@@ -52,8 +52,7 @@ public record Configuration(
    * Validates the configuration and copies the lists.
    *
    * @throws IllegalArgumentException if an id or a slot is duplicated, there are too many members,
-   *     there is no proposer, the quorums are defined for a different number of acceptors, or an
-   *     upstream is not a member or part of a cycle.
+   *     there is no proposer, or the quorums are defined for a different number of acceptors.
    */
   public Configuration {
     members = List.copyOf(members);
@@ -264,30 +263,6 @@ public record Configuration(
               + quorums.acceptors()
               + " acceptors, but the members include "
               + acceptors);
-    }
-    for (final Member member : members) {
-      if (member.upstream() != Member.NO_UPSTREAM && indexOf(members, member.upstream()) < 0) {
-        throw new IllegalArgumentException(
-            "node "
-                + member.id()
-                + " is fed by node "
-                + member.upstream()
-                + ", which is not a member");
-      }
-    }
-    members.forEach(member -> checkFeedEnds(members, member));
-  }
-
-  private static void checkFeedEnds(final List<Member> members, final Member member) {
-    Member source = member;
-    for (int hops = 0; source.upstream() != Member.NO_UPSTREAM; hops++) {
-      if (hops == members.size()) {
-        throw new IllegalArgumentException(
-            "the upstreams of node "
-                + member.id()
-                + " form a cycle: feed one of them from a node that receives the leader's Accepts");
-      }
-      source = members.get(indexOf(members, source.upstream()));
     }
   }
 }

@@ -67,7 +67,6 @@ public final class ConfigurationCodec {
           .next()
           .diskId(member.diskId())
           .id(member.id())
-          .upstream(member.upstream())
           .slot((short) member.slot())
           .roles(bits(member.roles()))
           .removed((short) (i < configuration.members().size() ? 0 : 1))
@@ -123,7 +122,6 @@ public final class ConfigurationCodec {
                   node.slot(),
                   node.address(),
                   node.diskId(),
-                  node.upstream(),
                   new Predecessor(node.predecessorId(), roles(node.pendingRoles()))));
     }
     final List<Long> revoked = readRevoked(change);

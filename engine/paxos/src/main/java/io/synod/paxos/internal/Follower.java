@@ -169,8 +169,7 @@ final class Follower {
       return 0;
     }
     final long through = log.acceptedThrough(firstInstanceOfBallot, ballot);
-    // The leader sends no Accepts to a node that has an upstream, so none of them is lost.
-    int work = votes || !learner.hasUpstream() ? requestMissing(through, nowNs) : 0;
+    int work = requestMissing(through, nowNs);
     if (votes) {
       progress.written(log.lastPosition(), through);
       work += voteRecovery.doWork(ballot, firstInstanceOfBallot);

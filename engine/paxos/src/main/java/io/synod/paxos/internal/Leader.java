@@ -95,20 +95,10 @@ final class Leader {
     sendsProbes = !(ownCounts && configuration.quorums().phase2() == 1);
     observers =
         configuration.members().stream()
-            .filter(member -> awaitsChosen(configuration, member))
+            .filter(member -> member.isLearner() && !member.isAcceptor())
             .mapToInt(Member::id)
             .filter(id -> id != settings.nodeId())
             .toArray();
-  }
-
-  /**
-   * Returns true if a member should learn at once which instances are chosen: an observer for its
-   * clients, and an upstream for the members that it feeds. Those members learn it from the values.
-   */
-  private static boolean awaitsChosen(final Configuration configuration, final Member member) {
-    return member.upstream() == Member.NO_UPSTREAM
-        && ((member.isLearner() && !member.isAcceptor())
-            || configuration.members().stream().anyMatch(other -> other.upstream() == member.id()));
   }
 
   boolean isActive() {
@@ -677,8 +667,8 @@ final class Leader {
   }
 
   /**
-   * Tells observers and upstreams at once which instances are chosen, because a client may be
-   * waiting. Other nodes learn it from the next Accept or heartbeat.
+   * Tells observers at once which instances are chosen, because a client may be waiting. Other
+   * nodes learn it from the next Accept or heartbeat.
    */
   private int announce() {
     int told = 0;

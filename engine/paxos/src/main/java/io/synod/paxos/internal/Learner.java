@@ -25,7 +25,6 @@ final class Learner {
   private final boolean applies;
   private final ValueView view = new ValueView();
   private final FetchWindow window;
-  private final UpstreamFeed feed;
 
   /** The ids of the nodes that can be asked for values, and of this node. */
   private int[] ids;
@@ -67,7 +66,6 @@ final class Learner {
     this.random = random;
     applies = settings.applies();
     window = new FetchWindow(settings);
-    feed = new UpstreamFeed(settings, log, peers, counts);
     onLatest(settings.configuration());
   }
 
@@ -83,23 +81,12 @@ final class Learner {
     ownIndex = indexOf(settings.nodeId());
     source = ownIndex;
     latestChange = latest.instance();
-    feed.onLatest(latest);
     stopFetching();
   }
 
   /** Returns the highest instance that this node knows to be chosen, whether or not it holds it. */
   long knownChosen() {
     return Math.max(Math.max(announced, latestChange), log.chosenThrough());
-  }
-
-  /** Returns true if the latest configuration has this node fed by another one. */
-  boolean hasUpstream() {
-    return feed.hasUpstream();
-  }
-
-  /** See {@link Replica#isUpstreamDown}. */
-  boolean isUpstreamDown() {
-    return feed.isDown();
   }
 
   long appliedThrough() {
@@ -193,7 +180,6 @@ final class Learner {
       final int length,
       final long nowNs) {
     window.onValue(instance, nowNs);
-    feed.onValue(from, instance, nowNs);
     if (instance != log.chosenThrough() + 1 && instance != log.heldThrough() + 1) {
       return;
     }
@@ -211,7 +197,7 @@ final class Learner {
   }
 
   int doWork(final long nowNs) {
-    return apply() + (feed.hasUpstream() ? followUpstream(nowNs) : 0) + fetch(nowNs);
+    return apply() + fetch(nowNs);
   }
 
   /**
@@ -231,7 +217,6 @@ final class Learner {
           "the applied instance must not decrease: applied=" + applied + " through=" + through);
     }
     applied = through;
-    feed.pause();
     stopFetching();
     trustOwnRecords();
   }
@@ -241,17 +226,8 @@ final class Learner {
     window.reset();
   }
 
-  private int followUpstream(final long nowNs) {
-    if (isFetchSuspended || !log.hasCapacity()) {
-      feed.pause();
-      return 0;
-    }
-    return feed.doWork(nowNs, knownChosen() > log.chosenThrough());
-  }
-
   private int fetch(final long nowNs) {
-    // A working upstream delivers the new values, so only corrupt records need to be fetched.
-    final long first = feed.hasUpstream() && !feed.isDown() ? firstCorrupt() : firstMissing();
+    final long first = firstMissing();
     if (first == 0 || !log.hasCapacity() || ids.length == 1) {
       stopFetching();
       return 0;

@@ -14,24 +14,12 @@ import java.util.Set;
  * @param address the advertised {@code host:port} in ASCII, which the protocol does not interpret.
  * @param diskId identifies the data directory with which the member may vote and lead, or is {@link
  *     #BOOTSTRAP_DISK}.
- * @param upstream the member from which this one fetches chosen values instead of receiving the
- *     leader's Accepts, or {@link #NO_UPSTREAM}. Only a member that neither votes nor leads has
- *     one.
  * @param predecessor the node that this one replaces, or {@link Predecessor#NONE}.
  */
 public record Member(
-    int id,
-    Set<Role> roles,
-    int slot,
-    String address,
-    long diskId,
-    int upstream,
-    Predecessor predecessor) {
+    int id, Set<Role> roles, int slot, String address, long diskId, Predecessor predecessor) {
   /** Stands for any data directory that was created by the bootstrap of the cluster. */
   public static final long BOOTSTRAP_DISK = 0;
-
-  /** The upstream of a member that receives the leader's Accepts. */
-  public static final int NO_UPSTREAM = 0;
 
   /** The highest node id. */
   public static final int MAX_ID = 0xFFFF;
@@ -60,19 +48,6 @@ public record Member(
               + MAX_ADDRESS_LENGTH
               + " printable ASCII characters");
     }
-    if (upstream != NO_UPSTREAM
-        && (upstream < 1
-            || upstream > MAX_ID
-            || upstream == id
-            || roles.contains(Role.ACCEPTOR)
-            || roles.contains(Role.PROPOSER))) {
-      throw new IllegalArgumentException(
-          "node "
-              + id
-              + " cannot be fed by node "
-              + upstream
-              + ": only a node that neither votes nor leads can be fed by another node");
-    }
     roles = Set.copyOf(roles);
   }
 
@@ -82,14 +57,13 @@ public record Member(
       final Set<Role> roles,
       final int slot,
       final String address,
-      final long diskId,
-      final int upstream) {
-    this(id, roles, slot, address, diskId, upstream, Predecessor.NONE);
+      final long diskId) {
+    this(id, roles, slot, address, diskId, Predecessor.NONE);
   }
 
   /** Creates a member in slot 0 that has no address and was created by the bootstrap. */
   public Member(final int id, final Set<Role> roles) {
-    this(id, roles, 0, "", BOOTSTRAP_DISK, NO_UPSTREAM);
+    this(id, roles, 0, "", BOOTSTRAP_DISK);
   }
 
   /** Returns a member with all three roles. */
@@ -98,27 +72,23 @@ public record Member(
   }
 
   public Member withRoles(final Set<Role> value) {
-    return new Member(id, value, slot, address, diskId, upstream, predecessor);
+    return new Member(id, value, slot, address, diskId, predecessor);
   }
 
   public Member withSlot(final int value) {
-    return new Member(id, roles, value, address, diskId, upstream, predecessor);
+    return new Member(id, roles, value, address, diskId, predecessor);
   }
 
   public Member withAddress(final String value) {
-    return new Member(id, roles, slot, value, diskId, upstream, predecessor);
+    return new Member(id, roles, slot, value, diskId, predecessor);
   }
 
   public Member withDiskId(final long value) {
-    return new Member(id, roles, slot, address, value, upstream, predecessor);
-  }
-
-  public Member withUpstream(final int value) {
-    return new Member(id, roles, slot, address, diskId, value, predecessor);
+    return new Member(id, roles, slot, address, value, predecessor);
   }
 
   public Member withPredecessor(final Predecessor value) {
-    return new Member(id, roles, slot, address, diskId, upstream, value);
+    return new Member(id, roles, slot, address, diskId, value);
   }
 
   /** Returns true if the node has all three roles. */

@@ -190,7 +190,7 @@ public final class Replica implements PeerHandler {
     work += transitions.doWork(nowNs);
     enterIfSealed();
     work += follower.doWork(nowNs);
-    work += values.doWork(leader, nowNs);
+    work += values.doWork(leader);
     expireClaim();
     if (log.chosenThrough() == gossip.latest().instance() && leaderId() == NO_LEADER) {
       gossip.announce(nowNs);
@@ -425,13 +425,6 @@ public final class Replica implements PeerHandler {
   public long lagOf(final int nodeId) {
     final int index = isLeader() ? acceptorIndex(nodeId) : -1;
     return index < 0 ? -1 : leader.lag(index);
-  }
-
-  /**
-   * Returns true while this node fetches from other nodes because its upstream delivers nothing.
-   */
-  public boolean isUpstreamDown() {
-    return learner.isUpstreamDown();
   }
 
   /**

@@ -27,8 +27,8 @@ class ConfigurationCodecTest {
               41,
               List.of(
                   Member.server(1).withAddress("[::1]:9000").withDiskId(-7),
-                  new Member(3, Set.of(Role.ACCEPTOR, Role.LEARNER), 2, "b:9000", 0, 0),
-                  new Member(65_535, Set.of(Role.LEARNER), 31, "c.example:9000", 9, 3)
+                  new Member(3, Set.of(Role.ACCEPTOR, Role.LEARNER), 2, "b:9000", 0),
+                  new Member(65_535, Set.of(Role.LEARNER), 31, "c.example:9000", 9)
                       .withPredecessor(new Predecessor(2, Set.of(Role.ACCEPTOR)))),
               new Quorums(2, 1, 2),
               new ClusterTerms(

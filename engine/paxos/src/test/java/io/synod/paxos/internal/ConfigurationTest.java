@@ -94,8 +94,6 @@ class ConfigurationTest {
             () -> next(first, one, Member.server(4).withSlot(2)),
             () -> next(first, one.withSlot(7)),
             () -> next(first, one, first.member(2).withRoles(WITNESS.roles())),
-            () -> next(first, one, first.member(2).withRoles(OBSERVER.roles()).withUpstream(3)),
-            () -> first.member(2).withUpstream(1),
             () -> one.withAddress("a b"),
             () -> Configuration.servers(IntStream.rangeClosed(1, 33).toArray()))) {
       assertThrows(IllegalArgumentException.class, change);

@@ -56,9 +56,8 @@ public record Membership(
    *
    * @param id from 1 to 65535. No other node ever gets the same id.
    * @param address the advertised {@code host:port}.
-   * @param upstream the id of the member that feeds this one, or 0 if the leader does.
    */
-  public record Member(int id, Role role, String address, int upstream) {}
+  public record Member(int id, Role role, String address) {}
 
   /**
    * A member's answer to a probe.

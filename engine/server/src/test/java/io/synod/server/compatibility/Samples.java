@@ -254,7 +254,7 @@ final class Samples {
         List.of(
             Member.server(1).withAddress("a:9000").withDiskId(-7),
             Member.server(3).withSlot(2).withAddress("[::1]:9000"),
-            new Member(9, Set.of(Role.LEARNER), 5, "c:9000", 0, 3));
+            new Member(9, Set.of(Role.LEARNER), 5, "c:9000", 0));
     final ClusterTerms terms =
         ClusterTerms.DEFAULT
             .withLease(new LeaseTerms(5_000, 3))

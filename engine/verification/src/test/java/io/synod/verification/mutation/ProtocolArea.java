@@ -60,8 +60,7 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
                   "ChangePlanner",
                   "MemberSurvey",
                   "MembershipWatch",
-                  "ConfigurationGossip",
-                  "UpstreamFeed"),
+                  "ConfigurationGossip"),
               Map.ofEntries(
                   Map.entry("MembershipWatch.heard:", "only the host calls it"),
                   Map.entry("MembershipWatch.isLost:", "only the host calls it"))),

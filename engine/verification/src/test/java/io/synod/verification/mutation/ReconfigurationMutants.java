@@ -229,7 +229,7 @@ final class ReconfigurationMutants {
               .edit("ChangeCheck", "|| version > report.maxApplicationVersion()", "")
               .caughtBy("never supported"));
 
-  private static final List<Mutant> VERSIONS_AND_UPSTREAMS =
+  private static final List<Mutant> VERSIONS =
       List.of(
           mutant("activation not delivered", "the state machine is told of each activation")
               .needs(Fault.UPGRADE)
@@ -255,24 +255,11 @@ final class ReconfigurationMutants {
                   "applier.restore(head.configuration(settings.configuration()));",
                   ""),
           mutant("hashes of two releases compared", "hashes are compared only within one version")
-              .edit("DivergenceDetector", "reports & round.ofVersion(hashVersion)", "reports"),
-          mutant("upstream serves unchosen values", "a fed member receives only chosen values")
-              .edit(
-                  "CatchUpServer",
-                  "Math.min(chosenLast[index], log.chosenThrough())",
-                  "Math.min(chosenLast[index], isFed(index) ? log.lastInstance() : log.chosenThrough())"),
-          mutant("dead upstream awaited for ever", "a fed member falls back to other nodes")
-              .edit(
-                  "UpstreamFeed",
-                  "isDown |= nowNs - heardNs >= silentTimeouts * settings.electionTimeoutNs();",
-                  ""),
-          mutant("upstream waits for a heartbeat", "an upstream is told at once what is chosen")
-              .edit("Leader", "other.upstream() == member.id()", "other.upstream() == -member.id()")
-              .caughtBy("was not told"));
+              .edit("DivergenceDetector", "reports & round.ofVersion(hashVersion)", "reports"));
 
   /** The mutants that runs with disks in memory catch. */
   static final List<Mutant> IN_MEMORY =
-      Stream.of(PROTOCOL, COORDINATOR, VERSIONS_AND_UPSTREAMS).flatMap(List::stream).toList();
+      Stream.of(PROTOCOL, COORDINATOR, VERSIONS).flatMap(List::stream).toList();
 
   /** The mutants that need the real journal. */
   static final List<Mutant> WITH_JOURNALS =

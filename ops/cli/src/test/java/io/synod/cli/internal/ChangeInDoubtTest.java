@@ -21,7 +21,7 @@ class ChangeInDoubtTest {
   private static final String MEMBERS =
       """
       {"clusterId":3,"nodeId":1,"number":4,"leaderId":1,
-       "members":[{"id":1,"role":"server","address":"a:9000","upstream":0}],
+       "members":[{"id":1,"role":"server","address":"a:9000"}],
        "phase1Quorum":1,"phase2Quorum":1,"applicationVersion":1,"formatVersion":1,
        "settings":{},"revoked":[],"statuses":{},"adminApis":{}}
       """;

@@ -35,7 +35,7 @@ class JoinedNodeTest {
     assertEquals("[127.0.0.1:1]", ClusterOptions.of(file).endpoints().toString());
 
     final Member first = Member.server(1).withAddress("a:9000");
-    final Member self = new Member(2, Set.of(Role.LEARNER), 1, "b:9000", 0, 0);
+    final Member self = new Member(2, Set.of(Role.LEARNER), 1, "b:9000", 0);
     final Configuration origin = new Configuration(1, List.of(first), Quorums.majority(1));
     final Configuration joined =
         origin.next(3, List.of(first, self), origin.quorums(), origin.terms(), 0);

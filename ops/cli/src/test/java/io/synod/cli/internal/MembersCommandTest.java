@@ -86,12 +86,11 @@ class MembersCommandTest {
     fails(1, "already replaced", "members replace 2 --address " + address(4));
     succeeds("lease.ms=100", "settings set lease.ms=100");
     fails(1, "supports application versions 1 to 1", "version activate 2");
-    succeeds("node 4 is fed by node 3", "members add --witness --upstream 3 " + address(4));
+    succeeds("added node 4", "members add --witness " + address(4));
     succeeds("moved node 4", "members move 4 " + address(1));
     final String list = CommandRun.of("members", "list", "--nodes", address(3)).out();
     assertTrue(
-        list.matches(
-            "(?s).*\n3 .* server .* leader\n4 .* non-voting-witness +3 .* does not answer\n"),
+        list.matches("(?s).*\n3 .* server .* leader\n4 .* non-voting-witness .* does not answer\n"),
         list);
     assertTrue(
         CommandRun.of("members", "wait", "--timeout=100ms", "--nodes", address(3))

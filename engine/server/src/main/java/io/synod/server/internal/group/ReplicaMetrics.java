@@ -32,7 +32,6 @@ public final class ReplicaMetrics {
     metrics.register(Metric.APPLIED_INSTANCE, replica::appliedThrough);
     metrics.register(Metric.LAG_INSTANCES, () -> replica.knownChosen() - replica.appliedThrough());
     metrics.register(Metric.LEADER_SILENCE_NANOSECONDS, replica::leaderSilenceNs);
-    metrics.register(Metric.IS_UPSTREAM_DOWN, () -> replica.isUpstreamDown() ? 1 : 0);
     metrics.register(Metric.LAST_INSTANCE, replica::tail);
     metrics.register(Metric.IN_FLIGHT_INSTANCES, replica::inFlightInstances);
     metrics.register(Metric.IN_FLIGHT_BYTES, replica::inFlightBytes);

@@ -38,7 +38,6 @@ public final class NodeHealth {
   private long snapshotStalledNs;
   private boolean isRecovering;
   private boolean isCorrupt;
-  private boolean isUpstreamDown;
   private boolean hasCapacity = true;
 
   /**
@@ -148,7 +147,6 @@ public final class NodeHealth {
     logVoteRecovery();
     logCorruption();
     logOutOfSpace();
-    logUpstream();
     // A node hears nobody while it is paused, which says nothing about its peers.
     final long elapsedNs = Math.min(nowNs - updatedNs, PeerClocks.PROBE_INTERVAL_NS);
     readiness.onGap(nowNs - updatedNs);
@@ -189,16 +187,6 @@ public final class NodeHealth {
         isRecovering
             ? "does not vote: it may have lost votes, because its host crashed at durability=replicated or its journal lost its end; it votes again after a leader has brought it up to date"
             : "has recovered its votes and votes again");
-  }
-
-  private void logUpstream() {
-    if (replica.isUpstreamDown() != isUpstreamDown) {
-      isUpstreamDown = replica.isUpstreamDown();
-      log.onWarning(
-          isUpstreamDown
-              ? "fetches from other nodes because its upstream delivers nothing: check that node"
-              : "no longer fetches from other nodes in place of its upstream");
-    }
   }
 
   private void logCorruption() {

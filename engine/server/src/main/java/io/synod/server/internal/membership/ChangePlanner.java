@@ -91,7 +91,7 @@ final class ChangePlanner {
 
   private void apply(final Edit edit) {
     if (edit instanceof Edit.Add add) {
-      add(add.address(), !add.isWitness(), add.upstream());
+      add(add.address(), !add.isWitness());
     } else if (edit instanceof Edit.Promote promote) {
       promote(member(promote.id()));
     } else if (edit instanceof Edit.Demote demote) {
@@ -103,8 +103,6 @@ final class ChangePlanner {
       replace(replace.id(), replace.address());
     } else if (edit instanceof Edit.Move move) {
       move(member(move.id()), normalised(move.address()));
-    } else if (edit instanceof Edit.Upstream upstream) {
-      put(member(upstream.id()).withUpstream(upstream.upstream()));
     } else if (edit instanceof Edit.QuorumSizes sizes) {
       quorumSizes = sizes;
     } else if (edit instanceof Edit.Setting setting) {
@@ -120,26 +118,19 @@ final class ChangePlanner {
     }
   }
 
-  private void add(final String text, final boolean isLearner, final int upstream) {
+  private void add(final String text, final boolean isLearner) {
     final String address = normalised(text);
     final Member existing = memberAt(address);
     if (existing == null) {
       put(
           new Member(
-              ++highestId,
-              nonVotingRoles(isLearner),
-              freeSlot(),
-              address,
-              Member.BOOTSTRAP_DISK,
-              upstream));
+              ++highestId, nonVotingRoles(isLearner), freeSlot(), address, Member.BOOTSTRAP_DISK));
       hasNewAddress = true;
     } else if (existing.takesPart() || existing.isLearner() != isLearner) {
       throw invalid(
           "node %d already has the address %s: choose another address, or run synod members"
               + " replace %1$d if that node is lost",
           existing.id(), address);
-    } else if (upstream != Member.NO_UPSTREAM) {
-      put(existing.withUpstream(upstream));
     }
   }
 
@@ -165,7 +156,7 @@ final class ChangePlanner {
       throw invalid("node %d must catch up before it can vote: add it first", member.id());
     }
     final long diskId = requireReport(member).diskId();
-    put(member.withUpstream(Member.NO_UPSTREAM).withRoles(roles).withDiskId(diskId));
+    put(member.withRoles(roles).withDiskId(diskId));
     setPredecessor(member.id(), member.predecessor().id(), Set.of());
     mustCatchUp.add(member.id());
   }
@@ -190,9 +181,6 @@ final class ChangePlanner {
       throw notAMember(id);
     }
     members.remove(id);
-    members.replaceAll(
-        (each, member) ->
-            member.upstream() == id ? member.withUpstream(Member.NO_UPSTREAM) : member);
   }
 
   private void move(final Member member, final String address) {
@@ -294,7 +282,7 @@ final class ChangePlanner {
           "node %d is running at %s: stop it first, or give its replacement another address",
           old.id(), address);
     }
-    add(address, old.isLearner(), old.upstream());
+    add(address, old.isLearner());
     setPredecessor(memberAt(address).id(), old.id(), old.takesPart() ? old.roles() : Set.of());
     isLastStep = !isRunning && !old.takesPart();
   }

@@ -31,7 +31,6 @@ public record ConfigurationDiff(Configuration before, Configuration after) {
         compare(
             parts, "the role" + node, Setting.format(old.role()), Setting.format(member.role()));
         compare(parts, "the address" + node, old.address(), member.address());
-        compare(parts, "the upstream" + node, old.upstream(), member.upstream());
       }
     }
     last.members().stream()

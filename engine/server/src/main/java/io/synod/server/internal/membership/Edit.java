@@ -5,8 +5,8 @@ package io.synod.server.internal.membership;
  * and {@code MembershipChange} documents each kind for users.
  */
 public sealed interface Edit {
-  /** Adds an observer or a non-voting witness. An upstream of 0 stands for the leader. */
-  record Add(String address, boolean isWitness, int upstream) implements Edit {}
+  /** Adds an observer or a non-voting witness. */
+  record Add(String address, boolean isWitness) implements Edit {}
 
   /** Lets a member vote. */
   record Promote(int id) implements Edit {}
@@ -22,9 +22,6 @@ public sealed interface Edit {
 
   /** Gives a member another address. */
   record Move(int id, String address) implements Edit {}
-
-  /** Chooses the member that feeds another one. An upstream of 0 stands for the leader. */
-  record Upstream(int id, int upstream) implements Edit {}
 
   /** Sets the quorums. A size of 0 stands for a majority. */
   record QuorumSizes(int phase1, int phase2) implements Edit {}

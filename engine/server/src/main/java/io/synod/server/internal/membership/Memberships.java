@@ -32,9 +32,7 @@ public final class Memberships {
         configuration.number(),
         leaderId,
         configuration.members().stream()
-            .map(
-                each ->
-                    new Membership.Member(each.id(), role(each), each.address(), each.upstream()))
+            .map(each -> new Membership.Member(each.id(), role(each), each.address()))
             .toList(),
         configuration.quorums().phase1(),
         configuration.quorums().phase2(),

@@ -35,8 +35,6 @@ public enum Metric {
   APPLIED_INSTANCE(GAUGE, "Last instance that was applied to the state machine."),
   LAG_INSTANCES(GAUGE, "Instances that this node knows to be chosen and has not applied yet."),
   LEADER_SILENCE_NANOSECONDS(GAUGE, "Time since this node last heard a leader; 0 on the leader."),
-  IS_UPSTREAM_DOWN(
-      GAUGE, "1 while this node fetches from other nodes because its upstream is silent."),
   LAST_INSTANCE(GAUGE, "Last instance that this node has stored or proposed."),
   IN_FLIGHT_INSTANCES(GAUGE, "Instances that this node has proposed and that are not chosen yet."),
   IN_FLIGHT_BYTES(GAUGE, "Size of the values of the in-flight instances."),

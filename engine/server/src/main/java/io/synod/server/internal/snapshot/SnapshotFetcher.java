@@ -69,12 +69,6 @@ final class SnapshotFetcher implements AutoCloseable {
   private int slowdown = 1;
   private int source = NO_NODE;
 
-  /** The index of this node's upstream, or {@link #NO_NODE} if it has none. */
-  private int upstream = NO_NODE;
-
-  /** The last source that the round robin has selected. */
-  private int otherSource = NO_NODE;
-
   private boolean hasAnswered;
   private boolean isUnreachable;
   private boolean isLeaderSkipped;
@@ -147,8 +141,6 @@ final class SnapshotFetcher implements AutoCloseable {
     final int sourceId = source == NO_NODE ? NO_NODE : id(source);
     nodes = latest.peers();
     source = Configuration.indexOf(nodes, sourceId);
-    final int own = Configuration.indexOf(nodes, nodeId);
-    upstream = own < 0 ? NO_NODE : Configuration.indexOf(nodes, nodes.get(own).upstream());
     if (source == NO_NODE && state != State.IDLE && !nextSource() && state != State.FINISHING) {
       state = State.IDLE;
       transfer++;
@@ -313,7 +305,7 @@ final class SnapshotFetcher implements AutoCloseable {
 
   /**
    * Selects the next source in round-robin order. It skips the leader in every second round if
-   * there is another source. A node that has an upstream asks it every second time.
+   * there is another source.
    */
   private boolean nextSource() {
     final int size = nodes.size();
@@ -321,11 +313,6 @@ final class SnapshotFetcher implements AutoCloseable {
       return false;
     }
     hasAnswered = false;
-    if (upstream != NO_NODE && source != upstream) {
-      source = upstream;
-      return true;
-    }
-    source = upstream == NO_NODE ? source : otherSource;
     do {
       source = (source + 1) % size;
       if (size > 2 && id(source) == owner.leaderId()) {
@@ -335,7 +322,6 @@ final class SnapshotFetcher implements AutoCloseable {
         }
       }
     } while (id(source) == nodeId);
-    otherSource = source;
     return true;
   }
 

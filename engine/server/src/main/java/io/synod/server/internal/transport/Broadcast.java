@@ -1,9 +1,6 @@
 package io.synod.server.internal.transport;
 
 import io.aeron.DirectBufferVector;
-import io.synod.paxos.internal.Member;
-import io.synod.server.internal.wire.PeerOutput;
-import java.util.List;
 
 /**
  * Copies a message, which was encoded once, into a publication for each peer. Aeron's
@@ -16,41 +13,34 @@ import java.util.List;
  */
 final class Broadcast {
   private final PeerPublication[] publications;
-  private final Member[] peers;
   private final boolean[] isSkipped;
   private final TransportCounts counts;
 
-  /** Creates a broadcast to the given peers, which has one publication for each of them. */
-  Broadcast(
-      final List<Member> peers,
-      final PeerPublication[] publications,
-      final TransportCounts counts) {
-    this.peers = peers.toArray(Member[]::new);
+  /** Creates a broadcast from one publication for each peer. */
+  Broadcast(final PeerPublication[] publications, final TransportCounts counts) {
     this.publications = publications;
     this.counts = counts;
     isSkipped = new boolean[publications.length];
   }
 
   /** Returns true if a message can be sent now. Otherwise it counts a refusal. */
-  boolean isReady(final int to) {
+  boolean isReady() {
     boolean isConnected = false;
-    for (int i = 0; i < publications.length; i++) {
-      if (PeerOutput.reaches(to, peers[i])) {
-        if (publications[i].isHalfEmpty()) {
-          return true;
-        }
-        isConnected |= publications[i].isConnected();
+    for (final PeerPublication publication : publications) {
+      if (publication.isHalfEmpty()) {
+        return true;
       }
+      isConnected |= publication.isConnected();
     }
     counts.onRefused(isConnected ? SendFailure.BACK_PRESSURED : SendFailure.NOT_CONNECTED);
     return false;
   }
 
   /** Copies one message of any length, and returns false if it was not taken. */
-  boolean offer(final int to, final DirectBufferVector[] vectors) {
+  boolean offer(final DirectBufferVector[] vectors) {
     boolean isTaken = false;
     for (int i = 0; i < publications.length; i++) {
-      if (PeerOutput.reaches(to, peers[i]) && (!isSkipped[i] || publications[i].isHalfEmpty())) {
+      if (!isSkipped[i] || publications[i].isHalfEmpty()) {
         isSkipped[i] = !publications[i].offer(vectors);
         isTaken |= !isSkipped[i];
       }

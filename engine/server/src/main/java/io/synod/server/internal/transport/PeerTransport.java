@@ -60,7 +60,7 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
   private volatile List<PeerLink> sharedLinks = List.of();
 
   private PeerLink[] links = {};
-  private Broadcast broadcast = new Broadcast(List.of(), new PeerPublication[0], counts);
+  private Broadcast broadcast = new Broadcast(new PeerPublication[0], counts);
 
   /** Lists the current faults for other threads. It is replaced whenever the peers change. */
   private volatile Supplier<Stream<String>> problems = Stream::empty;
@@ -95,9 +95,9 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
       final int to, final PeerStream stream, final int headLength, final int valueLength) {
     claimedTo = to;
     claimedHeadLength = headLength;
-    if (PeerOutput.isBroadcast(to)) {
+    if (to == PeerOutput.ALL) {
       isGathered = true;
-      return broadcast.isReady(to) ? 0 : REFUSED;
+      return broadcast.isReady() ? 0 : REFUSED;
     }
     final PeerLink link = linksById.get(to);
     if (link == null) {
@@ -170,9 +170,7 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
     links = usable.stream().map(peer -> link(peer, usable.size())).toArray(PeerLink[]::new);
     broadcast =
         new Broadcast(
-            usable,
-            Arrays.stream(links).map(PeerLink::broadcast).toArray(PeerPublication[]::new),
-            counts);
+            Arrays.stream(links).map(PeerLink::broadcast).toArray(PeerPublication[]::new), counts);
     adapter.connect(usable);
     arrivals.connect(usable);
 
@@ -295,9 +293,7 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
     vectors[0].reset(head, 0, claimedHeadLength);
     vectors[1].reset(value, offset, length);
     final DirectBufferVector[] message = length == 0 ? headOnly : vectors;
-    return PeerOutput.isBroadcast(claimedTo)
-        ? broadcast.offer(claimedTo, message)
-        : gatheredFor.offer(message);
+    return claimedTo == PeerOutput.ALL ? broadcast.offer(message) : gatheredFor.offer(message);
   }
 
   /** Returns false, and records the reason, if a peer has no valid address. */

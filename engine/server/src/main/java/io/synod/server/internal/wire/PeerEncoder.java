@@ -1,7 +1,6 @@
 package io.synod.server.internal.wire;
 
 import static io.synod.server.internal.wire.PeerOutput.ALL;
-import static io.synod.server.internal.wire.PeerOutput.FOLLOWERS;
 
 import io.synod.codec.internal.frame.WireChecksum;
 import io.synod.codec.internal.peer.AcceptEncoder;
@@ -86,7 +85,6 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
   private final int nodeId;
   private final int maxValueBytes;
   private boolean isAlone;
-  private boolean hasFollowers;
 
   // The message that is being encoded.
   private MutableDirectBuffer buffer;
@@ -116,9 +114,6 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
   /** Adopts the latest configuration, whose number all further messages carry. */
   public void reconfigure(final Configuration latest) {
     isAlone = latest.peers().stream().allMatch(peer -> peer.id() == nodeId);
-    hasFollowers =
-        latest.peers().stream()
-            .anyMatch(peer -> peer.id() != nodeId && PeerOutput.reaches(FOLLOWERS, peer));
     new SenderEncoder().wrap(sender, 0).configuration(latest.number());
   }
 
@@ -218,8 +213,8 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
       final DirectBuffer value,
       final int valueOffset,
       final int length) {
-    return !hasFollowers
-        || sendAccept(FOLLOWERS, ballot, base, instance, chosenThrough, value, valueOffset, length);
+    return isAlone
+        || sendAccept(ALL, ballot, base, instance, chosenThrough, value, valueOffset, length);
   }
 
   @Override
@@ -615,7 +610,7 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
   }
 
   private static PeerStream streamOf(final int to, final MessageKind kind) {
-    if (PeerOutput.isBroadcast(to)) {
+    if (to == ALL) {
       return PeerStream.BROADCAST;
     }
     return kind.tail() == MessageKind.Tail.VALUE ? PeerStream.BULK : PeerStream.CONTROL;

@@ -1,6 +1,5 @@
 package io.synod.server.internal.wire;
 
-import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.VoteRanges;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -13,28 +12,13 @@ public interface PeerOutput {
   /** The receiver of a message on {@link PeerStream#BROADCAST} that is meant for every peer. */
   int ALL = -1;
 
-  /** The receiver of a broadcast Accept: every peer that has no {@link Member#upstream}. */
-  int FOLLOWERS = -2;
-
   /** The result of {@link #tryClaim} if the message cannot be sent now. */
   int REFUSED = -1;
-
-  /** Returns true if a receiver stands for several peers. */
-  static boolean isBroadcast(final int to) {
-    return to < 0;
-  }
-
-  /** Returns true if a message with the given receiver must be delivered to a peer. */
-  static boolean reaches(final int to, final Member peer) {
-    return to == peer.id()
-        || to == ALL
-        || (to == FOLLOWERS && peer.upstream() == Member.NO_UPSTREAM);
-  }
 
   /**
    * Reserves space for one message. If this succeeds, {@link #commit} must be the next call.
    *
-   * @param to the receiver's node id, {@link #ALL} or {@link #FOLLOWERS}.
+   * @param to the receiver's node id, or {@link #ALL}.
    * @param headLength in bytes.
    * @param valueLength in bytes; 0 if the message has no value.
    * @return the offset of the head in {@link #claimedBuffer}, or {@link #REFUSED}.

@@ -194,7 +194,7 @@ class ChangeCoordinatorTest {
     await(
         submit(
             replica(2).isLeader() ? 2 : 3,
-            ChangeRequest.of(8, new Edit.QuorumSizes(2, 2), new Edit.Add("d:1", false, 0))));
+            ChangeRequest.of(8, new Edit.QuorumSizes(2, 2), new Edit.Add("d:1", false))));
     isLost = packet -> false;
     assertEquals(Reason.NOT_LEADER, failure(result).reason());
   }
@@ -345,7 +345,7 @@ class ChangeCoordinatorTest {
       }
       probes += kind == MessageKind.MEMBER_PROBE ? 1 : 0;
       for (int to = 1; to <= 3; to++) {
-        if (to == receiver || (to != id && PeerOutput.isBroadcast(receiver))) {
+        if (to == receiver || (to != id && receiver == PeerOutput.ALL)) {
           network.add(new Packet(id, to, kind, claimed.byteArray()));
         }
       }

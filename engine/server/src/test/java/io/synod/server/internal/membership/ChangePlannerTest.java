@@ -62,30 +62,30 @@ class ChangePlannerTest {
 
   @Test
   void shouldAddAndPromoteWithNewIdsSlotsAndDiskIds() {
-    change(new Edit.Add("d:9000", false, 2), new Edit.Add("e:9000", true, 0));
-    assertEquals(new Member(4, Set.of(Role.LEARNER), 3, "d:9000", 0, 2), current.member(4));
-    assertEquals(new Member(5, Set.of(), 4, "e:9000", 0, 0), current.member(5));
+    change(new Edit.Add("d:9000", false), new Edit.Add("e:9000", true));
+    assertEquals(new Member(4, Set.of(Role.LEARNER), 3, "d:9000", 0), current.member(4));
+    assertEquals(new Member(5, Set.of(), 4, "e:9000", 0), current.member(5));
     assertEquals(REQUEST, current.requestId());
 
     change(new Edit.Promote(4), new Edit.Promote(5));
-    assertEquals(new Member(4, Set.of(Role.values()), 3, "d:9000", 104, 0), current.member(4));
-    assertEquals(new Member(5, Set.of(Role.ACCEPTOR), 4, "e:9000", 105, 0), current.member(5));
+    assertEquals(new Member(4, Set.of(Role.values()), 3, "d:9000", 104), current.member(4));
+    assertEquals(new Member(5, Set.of(Role.ACCEPTOR), 4, "e:9000", 105), current.member(5));
     assertEquals(Quorums.majority(5), current.quorums());
 
     change(new Edit.Demote(4), new Edit.Demote(5));
     assertEquals(Set.of(Role.LEARNER), current.member(4).roles());
     assertEquals(Set.of(), current.member(5).roles());
 
-    change(new Edit.Add("f:9000", false, 0), new Edit.Remove(5));
+    change(new Edit.Add("f:9000", false), new Edit.Remove(5));
     assertEquals(5, current.member(6).slot());
-    change(new Edit.Add("g:9000", false, 0));
+    change(new Edit.Add("g:9000", false));
     assertEquals(4, current.member(7).slot());
   }
 
   @Test
   void shouldChangeNothingIfTheEditsAlreadyHold() {
     final Edit[] edits = {
-      new Edit.Add("d:9000", false, 1),
+      new Edit.Add("d:9000", false),
       new Edit.Remove(3),
       new Edit.Promote(1),
       new Edit.QuorumSizes(2, 1),
@@ -98,57 +98,44 @@ class ChangePlannerTest {
 
   @Test
   void shouldRejectInvalidEdits() {
-    change(new Edit.Add("d:9000", false, 0), new Edit.Add("e:9000", false, 4));
+    change(new Edit.Add("d:9000", false), new Edit.Add("e:9000", false));
     rejected(INVALID, "changes nothing");
     rejected(INVALID, "node 9 is not a member", new Edit.Remove(9));
     rejected(INVALID, "node 4 is not a member", new Edit.Promote(4), new Edit.Remove(4));
-    rejected(INVALID, "host:port", new Edit.Add("d", false, 0));
-    rejected(INVALID, "cannot send to", new Edit.Add("0.0.0.0:9000", false, 0));
-    rejected(INVALID, "members replace 2", new Edit.Add("H2:9000", false, 0));
-    rejected(INVALID, "node 4 already has", new Edit.Add("d:9000", true, 0));
-    rejected(INVALID, "add it first", new Edit.Add("f:9000", false, 0), new Edit.Promote(6));
-    rejected(INVALID, "form a cycle", new Edit.Upstream(4, 5));
-    rejected(INVALID, "not a member", new Edit.Upstream(4, 9));
-    rejected(INVALID, "neither votes nor leads", new Edit.Upstream(1, 2));
+    rejected(INVALID, "host:port", new Edit.Add("d", false));
+    rejected(INVALID, "cannot send to", new Edit.Add("0.0.0.0:9000", false));
+    rejected(INVALID, "members replace 2", new Edit.Add("H2:9000", false));
+    rejected(INVALID, "node 4 already has", new Edit.Add("d:9000", true));
+    rejected(INVALID, "add it first", new Edit.Add("f:9000", false), new Edit.Promote(6));
     rejected(INVALID, "no voter", new Edit.Remove(1), new Edit.Remove(2), new Edit.Demote(3));
     rejected(INVALID, "do not intersect", new Edit.QuorumSizes(1, 2));
     rejected(INVALID, "would share ports", new Edit.Move(4, "h1:9000"));
-    rejected(INVALID, "still running", new Edit.Remove(3), new Edit.Add("h3:9000", false, 0));
+    rejected(INVALID, "still running", new Edit.Remove(3), new Edit.Add("h3:9000", false));
     rejected(INVALID, "cannot be combined", new Edit.Replace(3, ""), new Edit.Remove(4));
     rejected(INVALID, "agreed settings", new Edit.Setting("mtu", "1408"));
     rejected(INVALID, "lease.drift.percent", new Edit.Setting("lease.drift.percent", "51"));
     rejected(INVALID, "durability=memory", new Edit.Setting("durability", "memory"));
     rejected(
-        INVALID,
-        "separate change",
-        new Edit.Add("f:1", false, 0),
-        new Edit.Setting("lease.ms", "1"));
+        INVALID, "separate change", new Edit.Add("f:1", false), new Edit.Setting("lease.ms", "1"));
   }
 
   @Test
   void shouldKeepThePortsOfOneHostApart() {
-    rejected(INVALID, "would share ports", new Edit.Add("h1:9001", false, 0));
-    rejected(INVALID, "past 65535", new Edit.Add("d:65535", false, 0));
-    change(new Edit.Add("h1:9002", false, 0));
-    change(new Edit.Add("e:9000", false, 0));
+    rejected(INVALID, "would share ports", new Edit.Add("h1:9001", false));
+    rejected(INVALID, "past 65535", new Edit.Add("d:65535", false));
+    change(new Edit.Add("h1:9002", false));
+    change(new Edit.Add("e:9000", false));
   }
 
   @Test
   void shouldRejectAConfigurationThatIsTooLarge() {
     change(
         IntStream.range(3, 32)
-            .mapToObj(i -> new Edit.Add("n" + i + ":1", true, 0))
+            .mapToObj(i -> new Edit.Add("n" + i + ":1", true))
             .toArray(Edit[]::new));
-    rejected(INVALID, "at most 32 members", new Edit.Remove(9), new Edit.Add("d:1", true, 0));
+    rejected(INVALID, "at most 32 members", new Edit.Remove(9), new Edit.Add("d:1", true));
     current = current.withTerms(ClusterTerms.DEFAULT.withLengths(100, 500));
     rejected(INVALID, "raise max.command.length", new Edit.Demote(3));
-  }
-
-  @Test
-  void shouldLetTheLeaderFeedAMemberWhoseUpstreamIsRemoved() {
-    change(new Edit.Add("d:9000", false, 3));
-    change(new Edit.Remove(3));
-    assertEquals(Member.NO_UPSTREAM, current.member(4).upstream());
   }
 
   @Test
@@ -169,13 +156,13 @@ class ChangePlannerTest {
     rejected(
         NOT_READY,
         "needs 4 of 5 voters, but node 4 does not answer, and node 5",
-        new Edit.Add("d:1", false, 0));
+        new Edit.Add("d:1", false));
     change(new Edit.QuorumSizes(3, 3));
   }
 
   @Test
   void shouldNotPromoteAnObserverBeforeItHasStoredTheEvents() {
-    change(new Edit.Add("d:9000", false, 0));
+    change(new Edit.Add("d:9000", false));
     node(4).isRecovering = true;
     rejected(NOT_READY, "has not stored all events", new Edit.Promote(4));
     rejected(NOT_READY, "has not stored all events", new Edit.Replace(1, "d:9000"));
@@ -211,13 +198,12 @@ class ChangePlannerTest {
         final String text = texts.get(random.nextInt(texts.size()));
         final List<Edit> kinds =
             List.of(
-                new Edit.Add(text, random.nextBoolean(), random.nextBoolean() ? 0 : a),
+                new Edit.Add(text, random.nextBoolean()),
                 new Edit.Promote(a),
                 new Edit.Demote(a),
                 new Edit.Remove(a),
                 new Edit.Replace(a, text),
                 new Edit.Move(a, text),
-                new Edit.Upstream(a, b),
                 new Edit.QuorumSizes(a, b),
                 new Edit.Setting(names.get(random.nextInt(names.size())), text),
                 new Edit.ApplicationVersion(a),
@@ -271,7 +257,7 @@ class ChangePlannerTest {
 
   @Test
   void shouldPromoteOnlyANodeThatIsCaughtUpAndSupportsTheTerms() {
-    change(new Edit.Add("d:9000", false, 0));
+    change(new Edit.Add("d:9000", false));
     node(4).isDown = true;
     rejected(NOT_READY, "--address d:9000", new Edit.Promote(4));
     node(4).isDown = false;
@@ -284,7 +270,7 @@ class ChangePlannerTest {
 
   @Test
   void shouldNeedTheSupportOfEveryMemberForVersionsAndSettings() {
-    change(new Edit.Add("d:9000", false, 0), new Edit.Add("e:9000", true, 0));
+    change(new Edit.Add("d:9000", false), new Edit.Add("e:9000", true));
     final Edit version = new Edit.ApplicationVersion(2);
     IntStream.rangeClosed(1, 3).forEach(id -> node(id).maxVersion = 2);
     rejected(NOT_READY, "node 4 supports application versions 1 to 1", version);
@@ -352,7 +338,7 @@ class ChangePlannerTest {
 
   @Test
   void shouldPreferAnExistingServerToAPromotedOneAsSuccessor() {
-    change(new Edit.Add("newcomer:9000", false, 0));
+    change(new Edit.Add("newcomer:9000", false));
     node(2).applied = TAIL - 1;
     node(3).applied = TAIL - 2;
 
@@ -383,7 +369,7 @@ class ChangePlannerTest {
     assertEquals(-1, current.indexOf(3));
     assertTrue(change(replace).isLastStep());
     assertEquals(
-        new Member(4, Set.of(Role.values()), 3, "h3:9000", 104, 0, new Predecessor(3, Set.of())),
+        new Member(4, Set.of(Role.values()), 3, "h3:9000", 104, new Predecessor(3, Set.of())),
         current.member(4));
 
     assertNull(check(new Edit.Replace(3, "h3:9000")).next());
@@ -407,7 +393,7 @@ class ChangePlannerTest {
 
   @Test
   void shouldReplaceAnObserverWithoutPromotingIt() {
-    change(new Edit.Add("d:9000", false, 2));
+    change(new Edit.Add("d:9000", false));
     change(new Edit.Replace(4, "e:9000"));
     node(5).isDown = true;
     rejected(NOT_READY, "because it does not answer", new Edit.Replace(4, "e:9000"));
@@ -416,15 +402,15 @@ class ChangePlannerTest {
     node(5).isDown = true;
     assertTrue(change(new Edit.Replace(5, "f:9000")).isLastStep());
     assertEquals(
-        new Member(6, Set.of(Role.LEARNER), 3, "f:9000", 0, 2),
+        new Member(6, Set.of(Role.LEARNER), 3, "f:9000", 0),
         current.member(6).withPredecessor(Predecessor.NONE));
-    change(new Edit.Add("g:9000", false, 0));
+    change(new Edit.Add("g:9000", false));
     assertNull(check(new Edit.Replace(5, "f:9000")).next());
   }
 
   @Test
   void shouldNotRemoveAWipedObserverThatMayBeStartingUnderItsId() {
-    change(new Edit.Add("d:9000", false, 0));
+    change(new Edit.Add("d:9000", false));
     final Edit replace = new Edit.Replace(4, "");
     node(4).isDown = true;
     rejected(NOT_READY, "node 4 does not answer at d:9000", replace);
@@ -437,13 +423,13 @@ class ChangePlannerTest {
 
   @Test
   void shouldFinishReplacementsThatOtherChangesHaveInterrupted() {
-    change(new Edit.Add("d:9000", true, 0));
+    change(new Edit.Add("d:9000", true));
     change(new Edit.Promote(4));
     node(3).isDown = true;
     change(new Edit.Replace(3, ""));
     node(4).isDown = true;
     change(new Edit.Replace(4, "e:9000"));
-    change(new Edit.Add("f:9000", false, 0));
+    change(new Edit.Add("f:9000", false));
     rejected(INVALID, "removed by an earlier change", new Edit.Replace(3, "f:9000"));
 
     assertTrue(change(new Edit.Replace(3, "")).isLastStep());
@@ -461,7 +447,7 @@ class ChangePlannerTest {
     change(replace);
     change(replace);
     assertNull(check(replace).next());
-    change(new Edit.Add("f:9000", false, 0));
+    change(new Edit.Add("f:9000", false));
     assertNull(check(replace).next());
 
     change(new Edit.Demote(4));

@@ -54,7 +54,7 @@ class ClusterHealthTest {
     final List<Membership.Member> members = new ArrayList<>();
     final Map<Integer, Condition> conditions = new HashMap<>();
     for (int id = 1; id <= roles.length; id++) {
-      members.add(new Membership.Member(id, roles[id - 1], "host:" + id, 0));
+      members.add(new Membership.Member(id, roles[id - 1], "host:" + id));
       conditions.put(id, new Condition("", Set.of()));
     }
     return new ClusterHealth(

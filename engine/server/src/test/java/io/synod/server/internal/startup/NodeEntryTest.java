@@ -53,7 +53,7 @@ class NodeEntryTest {
           common().set("join", "127.0.0.1:" + seed.port()).set("address", ADDRESS);
       assertWaitsUntilInterrupted(joiner.build(), "run synod members add " + ADDRESS);
 
-      final Member added = new Member(3, Set.of(Role.LEARNER), 2, ADDRESS, 0, 0);
+      final Member added = new Member(3, Set.of(Role.LEARNER), 2, ADDRESS, 0);
       publish(origin, with(origin, added.withRoles(Set.of(Role.values()))), List.of());
       assertWaitsUntilInterrupted(joiner.build(), "run synod members replace 3");
 
@@ -156,7 +156,7 @@ class NodeEntryTest {
     assertNotEquals(first.fingerprint(), restored(2, 10, 112).fingerprint());
     assertNotEquals(first.fingerprint(), bootstrap().build().fingerprint());
 
-    final Member added = new Member(3, Set.of(Role.LEARNER), 2, ADDRESS, 0, 0);
+    final Member added = new Member(3, Set.of(Role.LEARNER), 2, ADDRESS, 0);
     publish(first.configuration(), with(first.configuration(), added), List.of());
     try (TestService seed = seed()) {
       final NodeConfig joiner =

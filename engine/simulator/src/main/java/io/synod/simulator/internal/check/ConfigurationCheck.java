@@ -212,7 +212,6 @@ public final class ConfigurationCheck {
     history.note(ChangeFeature.LEASE_CHANGED, !last.terms().lease().equals(next.terms().lease()));
     history.note(ChangeFeature.VERSION_ACTIVATED, next.terms().applicationVersion() > 1);
     for (final Member member : next.members()) {
-      history.note(ChangeFeature.UPSTREAM_SET, member.upstream() != Member.NO_UPSTREAM);
       if (member.id() > history.origin().highestId()) {
         history.note(ChangeFeature.SLOT_REUSED, member.slot() < history.origin().members().size());
         history.note(ChangeFeature.WITNESS_PROMOTED, member.isAcceptor() && !member.isLearner());

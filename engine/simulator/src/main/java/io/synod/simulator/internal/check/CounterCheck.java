@@ -50,7 +50,7 @@ public final class CounterCheck implements PeerEndpoint.Observer {
         && (!history.isChange(resign.chosenThrough())
             || history.ofBallot(resign.ballot()).instance() == resign.chosenThrough())) {
       count(ReplicaCounter.LEADERSHIP_TRANSFERS);
-    } else if (message instanceof Message.Accept && to != PeerOutput.FOLLOWERS) {
+    } else if (message instanceof Message.Accept && to != PeerOutput.ALL) {
       count(ReplicaCounter.ACCEPTS_RESENT);
     }
   }

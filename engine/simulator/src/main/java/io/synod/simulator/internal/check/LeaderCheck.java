@@ -101,7 +101,7 @@ public final class LeaderCheck implements PeerEndpoint.Observer {
     if (message instanceof Message.Resign resign && isSent) {
       resignedBallot = resign.ballot();
     }
-    if (message instanceof Message.Accept accept && to == PeerOutput.FOLLOWERS) {
+    if (message instanceof Message.Accept accept && to == PeerOutput.ALL) {
       onAccept(accept, isSent);
     } else if (message instanceof Message.ReadIndex) {
       require(!hasAdoptedChange, "serves reads after re-proposing a change");
@@ -137,9 +137,8 @@ public final class LeaderCheck implements PeerEndpoint.Observer {
     require(
         !replica.isReadByLease(nowNs) || !isSealedAnywhere(),
         "relies on a lease after its configuration has ended");
-    // A node sends no proposals if it has no peers, or if all of them have an upstream.
-    if (replica.latestConfiguration().peers().stream()
-        .allMatch(peer -> peer.id() == nodeId || peer.upstream() != Member.NO_UPSTREAM)) {
+    // A node sends no proposals if it has no peers.
+    if (replica.latestConfiguration().peers().stream().allMatch(peer -> peer.id() == nodeId)) {
       return;
     }
     require(replica.leaderId() == nodeId, "a leader names another node as the leader");
@@ -230,8 +229,8 @@ public final class LeaderCheck implements PeerEndpoint.Observer {
     configuration = cluster.history().ofBallot(ballot);
     observers =
         configuration.members().stream()
-            .filter(member -> member.id() != nodeId && member.upstream() == Member.NO_UPSTREAM)
-            .filter(member -> (member.isLearner() && !member.isAcceptor()) || feeds(member))
+            .filter(member -> member.id() != nodeId)
+            .filter(member -> member.isLearner() && !member.isAcceptor())
             .map(Member::id)
             .toList();
     final int ownVote = node.memberOf(configuration).isAcceptor() ? 1 : 0;
@@ -239,10 +238,6 @@ public final class LeaderCheck implements PeerEndpoint.Observer {
         configuration.quorums().acceptors() - configuration.quorums().phase1() + 1 - ownVote;
     final LeaseTerms lease = configuration.terms().lease();
     leaseNs = lease.durationNs() * (100 - lease.driftPercent()) / (100 + lease.driftPercent());
-  }
-
-  private boolean feeds(final Member member) {
-    return configuration.members().stream().anyMatch(other -> other.upstream() == member.id());
   }
 
   private boolean isSealedAnywhere() {

@@ -298,13 +298,13 @@ public final class SimulatedNetwork {
       final PeerStream stream,
       final Message message,
       final byte[] bytes) {
-    if ((!PeerOutput.isBroadcast(to) && Configuration.indexOf(sender.peers(), to) < 0)
+    if ((to != PeerOutput.ALL && Configuration.indexOf(sender.peers(), to) < 0)
         || random.chance(refusal)
         || refused.test(sender.nodeId(), message)) {
       return false;
     }
     for (final Member peer : sender.peers()) {
-      if (peer.id() != sender.nodeId() && PeerOutput.reaches(to, peer)) {
+      if (peer.id() != sender.nodeId() && (to == PeerOutput.ALL || to == peer.id())) {
         carry(sender, peer, stream, message, bytes);
       }
     }

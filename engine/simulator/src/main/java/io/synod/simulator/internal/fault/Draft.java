@@ -80,7 +80,7 @@ final class Draft {
               .withAddress(contexts.newAddress());
       put(member);
       edited.add(member.id());
-      edits.add(new Edit.Add(member.address(), !isLearner, Member.NO_UPSTREAM));
+      edits.add(new Edit.Add(member.address(), !isLearner));
     }
     return this;
   }
@@ -95,7 +95,6 @@ final class Draft {
         && edited.add(id)) {
       put(
           member
-              .withUpstream(Member.NO_UPSTREAM)
               .withRoles(member.isLearner() ? EnumSet.allOf(Role.class) : Set.of(Role.ACCEPTOR))
               .withDiskId(cluster.node(id).diskId()));
       edits.add(new Edit.Promote(id));
@@ -115,9 +114,6 @@ final class Draft {
   Draft remove(final int id) {
     if (members.containsKey(id) && edited.add(id)) {
       members.remove(id);
-      members.replaceAll(
-          (each, member) ->
-              member.upstream() == id ? member.withUpstream(Member.NO_UPSTREAM) : member);
       edits.add(new Edit.Remove(id));
     }
     return this;
@@ -127,24 +123,6 @@ final class Draft {
     if (members.containsKey(id) && edited.add(id)) {
       put(members.get(id).withAddress(contexts.newAddress()));
       edits.add(new Edit.Move(id, members.get(id).address()));
-    }
-    return this;
-  }
-
-  /** Lets a member that neither votes nor leads fetch the log from another one. */
-  Draft upstream(final int id, final int upstream) {
-    final Member member = members.get(id);
-    final Member source = members.get(upstream);
-    if (member != null
-        && source != null
-        && id != upstream
-        && !member.isAcceptor()
-        && !member.isProposer()
-        && member.upstream() != upstream
-        && !isFedBy(source, id)
-        && edited.add(id)) {
-      put(member.withUpstream(upstream));
-      edits.add(new Edit.Upstream(id, upstream));
     }
     return this;
   }
@@ -206,11 +184,6 @@ final class Draft {
     final List<Edit> all = new ArrayList<>(edits);
     all.add(new Edit.QuorumSizes(quorums.phase1(), quorums.phase2()));
     return new ChangeRequest(id, base.number(), 0, all);
-  }
-
-  private boolean isFedBy(final Member member, final int id) {
-    return member.upstream() == id
-        || (member.upstream() != Member.NO_UPSTREAM && isFedBy(members.get(member.upstream()), id));
   }
 
   private void put(final Member member) {

@@ -265,19 +265,18 @@ public final class Operator {
             List.of(
                 List.of(new Edit.FormatVersion(base.terms().formatVersion())),
                 List.of(
-                    new Edit.Add("new:9000", false, Member.NO_UPSTREAM),
-                    new Edit.Add("new:9000", false, leader.id()),
+                    new Edit.Add("new:9000", false),
+                    new Edit.Add("new:9000", false),
                     new Edit.Promote(unknown)),
                 IntStream.range(0, Configuration.MAX_MEMBERS)
-                    .<Edit>mapToObj(
-                        i -> new Edit.Add("new" + i + ":9000", false, Member.NO_UPSTREAM))
+                    .<Edit>mapToObj(i -> new Edit.Add("new" + i + ":9000", false))
                     .toList(),
                 List.of(new Edit.Promote(unknown)),
                 List.of(new Edit.Remove(unknown)),
                 List.of(new Edit.Replace(unknown, "")),
                 List.of(new Edit.Replace(leader.id(), leader.address())),
                 List.of(new Edit.Replace(leader.id(), ""), new Edit.Demote(leader.id())),
-                List.of(new Edit.Add(leader.address(), false, Member.NO_UPSTREAM)),
+                List.of(new Edit.Add(leader.address(), false)),
                 List.of(new Edit.Move(leader.id(), "0.0.0.0:9000")),
                 List.of(new Edit.Move(leader.id(), "elsewhere:65535")),
                 List.of(new Edit.Setting("mtu", "8192")),
@@ -308,17 +307,16 @@ public final class Operator {
     final int any = drawMember(base, member -> true);
     final int nonVoter = drawMember(base, member -> !member.isAcceptor());
     final int voter = random.nextBoolean() ? leader.id() : drawMember(base, Member::isAcceptor);
-    switch (random.nextInt(14)) {
+    switch (random.nextInt(13)) {
       case 0, 1, 2 -> draft.add(random.nextInt(4) > 0);
       case 3, 4 -> draft.promote(nonVoter);
       case 5 -> draft.promote(nonVoter).remove(voter);
       case 6 -> draft.demote(voter);
       case 7 -> draft.remove(random.nextBoolean() ? any : voter);
       case 8 -> draft.move(any);
-      case 9 -> draft.upstream(nonVoter, any);
-      case 10 -> draft.phase2(random.nextInt(base.quorums().acceptors() + 1));
-      case 11 -> draft.lease(drawLeaseMs(base));
-      case 12 -> draft.toggleRevocation(random.nextInt(3) - 1);
+      case 9 -> draft.phase2(random.nextInt(base.quorums().acceptors() + 1));
+      case 10 -> draft.lease(drawLeaseMs(base));
+      case 11 -> draft.toggleRevocation(random.nextInt(3) - 1);
       default ->
           draft.version(
               plan.has(Fault.UPGRADE)

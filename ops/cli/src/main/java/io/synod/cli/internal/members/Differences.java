@@ -48,16 +48,8 @@ final class Differences {
     } else if (before.role() != after.role()) {
       lines.add("changed " + node + " to " + role);
     }
-    // A promotion always clears the upstream.
-    final boolean hasSameRole = before == null || before.role() == after.role();
     if (before != null && !before.address().equals(after.address())) {
       lines.add("moved " + node + " to " + after.address());
-    }
-    if (hasSameRole && after.upstream() != (before == null ? 0 : before.upstream())) {
-      lines.add(
-          node
-              + " is fed by "
-              + (after.upstream() == 0 ? "the leader" : "node " + after.upstream()));
     }
   }
 }

@@ -34,13 +34,12 @@ import picocli.CommandLine.Parameters;
       MembersCommand.Remove.class,
       MembersCommand.Replace.class,
       MembersCommand.Move.class,
-      MembersCommand.Upstream.class,
       MembersCommand.SetQuorums.class
     })
 public final class MembersCommand {
   @Command(name = "list", description = "Lists the members with their roles and their progress.")
   static final class ListMembers extends ListCommand {
-    private static final String FORMAT = "%-6s%-23s %-20s%-10s%14s%12s  %s%n";
+    private static final String FORMAT = "%-6s%-23s %-20s%14s%12s  %s%n";
 
     @Override
     void print(final Membership membership, final PrintWriter out) {
@@ -50,8 +49,7 @@ public final class MembersCommand {
           membership.number(),
           membership.phase1Quorum(),
           membership.phase2Quorum());
-      out.printf(
-          Locale.ROOT, FORMAT, "id", "address", "role", "upstream", "stored", "lag", "state");
+      out.printf(Locale.ROOT, FORMAT, "id", "address", "role", "stored", "lag", "state");
       for (final Membership.Member member : membership.members()) {
         final Membership.Status status = membership.statuses().get(member.id());
         out.printf(
@@ -60,7 +58,6 @@ public final class MembersCommand {
             member.id(),
             member.address() + " ",
             Choice.word(member.role()),
-            member.upstream() == 0 ? "-" : member.upstream(),
             status == null ? "-" : status.storedThrough(),
             status == null ? "-" : status.lag(),
             state(status, member.id() == membership.leaderId()));
@@ -97,15 +94,9 @@ public final class MembersCommand {
         description = "The node has no state machine, and becomes a witness when it is promoted.")
     private boolean isWitness;
 
-    @Option(
-        names = "--upstream",
-        paramLabel = "ID",
-        description = "The member that feeds the node (default: the leader).")
-    private int upstream;
-
     @Override
     List<Edit> edits() {
-      return addresses.stream().<Edit>map(each -> new Edit.Add(each, isWitness, upstream)).toList();
+      return addresses.stream().<Edit>map(each -> new Edit.Add(each, isWitness)).toList();
     }
 
     @Override
@@ -287,25 +278,6 @@ public final class MembersCommand {
     @Override
     List<Edit> edits() {
       return List.of(new Edit.Move(id, address));
-    }
-  }
-
-  @Command(
-      name = "upstream",
-      description = "Chooses the member from which an observer fetches the log.")
-  static final class Upstream extends ChangeCommand {
-    @Parameters(index = "0", paramLabel = "ID", description = "A member that does not vote.")
-    private int id;
-
-    @Parameters(
-        index = "1",
-        paramLabel = "UPSTREAM",
-        description = "The id of the member that feeds it, or 0 for the leader.")
-    private int upstream;
-
-    @Override
-    List<Edit> edits() {
-      return List.of(new Edit.Upstream(id, upstream));
     }
   }
 

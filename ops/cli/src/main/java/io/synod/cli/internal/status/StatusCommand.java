@@ -253,11 +253,10 @@ public final class StatusCommand implements Callable<Integer> {
     if (node.isUp() && node.kind().equals("observer")) {
       out.printf(
           Locale.ROOT,
-          nodeColumn + "lags by %,d instances and last heard the leader %,d ms ago%s%n",
+          nodeColumn + "lags by %,d instances and last heard the leader %,d ms ago%n",
           node.endpoint(),
           node.metric(Metric.LAG_INSTANCES),
-          TimeUnit.NANOSECONDS.toMillis(node.metric(Metric.LEADER_SILENCE_NANOSECONDS)),
-          node.metric(Metric.IS_UPSTREAM_DOWN) == 1 ? "; its upstream delivers nothing" : "");
+          TimeUnit.NANOSECONDS.toMillis(node.metric(Metric.LEADER_SILENCE_NANOSECONDS)));
     }
   }
 

@@ -51,23 +51,21 @@ class SecondSiteTest {
   }
 
   @Test
-  void shouldFeedASecondSiteMoveThereAndSurviveItsLoss() throws IOException {
+  void shouldAddASecondSiteMoveThereAndSurviveItsLoss() throws IOException {
     cluster = new SumCluster(1, temp, port, 3);
     cluster.useTls();
     IntStream.rangeClosed(1, 3).forEach(this::start);
     try (SynodClient client = connect(1, 1)) {
       add(client, 1);
-      final int upstream = cluster.awaitLeader() % 3 + 1;
-      addObservers(4, upstream);
-      checkThatOnlyTheUpstreamSendsValues(client, upstream);
+      addObservers(4);
+      checkStatus(client);
       checkReads(client);
-      checkFallback(client, upstream);
 
       change(new MembershipChange().promote(4).promote(5).promote(6).remove(1).remove(2).remove(3));
       add(client, 5);
       IntStream.rangeClosed(1, 3).forEach(cluster::stop);
 
-      addObservers(7, (cluster.awaitLeader() - 3) % 3 + 4);
+      addObservers(7);
       cluster.stop(9);
       add(client, 5);
       awaitLevel(7, 8);
@@ -75,26 +73,9 @@ class SecondSiteTest {
     checkRestore();
   }
 
-  private void checkThatOnlyTheUpstreamSendsValues(final SynodClient client, final int upstream) {
-    final int leader = cluster.awaitLeader();
-    final long ballot = metric(leader, Metric.BALLOT);
-    final long sent = metric(leader, Metric.PEER_SENT_BYTES);
-    final long received = metric(4, Metric.PEER_RECEIVED_BYTES);
-    final long bytes = 50L * COMMAND_LENGTH;
-    add(client, 50);
+  private void checkStatus(final SynodClient client) {
+    add(client, 5);
     awaitLevel(4, 5, 6);
-
-    // An Accept from the leader would be a second copy of each value.
-    assertTrue(metric(4, Metric.PEER_RECEIVED_BYTES) - received < bytes * 3 / 2);
-    for (int id = 4; id <= 6; id++) {
-      assertTrue(
-          Math.abs(metric(id, Metric.CHOSEN_INSTANCE) - metric(id, Metric.CATCH_UP_VALUES)) <= 1);
-      assertEquals(0, metric(id, Metric.RESEND_REQUESTS));
-    }
-    if (leader != upstream && metric(leader, Metric.BALLOT) == ballot) {
-      // A broadcast counts once, so the leader has sent each value to its followers and no further.
-      assertTrue(metric(leader, Metric.PEER_SENT_BYTES) - sent < bytes * 3 / 2);
-    }
     final CommandRun status = run("status", "--nodes=" + admin(5));
     assertTrue(status.out().contains("instances and last heard the leader"), status.out());
   }
@@ -108,21 +89,6 @@ class SecondSiteTest {
       }
     }
     cluster.await("node 5 has answered", () -> metric(5, Metric.QUERIES_ANSWERED) > 0);
-  }
-
-  private void checkFallback(final SynodClient client, final int upstream) {
-    cluster.stop(upstream);
-    add(client, 5);
-    awaitLevel(4, 5, 6);
-    assertEquals(1, metric(4, Metric.IS_UPSTREAM_DOWN));
-
-    start(upstream);
-    cluster.await(
-        "node 4 returns to its upstream",
-        () -> {
-          add(client, 1);
-          return metric(4, Metric.IS_UPSTREAM_DOWN) == 0;
-        });
   }
 
   /** The nodes keep their certificates, which name the first cluster. */
@@ -167,10 +133,10 @@ class SecondSiteTest {
     return address(id).replace("127.0.0.1", TestSecrets.ADMIN_HOST);
   }
 
-  /** Adds three observers. The first feeds the second, and a follower feeds the other two. */
-  private void addObservers(final int first, final int upstream) {
+  /** Adds three observers. */
+  private void addObservers(final int first) {
     for (int id = first; id < first + 3; id++) {
-      change(new MembershipChange().addObserver(address(id), id == first + 1 ? first : upstream));
+      change(new MembershipChange().addObserver(address(id)));
       start(id);
     }
     awaitLevel(first, first + 1, first + 2);

@@ -20,7 +20,7 @@ class ClusterViewTest {
   private static final String FIRST_RELEASE =
       """
       {NEW"clusterId":3,"nodeId":1,"number":4,"leaderId":1,
-       "members":[{NEW"id":1,"role":"server","address":"a:9000","upstream":0}],
+       "members":[{NEW"id":1,"role":"server","address":"a:9000"}],
        "phase1Quorum":1,"phase2Quorum":1,"applicationVersion":2,"formatVersion":1,
        "revoked": ["00000000000000ff"], "settings":{"lease.ms":"0"},
        "statuses":{"1":{NEW"storedThrough":9,"appliedThrough":8,"lag":0,"isCaughtUp":true,
@@ -42,7 +42,7 @@ class ClusterViewTest {
         new Membership(
             4,
             1,
-            List.of(new Membership.Member(1, Membership.Role.SERVER, "a:9000", 0)),
+            List.of(new Membership.Member(1, Membership.Role.SERVER, "a:9000")),
             1,
             1,
             2,

@@ -215,7 +215,7 @@ class StatusTest {
       public Membership knownMembership() {
         final List<Membership.Member> members =
             settings.containsKey("node.id")
-                ? List.of(new Membership.Member(7, Membership.Role.SERVER, "127.0.0.1:1100", 0))
+                ? List.of(new Membership.Member(7, Membership.Role.SERVER, "127.0.0.1:1100"))
                 : List.of();
         return new Membership(1, -1, members, 1, 1, 1, 1, Map.of(), List.of(), Map.of());
       }

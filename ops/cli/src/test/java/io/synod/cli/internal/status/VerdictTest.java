@@ -96,7 +96,7 @@ class VerdictTest {
   void shouldBeDegradedIfReadyFollowersHaveNoContact() {
     final List<Membership.Member> members =
         IntStream.rangeClosed(1, 3)
-            .mapToObj(id -> new Membership.Member(id, Membership.Role.SERVER, "h:" + id, 0))
+            .mapToObj(id -> new Membership.Member(id, Membership.Role.SERVER, "h:" + id))
             .toList();
     final List<NodeStatus> nodes = List.of(node(1, 1, ""), node(2, 1, ""), node(3, 1, ""));
     final ClusterHealth health =
