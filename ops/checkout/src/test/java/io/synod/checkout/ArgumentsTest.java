@@ -10,6 +10,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -100,6 +102,22 @@ class ArgumentsTest {
         command.isEmpty() ? CommandRun.of() : CommandRun.of(command.split(" ", -1));
     assertEquals(0, run.exitCode(), run.err());
     assertTrue(run.out().contains("Usage: synod"), run.out());
+  }
+
+  @Test
+  void shouldGroupTheCommandsByTaskAndStartWithTheDemo() {
+    final String[] parts = CommandRun.of("--help").out().split("Other commands:", 2);
+    assertEquals("demo", commandsIn(parts[0]).get(0));
+    assertEquals(List.of("flags", "generate-completion", "help"), commandsIn(parts[1]));
+    assertTrue(CommandRun.of("members", "--help").out().contains("\nCommands:"));
+  }
+
+  private static List<String> commandsIn(final String help) {
+    return Pattern.compile("(?m)^  ([a-z]\\S+)")
+        .matcher(help)
+        .results()
+        .map(match -> match.group(1))
+        .toList();
   }
 
   @Test

@@ -30,7 +30,7 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
     name = "exchange",
     subcommands = {GatewayCommand.class, MarketDataCommand.class},
-    description = "Operate the example exchange and run its gateways.")
+    description = "Operates the example exchange and runs its gateways.")
 public final class ExchangeCommand {
   // Every synod command creates this object, even without the JVM flags that Agrona's buffers need.
   // The methods therefore create their own ExchangeCommands.
