@@ -33,10 +33,6 @@
       <artifactId>synod-cli</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.knowm.xchart</groupId>
-      <artifactId>xchart</artifactId>
-    </dependency>
-    <dependency>
       <groupId>io.synod</groupId>
       <artifactId>synod-paxos</artifactId>
       <version>${project.version}</version>

@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.agrona.IoUtil;
@@ -23,7 +22,6 @@ final class Campaign {
   /** Each failed round keeps its data, so a broken build must not fill the disk for an hour. */
   private static final int MAX_FAILED_ROUNDS = 5;
 
-  private static final Set<String> ALWAYS_KEPT = Set.of(RoundResult.FILE, Timeline.FILE);
   private static final List<String> JVM_FLAGS =
       List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData");
 
@@ -101,7 +99,7 @@ final class Campaign {
     failures.forEach(this::print);
     final boolean isPassed = failedRounds == 0 && !Termination.isInProgress();
     final String verdict = isPassed ? "PASSED" : failedRounds == 0 ? "INTERRUPTED" : "FAILED";
-    print(verdict + "; timelines and this report are in " + output);
+    print(verdict + "; the results and this report are in " + output);
     Files.write(output.resolve("report.txt"), transcript);
     return isPassed;
   }
@@ -130,7 +128,7 @@ final class Campaign {
 
   private void deleteLogs(final Path directory) {
     for (final File file : directory.toFile().listFiles()) {
-      if (!keepsLogs && !ALWAYS_KEPT.contains(file.getName())) {
+      if (!keepsLogs && !RoundResult.FILE.equals(file.getName())) {
         IoUtil.delete(file, true);
       }
     }

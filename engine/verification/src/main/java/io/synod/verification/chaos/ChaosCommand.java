@@ -143,7 +143,7 @@ public final class ChaosCommand implements Callable<Integer> {
       names = "--out",
       paramLabel = "DIR",
       description =
-          "New or empty directory for plots, results and the logs of failed rounds (default: a new"
+          "New or empty directory for the results and the logs of failed rounds (default: a new"
               + " temporary directory).")
   private Path output;
 

@@ -6,12 +6,10 @@ import java.util.Arrays;
  * One fault or step of a scenario, from its injection to the cluster's recovery. Times are from the
  * monotonic clock.
  *
- * @param startNs when the fault was injected.
- * @param healedNs when the fault was undone.
  * @param quorumNs when a quorum was connected again; the start if the fault left one connected.
  * @param endNs when all nodes and clients had recovered, or the round was aborted.
  */
-record Episode(String name, long startNs, long healedNs, long quorumNs, long endNs) {
+record Episode(String name, long quorumNs, long endNs) {
   /** The longest time without a commit while a quorum was connected. */
   long longestGapNs(final long[] commitTimesNs) {
     final long[] timesNs =

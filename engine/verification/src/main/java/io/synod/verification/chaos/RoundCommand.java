@@ -39,7 +39,6 @@ public final class RoundCommand implements Callable<Integer> {
   private Path directory;
 
   private final long startNs = System.nanoTime();
-  private final List<Episode> episodes = new ArrayList<>();
   private final List<RoundResult.Gap> gaps = new ArrayList<>();
   private final List<String> failures = new ArrayList<>();
   private RoundPlan plan;
@@ -127,7 +126,7 @@ public final class RoundCommand implements Callable<Integer> {
     } finally {
       final long endNs = System.nanoTime();
       judge(
-          new Episode(step.toString(), beginNs, endNs, beginNs, endNs),
+          new Episode(step.toString(), beginNs, endNs),
           maxGap(),
           time + "  " + pad(step, 19) + pad(description, 58));
     }
@@ -152,7 +151,7 @@ public final class RoundCommand implements Callable<Integer> {
     for (final Fault fault : schedule.order(plan.faults())) {
       final List<Disruption> phases = schedule.plan(fault, monitor.leader());
       // The first fault always runs, so that a round never passes without one.
-      if (episodes.isEmpty() || elapsedMs() + phases.get(0).duration().toMillis() < plan.maxMs()) {
+      if (gaps.isEmpty() || elapsedMs() + phases.get(0).duration().toMillis() < plan.maxMs()) {
         runEpisode(fault, phases);
       }
     }
@@ -166,15 +165,12 @@ public final class RoundCommand implements Callable<Integer> {
     final boolean leavesQuorum = phases.stream().allMatch(p -> p.leavesQuorum(plan.topology()));
     final Disruption last = phases.get(phases.size() - 1);
     activity = fault + " (" + targets + ")";
-    final long injectedNs = System.nanoTime();
-    long healedNs = Long.MAX_VALUE;
-    long quorumNs = leavesQuorum ? injectedNs : Long.MAX_VALUE;
+    long quorumNs = leavesQuorum ? System.nanoTime() : Long.MAX_VALUE;
     try {
       for (final Disruption phase : phases) {
         hold(phase);
       }
       injector.heal(last);
-      healedNs = System.nanoTime();
       monitor.awaitQuorum();
       quorumNs = Math.min(quorumNs, System.nanoTime());
       monitor.awaitRecovery();
@@ -182,13 +178,8 @@ public final class RoundCommand implements Callable<Integer> {
       awaitRecovery();
     } finally {
       final long endNs = System.nanoTime();
-      final Episode episode =
-          new Episode(
-              fault.toString(),
-              injectedNs,
-              Math.min(healedNs, endNs),
-              Math.min(quorumNs, endNs),
-              endNs);
+      final Episode episode = new Episode(fault.toString(), Math.min(quorumNs, endNs), endNs);
+
       judge(episode, last.maxGap(maxGap()), time + "  " + pad(fault, 19) + pad(targets, 58));
     }
   }
@@ -334,7 +325,6 @@ public final class RoundCommand implements Callable<Integer> {
       throws IOException {
     clients.poll();
     final long gapMs = TimeUnit.NANOSECONDS.toMillis(episode.longestGapNs(clients.commitTimesNs()));
-    episodes.add(episode);
     gaps.add(new RoundResult.Gap(episode.name(), gapMs));
     print(String.format(Locale.ROOT, "%s gap %,6d ms", line, gapMs));
     if (gapMs > maxGap.toMillis()) {
@@ -369,8 +359,6 @@ public final class RoundCommand implements Callable<Integer> {
             changes,
             testbed.kills(),
             failures));
-    final String title = plan.topology().describe() + "; seed " + plan.seed();
-    Timeline.write(directory.resolve(Timeline.FILE), title, completed, episodes);
   }
 
   private long elapsedMs() {

@@ -76,8 +76,7 @@ class ChaosCommandTest {
     assertEquals(1, run.exitCode(), run.out());
     assertTrue(run.out().contains("ms while a quorum was connected"), run.out());
     assertTrue(run.out().contains("repeat it: ./ops/synod chaos --topology three"), run.out());
-    for (final String name :
-        List.of("timeline.png", "node-1.log", "node-1.data", "client-101.history")) {
+    for (final String name : List.of("node-1.log", "node-1.data", "client-101.history")) {
       assertTrue(Files.exists(directory.resolve("round-01-three").resolve(name)), name);
     }
   }

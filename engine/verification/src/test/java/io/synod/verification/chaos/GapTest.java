@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class GapTest {
-  private static final Episode CONNECTED = new Episode("kill-leader", 100, 150, 100, 200);
+  private static final Episode CONNECTED = new Episode("kill-leader", 100, 200);
 
   @Test
   void shouldFindTheLongestGapAmongTheCommitsOfAllClients() {
@@ -23,8 +23,8 @@ class GapTest {
 
   @Test
   void shouldNotCountTheTimeWithoutAQuorum() {
-    assertEquals(25, new Episode("kill-all", 0, 150, 160, 200).longestGapNs(new long[] {1, 185}));
-    assertEquals(0, new Episode("kill-all", 0, 200, 200, 200).longestGapNs(new long[] {1}));
+    assertEquals(25, new Episode("kill-all", 160, 200).longestGapNs(new long[] {1, 185}));
+    assertEquals(0, new Episode("kill-all", 200, 200).longestGapNs(new long[] {1}));
   }
 
   @Test
