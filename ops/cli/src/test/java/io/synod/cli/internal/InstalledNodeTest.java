@@ -63,7 +63,7 @@ class InstalledNodeTest {
           List.of(
               "snapshot list",
               "snapshot verify",
-              "journal stats",
+              "journal verify",
               "journal dump",
               "journal replay")) {
         final String[] arguments = command.split(" ", -1);

@@ -69,6 +69,5 @@ class JoinedNodeTest {
             "--set=driver.tuning=false");
     assertEquals(0, node.exitCode(), node.err());
     assertTrue(node.out().contains("node 2 was removed from cluster 7"), node.out());
-    assertTrue(CommandRun.of("journal", "stats", data.toString()).out().contains(" removed"));
   }
 }

@@ -80,7 +80,6 @@ class UsageErrorsTest {
         "journal",
         "journal dump",
         "journal verify",
-        "journal stats",
         "journal replay",
         "unsafe-recover",
         "doctor",

@@ -10,11 +10,5 @@ import picocli.CommandLine.Command;
       "Prints, verifies or replays the journal in a node's data directory. Print and replay also read an archive.",
       "These commands only read, so the node may be running."
     },
-    subcommands = {
-      DumpCommand.class,
-      VerifyCommand.class,
-      StatsCommand.class,
-      PrintCommand.class,
-      ReplayCommand.class
-    })
+    subcommands = {DumpCommand.class, VerifyCommand.class, PrintCommand.class, ReplayCommand.class})
 public final class JournalCommand {}

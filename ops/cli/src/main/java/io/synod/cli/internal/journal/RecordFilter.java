@@ -10,7 +10,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** The options that select which records {@code dump} and {@code stats} process. */
+/** The options that select which records {@code dump} prints. */
 final class RecordFilter {
   @Option(
       names = "--instances",

@@ -60,6 +60,7 @@ final class VerifyCommand implements Callable<Integer>, JournalVisitor {
   private long repairedCount;
   private long records;
   private long firstRecord;
+  private long chosenThrough;
 
   @Override
   public Integer call() {
@@ -79,6 +80,7 @@ final class VerifyCommand implements Callable<Integer>, JournalVisitor {
     if (records++ == 0) {
       firstRecord = record.number();
     }
+    chosenThrough = record.chosenThrough();
     if (record.kind().hasValue()) {
       noteRepair(record);
     }
@@ -130,6 +132,7 @@ final class VerifyCommand implements Callable<Integer>, JournalVisitor {
       fields.put("bytes", journal.totalBytes());
       fields.put("firstRecord", firstRecord);
       fields.put("records", records);
+      fields.put("chosenThrough", chosenThrough);
       fields.put("corruptionCount", corruptionCount);
       fields.put("repairedCount", repairedCount);
       fields.put("corruptions", corruptions.stream().map(this::fields).toList());
@@ -143,12 +146,13 @@ final class VerifyCommand implements Callable<Integer>, JournalVisitor {
     }
     out.printf(
         Locale.ROOT,
-        "%s: %,d segments, %,d bytes, %,d records from number %d: %s%n",
+        "%s: %,d segments, %,d bytes, %,d records from number %d, chosen through %,d: %s%n",
         journal.owner(),
         journal.files().size(),
         journal.totalBytes(),
         records,
         firstRecord,
+        chosenThrough,
         state());
     if (corruptionCount > repairedCount && journal.hasRedoLog()) {
       out.println(

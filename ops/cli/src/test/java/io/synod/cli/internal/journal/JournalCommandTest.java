@@ -154,7 +154,6 @@ class JournalCommandTest {
     assertTrue(run.out().contains(place) && run.out().contains("instance=150"), run.out());
     assertTrue(run.out().contains("1 corrupt"), run.out());
     assertTrue(run("dump", "--instances=150").out().contains(" CORRUPT"));
-    assertTrue(run("stats").out().contains("CORRUPT body"));
   }
 
   @Test
@@ -170,19 +169,8 @@ class JournalCommandTest {
   }
 
   @Test
-  void shouldSumUpWhenAskedForStats() {
-    final JsonObject stats = JsonParser.parseString(run("stats", "--json").out()).getAsJsonObject();
-    assertEquals(1, stats.get("firstInstance").getAsLong());
-    assertEquals(INSTANCES, stats.get("lastInstance").getAsLong());
-    assertEquals(CHOSEN, stats.get("chosenThrough").getAsLong());
-    assertEquals(0, stats.get("missingInstances").getAsLong());
-    assertEquals(2 * INSTANCES, stats.get("commands").getAsLong());
-    assertEquals(2, stats.get("sessions").getAsLong());
-    assertEquals(2, stats.getAsJsonObject("commandsPerValue").get("p50").getAsLong());
-    assertEquals(TIME_NS + INSTANCES, stats.get("lastClusterTimeNs").getAsLong());
-    final CommandRun run = run("stats", "--session=" + (FIRST_SESSION + 1));
-    assertEquals(0, run.exitCode());
-    assertTrue(run.out().contains("200 of 1 sessions"), run.out());
+  void shouldSayHowFarTheLogIsChosenWhenVerified() {
+    assertContains(run("verify").out(), "chosen through " + CHOSEN + ": intact");
   }
 
   @Test
@@ -297,7 +285,7 @@ class JournalCommandTest {
   }
 
   private long chosenThrough() {
-    return JsonParser.parseString(run("stats", "--json").out())
+    return JsonParser.parseString(run("verify", "--json").out())
         .getAsJsonObject()
         .get("chosenThrough")
         .getAsLong();
@@ -362,7 +350,6 @@ class JournalCommandTest {
     }
 
     assertEquals(0, run("verify").exitCode());
-    assertContains(run("stats").out(), "1 changes, 0 malformed");
     assertContains(
         run("dump", "--ballot=4.1").out(),
         "entry=change configuration=2 members=1= phase1=1 phase2=1 applicationVersion=2");
@@ -406,7 +393,7 @@ class JournalCommandTest {
     assertEquals(1, none.exitCode());
     assertTrue(none.err().contains("does not exist"), none.err());
     final Path empty = Files.createDirectory(temp.resolve("empty"));
-    final CommandRun other = CommandRun.of("journal", "stats", empty.toString());
+    final CommandRun other = CommandRun.of("journal", "verify", empty.toString());
     assertEquals(1, other.exitCode());
     assertTrue(other.err().contains("not a data directory"), other.err());
     Files.delete(empty);

@@ -2,7 +2,6 @@ package io.synod.server.internal.journal.tools;
 
 import io.synod.codec.internal.journal.RecordDecoder;
 import io.synod.codec.internal.journal.SegmentHeaderDecoder;
-import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.ValueView;
 import io.synod.server.internal.datadir.DataDirectory;
 import io.synod.server.internal.datadir.Fallocate;
@@ -33,7 +32,6 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.List;
 
 /**
@@ -134,26 +132,8 @@ public final class JournalReader implements AutoCloseable {
     return manifest == null ? "" : manifest.application();
   }
 
-  /** Describes the configuration that is in effect on the node, as far as the files are intact. */
-  public String membership() {
-    try {
-      final StoredMembership stored = StoredMembership.read(directory);
-      return "number="
-          + stored.effective().number()
-          + " instance="
-          + stored.effective().instance()
-          + " members="
-          + stored.effective().members().stream().map(Member::id).toList()
-          + " diskId="
-          + HexFormat.of().toHexDigits(stored.diskId())
-          + (stored.isRemoved() ? " removed" : "");
-    } catch (final JournalException ex) {
-      return "unknown";
-    }
-  }
-
   /** Whether the last incarnation shut down cleanly. This is false while the node is running. */
-  public boolean isCleanShutdown() {
+  private boolean isCleanShutdown() {
     return manifest != null && manifest.isCleanShutdown();
   }
 

@@ -105,11 +105,6 @@ public final class JournalRecord {
     return view.offset();
   }
 
-  /** Returns the length of the record in bytes, without Chronicle's framing. */
-  public int lengthInFile() {
-    return view.limit() - view.offset();
-  }
-
   /** Returns a handle with which {@link JournalReader#value} finds the record again. */
   public long place() {
     return (long) segmentIndex << SEGMENT_SHIFT | view.offset();
