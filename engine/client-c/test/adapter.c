@@ -2,7 +2,6 @@
 #include <synod.h>
 
 #include <inttypes.h>
-#include <sched.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -27,20 +26,12 @@ struct backlog {
     int64_t deadline_ns; /* None expires earlier. */
 };
 
-/* The state of `load`, during which a tag is the time at which its command was sent. */
-struct load {
-    uint64_t in_flight;
-    uint64_t *counts; /* By microseconds. */
-    size_t capacity;
-};
-
 struct adapter {
     synod_client_t *client;
     synod_feed_t *feed;
     synod_error_t error; /* Its code is not 0 after `error` has been printed. */
     bool is_announced;
     struct backlog commands, queries;
-    struct load *load;
     char credentials[4096];
     size_t credentials_length;
 };
@@ -125,27 +116,9 @@ static void print_failure(struct request *request, int status, const char *text,
     print_text(text, length);
 }
 
-static void record_latency(struct load *load, int64_t sent_ns)
-{
-    size_t micros = (size_t)(now_ns() - sent_ns) / 1000;
-    if (micros >= load->capacity) {
-        load->counts = checked(realloc(load->counts, 2 * micros * sizeof *load->counts));
-        memset(load->counts + load->capacity, 0,
-               (2 * micros - load->capacity) * sizeof *load->counts);
-        load->capacity = 2 * micros;
-    }
-    load->counts[micros]++;
-}
-
 static void on_reply(void *user, const synod_reply_t *reply)
 {
     struct adapter *adapter = user;
-    if (adapter->load) {
-        adapter->load->in_flight--;
-        if (reply->status == SYNOD_OK)
-            record_latency(adapter->load, (int64_t)reply->tag);
-        return;
-    }
     struct request *request = (struct request *)(uintptr_t)reply->tag;
     announce(adapter);
     if (reply->status == SYNOD_OK) {
@@ -305,7 +278,7 @@ static void submit(struct adapter *adapter, struct backlog *backlog)
 }
 
 /* The output is flushed before the next poll can confirm a reply. */
-static int poll_once(struct adapter *adapter)
+static void poll_once(struct adapter *adapter)
 {
     int result = adapter->client ? synod_client_poll(adapter->client)
                  : adapter->feed ? synod_feed_poll(adapter->feed)
@@ -321,42 +294,6 @@ static int poll_once(struct adapter *adapter)
     submit(adapter, &adapter->commands);
     submit(adapter, &adapter->queries);
     fflush(stdout);
-    return result;
-}
-
-static void run_load(struct adapter *adapter, char *line)
-{
-    uint64_t window = (uint64_t)next_number(&line);
-    size_t length = (size_t)next_number(&line);
-    int64_t duration_ns = next_number(&line) * MS;
-    synod_client_t *client = adapter->client;
-    while (client && poll_once(adapter) >= 0 &&
-           (!adapter->is_announced || synod_client_status(client).pending > 0))
-        synod_client_wait(client, 10);
-    struct load load = {.capacity = 1 << 16,
-                        .counts = checked(calloc(1 << 16, sizeof *load.counts))};
-    adapter->load = &load;
-    int64_t start_ns = now_ns();
-    for (int work = 0; client && work >= 0;) {
-        bool is_running = now_ns() - start_ns < duration_ns;
-        if (!is_running && load.in_flight == 0)
-            break;
-        for (void *command; is_running && load.in_flight < window &&
-                            synod_client_claim(client, length, &command) == 0;
-             load.in_flight++) {
-            memset(command, 0, length);
-            synod_client_commit(client, length, (uint64_t)now_ns(), 0);
-        }
-        if ((work = synod_client_poll(client)) == 0)
-            sched_yield();
-    }
-    printf("loaded %" PRId64, now_ns() - start_ns);
-    for (size_t micros = 0; micros < load.capacity; micros++)
-        if (load.counts[micros] > 0)
-            printf(" %zu:%" PRIu64, micros, load.counts[micros]);
-    putchar('\n');
-    adapter->load = NULL;
-    free(load.counts);
 }
 
 static void finish(struct adapter *adapter, const char *verb)
@@ -386,8 +323,6 @@ static bool execute(struct adapter *adapter, char *line)
     } else if (strcmp(verb, "probes") == 0) {
         printf("probes %" PRIu64 "\n",
                adapter->client ? synod_client_status(adapter->client).probes : 0);
-    } else if (strcmp(verb, "load") == 0) {
-        run_load(adapter, line);
     } else if (strcmp(verb, "close") == 0 || strcmp(verb, "detach") == 0) {
         finish(adapter, verb);
         return false;

@@ -6,11 +6,9 @@ import contextlib
 import os
 import sys
 import threading
-from collections import Counter
 from collections.abc import Coroutine
 from functools import partial
 from pathlib import Path
-from time import perf_counter_ns
 from typing import Any, cast
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent))
@@ -76,8 +74,6 @@ class Adapter:
             self.request(verb, *args)
         elif verb == "probes":
             emit("probes", self.client.probes if self.client else 0)
-        elif verb == "load":
-            self.spawn(self.load(*map(int, args)))
         elif verb == "detach":
             emit("detached", self.client and await self.client.detach() or "-")
         elif verb == "close":
@@ -138,29 +134,6 @@ class Adapter:
                     emit("lost", lost.first, lost.count)
         except synod.SynodError as error:
             emit("error", error)
-
-    async def load(self, window: int, length: int, duration_ms: int) -> None:
-        assert self.client
-        client, payload, done = await self.client, bytes(length), asyncio.Event()
-        latencies: Counter[int] = Counter()
-        start = perf_counter_ns()
-        end = start + duration_ms * 1_000_000
-
-        def on_reply(sent: int, future: "asyncio.Future[synod.Reply]") -> None:
-            nonlocal window
-            now, failed = perf_counter_ns(), future.exception()
-            if not failed:
-                latencies[(now - sent) // 1000] += 1
-            if now < end and not failed:
-                client.command(payload, timeout=None).add_done_callback(partial(on_reply, now))
-            elif (window := window - 1) == 0:
-                done.set()
-
-        for _ in range(window):
-            client.command(payload, timeout=None).add_done_callback(partial(on_reply, start))
-        await done.wait()
-        pairs = (f"{latency}:{count}" for latency, count in sorted(latencies.items()))
-        emit("loaded", perf_counter_ns() - start, *pairs)
 
 
 async def main() -> None:

@@ -5,7 +5,6 @@ import io.synod.bench.compare.CompareCommand;
 import io.synod.bench.jmh.DiffCommand;
 import io.synod.bench.jmh.JmhCommand;
 import io.synod.bench.jmh.JmhSuite;
-import io.synod.bench.jmh.MatchingCommand;
 import io.synod.cli.internal.Arguments;
 import io.synod.cli.internal.Choice;
 import io.synod.cli.internal.FileProblem;
@@ -25,13 +24,7 @@ import picocli.CommandLine.Spec;
 /** Runs {@code synod bench}, which lists the benchmarks or runs the named JMH suites. */
 @Command(
     name = "bench",
-    subcommands = {
-      CompareCommand.class,
-      AgentCommand.class,
-      MatchingCommand.class,
-      JmhCommand.class,
-      DiffCommand.class
-    },
+    subcommands = {CompareCommand.class, AgentCommand.class, JmhCommand.class, DiffCommand.class},
     description = "Lists the benchmarks, or runs the named JMH suites.")
 public final class BenchCommand implements Callable<Integer> {
   private static final String ALL = "all";

@@ -15,10 +15,8 @@ import io.synod.cli.internal.process.LoopbackCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -56,7 +54,7 @@ public final class CompareCommand implements Callable<Integer> {
       split = ",",
       defaultValue = "steady",
       description =
-          "Any of steady, failover, loss, many-clients, idle-sessions, cold-start, fix, archive and clients (default: ${DEFAULT-VALUE}). Only steady covers several setups and --loads, and runs on --hosts. fix measures order-book.")
+          "Any of steady, failover, loss and many-clients (default: ${DEFAULT-VALUE}). Only steady covers several setups and --loads, and runs on --hosts.")
   private List<Situation> situations;
 
   @Option(
@@ -64,19 +62,6 @@ public final class CompareCommand implements Callable<Integer> {
       paramLabel = "N",
       description = "Sessions of many-clients (default: 1000; with --quick: 100).")
   private Integer sessions;
-
-  @Option(
-      names = "--idle-sessions",
-      paramLabel = "N",
-      description = "Sessions of idle-sessions (default: 10000; with --quick: 100).")
-  private Integer idleSessions;
-
-  @Option(
-      names = "--adapter",
-      paramLabel = "NAME=COMMAND",
-      description =
-          "A client of clients, and the command that starts its adapter, as for synod conformance. Repeat it for each. The Java client's is './ops/synod adapter'.")
-  private Map<String, String> adapters = new LinkedHashMap<>();
 
   @Option(
       names = "--loss",
@@ -125,14 +110,6 @@ public final class CompareCommand implements Callable<Integer> {
   private List<Integer> payloads;
 
   @Option(
-      names = "--jvms",
-      defaultValue = "4",
-      paramLabel = "4|1",
-      split = ",",
-      description = "One JVM for each node and the client, or one for all (default: 4).")
-  private List<Integer> jvms;
-
-  @Option(
       names = "--durability",
       paramLabel = "replicated|durable",
       split = ",",
@@ -153,7 +130,7 @@ public final class CompareCommand implements Callable<Integer> {
       names = "--rate",
       paramLabel = "N",
       description =
-          "Commands per second of the open loop (default: half of the first system's throughput under the preceding load; in cold-start and archive: 50000).")
+          "Commands per second of the open loop (default: half of the first system's throughput under the preceding load).")
   private Long rate;
 
   @Option(names = "--rounds", paramLabel = "N", description = "Repetitions (default: 3).")
@@ -180,7 +157,7 @@ public final class CompareCommand implements Callable<Integer> {
       paramLabel = "busy-spin|yield|yield-only|back-off",
       description =
           "Aeron Cluster's idle strategy; yield also sleeps occasionally (default: try each and use"
-              + " the best, which takes two minutes for each value of --jvms; with --quick: yield,"
+              + " the best, which takes two minutes; with --quick: yield,"
               + " or auto with --hosts).")
   private Idle idle;
 
@@ -247,20 +224,13 @@ public final class CompareCommand implements Callable<Integer> {
     Arguments.checkRange(spec, "--rate", rate == null ? 1 : rate, 1, Pacing.MAX_RATE);
     Arguments.checkRange(spec, "--port", port, Deployment.MIN_PORT, Deployment.MAX_PORT);
     Arguments.checkRange(spec, "--sessions", orDefault(sessions, 100, 1000), 20, 10_000);
-    Arguments.checkRange(spec, "--idle-sessions", orDefault(idleSessions, 100, 10_000), 1, 60_000);
     Arguments.check(
         spec, lossPercent > 0 && lossPercent <= 50, "--loss must be above 0 and at most 50");
-    Arguments.check(
-        spec,
-        situations.contains(Situation.CLIENTS) != adapters.isEmpty(),
-        "--situations=clients and --adapter must be given together");
     applyHostDefaults();
     Arguments.checkRange(spec, "--mtu", mtu, Deployment.MIN_MTU, Deployment.MAX_MTU);
     Arguments.check(spec, mtu % 32 == 0, "--mtu=" + mtu + " is not a multiple of 32");
     final Idle clusterIdle = idle == null ? defaultIdle() : idle;
-    final Tuning tuning =
-        new Tuning(clusterIdle, clusterIdle, clusterIdle, threads, idleStrategy, mtu);
-    plan = plan(tuning, tuning);
+    plan = plan(new Tuning(clusterIdle, clusterIdle, clusterIdle, threads, idleStrategy, mtu));
     checkSystems();
     Arguments.createDirectory("--data", data);
     return options.run("comparison", "Synod, Aeron Cluster and plain Aeron", this::run);
@@ -274,7 +244,9 @@ public final class CompareCommand implements Callable<Integer> {
           "--situations=%s needs one of these --systems: %s"
               .formatted(
                   Choice.word(situation),
-                  situation.systems.stream().map(Choice::word).collect(Collectors.joining(", "))));
+                  situation.systems().stream()
+                      .map(Choice::word)
+                      .collect(Collectors.joining(", "))));
     }
   }
 
@@ -286,7 +258,6 @@ public final class CompareCommand implements Callable<Integer> {
           spec,
           hosts.size() == LoopbackCluster.NODES,
           "--hosts needs three hosts, separated by commas");
-      Arguments.check(spec, !jvms.contains(1), "--jvms=1 cannot run on several --hosts");
       Arguments.check(
           spec,
           situations.stream().allMatch(Situation.STEADY::equals),
@@ -311,7 +282,7 @@ public final class CompareCommand implements Callable<Integer> {
     }
     if (hosts != null) {
       agents = Agents.contact(hosts, tokenFile, report);
-      plan = plan(plan.tuning(), plan.oneJvmTuning());
+      plan = plan(plan.tuning());
     } else {
       report.condition("disk", HostInfo.disk(data));
       if (HostInfo.isMemory(HostInfo.disk(data))) {
@@ -336,20 +307,14 @@ public final class CompareCommand implements Callable<Integer> {
         && !options.isQuick()
         && situations.contains(Situation.STEADY)
         && systems.contains(SystemUnderTest.AERON_CLUSTER)) {
-      plan = plan(bestTuning(false, report), bestTuning(true, report));
+      plan = plan(IdleSearch.tune(plan, report));
     } else {
       report.condition("Aeron Cluster's idle strategy", Choice.word(plan.tuning().idle()));
     }
     new Comparison(plan, report).run();
   }
 
-  private Tuning bestTuning(final boolean isOneJvm, final Report report)
-      throws IOException, InterruptedException {
-    final boolean isUsed = plan.setups().stream().anyMatch(setup -> setup.isOneJvm() == isOneJvm);
-    return isUsed ? IdleSearch.tune(plan, isOneJvm, report) : plan.tuning();
-  }
-
-  private Plan plan(final Tuning tuning, final Tuning oneJvmTuning) {
+  private Plan plan(final Tuning tuning) {
     return new Plan(
         orDefault(rounds, 1, 3),
         situations.stream().distinct().toList(),
@@ -361,18 +326,15 @@ public final class CompareCommand implements Callable<Integer> {
             orDefault(duration, Duration.ofSeconds(2), Duration.ofSeconds(5)).toMillis(),
             rate == null ? 0 : rate,
             orDefault(sessions, 100, 1000),
-            orDefault(idleSessions, 100, 10_000),
-            lossPercent,
-            adapters),
+            lossPercent),
         port,
         tuning,
-        oneJvmTuning,
         data,
         agents);
   }
 
   private List<Setup> setups() {
-    final List<Integer> lengths = orDefault(payloads, List.of(64), Setup.DEFAULT_LENGTHS);
+    final List<Integer> lengths = orDefault(payloads, List.of(64), List.of(64, 288, 1344));
     for (final int length : lengths) {
       Arguments.checkRange(
           spec, "--payloads", length, Deployment.MIN_PAYLOAD, Deployment.MAX_PAYLOAD);
@@ -383,14 +345,10 @@ public final class CompareCommand implements Callable<Integer> {
           "--payloads=" + length + " does not fit into a datagram of --mtu=" + mtu);
     }
     final Set<Setup> setups = new LinkedHashSet<>();
-    for (final int count : jvms) {
-      Arguments.check(spec, count == 1 || count == 4, "--jvms=" + count + " is neither 4 nor 1");
-      for (final Level level :
-          orDefault(levels, List.of(Level.REPLICATED), List.of(Level.values()))) {
-
-        for (final int length : lengths) {
-          setups.add(new Setup(count == 1, level == Level.DURABLE, length));
-        }
+    for (final Level level :
+        orDefault(levels, List.of(Level.REPLICATED), List.of(Level.values()))) {
+      for (final int length : lengths) {
+        setups.add(new Setup(level == Level.DURABLE, length));
       }
     }
     return List.copyOf(setups);

@@ -85,7 +85,7 @@ final class Comparison {
       outcome = TrialCommand.fork(trial, plan.data());
     } catch (final UserException e) {
       results.fail(trial, e.getMessage());
-      report.progress("  " + trial.subject() + " failed: " + e.getMessage());
+      report.progress("  " + trial.system() + " failed: " + e.getMessage());
       if (!plan.agents().isEmpty() && results.all().isEmpty()) {
         report.progress(
             "  check that all UDP ports are open between the four hosts, and that the network carries --mtu");
@@ -96,7 +96,7 @@ final class Comparison {
     if (outcome.loads.isEmpty()) {
       report.progress(
           "  "
-              + trial.subject()
+              + trial.system()
               + (outcome.failure == null ? " is measured" : " failed: " + outcome.failure));
     }
     for (final LoadResult result : outcome.loads) {

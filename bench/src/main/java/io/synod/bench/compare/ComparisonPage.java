@@ -12,7 +12,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import org.HdrHistogram.Histogram;
 
@@ -100,7 +99,6 @@ final class ComparisonPage {
   private void writeSteadyLoad() throws IOException {
     writeLosses();
     writeRoundTrips();
-    writeTargets();
     report.markdown("## " + Situation.STEADY.title);
     for (final Setup setup : results.setups()) {
       report.markdown("### " + setup);
@@ -155,36 +153,6 @@ final class ComparisonPage {
     final Statistic statistic = contrast.statistic();
     return statistic.format(
         results.spread(statistic, system, contrast.setup(), contrast.load()).median());
-  }
-
-  private void writeTargets() {
-    final Table table =
-        new Table("statistic", "load", "commands", "ratio", "target", "measured", "met");
-    int measured = 0;
-    int missed = 0;
-    for (final PerformanceTarget target : PerformanceTarget.ALL) {
-      final Optional<Spread> ratio = target.ratio(results);
-      if (ratio.isEmpty()) {
-        continue;
-      }
-      final boolean isMissed = !target.isMet(ratio.get());
-      measured++;
-      missed += isMissed ? 1 : 0;
-      table.row(
-          target.statistic().toString(),
-          Trial.describeLoad(target.load()),
-          target.setup().length() + " bytes" + (target.setup().isDurable() ? ", DURABLE" : ""),
-          target.system() + " / " + target.reference(),
-          target.describeBound(),
-          format(ratio.get()),
-          isMissed ? "**no**" : "yes");
-    }
-    if (measured > 0) {
-      report.markdown("## Targets");
-      report.markdown(
-          "Synod misses %d of the %d targets that this run measured.".formatted(missed, measured));
-      report.markdown(table.toMarkdown());
-    }
   }
 
   private void writeRoundTrips() {

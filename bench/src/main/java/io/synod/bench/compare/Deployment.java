@@ -26,8 +26,8 @@ record Deployment(SystemUnderTest system, Setup setup, Tuning tuning, int port, 
 
   static final int MIN_PORT = 1024;
 
-  /** Leaves space for the nodes and the FIX gateways. */
-  static final int MAX_PORT = 0xFFFF - (LoopbackCluster.NODES + 1) * LoopbackCluster.PORT_STRIDE;
+  /** Leaves space for the ports of all nodes. */
+  static final int MAX_PORT = 0xFFFF - LoopbackCluster.NODES * LoopbackCluster.PORT_STRIDE;
 
   static final int MIN_PAYLOAD = 8;
   static final int MAX_PAYLOAD = 2048;
@@ -49,9 +49,6 @@ record Deployment(SystemUnderTest system, Setup setup, Tuning tuning, int port, 
     }
     if (system == SystemUnderTest.SYNOD_TLS) {
       throw new IllegalArgumentException("TLS is measured only on loopback");
-    }
-    if (setup.isOneJvm()) {
-      throw new IllegalArgumentException("a node cannot run in the agent's JVM");
     }
     checkRange("id", id, 1, nodeIds().size());
     checkRange("length", setup.length(), MIN_PAYLOAD, MAX_PAYLOAD);

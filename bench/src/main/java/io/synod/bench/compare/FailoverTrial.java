@@ -16,7 +16,6 @@ import io.synod.server.internal.admin.AdminSource;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -80,9 +79,10 @@ final class FailoverTrial extends SituationTrial {
   }
 
   @Override
-  void measure(final Path directory) throws IOException, InterruptedException {
+  void measure() throws IOException, InterruptedException {
     connection = system.connection();
-    try (LoadRun run = start(connection, Pacing.closed(1))) {
+    try (LoadRun run =
+        LoadRun.start(connection, trial.source(), Pacing.closed(1), trial.tuning().otherIdle())) {
       load = run;
       WarmUp.ofOwnProcesses().await(workload.warmUpMs());
       if (trial.system().isSynod()) {
@@ -135,7 +135,7 @@ final class FailoverTrial extends SituationTrial {
 
   private long killAndRecordPhases() throws IOException, InterruptedException {
     final long waitNs = kill();
-    final NodeStatus newLeader = status(awaitLeader(connection, load));
+    final NodeStatus newLeader = status(awaitLeader());
     final Sample phases = outcome.sample("Phases of the wait after a kill", "");
     long startNs = beganNs;
     for (final Map.Entry<String, Metric> phase : PHASES) {
@@ -184,10 +184,19 @@ final class FailoverTrial extends SituationTrial {
 
   /** Starts a measurement, and returns the id of the leader. */
   private int begin() throws InterruptedException {
-    final int leader = awaitLeader(connection, load);
+    final int leader = awaitLeader();
     load.generator().resetLongestGap();
     TimeUnit.MILLISECONDS.sleep(GAP_RESET_MS);
     beganNs = System.nanoTime();
+    return leader;
+  }
+
+  private int awaitLeader() throws InterruptedException {
+    int leader = connection.leaderId();
+    while (leader == Connection.NO_LEADER) {
+      load.await("a leader", TIMEOUT_S, () -> connection.leaderId() != Connection.NO_LEADER);
+      leader = connection.leaderId();
+    }
     return leader;
   }
 

@@ -33,10 +33,10 @@ final class IdleSearch {
   private IdleSearch() {}
 
   /** Returns the plan's tuning with the best strategy for each kind of load. */
-  static Tuning tune(final Plan plan, final boolean isOneJvm, final Report report)
+  static Tuning tune(final Plan plan, final Report report)
       throws IOException, InterruptedException {
-    final Setup setup = new Setup(isOneJvm, false, LENGTH);
-    final String title = "Aeron Cluster's idle strategy in " + (isOneJvm ? "one JVM" : "four JVMs");
+    final Setup setup = new Setup(false, LENGTH);
+    final String title = "Aeron Cluster's idle strategy";
     final List<Candidate> candidates = new ArrayList<>();
     report.progress("choosing " + title);
     long rate = plan.workload().ratePerSecond();
@@ -49,13 +49,12 @@ final class IdleSearch {
               1,
               Situation.STEADY,
               SystemUnderTest.AERON_CLUSTER,
-              false,
               setup,
               List.of(new Trial.Payload(LENGTH, rate)),
               List.of(1, WINDOW, Trial.OPEN),
               plan.workload(),
               plan.port(),
-              plan.tuning(setup).withIdle(idle),
+              plan.tuning().withIdle(idle),
               plan.agents());
       try {
         final List<LoadResult> loads = TrialCommand.fork(trial, plan.data()).loads;

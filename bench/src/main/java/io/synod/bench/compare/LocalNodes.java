@@ -12,8 +12,6 @@ import io.synod.cli.internal.process.ProcessCluster;
 import io.synod.client.internal.tls.Identity.Role;
 import io.synod.examples.echo.EchoApplication;
 import io.synod.examples.exchange.ExchangeApplication;
-import io.synod.server.NodeContext;
-import io.synod.server.SynodNode;
 import io.synod.server.internal.config.NodeConfig;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,7 +32,6 @@ final class LocalNodes implements Nodes {
   private final Path directory;
   private final Map<String, String> overrides;
   private final ProcessCluster processes;
-  private final List<AutoCloseable> inThisJvm = new ArrayList<>();
 
   /**
    * Starts nodes, and does not wait for them.
@@ -53,14 +50,8 @@ final class LocalNodes implements Nodes {
     this.overrides = overrides;
     processes = deployment.system().isSynod() ? prepareSynod(ids) : prepareReferences(ids);
     try {
-      for (final int id : ids) {
-        if (deployment.setup().isOneJvm()) {
-          inThisJvm.add(0, startInThisJvm(id));
-        } else {
-          processes.start(id);
-        }
-      }
-    } catch (final IOException | RuntimeException e) {
+      ids.forEach(processes::start);
+    } catch (final RuntimeException e) {
       close();
       throw e;
     }
@@ -110,7 +101,6 @@ final class LocalNodes implements Nodes {
 
   @Override
   public void close() {
-    CloseHelper.quietCloseAll(inThisJvm);
     CloseHelper.quietClose(processes);
   }
 
@@ -155,13 +145,5 @@ final class LocalNodes implements Nodes {
             List.of("bench-node", file.toString(), Integer.toString(id - 1)));
       }
     };
-  }
-
-  private AutoCloseable startInThisJvm(final int id) throws IOException {
-    return cluster() == null
-        ? deployment.startNode(id - 1, directory)
-        : SynodNode.launch(
-            NodeContext.load(cluster().writeSettings(id)).applicationName(application().name()),
-            application().createStateMachine());
   }
 }

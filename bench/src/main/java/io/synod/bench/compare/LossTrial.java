@@ -7,7 +7,6 @@ import io.synod.bench.run.Measurement;
 import io.synod.cli.internal.process.LoopbackCluster;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Map;
 
 /**
@@ -33,7 +32,7 @@ final class LossTrial extends SituationTrial {
   }
 
   @Override
-  void measure(final Path directory) throws InterruptedException {
+  void measure() throws InterruptedException {
     // Without loss, a system gets through enough commands. With loss, it compiles its repairs.
     run(0, workload.warmUpMs() / 2, 1);
     run(workload.lossPercent(), workload.warmUpMs() / 2, 1);

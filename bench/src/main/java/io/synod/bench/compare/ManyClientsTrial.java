@@ -12,7 +12,6 @@ import io.synod.bench.run.SessionPool;
 import io.synod.cli.internal.UserException;
 import io.synod.cli.internal.process.LoopbackCluster;
 import io.synod.server.internal.metrics.Metric;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -70,7 +69,7 @@ final class ManyClientsTrial extends SituationTrial {
   }
 
   @Override
-  void measure(final Path directory) throws InterruptedException {
+  void measure() throws InterruptedException {
     measure(
         system.connection(),
         trial.source(),

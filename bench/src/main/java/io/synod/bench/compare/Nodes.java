@@ -4,7 +4,7 @@ import java.io.IOException;
 
 /** The running nodes of a system under test, on this host or on other hosts. */
 interface Nodes extends AutoCloseable {
-  /** Reads the usage of the node processes. Nodes in this JVM are not included. */
+  /** Reads the usage of the node processes. */
   Usage usage();
 
   /** Returns the time that JIT compilers on other hosts have spent on these nodes. */

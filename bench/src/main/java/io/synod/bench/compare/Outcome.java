@@ -27,7 +27,6 @@ final class Outcome {
   record Chart(String name, String title, String xAxis, String yAxis, Style style) {}
 
   enum Style {
-    LINES,
     LOGARITHMIC_LINES,
     DOTS
   }
@@ -38,7 +37,7 @@ final class Outcome {
   Outcome(final Trial trial) {
     round = trial.round();
     situation = trial.situation();
-    subject = trial.subject();
+    subject = trial.system().toString();
   }
 
   /** Adds an empty sample to a row of a table, and returns it. The row's name may be empty. */

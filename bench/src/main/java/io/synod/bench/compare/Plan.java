@@ -11,8 +11,6 @@ import java.util.stream.Collectors;
 /**
  * The plan of a comparison. {@link Trial} documents the components that both records share.
  *
- * @param tuning applies if each process has its own JVM.
- * @param oneJvmTuning applies if all share one JVM.
  * @param data the parent of each trial's temporary directory.
  */
 record Plan(
@@ -24,7 +22,6 @@ record Plan(
     Workload workload,
     int port,
     Tuning tuning,
-    Tuning oneJvmTuning,
     Path data,
     Agents agents) {
   private static final long START_AND_STOP_MS = 4_000;
@@ -32,10 +29,6 @@ record Plan(
 
   /** A situation other than the steady one takes about as long as this many loads. */
   private static final int TYPICAL_PERIODS = 12;
-
-  Tuning tuning(final Setup setup) {
-    return setup.isOneJvm() ? oneJvmTuning : tuning;
-  }
 
   /** Returns the trials of a round, which starts at 1. Each round starts with another system. */
   List<Trial> trials(final int round) {
@@ -46,12 +39,10 @@ record Plan(
         order.removeIf(system -> !takesPart(system, situation, group.get(0)));
         Collections.rotate(order, 1 - round);
         for (final SystemUnderTest system : order) {
-          if (situation == Situation.COLD_START && system.isSynod()) {
-            trials.add(trial(round, situation, system, group, List.of(1), true));
-          }
+
           for (final List<Setup> shared : shareNodes(system, group)) {
-            for (final List<Integer> run : runs(system, situation, shared.get(0))) {
-              trials.add(trial(round, situation, system, shared, run, false));
+            for (final List<Integer> run : runs(system, situation)) {
+              trials.add(trial(round, situation, system, shared, run));
             }
           }
         }
@@ -83,29 +74,24 @@ record Plan(
       final Situation situation,
       final SystemUnderTest system,
       final List<Setup> shared,
-      final List<Integer> run,
-      final boolean warmsUp) {
+      final List<Integer> run) {
     final Setup setup = shared.get(0);
     final List<Trial.Payload> payloads =
         shared.stream().map(each -> new Trial.Payload(each.length(), 0)).toList();
-    final Tuning chosen = tuning(setup).withIdle(tuning(setup).idleFor(run.get(0)));
+    final Tuning chosen = tuning.withIdle(tuning.idleFor(run.get(0)));
     return new Trial(
-        round, situation, system, warmsUp, setup, payloads, run, workload, port, chosen, agents);
+        round, situation, system, setup, payloads, run, workload, port, chosen, agents);
   }
 
-  /**
-   * Groups the setups that differ only in their length. The other situations kill or watch
-   * processes, so each node needs its own.
-   */
+  /** Groups the setups that differ only in their length. Only the steady situation has several. */
   private Collection<List<Setup>> groups(final Situation situation) {
-    final Setup first = setups.get(0);
     return situation == Situation.STEADY
         ? setups.stream()
             .collect(
                 Collectors.groupingBy(
                     Setup::describeNodes, LinkedHashMap::new, Collectors.toList()))
             .values()
-        : List.of(List.of(new Setup(false, first.isDurable(), first.length())));
+        : List.of(setups.subList(0, 1));
   }
 
   /**
@@ -127,21 +113,20 @@ record Plan(
       return false;
     }
     if (situation != Situation.STEADY) {
-      return situation.systems.contains(system);
+      return situation.systems().contains(system);
     }
     return system != SystemUnderTest.ORDER_BOOK || setup.equals(setups.get(0));
   }
 
   /** Groups the loads into trials. Aeron Cluster restarts if it needs another idle strategy. */
-  private List<List<Integer>> runs(
-      final SystemUnderTest system, final Situation situation, final Setup setup) {
+  private List<List<Integer>> runs(final SystemUnderTest system, final Situation situation) {
     if (system == SystemUnderTest.ROUND_TRIP || situation != Situation.STEADY) {
       return List.of(List.of(1));
     }
     final List<List<Integer>> runs = new ArrayList<>();
     int first = 0;
     for (int i = 1; i < loads.size() && system == SystemUnderTest.AERON_CLUSTER; i++) {
-      if (tuning(setup).idleFor(loads.get(i)) != tuning(setup).idleFor(loads.get(first))) {
+      if (tuning.idleFor(loads.get(i)) != tuning.idleFor(loads.get(first))) {
         runs.add(loads.subList(first, i));
         first = i;
       }

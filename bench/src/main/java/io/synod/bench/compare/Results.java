@@ -29,9 +29,8 @@ final class Results {
     }
     all.addAll(outcome.loads);
     settings.putIfAbsent(
-        trial.subject()
+        trial.system()
             + (trial.situation() == Situation.STEADY ? "" : ", " + Choice.word(trial.situation()))
-            + (trial.setup().isOneJvm() ? ", one JVM" : ", four JVMs")
             + (trial.setup().isDurable() ? ", DURABLE" : "")
             + (trial.system() == SystemUnderTest.AERON_CLUSTER
                 ? ", idle " + Choice.word(trial.tuning().idle())
@@ -43,7 +42,7 @@ final class Results {
 
   void fail(final Trial trial, final String reason) {
     failures.add(
-        "round " + trial.round() + ", " + trial.subject() + ", " + trial.part() + ": " + reason);
+        "round " + trial.round() + ", " + trial.system() + ", " + trial.part() + ": " + reason);
   }
 
   List<LoadResult> all() {

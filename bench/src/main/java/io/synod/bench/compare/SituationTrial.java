@@ -3,7 +3,6 @@ package io.synod.bench.compare;
 import io.aeron.exceptions.AeronException;
 import io.synod.bench.load.CommandSource;
 import io.synod.bench.load.Connection;
-import io.synod.bench.load.LoadRun;
 import io.synod.bench.load.Pacing;
 import io.synod.bench.run.Measurement;
 import io.synod.cli.internal.UserException;
@@ -44,8 +43,8 @@ abstract class SituationTrial {
     return Collections.max(trial.loads());
   }
 
-  /** Adds results to the outcome. The directory takes further files, and is deleted afterwards. */
-  abstract void measure(Path directory) throws IOException, InterruptedException;
+  /** Adds results to the outcome. */
+  abstract void measure() throws IOException, InterruptedException;
 
   /** Starts the system, measures it and stops it. A failure after the first sample keeps them. */
   final Outcome run(final Path directory) throws IOException, InterruptedException {
@@ -58,7 +57,7 @@ abstract class SituationTrial {
     try (RunningSystem running = new RunningSystem(deployment, nodes, directory, window())) {
       system = running;
       try {
-        measure(directory);
+        measure();
         outcome.settings = running.settings();
       } finally {
         // A node that has exited by itself explains more than a timeout does.
@@ -85,21 +84,5 @@ abstract class SituationTrial {
     return new Measurement(
             trial.tuning().otherIdle(), warmUpMs, measuredMs, system.nodes()::remoteCompilingNs)
         .run(connection, source, pacing, meter);
-  }
-
-  /** Starts a load that runs until it is closed. */
-  final LoadRun start(final Connection connection, final Pacing pacing) {
-    return LoadRun.start(connection, trial.source(), pacing, trial.tuning().otherIdle());
-  }
-
-  /** Waits until a connection on which a load runs has a leader, and returns the leader's id. */
-  static int awaitLeader(final Connection connection, final LoadRun load)
-      throws InterruptedException {
-    int leader = connection.leaderId();
-    while (leader == Connection.NO_LEADER) {
-      load.await("a leader", TIMEOUT_S, () -> connection.leaderId() != Connection.NO_LEADER);
-      leader = connection.leaderId();
-    }
-    return leader;
   }
 }

@@ -7,7 +7,6 @@ import io.synod.cli.internal.process.LoopbackCluster;
 import io.synod.server.internal.latency.LatencyStats;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
-import java.nio.file.Path;
 
 /** Measures the loads of a trial in sequence, for each of its payloads. */
 final class SteadyTrial extends SituationTrial {
@@ -25,7 +24,7 @@ final class SteadyTrial extends SituationTrial {
   }
 
   @Override
-  void measure(final Path directory) throws IOException, InterruptedException {
+  void measure() throws IOException, InterruptedException {
     if (trial.system().isSynod() && !trial.agents().isEmpty()) {
       // The other systems start their leader on the first host.
       system.pollForLeader("a leader on the first host", id -> id == 1);
@@ -49,8 +48,7 @@ final class SteadyTrial extends SituationTrial {
     for (final int load : trial.loads()) {
       final long rate =
           ratePerSecond > 0 ? ratePerSecond : Math.max(1, Math.round(lastPerSecond / 2));
-      final boolean showsHeap =
-          trial.system().isSynod() && trial.agents().isEmpty() && !trial.setup().isOneJvm();
+      final boolean showsHeap = trial.system().isSynod() && trial.agents().isEmpty();
       final int leader = showsHeap ? system.pollForLeader() : 0;
       final Heap before = showsHeap ? heap(leader) : null;
       final LoadResult result =

@@ -9,7 +9,6 @@ import java.util.function.ToLongFunction;
  * One run of one system in one situation, in new JVMs.
  *
  * @param round the round, starting at 1.
- * @param warmsUp true if Synod's nodes and its client run their built-in warm-up.
  * @param payloads the commands for which the steady situation repeats its loads. The first has the
  *     length of the setup.
  * @param loads the loads of the steady situation, which are measured in sequence. Each is the
@@ -20,7 +19,6 @@ record Trial(
     int round,
     Situation situation,
     SystemUnderTest system,
-    boolean warmsUp,
     Setup setup,
     List<Payload> payloads,
     List<Integer> loads,
@@ -47,8 +45,7 @@ record Trial(
                 each ->
                     new Payload(each.length(), rates.applyAsLong(setup.withLength(each.length()))))
             .toList();
-    return new Trial(
-        round, situation, system, warmsUp, setup, rated, loads, workload, port, tuning, agents);
+    return new Trial(round, situation, system, setup, rated, loads, workload, port, tuning, agents);
   }
 
   Deployment deployment() {
@@ -58,11 +55,6 @@ record Trial(
   /** Returns a new source of commands for the system. */
   CommandSource source() {
     return system.source(setup.length());
-  }
-
-  /** Names the system in the tables and plots. */
-  String subject() {
-    return system + (warmsUp ? " with warm-up" : "");
   }
 
   /** Names the part of the comparison in which all systems take turns. */

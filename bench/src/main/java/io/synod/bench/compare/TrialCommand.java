@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Runs one trial in a new JVM, whose JIT compiler has not seen any other system. */
@@ -40,19 +39,6 @@ public final class TrialCommand implements Callable<Integer> {
       description = "The network namespace of the comparison, if the trial has its own.")
   private String outerNamespace;
 
-  @Option(names = "--hold", description = "Only hold this many idle sessions for a running trial.")
-  private int heldSessions;
-
-  /** Starts a process that holds idle sessions for the trial in a directory. */
-  static ChildProcess holdSessions(final Path directory, final int count) {
-    return ChildProcess.start(
-        "the idle sessions",
-        directory.resolve("idle-sessions.log"),
-        List.of("-XX:+UseSerialGC"),
-        List.of(
-            "bench-trial", directory.resolve(TRIAL_FILE).toString(), "none", "--hold=" + count));
-  }
-
   /** Runs this command as a child process, in a temporary directory below {@code data}. */
   static Outcome fork(final Trial trial, final Path data) throws IOException, InterruptedException {
     final boolean isLossy = trial.situation() == Situation.LOSS;
@@ -72,10 +58,8 @@ public final class TrialCommand implements Callable<Integer> {
             trial.payloads().size()
                 * (MAX_WARM_UPS * trial.workload().warmUpMs()
                     + (MAX_PERIODS + trial.loads().size()) * trial.workload().measuredMs());
-        client.awaitEnd(
-            GRACE_S
-                + trial.workload().idleSessions() / 10
-                + TimeUnit.MILLISECONDS.toSeconds(limitMs));
+        client.awaitEnd(GRACE_S + TimeUnit.MILLISECONDS.toSeconds(limitMs));
+
         if (!Files.exists(output)) {
           client.checkAlive();
         }
@@ -88,20 +72,12 @@ public final class TrialCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     final Path directory = file.toAbsolutePath().getParent();
     final Trial trial = Json.read(file, Trial.class);
-    if (heldSessions > 0) {
-      IdleSessionsTrial.hold(trial.deployment(), directory, heldSessions);
-    }
     final SituationTrial situation =
         switch (trial.situation()) {
           case STEADY -> new SteadyTrial(trial);
           case FAILOVER -> new FailoverTrial(trial);
           case LOSS -> new LossTrial(trial, outerNamespace);
           case MANY_CLIENTS -> new ManyClientsTrial(trial);
-          case IDLE_SESSIONS -> new IdleSessionsTrial(trial);
-          case COLD_START -> new ColdStartTrial(trial);
-          case FIX -> new FixTrial(trial);
-          case ARCHIVE -> new ArchiveTrial(trial);
-          case CLIENTS -> new ClientsTrial(trial);
         };
     return Termination.guard(
         () -> {

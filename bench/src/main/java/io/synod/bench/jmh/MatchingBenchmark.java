@@ -17,8 +17,7 @@ import org.openjdk.jmh.annotations.State;
 
 /**
  * Measures the whole state machine of the exchange on an {@link OrderMix}: decoding, risk checks,
- * matching, execution reports, market data and the reply. {@link MatchingCommand} compares it with
- * exchange-core.
+ * matching, execution reports, market data and the reply.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)

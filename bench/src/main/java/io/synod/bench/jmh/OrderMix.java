@@ -2,9 +2,7 @@ package io.synod.bench.jmh;
 
 import io.synod.bench.flow.NoOpCommandContext;
 import io.synod.examples.exchange.client.ExchangeCommands;
-import io.synod.examples.exchange.codec.ExecType;
 import io.synod.examples.exchange.codec.ExecutionReportDecoder;
-import io.synod.examples.exchange.codec.Flag;
 import io.synod.examples.exchange.codec.MessageHeaderDecoder;
 import io.synod.examples.exchange.codec.Reason;
 import io.synod.examples.exchange.codec.Side;
@@ -15,9 +13,6 @@ import io.synod.examples.exchange.protocol.ClientOrderId;
 import io.synod.examples.exchange.protocol.InstrumentSpec;
 import io.synod.examples.exchange.protocol.Messages;
 import io.synod.examples.exchange.protocol.Symbols;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -26,13 +21,13 @@ import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Records commands that the exchange and exchange-core both support, together with their trades.
- * The same mix always gives the same recording. It ends with empty books, so it can be repeated.
+ * Records the trading commands of 100 accounts. The same mix always gives the same recording. It
+ * ends with empty books, so it can be repeated.
  */
 public final class OrderMix {
   /** The shares of the commands in percent. The remainder changes the price of a resting order. */
   public enum Shares {
-    /** The shares of exchange-core's own benchmarks. */
+    /** Resembles market makers, who mostly change the prices of their orders. */
     MOVES(9, 3, 6),
     /** Resembles an exchange feed, in which nearly every order is added and later cancelled. */
     ADDS(48, 1, 46);
@@ -48,7 +43,7 @@ public final class OrderMix {
     }
   }
 
-  /** An encoded command. An acknowledgement has no counterpart in exchange-core. */
+  /** An encoded command. */
   record Step(String principal, byte[] command, boolean isAcknowledgement) {}
 
   private record Order(long id, int account, int symbol, Side side, long price, long quantity) {}
@@ -66,7 +61,6 @@ public final class OrderMix {
 
   private final List<Step> definitions = new ArrayList<>();
   private final List<Step> steps = new ArrayList<>();
-  private final List<String> lines = new ArrayList<>();
   private final ExchangeMachine machine = new ExchangeMachine(ExchangeMachine.DEFAULT_HEAP_BYTES);
   private final Recorder recorder = new Recorder();
   private final ExchangeCommands commands = new ExchangeCommands();
@@ -120,20 +114,8 @@ public final class OrderMix {
     return steps;
   }
 
-  int commandCount() {
-    return commandCount;
-  }
-
   long tradeCount() {
     return machine.exchange().tradeCount();
-  }
-
-  /**
-   * Writes a line "GTC|IOC|MOVE|CANCEL id account symbol BUY|SELL price quantity" for each command,
-   * followed by a line "TRADE restingId price quantity" for each of its trades.
-   */
-  void write(final Path file) throws IOException {
-    Files.write(file, lines);
   }
 
   private void define() {
@@ -160,22 +142,22 @@ public final class OrderMix {
         .newOrder(id.set(order.id), packed(symbol), side, price, order.quantity)
         .timeInForce(timeInForce);
     candidates.add(order.id);
-    record(timeInForce.name(), order);
+    record(order);
   }
 
-  /** The price always changes, because only exchange-core would requeue an unchanged order. */
+  /** The price always changes, so that the order moves to another level. */
   private void move(final Order old) {
     long price = old.price;
     while (price == old.price) {
       price = price(old.side);
     }
     commands.replace(id.set(old.id), id, price, old.quantity);
-    record("MOVE", new Order(old.id, old.account, old.symbol, old.side, price, old.quantity));
+    record(new Order(old.id, old.account, old.symbol, old.side, price, old.quantity));
   }
 
   private void cancel(final Order order) {
     commands.cancel(id.set(order.id), id);
-    record("CANCEL", order);
+    record(order);
   }
 
   private Order pick() {
@@ -203,21 +185,8 @@ public final class OrderMix {
     return Symbols.pack("MIX" + symbol);
   }
 
-  private void record(final String kind, final Order order) {
-    lines.add(
-        kind
-            + " "
-            + order.id
-            + " "
-            + order.account
-            + " "
-            + order.symbol
-            + " "
-            + order.side
-            + " "
-            + order.price
-            + " "
-            + order.quantity);
+  private void record(final Order order) {
+
     commandCount++;
     open.put(order.id, order);
     steps.add(apply(PRINCIPALS.get(order.account), false));
@@ -254,9 +223,6 @@ public final class OrderMix {
       unacknowledged[open.get(orderId).account]++;
       if (report.leavesQuantity() == 0) {
         open.remove(orderId);
-      }
-      if (report.execType() == ExecType.TRADE && report.aggressor() == Flag.NO) {
-        lines.add("TRADE " + orderId + " " + report.lastPrice() + " " + report.lastQuantity());
       }
     }
   }

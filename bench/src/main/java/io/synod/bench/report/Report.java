@@ -55,11 +55,6 @@ public final class Report {
     markdown(paragraph);
   }
 
-  public void table(final Table table) {
-    progress(table.toString());
-    markdown(table.toMarkdown());
-  }
-
   /** Adds a block to the page only. */
   public void markdown(final String block) {
     body.append(block).append("\n\n");

@@ -64,7 +64,6 @@ class AgentServerTest {
         "127.0.0.2 | 127.0.0.2\\ntls.key.file=/etc/shadow | invalid host",
         "127.0.0.2 | example.org | expected an IP address",
         "127.0.0.1 | 10.0.0.1 | NAT",
-        "false | true | cannot run in the agent's JVM",
         "\"id\": 1 | \"id\": 2 | id=2",
         "\"length\": 64 | \"length\": 1000000 | length=1000000",
         "9000 | 22 | port=22"
@@ -147,7 +146,7 @@ class AgentServerTest {
 
   private static AgentApi.Start request(final int port) {
     final Hosts hosts = new Hosts(List.of("127.0.0.1", "127.0.0.2", "127.0.0.3"), "127.0.0.4");
-    final Setup setup = new Setup(false, false, 64);
+    final Setup setup = new Setup(false, 64);
     return new AgentApi.Start(
         new Deployment(SystemUnderTest.ROUND_TRIP, setup, Trials.TUNING, port, hosts), 1);
   }

@@ -32,9 +32,9 @@ class CompareCommandTest {
   @TempDir private Path directory;
 
   @Test
-  void shouldMeasureEverySystemAndWriteAPageWhenAllShareAJvm() throws IOException {
+  void shouldMeasureEverySystemAndWriteAPage() throws IOException {
     final List<String> systems =
-        compare("--jvms=1", "--loads=16,open", "--systems=aeron-cluster,synod,baseline,order-book");
+        compare("--loads=16,open", "--systems=aeron-cluster,synod,baseline,order-book");
 
     assertEquals(
         List.of(
@@ -50,7 +50,7 @@ class CompareCommandTest {
     final String page = Files.readString(directory.resolve("comparison.html"));
     assertTrue(page.contains("<h2>Where Synod loses</h2>"), page);
     assertTrue(page.contains("<td>Aeron Cluster</td>"), page);
-    for (final String plot : List.of("one-jvm-64-16.png", "one-jvm-64-open.png")) {
+    for (final String plot : List.of("replicated-64-16.png", "replicated-64-open.png")) {
       assertTrue(page.contains(plot), plot);
       assertTrue(Files.size(directory.resolve(plot)) > 0, plot);
     }
@@ -58,7 +58,7 @@ class CompareCommandTest {
 
   @Test
   void shouldGiveAllSystemsTheSameRateForEachLength() throws IOException {
-    compare("--jvms=1", "--loads=16,open", "--payloads=64,1344", "--systems=synod,baseline");
+    compare("--loads=16,open", "--payloads=64,1344", "--systems=synod,baseline");
 
     final Map<Integer, List<Long>> rates = new TreeMap<>();
     for (final LoadResult result :

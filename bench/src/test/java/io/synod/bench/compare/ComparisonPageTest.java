@@ -35,15 +35,10 @@ class ComparisonPageTest {
     assertTrue(page.contains("worse than Aeron Cluster in 5 of 5 results"), page);
     assertTrue(
         page.contains(
-            "| p99 | 256 in flight | four JVMs, REPLICATED, 64 bytes | 1.30 ms |"
+            "| p99 | 256 in flight | REPLICATED, 64 bytes | 1.30 ms |"
                 + " 1.00 ms | 1.30 (0.90–1.50) | no |"),
         page);
-    assertTrue(
-        page.contains(
-            "| commands/s | 256 in flight | 64 bytes | Synod / baseline | at least 0.8 | 0.50"
-                + " | **no** |"),
-        page);
-    assertTrue(page.contains("Synod misses 2 of the 2 targets"), page);
+    assertTrue(page.contains("| Synod / baseline | 0.50 |"), page);
   }
 
   @Test
@@ -54,8 +49,7 @@ class ComparisonPageTest {
 
     final String page = page();
     assertTrue(page.contains("worse than Aeron Cluster in 0 of 5 results."), page);
-    assertTrue(page.contains("| at least 0.8 | 5.00 | yes |"), page);
-    assertTrue(page.contains("Synod misses 0 of the 2 targets"), page);
+    assertTrue(page.contains("| Synod / baseline | 5.00 |"), page);
     assertTrue(page.contains(" | 1.2% |"), page);
   }
 
@@ -70,7 +64,7 @@ class ComparisonPageTest {
 
     final String page = page();
     assertTrue(page.contains("| 2.6 (2.4–3.0) | 6.0 (4.5–9.0) |"), page);
-    assertTrue(page.contains("| Synod | open loop | four JVMs"), page);
+    assertTrue(page.contains("| Synod | open loop | REPLICATED"), page);
     assertFalse(page.contains("| Synod | 256 in flight |"), page);
     assertTrue(page.contains("| 1.2, 1.2% | 2, up to 92 ms |"), page);
   }
@@ -82,7 +76,7 @@ class ComparisonPageTest {
 
     final String page = page();
     assertTrue(page.contains("not both measured"), page);
-    assertTrue(page.contains("round 1, Aeron Cluster, four JVMs"), page);
+    assertTrue(page.contains("round 1, Aeron Cluster, REPLICATED"), page);
     assertFalse(page.contains("Synod / Aeron Cluster | 0"), page);
   }
 
@@ -97,9 +91,7 @@ class ComparisonPageTest {
         page.contains("| Synod: killed | 2 | 30.00 ms (20.00 ms–40.00 ms) | 2, up to 22 ms |"),
         page);
     assertTrue(page.contains("| Synod / Aeron Cluster: killed |  | 0.05 |"), page);
-    assertTrue(
-        page.contains("round 2, Synod, failover, four JVMs, REPLICATED, 64 bytes: no leader"),
-        page);
+    assertTrue(page.contains("round 2, Synod, failover, REPLICATED, 64 bytes: no leader"), page);
     assertFalse(page.contains("Where Synod loses"), page);
   }
 

@@ -41,7 +41,7 @@ class PlanTest {
 
   @Test
   void shouldMeasureAllLengthsInTheSameJvmsExceptForOrdersAndTheBaseline() {
-    setups = List.of(Trials.SETUP, Trials.SETUP.withLength(288), new Setup(false, true, 64));
+    setups = List.of(Trials.SETUP, Trials.SETUP.withLength(288), new Setup(true, 64));
 
     assertEquals(
         List.of(SYNOD, BASELINE, BASELINE, ORDER_BOOK, SYNOD, BASELINE),
@@ -57,13 +57,13 @@ class PlanTest {
   }
 
   @Test
-  void shouldInterleaveTheSystemsOfEachSituationOnceAndInProcessesOfTheirOwn() {
-    situations = List.of(Situation.COLD_START, Situation.FIX);
-    setups = List.of(new Setup(true, false, 64), new Setup(false, true, 64));
+  void shouldInterleaveTheSystemsOfEachSituationInTheFirstSetupOnly() {
+    situations = List.of(Situation.FAILOVER, Situation.LOSS);
+    setups = List.of(Trials.SETUP, new Setup(true, 64));
     assertEquals(
-        List.of("Synod with warm-up", "Synod", "Aeron Cluster"),
-        trials(2, Trial::subject, AERON_CLUSTER, SYNOD, BASELINE));
-    assertEquals(List.of(Trials.SETUP), trials(1, Trial::setup, AERON_CLUSTER));
+        List.of(SYNOD, AERON_CLUSTER, SYNOD, AERON_CLUSTER),
+        trials(2, Trial::system, AERON_CLUSTER, SYNOD, BASELINE));
+    assertEquals(List.of(Trials.SETUP, Trials.SETUP), trials(1, Trial::setup, AERON_CLUSTER));
   }
 
   private <T> List<T> trials(
@@ -76,7 +76,6 @@ class PlanTest {
             LOADS,
             Trials.WORKLOAD,
             9000,
-            tuning,
             tuning,
             Path.of("."),
             Agents.NONE)

@@ -64,42 +64,6 @@ class SituationsTest {
     assertEquals(2, values("reached the next leader", "time").count());
   }
 
-  @Test
-  @Tag("slow")
-  void shouldMeasureABusyClientBesideIdleSessions() throws IOException {
-    compare("idle-sessions", "comparison.md", "--idle-sessions=20");
-    assertEquals(2, values("", "share of the throughput").filter(share -> share > 0).count());
-    assertEquals(0, values("", "expired sessions").sum());
-  }
-
-  @Test
-  @Tag("slow")
-  void shouldMeasureEveryEventOfAColdStartWithAndWithoutTheWarmUp() throws IOException {
-    compare("cold-start", "cold-start-restarting.png", "--systems=synod", "--rate=1000");
-    assertEquals(8, values("", "median / steady").count());
-    final String page = Files.readString(directory.resolve("comparison.md"));
-    assertTrue(page.contains("\nwarm.up=auto\n") && page.contains("\nwarm.up=off\n"), page);
-  }
-
-  @Test
-  @Tag("slow")
-  void shouldMeasureTheNativeClientAndBothGateways() throws IOException {
-    compare("fix", "fix.png");
-    assertEquals(6, values("", "p50 / native").filter(ratio -> ratio > 0).count());
-    assertEquals(8, values("", "requests/s").filter(rate -> rate > 0).count());
-  }
-
-  @Test
-  @Tag("slow")
-  void shouldMeasureTheArchiverAndARestore() throws IOException {
-    compare("archive", "comparison.md", "--rate=1000");
-
-    assertEquals(6, values("", "max").filter(us -> us > 0).count());
-    for (final String column : List.of("p50 with / without", "replayed / committed")) {
-      assertEquals(2, values("", column).filter(ratio -> ratio > 0).count(), column);
-    }
-  }
-
   private void compare(final String situation, final String plot, final String... options)
       throws IOException {
     final List<String> arguments =

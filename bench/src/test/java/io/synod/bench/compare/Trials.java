@@ -4,12 +4,11 @@ import io.synod.bench.aeroncluster.AeronClusterSettings.Threads;
 import io.synod.bench.load.Idle;
 import io.synod.cli.internal.process.LoopbackCluster;
 import java.util.List;
-import java.util.Map;
 
 /** Trials for the tests that do not run them. */
 final class Trials {
-  static final Setup SETUP = new Setup(false, false, 64);
-  static final Workload WORKLOAD = new Workload(1, 1, 0, 20, 20, 1, Map.of());
+  static final Setup SETUP = new Setup(false, 64);
+  static final Workload WORKLOAD = new Workload(1, 1, 0, 20, 1);
   static final Tuning TUNING =
       new Tuning(
           Idle.YIELD, Idle.YIELD, Idle.YIELD, Threads.SHARED, Idle.YIELD, LoopbackCluster.MTU);
@@ -21,7 +20,6 @@ final class Trials {
         round,
         situation,
         system,
-        false,
         SETUP,
         List.of(new Trial.Payload(SETUP.length(), 0)),
         List.of(256),

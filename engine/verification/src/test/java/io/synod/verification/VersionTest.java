@@ -17,7 +17,6 @@ class VersionTest {
 
   @ParameterizedTest
   @CsvSource({
-    "bench/exchange-core/pom.xml, (?m)^  <version>(.*)<",
     "engine/examples/tutorial/pom.xml, synod-bom</artifactId>\\s*<version>(.*)<",
     "ops/dist/src/compose/compose.yaml, IMAGE:-synod:(.*)}",
     "ops/dist/src/helm/synod/Chart.yaml, appVersion: (.*)"

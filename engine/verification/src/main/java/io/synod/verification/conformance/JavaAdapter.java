@@ -30,19 +30,15 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.agrona.concurrent.YieldingIdleStrategy;
 import picocli.CommandLine.Command;
 
 /** The adapter of {@link SynodClient} and {@link FeedSubscriber}, as conformance.md defines it. */
 @Command(name = "adapter", hidden = true)
 public final class JavaAdapter implements Callable<Integer> {
   private static final String END = "end-of-input";
-  private static final int MAX_LATENCY_US = 1_000_000;
 
   /** A command if the consistency is null, and otherwise a query. */
   private record Request(String id, long deadlineNs, ReadConsistency consistency, byte[] bytes) {}
@@ -64,7 +60,6 @@ public final class JavaAdapter implements Callable<Integer> {
   private long firstUnsent = Long.MAX_VALUE;
 
   private long pushes;
-  private Load load;
 
   /** Does the same as {@code synod adapter}, but starts faster. It takes no arguments. */
   public static void main(final String[] arguments) throws InterruptedException {
@@ -101,11 +96,6 @@ public final class JavaAdapter implements Callable<Integer> {
           waitingQueries.add(
               request(words, ReadConsistency.valueOf(words[3].toUpperCase(Locale.ROOT))));
       case "probes" -> out.println("probes " + (client == null ? 0 : client.tailLossProbes()));
-      case "load" -> {
-        load = new Load(Integer.parseInt(words[1]), Integer.parseInt(words[2]));
-        out.println(load.run(TimeUnit.MILLISECONDS.toNanos(Long.parseLong(words[3]))));
-        load = null;
-      }
       case "detach", "close", END -> {
         exit(words[0]);
         return false;
@@ -281,49 +271,6 @@ public final class JavaAdapter implements Callable<Integer> {
     return Adapter.hex(Bytes.copy(buffer, offset, length));
   }
 
-  /** A closed loop of commands, which counts their latencies. */
-  private final class Load {
-    private final int[] counts = new int[MAX_LATENCY_US + 1];
-    private final long[] offeredNs;
-    private final UnsafeBuffer command;
-    private long offered;
-    private long answered;
-
-    Load(final int window, final int length) {
-      offeredNs = new long[window];
-      command = new UnsafeBuffer(new byte[length]);
-    }
-
-    String run(final long durationNs) {
-      final long startNs = System.nanoTime();
-      long nowNs = startNs;
-      while (nowNs - startNs < durationNs || answered < offered) {
-        cycle(nowNs, nowNs - startNs < durationNs);
-        nowNs = System.nanoTime();
-      }
-      return IntStream.range(0, counts.length)
-          .filter(us -> counts[us] > 0)
-          .mapToObj(us -> " " + us + ":" + counts[us])
-          .collect(Collectors.joining("", "loaded " + (nowNs - startNs), ""));
-    }
-
-    private void cycle(final long nowNs, final boolean mayOffer) {
-      while (mayOffer
-          && offered - answered < offeredNs.length
-          && client.offer(command, 0, command.capacity()) > 0) {
-        offeredNs[(int) (offered++ % offeredNs.length)] = nowNs;
-      }
-      if (client.poll() == 0) {
-        YieldingIdleStrategy.INSTANCE.idle();
-      }
-    }
-
-    void onReply() {
-      final long latencyNs = System.nanoTime() - offeredNs[(int) (answered++ % offeredNs.length)];
-      counts[(int) Math.min(latencyNs / 1000, MAX_LATENCY_US)]++;
-    }
-  }
-
   private final class Listener
       implements ReplyListener, PushListener, FeedListener, ConnectionListener {
     @Override
@@ -348,11 +295,7 @@ public final class JavaAdapter implements Callable<Integer> {
         final DirectBuffer buffer,
         final int offset,
         final int length) {
-      if (load != null) {
-        load.onReply();
-      } else {
-        reply(commands.remove(sequence), instance, hex(buffer, offset, length));
-      }
+      reply(commands.remove(sequence), instance, hex(buffer, offset, length));
     }
 
     @Override

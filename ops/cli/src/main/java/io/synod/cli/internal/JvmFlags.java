@@ -21,7 +21,7 @@ public final class JvmFlags {
    * Disables Agrona's bounds checks. A JVM that has this flag passes it on to the JVMs that it
    * starts.
    */
-  public static final String UNCHECKED =
+  private static final String UNCHECKED =
       "-D" + DirectBuffer.DISABLE_BOUNDS_CHECKS_PROP_NAME + "=true";
 
   private static final int JDK_24 = 24;
