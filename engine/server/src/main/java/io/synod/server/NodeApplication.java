@@ -3,8 +3,6 @@ package io.synod.server;
 import io.synod.api.Application;
 import io.synod.api.Authenticator;
 import io.synod.api.Authoriser;
-import io.synod.server.common.BackgroundAgent;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -21,10 +19,5 @@ public interface NodeApplication extends Application {
   /** Returns the check of the clients' requests; see {@link NodeContext#authoriser}. */
   default Optional<Authoriser> authoriser() {
     return Optional.empty();
-  }
-
-  /** Returns the agents that run beside the node, each on its own thread. */
-  default List<BackgroundAgent> backgroundAgents() {
-    return List.of();
   }
 }

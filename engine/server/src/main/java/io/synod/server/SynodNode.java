@@ -1,7 +1,6 @@
 package io.synod.server;
 
 import io.synod.api.StateMachine;
-import io.synod.server.common.BackgroundAgent;
 import io.synod.server.common.Membership;
 import io.synod.server.common.MembershipChangeException;
 import io.synod.server.common.NodeRemovedException;
@@ -57,24 +56,7 @@ public final class SynodNode implements AutoCloseable {
    * @throws RuntimeException if a port or the data directory cannot be used.
    */
   public static SynodNode launch(final NodeContext context, final StateMachine stateMachine) {
-    return launch(context, stateMachine, null);
-  }
-
-  /**
-   * Starts a node as {@link #launch(NodeContext, StateMachine)} does, and then runs a background
-   * agent on another thread.
-   *
-   * @param backgroundAgent the agent, or null for none.
-   */
-  public static SynodNode launch(
-      final NodeContext context,
-      final StateMachine stateMachine,
-      final BackgroundAgent backgroundAgent) {
-    return new SynodNode(
-        NodeRunner.launch(
-            context.config(),
-            stateMachine,
-            backgroundAgent == null ? List.of() : List.of(backgroundAgent)));
+    return new SynodNode(NodeRunner.launch(context.config(), stateMachine));
   }
 
   /**
@@ -101,7 +83,7 @@ public final class SynodNode implements AutoCloseable {
 
   /**
    * Returns a future that completes after the node has been closed, or has ended because the
-   * cluster removed it . {@link #warnings()} then says so, and the node must still be closed. If a
+   * cluster removed it. {@link #warnings()} then says so, and the node must still be closed. If a
    * node with its own thread fails, the future fails with the cause.
    */
   public CompletableFuture<Void> terminationFuture() {

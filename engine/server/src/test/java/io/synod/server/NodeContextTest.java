@@ -156,19 +156,12 @@ class NodeContextTest {
         "preferred.leaders=1,9 | names 9, which is not a server",
         "preferred.leaders=one | must be a comma-separated list of node ids",
         "feed.max.bytes=1 | must be 0 or at least 16777216",
-        "feed.channel=own | must be off or an Aeron channel",
         "http.port=base | must be a port, auto or off",
         "bind.address=h:0 | must not have port 0"
       })
   void shouldNameTheSettingAndTheRequirement(final String line, final String requirement) {
     final String[] parts = line.split("=", 2);
     assertContains(problems(valid().set(parts[0], parts[1])), line + " " + requirement);
-  }
-
-  @Test
-  void shouldRefuseAFeedWithoutItsPrerequisites() {
-    final String message = problems(valid().feedMaxBytes(1 << 24).set("feed.channel", "aeron:ipc"));
-    assertContains(message, "feed.channel=aeron:ipc needs feed.aeron.dir");
   }
 
   @Test

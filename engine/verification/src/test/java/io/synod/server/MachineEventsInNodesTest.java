@@ -10,20 +10,16 @@ import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
 import io.synod.api.StateMachineException;
 import io.synod.client.AsyncClient;
-import io.synod.client.ClientContext;
 import io.synod.client.PushListener;
 import io.synod.client.SynodClient;
 import io.synod.examples.quickstart.AuctionMachine;
 import io.synod.examples.quickstart.HouseBidder;
-import io.synod.server.common.BackgroundAgent;
-import io.synod.server.common.NodeRole;
 import io.synod.server.common.SafetyStopException;
 import io.synod.server.internal.metrics.Metric;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -34,10 +30,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests timers, session events, pushes and background agents on real nodes. */
+/** Tests timers, session events and pushes on real nodes. */
 @Timeout(120)
 @Tag("slow")
 class MachineEventsInNodesTest {
@@ -231,86 +225,13 @@ class MachineEventsInNodesTest {
     }
   }
 
-  /** Does the work that the state machine pushes to it, and submits the result as a command. */
-  private static final class Worker implements BackgroundAgent {
-    private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
-    private final CountDownLatch connected = new CountDownLatch(1);
-    private final UnsafeBuffer result = new UnsafeBuffer(new byte[Long.BYTES]);
-    private SynodClient client;
-
-    @Override
-    public void onStart(final ClientContext cluster) {
-      client =
-          SynodClient.connect(
-              cluster.pushListener(
-                  (instance, buffer, offset, length) -> {
-                    if (length == Long.BYTES && buffer.getLong(offset) == TickerMachine.FIRED) {
-                      result.putLong(0, TickerMachine.TO_SENDER);
-                      client.offer(result, 0, Long.BYTES);
-                    } else if (length == Long.BYTES) {
-                      events.add("result applied");
-                    }
-                  }));
-    }
-
-    @Override
-    public void onRoleChange(final NodeRole role) {
-      events.add(role.isLeader() ? "leads" : "follows " + role.leaderId());
-    }
-
-    @Override
-    public int doWork() {
-      if (client.isConnected()) {
-        connected.countDown();
-      }
-      return client.poll();
-    }
-
-    @Override
-    public void onClose() {
-      client.close();
-      events.add("closed");
-    }
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void shouldReportTheRoleToABackgroundAgentAndApplyItsCommands(final boolean hasTls)
-      throws InterruptedException {
-    final Worker worker = new Worker();
-    final TestCluster settings = new TestCluster(directory, BASE_PORT, "server");
-    if (hasTls) {
-      settings.useTls();
-    }
-    try (SynodNode node =
-            SynodNode.launch(settings.context(1).bootstrap(true), new TickerMachine(), worker);
-        SynodClient client = SynodClient.connect(settings.clientContext(1))) {
-      String events = worker.events.take();
-      while (events.startsWith("follows")) {
-        events = worker.events.take();
-      }
-      assertEquals("leads", events);
-      // The agent does not receive messages that are pushed before it has a session.
-      worker.connected.await();
-      command.putLong(0, 1);
-      client.call(command, 0, Long.BYTES, java.time.Duration.ofSeconds(30));
-
-      assertEquals("result applied", worker.events.take());
-      assertTrue(node.isLeader());
-    }
-    assertEquals("closed", worker.events.take());
-  }
-
   @Test
   void shouldRunTheDocumentedBackgroundWork() throws InterruptedException {
     final BlockingQueue<Long> bids = new LinkedBlockingQueue<>();
     final AtomicLong worth = new AtomicLong();
     final TestCluster settings = new TestCluster(directory, BASE_PORT, "server");
     try (SynodNode node =
-            SynodNode.launch(
-                settings.context(1).bootstrap(true),
-                new AuctionMachine(),
-                new HouseBidder(worth::incrementAndGet));
+            SynodNode.launch(settings.context(1).bootstrap(true), new AuctionMachine());
         AsyncClient client =
             AsyncClient.launch(
                 settings
@@ -318,37 +239,17 @@ class MachineEventsInNodesTest {
                     .pushListener(
                         (instance, buffer, offset, length) -> bids.add(buffer.getLong(offset))))) {
       client.call(command, 0, Long.BYTES, java.time.Duration.ofSeconds(30));
-      final long first = bids.take();
-      assertTrue(bids.take() > first);
+      final Thread bidder =
+          new Thread(new HouseBidder(settings.clientContext(1), worth::incrementAndGet));
+      bidder.start();
+      try {
+        final long first = bids.take();
+        assertTrue(bids.take() > first);
+      } finally {
+        bidder.interrupt();
+        bidder.join();
+      }
       assertEquals("", node.failure());
-    }
-  }
-
-  @Test
-  void shouldContinueIfABackgroundAgentThrows() throws InterruptedException {
-    final BlockingQueue<String> events = new LinkedBlockingQueue<>();
-    final BackgroundAgent work =
-        new BackgroundAgent() {
-          @Override
-          public int doWork() {
-            throw new IllegalStateException("as asked");
-          }
-
-          @Override
-          public void onClose() {
-            events.add("closed");
-          }
-        };
-    final TestCluster settings = new TestCluster(directory, BASE_PORT, "server");
-    try (SynodNode node =
-            SynodNode.launch(settings.context(1).bootstrap(true), new TickerMachine(), work);
-        SynodClient client = SynodClient.connect(settings.clientContext(1))) {
-      assertEquals("closed", events.take());
-      client.call(command, 0, Long.BYTES, java.time.Duration.ofSeconds(30));
-      assertEquals("", node.failure());
-      assertTrue(
-          node.warnings().stream().anyMatch(each -> each.endsWith("as asked")),
-          () -> node.warnings().toString());
     }
   }
 

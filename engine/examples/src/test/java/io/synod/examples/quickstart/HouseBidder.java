@@ -4,55 +4,36 @@ import io.synod.client.AsyncClient;
 import io.synod.client.ClientContext;
 import io.synod.client.NotSentException;
 import io.synod.client.OutcomeUnknownException;
-import io.synod.server.common.BackgroundAgent;
-import io.synod.server.common.NodeRole;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Bids the price that an external system reports. Only the leader's agent bids. */
-public final class HouseBidder implements BackgroundAgent {
+/** Bids the prices that an external system reports, until its thread is interrupted. */
+public final class HouseBidder implements Runnable {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  private final LongSupplier externalPrice; // calls the external system, and may block
-  private final UnsafeBuffer bid = new UnsafeBuffer(new byte[Long.BYTES]);
-  private AsyncClient client;
-  private boolean isLeader;
+  private final ClientContext cluster;
+  private final LongSupplier externalPrice;
 
-  public HouseBidder(LongSupplier externalPrice) {
+  public HouseBidder(ClientContext cluster, LongSupplier externalPrice) {
+    this.cluster = cluster;
     this.externalPrice = externalPrice;
   }
 
   @Override
-  public void onStart(ClientContext cluster) {
-    client = AsyncClient.launch(cluster);
-  }
-
-  @Override
-  public void onRoleChange(NodeRole role) {
-    isLeader = role.isLeader();
-  }
-
-  @Override
-  public int doWork() {
-    long price = isLeader ? externalPrice.getAsLong() : 0;
-    if (price <= bid.getLong(0)) {
-      return 0;
-    }
-    bid.putLong(0, price);
-    try {
-      client.call(bid, 0, Long.BYTES, TIMEOUT);
-    } catch (NotSentException | OutcomeUnknownException noQuorum) {
-      if (client.isPermanentlyRejected()) {
-        throw noQuorum; // the session has ended: stop, and report it in the node's status
+  public void run() {
+    UnsafeBuffer bid = new UnsafeBuffer(new byte[Long.BYTES]);
+    try (AsyncClient client = AsyncClient.launch(cluster)) {
+      while (!Thread.currentThread().isInterrupted()) {
+        bid.putLong(0, externalPrice.getAsLong()); // blocks until there is a new price
+        try {
+          client.call(bid, 0, Long.BYTES, TIMEOUT);
+        } catch (NotSentException | OutcomeUnknownException e) {
+          if (client.isPermanentlyRejected()) {
+            throw e; // the session has ended; otherwise the next price replaces this one
+          }
+        }
       }
-      bid.putLong(0, 0); // bid again; a duplicate bid does no harm
     }
-    return 1;
-  }
-
-  @Override
-  public void onClose() {
-    client.close();
   }
 }

@@ -13,7 +13,6 @@ import io.synod.api.StateMachine;
 import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
 import io.synod.server.NodeApplication;
-import io.synod.server.common.BackgroundAgent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,18 +20,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 class NodeApplicationTest {
-  private static final BlockingQueue<ClientContext> STARTED = new LinkedBlockingQueue<>();
-  private static final AtomicInteger CLOSED = new AtomicInteger();
 
   /** Admits any client that gives a name, and accepts commands only from alice. */
   public static class Guarded implements NodeApplication {
@@ -59,37 +53,21 @@ class NodeApplicationTest {
           (operation, principal, buffer, offset, length) ->
               principal.equals("alice") ? null : principal + " may not add");
     }
-
-    @Override
-    public List<BackgroundAgent> backgroundAgents() {
-      return List.of(new Reporter(), new Reporter());
-    }
   }
 
-  /** Cannot create its agents. */
+  /** Cannot create its authoriser. */
   public static final class Broken extends Guarded {
     @Override
-    public List<BackgroundAgent> backgroundAgents() {
-      throw new UserException("no broker is configured");
-    }
-  }
-
-  private static final class Reporter implements BackgroundAgent {
-    @Override
-    public void onStart(final ClientContext context) {
-      STARTED.add(context);
-    }
-
-    @Override
-    public void onClose() {
-      CLOSED.incrementAndGet();
+    public Optional<Authoriser> authoriser() {
+      throw new UserException("no policy is configured");
     }
   }
 
   /** The node is supervised and the application renamed, because both copy what they are given. */
   @Test
-  void shouldRunTheChecksAndAgentsOfAnApplication(@TempDir final Path directory) throws Exception {
-    final String members = "--set=members=1=127.0.0.1:" + CommandRun.freePort();
+  void shouldRunTheChecksOfAnApplication(@TempDir final Path directory) throws Exception {
+    final String address = "127.0.0.1:" + CommandRun.freePort();
+    final String members = "--set=members=1=" + address;
     final FutureTask<CommandRun> node =
         new FutureTask<>(
             () ->
@@ -109,8 +87,8 @@ class NodeApplicationTest {
           CommandRun.of(
               "bootstrap", members, "--set=cluster.id=1", "--set=profile=small", "--timeout=60s");
       assertEquals(0, bootstrap.exitCode(), bootstrap.err());
-      add(STARTED.take(), "alice");
-      final ClientContext second = STARTED.take();
+      add(new ClientContext().clusterId(1).ingressEndpoints(address), "alice");
+      final ClientContext second = new ClientContext().clusterId(1).ingressEndpoints(address);
       final Exception refusal = assertThrows(Exception.class, () -> add(second, "bob"));
       assertTrue(refusal.getMessage().contains("bob may not add"), refusal.toString());
     } finally {
@@ -118,13 +96,12 @@ class NodeApplicationTest {
       thread.join();
     }
     assertEquals(0, node.get().exitCode(), node.get().err());
-    assertEquals(2, CLOSED.get());
   }
 
   /** A failure after the bootstrap would leave the cluster without this member. */
   @Test
   void shouldFailBeforeItWaitsForTheBootstrap(@TempDir final Path directory) {
-    assertFails(directory, "no broker is configured", "--application=" + Broken.class.getName());
+    assertFails(directory, "no policy is configured", "--application=" + Broken.class.getName());
   }
 
   @Test

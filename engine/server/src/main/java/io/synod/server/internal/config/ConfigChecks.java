@@ -57,9 +57,7 @@ final class ConfigChecks {
       problems.add(
           "driver.mode=external cannot encrypt the datagrams between members, which TLS promises: use another driver.mode, or set network.encrypted=true on every node if the network does that");
     }
-    if (config.feedMaxBytes() > 0) {
-      checkFeed();
-    }
+    if (config.feedMaxBytes() > 0) {}
   }
 
   private void checkRoles() {
@@ -179,14 +177,6 @@ final class ConfigChecks {
   private void checkAdminApi() {
     if (config.readToken() != null && config.readToken().equals(config.adminToken())) {
       report("admin.read.token.file holds the admin token: give each file its own token");
-    }
-  }
-
-  private void checkFeed() {
-    if (!config.feedChannel().equals(NodeSettings.OFF) && config.feedAeronDirectory().isEmpty()) {
-      report(
-          "feed.channel=%s needs feed.aeron.dir, the directory of a media driver",
-          config.feedChannel());
     }
   }
 

@@ -5,7 +5,6 @@ import io.synod.api.Authenticator;
 import io.synod.api.Authoriser;
 import io.synod.api.Durability;
 import io.synod.api.WarmUpWorkload;
-import io.synod.client.ClientContext;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.client.internal.tls.TlsContext;
 import io.synod.codec.internal.frame.PrivateFile;
@@ -801,23 +800,5 @@ public final class NodeConfig {
 
   public long feedMaxBytes() {
     return get(NodeSettings.FEED_MAX_BYTES);
-  }
-
-  public String feedChannel() {
-    return get(NodeSettings.FEED_CHANNEL);
-  }
-
-  public String feedAeronDirectory() {
-    return get(NodeSettings.FEED_AERON_DIR);
-  }
-
-  /** Gives a client in the node's process the node's certificate, if it has one. */
-  public ClientContext withOwnCertificate(final ClientContext client) {
-    return tls() == null
-        ? client
-        : client.tls(
-            Path.of(get(NodeSettings.TLS_CERTIFICATE_FILE)),
-            Path.of(get(NodeSettings.TLS_KEY_FILE)),
-            Path.of(get(NodeSettings.TLS_CA_FILE)));
   }
 }

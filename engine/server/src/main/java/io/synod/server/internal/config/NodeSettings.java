@@ -8,7 +8,6 @@ import static io.synod.server.internal.config.Setting.optionalPath;
 import static io.synod.server.internal.config.Setting.powerOfTwo;
 import static io.synod.server.internal.config.Setting.text;
 
-import io.aeron.ChannelUri;
 import io.synod.api.Durability;
 import io.synod.codec.internal.frame.ClientFrame;
 import io.synod.paxos.internal.LeaseTerms;
@@ -31,7 +30,7 @@ public final class NodeSettings {
   /** The value of http.port that derives it from the node's address. */
   public static final String AUTO = "auto";
 
-  /** The value of http.port and feed.channel that disables them. */
+  /** The value of http.port that disables the admin API. */
   public static final String OFF = "off";
 
   /** The file that marks data.dir as used. Its presence makes the bootstrap settings optional. */
@@ -459,18 +458,6 @@ public final class NodeSettings {
               + " data.dir/feed, for subscribers and for processes that tail its Chronicle Queue. If"
               + " 0, the node has no event feed.");
 
-  public static final Setting<String> FEED_CHANNEL =
-      add(
-          text("feed.channel", "Aeron channel or off", OFF, NodeSettings::checkFeedChannel),
-          "An Aeron channel on which events are also published, without encryption, for"
-              + " receivers of your own. With a channel that has an endpoint, such as a multicast"
-              + " group, only the leader publishes. It requires feed.aeron.dir.");
-
-  public static final Setting<String> FEED_AERON_DIR =
-      add(
-          optionalPath("feed.aeron.dir"),
-          "The directory of the external media driver for feed.channel.");
-
   public static final Setting<Long> FEED_CONNECTION_LIMIT =
       add(
           number("feed.connection.limit", "connections", 1024L, 8, 1 << 16),
@@ -536,18 +523,6 @@ public final class NodeSettings {
       return port >= 1 && port <= 0xFFFF ? null : "must be from 1 to 65535";
     } catch (final NumberFormatException e) {
       return "must be a port, auto or off";
-    }
-  }
-
-  private static String checkFeedChannel(final String channel) {
-    if (channel.equals(OFF)) {
-      return null;
-    }
-    try {
-      ChannelUri.parse(channel);
-      return null;
-    } catch (final IllegalArgumentException e) {
-      return "must be off or an Aeron channel: " + e.getMessage();
     }
   }
 }

@@ -20,7 +20,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.BackoffIdleStrategy;
@@ -62,7 +61,6 @@ public final class EventFeed implements AutoCloseable {
   private final FeedNodes sources;
   private final EventRequests requests;
   private final SideFunction storage;
-  private final EventPublisher live;
   private final ThreadWorker worker = new ThreadWorker("synod-feed");
   private final ControlledMessageHandler handler = this::onMessage;
   private EventQueue queue;
@@ -75,19 +73,16 @@ public final class EventFeed implements AutoCloseable {
   private long outOfSpaceNs;
 
   /**
-   * Opens the queue and the Aeron channel, and starts the feed's thread. Either is opened later if
-   * that is not possible now.
+   * Opens the queue and starts the feed's thread, or does so later if that is not possible now.
    *
-   * @param isLeader tells whether this node leads. The feed's thread calls it.
    * @param log receives warnings and errors.
    */
   public EventFeed(
       final FeedSettings settings,
       final Listener listener,
       final FeedAdmission admission,
-      final BooleanSupplier isLeader,
       final ErrorLog log) {
-    this(settings, listener, admission, FreeSpaceProbe.SYSTEM, isLeader, log);
+    this(settings, listener, admission, FreeSpaceProbe.SYSTEM, log);
   }
 
   EventFeed(
@@ -95,7 +90,6 @@ public final class EventFeed implements AutoCloseable {
       final Listener listener,
       final FeedAdmission admission,
       final FreeSpaceProbe freeSpace,
-      final BooleanSupplier isLeader,
       final ErrorLog log) {
     this.log = log;
     this.listener = listener;
@@ -108,7 +102,6 @@ public final class EventFeed implements AutoCloseable {
     requests = new EventRequests(sources);
     buffer = new EventBuffer(this::lacks);
     members = settings.members();
-    live = settings.channel().isEmpty() ? null : new EventPublisher(settings, isLeader, log);
     storage = new SideFunction("its event feed", () -> open(settings, freeSpace), log::onWarning);
   }
 
@@ -171,10 +164,7 @@ public final class EventFeed implements AutoCloseable {
    * thread may call this method.
    */
   public String problem() {
-    if (order == null) {
-      return storage.problem();
-    }
-    return problem.isEmpty() && live != null ? live.problem() : problem;
+    return order == null ? storage.problem() : problem;
   }
 
   /** Registers the metrics of this component. */
@@ -182,7 +172,6 @@ public final class EventFeed implements AutoCloseable {
     metrics.register(
         Metric.FEED_STORED_SEQUENCE, () -> order == null ? 0 : Math.max(0, order.next() - 1));
     metrics.register(Metric.FEED_BUFFER_OVERFLOWS, buffer::skipped);
-    metrics.register(Metric.FEED_LIVE_EVENTS_DROPPED, () -> live == null ? 0 : live.skipped());
     metrics.register(Metric.FEED_CONNECTIONS, () -> server == null ? 0 : server.connections());
   }
 
@@ -194,7 +183,7 @@ public final class EventFeed implements AutoCloseable {
     if (order != null) {
       worker.join();
     }
-    CloseHelper.closeAll(server, requests, live, queue);
+    CloseHelper.closeAll(server, requests, queue);
   }
 
   /** A feed that has failed or has no disk space cannot take the place of another, either. */
@@ -226,7 +215,7 @@ public final class EventFeed implements AutoCloseable {
     if (work > 0) {
       server.onStored();
     }
-    return live == null ? work : work + live.doWork(nowNs);
+    return work;
   }
 
   private int storeEvents(final long nowNs) {
@@ -295,9 +284,6 @@ public final class EventFeed implements AutoCloseable {
       if (isWaitingForSpace) {
         isWaitingForSpace = false;
         problem = "";
-      }
-      if (live != null) {
-        live.publish(event);
       }
       queue.append(event);
     }

@@ -9,9 +9,6 @@ import java.nio.file.Path;
  * @param directory the queue's directory, to which no other process may write.
  * @param maxBytes the maximum total length of the queue's files.
  * @param reserveBytes the disk space to leave free.
- * @param maxEventLength the length in bytes of the longest event that must fit the channel.
- * @param channel the Aeron channel on which events are also published, or empty for none.
- * @param aeronDirectory the directory of the channel's media driver.
  * @param connectionLimit the most connections of subscribers.
  * @param members the nodes that store events when the feed starts.
  */
@@ -20,8 +17,5 @@ public record FeedSettings(
     Path directory,
     long maxBytes,
     long reserveBytes,
-    int maxEventLength,
-    String channel,
-    Path aeronDirectory,
     int connectionLimit,
     FeedMembers members) {}

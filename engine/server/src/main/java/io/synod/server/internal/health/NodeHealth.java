@@ -5,7 +5,6 @@ import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.Replica;
 import io.synod.paxos.internal.ReplicaSettings;
-import io.synod.server.common.NodeRole;
 import io.synod.server.internal.journal.LogStore;
 import io.synod.server.internal.rsm.PeerClocks;
 import io.synod.server.internal.runtime.ErrorLog;

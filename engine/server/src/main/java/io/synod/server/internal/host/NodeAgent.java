@@ -161,9 +161,7 @@ public final class NodeAgent implements Agent {
       metrics = new Metrics(countersFile);
       // These three steps may take a long time. Aeron must be served once it is launched.
       warmUp.run();
-      feed =
-          new NodeFeed(
-              config, listener, () -> group != null && group.health().role().isLeader(), log);
+      feed = new NodeFeed(config, listener, log);
       final SnapshotDirectory snapshots = openSnapshots();
       final TransportSettings transport = PackageSettings.transport(config);
       runtime = AeronRuntime.launch(transport, log);

@@ -5,7 +5,6 @@ import io.synod.client.internal.tls.Identity;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
 import io.synod.server.internal.config.NodeConfig;
-import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.feed.EventFeed;
 import io.synod.server.internal.feed.FeedAdmission;
 import io.synod.server.internal.feed.FeedMembers;
@@ -15,11 +14,9 @@ import io.synod.server.internal.metrics.Metrics;
 import io.synod.server.internal.rsm.EventSink;
 import io.synod.server.internal.runtime.NodeLogger;
 import io.synod.server.internal.startup.MemberService;
-import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
 
 /** Connects a node to its {@link EventFeed}, which may be disabled. */
@@ -30,12 +27,8 @@ public final class NodeFeed implements AutoCloseable {
   private int configuration;
   private volatile Configuration newest;
 
-  /** Opens the feed if it is enabled. The feed's thread calls {@code isLeader}. */
-  NodeFeed(
-      final NodeConfig config,
-      final Listener listener,
-      final BooleanSupplier isLeader,
-      final NodeLogger log) {
+  /** Opens the feed if it is enabled. */
+  NodeFeed(final NodeConfig config, final Listener listener, final NodeLogger log) {
     this.config = config;
     newest = config.latestConfiguration();
     admission =
@@ -46,7 +39,6 @@ public final class NodeFeed implements AutoCloseable {
                 settings(config, NodeListener.feedRoom(config, listener.limits())),
                 listener,
                 admission,
-                isLeader,
                 log)
             : null;
     if (feed == null) {
@@ -106,9 +98,6 @@ public final class NodeFeed implements AutoCloseable {
         config.dataDirectory().resolve(EventFeed.DIRECTORY),
         config.feedMaxBytes(),
         config.diskReserveBytes(),
-        config.maxReplyLength(),
-        config.feedChannel().equals(NodeSettings.OFF) ? "" : config.feedChannel(),
-        Path.of(config.feedAeronDirectory()),
         connections,
         members(config, config.latestConfiguration()));
   }

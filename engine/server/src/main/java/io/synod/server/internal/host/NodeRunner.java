@@ -3,7 +3,6 @@ package io.synod.server.internal.host;
 import io.synod.api.StateMachine;
 import io.synod.client.internal.protocol.Service;
 import io.synod.client.internal.tls.Identity;
-import io.synod.server.common.BackgroundAgent;
 import io.synod.server.common.DriverMode;
 import io.synod.server.common.Membership;
 import io.synod.server.common.StateHash;
@@ -50,7 +49,6 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -61,8 +59,8 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
- * Starts and stops a node: its agent, the agent's thread, the admin server and the background
- * agents. {@code SynodNode} is the public view of this class and documents its methods.
+ * Starts and stops a node: its agent, the agent's thread and the admin server. {@code SynodNode} is
+ * the public view of this class and documents its methods.
  */
 public final class NodeRunner implements AutoCloseable, AdminSource {
 
@@ -96,7 +94,6 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   private LogServer logServer;
   private volatile boolean hasLeft;
 
-  private final List<BackgroundRunner> background = new CopyOnWriteArrayList<>();
   private volatile boolean isRunning = true;
   private volatile Throwable failure;
 
@@ -264,23 +261,13 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     return config;
   }
 
-  public static NodeRunner launch(
-      final NodeConfig config,
-      final StateMachine stateMachine,
-      final List<BackgroundAgent> agents) {
+  public static NodeRunner launch(final NodeConfig config, final StateMachine stateMachine) {
     final NodeRunner node = new NodeRunner(config, stateMachine, Journal::new, new NodeLogger());
     node.thread = new ThreadWorker("synod-" + node.config.nodeId(), false);
     node.thread.start(node::run);
     try {
       node.started.get();
       node.startServices();
-      for (final BackgroundAgent each : agents) {
-        final BackgroundRunner runner =
-            new BackgroundRunner(
-                each, node.config, () -> node.agent.group().health().role(), node.log);
-        node.background.add(runner);
-        runner.start();
-      }
       return node;
     } catch (final ExecutionException e) {
       node.close();
@@ -525,8 +512,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   @Override
   public void close() {
     try (log) {
-      CloseHelper.closeAll(
-          control, logServer, search, () -> CloseHelper.closeAll(background), adminServer);
+      CloseHelper.closeAll(control, logServer, search, adminServer);
       final boolean wasRunning = isRunning;
       isRunning = false;
       if (thread != null) {
@@ -660,7 +646,6 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
             List.of(
                 () -> List.of(adminServer == null ? "" : adminServer.warning()),
                 () -> List.of(listener.certificateWarning()),
-                () -> background.stream().map(BackgroundRunner::problem).toList(),
                 () -> List.of(agent.feed().problem()),
                 agent.archiveProgress()::warnings,
                 agent.group()::clockWarnings,

@@ -241,8 +241,6 @@ public enum Metric {
   FEED_BUFFER_OVERFLOWS(
       COUNTER,
       "Events that did not fit into the feed's buffer and must be fetched from another node."),
-  FEED_LIVE_EVENTS_DROPPED(
-      COUNTER, "Events left out of feed.channel because a receiver was too slow."),
   FEED_CONNECTIONS(GAUGE, "Connections that read the event feed from this node.");
 
   /** Ends the name of every counter, and of no gauge. */

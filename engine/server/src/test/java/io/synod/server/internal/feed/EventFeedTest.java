@@ -4,10 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.aeron.Aeron;
-import io.aeron.Subscription;
-import io.aeron.driver.MediaDriver;
-import io.aeron.driver.ThreadingMode;
 import io.synod.api.Authenticator;
 import io.synod.server.internal.listener.TestPort;
 import io.synod.server.internal.rsm.EventSink;
@@ -27,7 +23,6 @@ import java.util.stream.LongStream;
 import net.openhft.chronicle.queue.ChronicleQueue;
 import net.openhft.chronicle.queue.ExcerptTailer;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.agrona.concurrent.YieldingIdleStrategy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,10 +59,9 @@ class EventFeedTest {
     final CompletableFuture<Void> resumed = new CompletableFuture<>();
     try (EventFeed feed =
         new EventFeed(
-            settings(""),
+            settings(),
             port.listener,
             admission,
-            () -> true,
             errorLog(
                 (message, thrown) -> {
                   paused.complete(null);
@@ -88,11 +82,7 @@ class EventFeedTest {
     // The feed's thread logs the lost events before it skips them, and this log blocks it.
     try (EventFeed feed =
         new EventFeed(
-            settings(""),
-            port.listener,
-            admission,
-            () -> true,
-            errorLog((message, thrown) -> resumed.join()))) {
+            settings(), port.listener, admission, errorLog((message, thrown) -> resumed.join()))) {
       final EventSink events = feed.events();
       try {
         assertFalse(events.isIncomplete(0));
@@ -107,56 +97,11 @@ class EventFeedTest {
   }
 
   @Test
-  void shouldResumeWhenTheMediaDriverRestarts() {
-    final MediaDriver first = launchDriver();
-    try (EventFeed feed =
-        new EventFeed(
-            settings("aeron:ipc"), port.listener, admission, () -> true, errorLog(this::log))) {
-      publish(feed.events(), 1, 10);
-      first.close();
-      await(() -> !feed.problem().isEmpty());
-      publish(feed.events(), 11, 20);
-      try (MediaDriver second = launchDriver()) {
-        assertEquals(first.aeronDirectoryName(), second.aeronDirectoryName());
-        await(() -> feed.problem().isEmpty());
-      }
-    } finally {
-      first.close();
-    }
-    assertEquals(1, logged.size(), logged::toString);
-    assertEquals(LongStream.rangeClosed(1, 20).boxed().toList(), tail());
-  }
-
-  @Test
-  void shouldStoreAnEventThatIsTooLongForTheChannel() {
-    final String channel = "aeron:ipc?term-length=64k";
-    try (MediaDriver driver = launchDriver();
-        Aeron aeron =
-            Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName()));
-        Subscription subscription = aeron.addSubscription(channel, EventPublisher.STREAM_ID);
-        EventFeed feed =
-            new EventFeed(
-                settings(channel), port.listener, admission, () -> true, errorLog(this::log))) {
-      await(subscription::isConnected);
-      feed.events().onEvent(1, 1, new UnsafeBuffer(new byte[10_000]), 0, 10_000);
-      publish(feed.events(), 2, 10);
-      await(() -> subscription.poll((buffer, offset, length, header) -> {}, 1) > 0);
-    }
-    assertEquals(List.of(), logged);
-    assertEquals(LongStream.rangeClosed(1, 10).boxed().toList(), tail());
-  }
-
-  @Test
   void shouldResumeWhenTheDiskHasFreeSpaceAgain() {
     final AtomicLong free = new AtomicLong();
     try (EventFeed feed =
         new EventFeed(
-            settings(""),
-            port.listener,
-            admission,
-            ignored -> free.get(),
-            () -> true,
-            errorLog(this::log))) {
+            settings(), port.listener, admission, ignored -> free.get(), errorLog(this::log))) {
       publish(feed.events(), 1, 10);
       await(() -> feed.problem().contains("not enough free disk space"));
       free.set(Long.MAX_VALUE);
@@ -167,26 +112,8 @@ class EventFeedTest {
     assertEquals(LongStream.rangeClosed(1, 20).boxed().toList(), tail());
   }
 
-  private FeedSettings settings(final String channel) {
-    return new FeedSettings(
-        1,
-        directory,
-        64 << 20,
-        0,
-        LENGTH,
-        channel,
-        directory.resolve("driver"),
-        8,
-        new FeedMembers(1, Map.of(), Map.of()));
-  }
-
-  private MediaDriver launchDriver() {
-    return MediaDriver.launch(
-        new MediaDriver.Context()
-            .aeronDirectoryName(directory.resolve("driver").toString())
-            .threadingMode(ThreadingMode.SHARED)
-            .sharedIdleStrategy(YieldingIdleStrategy.INSTANCE)
-            .dirDeleteOnShutdown(true));
+  private FeedSettings settings() {
+    return new FeedSettings(1, directory, 64 << 20, 0, 8, new FeedMembers(1, Map.of(), Map.of()));
   }
 
   private void log(final String message, final Throwable thrown) {

@@ -338,15 +338,7 @@ class EventQueueTest {
 
   private static FeedSettings settings(final Path directory, final long maxBytes) {
     return new FeedSettings(
-        CLUSTER_ID,
-        directory,
-        maxBytes,
-        0,
-        1 << 14,
-        "",
-        null,
-        8,
-        new FeedMembers(1, Map.of(), Map.of()));
+        CLUSTER_ID, directory, maxBytes, 0, 8, new FeedMembers(1, Map.of(), Map.of()));
   }
 
   private void append(final EventQueue queue, final long from, final int count, final int length) {

@@ -319,14 +319,9 @@ class FeedServerTest {
             directory.resolve("feed-" + id),
             64 << 20,
             0,
-            0,
-            "",
-            null,
             LIMIT,
             new FeedMembers(0, Map.of(), Map.of()));
-    nodes.add(
-        new Node(
-            port, admission, new EventFeed(settings, port.listener, admission, () -> true, port)));
+    nodes.add(new Node(port, admission, new EventFeed(settings, port.listener, admission, port)));
     return nodes.get(id - 1);
   }
 

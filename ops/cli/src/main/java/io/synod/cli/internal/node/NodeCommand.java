@@ -8,7 +8,6 @@ import io.synod.cli.internal.LogOptions;
 import io.synod.cli.internal.Termination;
 import io.synod.cli.internal.UserException;
 import io.synod.server.NodeApplication;
-import io.synod.server.common.BackgroundAgent;
 import io.synod.server.common.NodeRemovedException;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
@@ -20,7 +19,6 @@ import io.synod.server.internal.runtime.NodeEvent;
 import io.synod.server.internal.transport.TransportException;
 import java.io.PrintWriter;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -109,8 +107,6 @@ public class NodeCommand implements Callable<Integer> {
       final Optional<NodeApplication> part = ApplicationLoader.nodePartOf(application);
       part.flatMap(NodeApplication::authenticator).ifPresent(builder::authenticator);
       part.flatMap(NodeApplication::authoriser).ifPresent(builder::authoriser);
-      final List<BackgroundAgent> agents =
-          part.isEmpty() ? List.of() : List.copyOf(part.get().backgroundAgents());
       final SupervisedSettings supervised = isSupervised ? new SupervisedSettings(builder) : null;
       final NodeConfig config =
           isSupervised ? supervised.preliminary() : SettingsOptions.build(builder);
@@ -121,7 +117,7 @@ public class NodeCommand implements Callable<Integer> {
         throw new UserException(e.getMessage(), e);
       }
       return Termination.guard(
-          () -> run(isSupervised ? supervised.await(application) : config, application, agents));
+          () -> run(isSupervised ? supervised.await(application) : config, application));
     }
   }
 
@@ -130,9 +126,8 @@ public class NodeCommand implements Callable<Integer> {
     return loader.forNode(configuredName);
   }
 
-  private int run(
-      final NodeConfig config, final Application application, final List<BackgroundAgent> agents) {
-    final int result = runUntilEnd(config, application, agents);
+  private int run(final NodeConfig config, final Application application) {
+    final int result = runUntilEnd(config, application);
     // Apart from a signal, only a removal ends a node successfully.
     if (result == 0 && staysIfRemoved && !Termination.isInProgress()) {
       Standby.stayRemoved(config);
@@ -140,10 +135,9 @@ public class NodeCommand implements Callable<Integer> {
     return result;
   }
 
-  private int runUntilEnd(
-      final NodeConfig config, final Application application, final List<BackgroundAgent> agents) {
+  private int runUntilEnd(final NodeConfig config, final Application application) {
     final PrintWriter out = spec.commandLine().getOut();
-    try (NodeRunner node = launch(config, application, agents)) {
+    try (NodeRunner node = launch(config, application)) {
       return awaitEnd(node);
     } catch (final NodeRemovedException e) {
       // A supervisor that restarts the node only after a failure then leaves it alone.
@@ -152,10 +146,9 @@ public class NodeCommand implements Callable<Integer> {
     }
   }
 
-  private static NodeRunner launch(
-      final NodeConfig config, final Application application, final List<BackgroundAgent> agents) {
+  private static NodeRunner launch(final NodeConfig config, final Application application) {
     try {
-      return NodeRunner.launch(config, application.createStateMachine(), agents);
+      return NodeRunner.launch(config, application.createStateMachine());
     } catch (final NodeRemovedException e) {
       throw e;
     } catch (final RuntimeException e) {

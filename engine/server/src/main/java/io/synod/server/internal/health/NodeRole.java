@@ -1,4 +1,4 @@
-package io.synod.server.common;
+package io.synod.server.internal.health;
 
 /**
  * A node's view of leadership at one moment.
