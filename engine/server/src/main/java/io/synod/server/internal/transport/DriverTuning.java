@@ -64,7 +64,7 @@ public final class DriverTuning {
    */
   public static MediaDriver.Context withoutLookUpThread(final MediaDriver.Context context) {
     try {
-      AeronInternals.field(MediaDriver.Context.class, "asyncExecutorEnabled").set(context, false);
+      AeronInternals.disableAsyncExecutor(context);
     } catch (final ReflectiveOperationException laterVersion) {
       // The node has warned about the version.
     }

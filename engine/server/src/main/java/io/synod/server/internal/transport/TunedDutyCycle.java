@@ -2,6 +2,9 @@ package io.synod.server.internal.transport;
 
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.Sender;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
@@ -64,10 +67,10 @@ final class TunedDutyCycle implements DriverDutyCycle {
       final MediaDriver driver, final TunedSockets sockets, final StockDutyCycle conductor)
       throws ReflectiveOperationException {
     this.driver = driver.sharedAgentInvoker();
-    sender = DriverAccess.part(this.driver.agent(), Sender.class);
+    sender = AeronInternals.part(this.driver.agent(), Sender.class);
     this.sockets = sockets;
     this.conductor = conductor;
-    DriverAccess.reuseIterators(driver.sharedAgentInvoker().agent());
+    AeronInternals.replaceSocketLists(this.driver.agent(), OneIteratorList::new);
     errors = driver.context().countedErrorHandler();
   }
 
@@ -134,5 +137,36 @@ final class TunedDutyCycle implements DriverDutyCycle {
     unsettledNs = responses > 0 || bytes >= 2 * FEW_BYTES ? nowNs : unsettledNs;
     bytes = 0;
     return work + responses;
+  }
+
+  /**
+   * A list that reuses one iterator, because the JIT compiler does not reliably remove the
+   * allocation of a new one. Iterations must not be nested or concurrent.
+   */
+  @SuppressWarnings("serial")
+  private static final class OneIteratorList extends ArrayList<Object> {
+    private int next;
+    private final Iterator<Object> iterator =
+        new Iterator<>() {
+          @Override
+          public boolean hasNext() {
+            return next < size();
+          }
+
+          @Override
+          public Object next() {
+            return get(next++);
+          }
+        };
+
+    OneIteratorList(final Collection<?> elements) {
+      super(elements);
+    }
+
+    @Override
+    public Iterator<Object> iterator() {
+      next = 0;
+      return iterator;
+    }
   }
 }

@@ -7,7 +7,6 @@ import io.aeron.Aeron;
 import io.aeron.Publication;
 import io.aeron.Subscription;
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.Sender;
 import io.aeron.driver.ThreadingMode;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -15,6 +14,7 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -87,10 +87,18 @@ class DriverTuningTest {
   }
 
   private static boolean hasStockSocketList(final MediaDriver driver) throws Exception {
-    final Object poller =
-        AeronInternals.field(Sender.class, "controlTransportPoller")
-            .get(DriverAccess.part(driver.sharedAgentInvoker().agent(), Sender.class));
-    return AeronInternals.field(poller.getClass(), "transports").get(poller).getClass()
-        == ArrayList.class;
+    return socketLists(driver).get(0).getClass() == ArrayList.class;
+  }
+
+  /** Returns the sender's and the receiver's sockets. */
+  static List<List<?>> socketLists(final MediaDriver driver) throws ReflectiveOperationException {
+    final List<List<?>> lists = new ArrayList<>();
+    AeronInternals.replaceSocketLists(
+        driver.sharedAgentInvoker().agent(),
+        list -> {
+          lists.add(list);
+          return list;
+        });
+    return lists;
   }
 }

@@ -8,8 +8,6 @@ import io.aeron.Aeron;
 import io.aeron.Publication;
 import io.aeron.Subscription;
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.Receiver;
-import io.aeron.driver.Sender;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import java.nio.file.Path;
@@ -84,16 +82,11 @@ class TunedDutyCycleTest implements Agent {
    */
   @Test
   void shouldMakeTheDriverReuseItsSocketIterators() throws Exception {
-    assertOneIterator(Sender.class, "controlTransportPoller", "transports");
-    assertOneIterator(Receiver.class, "dataTransportPoller", "channelAndTransports");
+    assertOneIterator(DriverTuningTest.socketLists(driver).get(0));
+    assertOneIterator(DriverTuningTest.socketLists(driver).get(1));
   }
 
-  private void assertOneIterator(
-      final Class<? extends Agent> kind, final String pollerName, final String listName)
-      throws ReflectiveOperationException {
-    final Agent agent = DriverAccess.part(driver.sharedAgentInvoker().agent(), kind);
-    final Object poller = AeronInternals.field(kind, pollerName).get(agent);
-    final List<?> sockets = (List<?>) AeronInternals.field(poller.getClass(), listName).get(poller);
+  private static void assertOneIterator(final List<?> sockets) {
     assertEquals(1, sockets.size());
     assertSame(sockets.iterator(), sockets.iterator());
   }
