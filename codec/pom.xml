@@ -37,6 +37,8 @@
             <argument>${project.basedir}/src/main/resources/sbe/peer.xml</argument>
             <argument>${project.basedir}/src/main/resources/sbe/client.xml</argument>
             <argument>${project.basedir}/src/main/resources/sbe/feed.xml</argument>
+            <argument>${project.basedir}/src/main/resources/sbe/control.xml</argument>
+            <argument>${project.basedir}/src/main/resources/sbe/export.xml</argument>
             <argument>${project.basedir}/src/main/resources/sbe/log.xml</argument>
             <argument>${project.basedir}/src/main/resources/sbe/journal.xml</argument>
             <argument>${project.basedir}/src/main/resources/sbe/snapshot.xml</argument>

@@ -7,7 +7,6 @@ import io.synod.paxos.internal.ClusterTerms;
 import io.synod.server.MembershipChange;
 import io.synod.server.SynodNode;
 import io.synod.server.TestCluster;
-import io.synod.server.internal.control.ControlCodec;
 import io.synod.server.internal.host.NodeInternals;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
@@ -20,7 +19,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import java.util.zip.Deflater;
@@ -79,11 +77,6 @@ class FixtureWriterTest {
       archive(Fixtures.STOPPED);
     }
     facts.put("certificateId", Samples.CERTIFIED.certificateId());
-    facts.put(
-        "control",
-        Samples.CONTROL.stream()
-            .map(message -> HexFormat.of().formatHex(ControlCodec.encode(message).array()))
-            .collect(Collectors.joining(",")));
     facts.put("formatVersion", ClusterTerms.HIGHEST_FORMAT_VERSION);
     write(Fixtures.FACTS, facts);
 

@@ -10,12 +10,10 @@ import io.synod.client.SynodClient;
 import io.synod.paxos.internal.ClusterTerms;
 import io.synod.server.SynodNode;
 import io.synod.server.TestCluster;
-import io.synod.server.internal.control.ControlCodec;
 import io.synod.server.internal.host.NodeInternals;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.startup.RestoredData;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -136,15 +134,7 @@ class FrozenFormatsTest {
 
   @ParameterizedTest
   @MethodSource(ALL)
-  void shouldReadTheControlMessagesAndRevokeTheSameCertificate(final Fixtures fixtures)
-      throws IOException {
-    final String[] frozen = fixtures.fact("control").split(",", -1);
-    for (int i = 0; i < frozen.length; i++) {
-      final byte[] bytes = HexFormat.of().parseHex(frozen[i]);
-      assertEquals(
-          Samples.CONTROL.get(i),
-          ControlCodec.decode(ByteBuffer.wrap(bytes).position(bytes.length)));
-    }
+  void shouldRevokeTheSameCertificate(final Fixtures fixtures) throws IOException {
     assertEquals(fixtures.number("certificateId"), Samples.CERTIFIED.certificateId());
   }
 

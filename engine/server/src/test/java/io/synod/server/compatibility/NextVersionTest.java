@@ -51,7 +51,7 @@ class NextVersionTest {
   @TempDir private Path directory;
 
   @ParameterizedTest
-  @ValueSource(strings = {"peer", "client", "feed", "log"})
+  @ValueSource(strings = {"peer", "client", "feed", "control", "export", "log"})
   void shouldReadEveryExtendedMessageLikeTheOriginal(final String schema) {
     final Map<String, byte[]> extended = extended(schema);
     Samples.of(schema)

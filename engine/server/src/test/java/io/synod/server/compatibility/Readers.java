@@ -19,6 +19,11 @@ import io.synod.paxos.internal.ConfigurationCodec;
 import io.synod.paxos.internal.PeerHandler;
 import io.synod.paxos.internal.SnapshotHandler;
 import io.synod.paxos.internal.StateHashHandler;
+import io.synod.server.internal.control.ControlCodec;
+import io.synod.server.internal.control.ControlMessage;
+import io.synod.server.internal.log.ExportCodec;
+import io.synod.server.internal.log.ExportMessage.FilePart;
+import io.synod.server.internal.log.ExportMessage.ValueRun;
 import io.synod.server.internal.rsm.BatchReader;
 import io.synod.server.internal.rsm.EntryHandler;
 import io.synod.server.internal.wire.CountingListener;
@@ -27,6 +32,7 @@ import io.synod.server.internal.wire.Messages;
 import io.synod.server.internal.wire.PeerDecoder;
 import io.synod.server.internal.wire.WireConfig;
 import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -54,9 +60,36 @@ final class Readers {
       case "peer" -> readers.readFromPeer();
       case "client" -> readers.readFromNode();
       case "feed" -> readers.readFromFeed();
+      case "control" -> readers.readControlMessage();
+      case "export" -> readers.recordMessage(ExportCodec.decode(readers.message));
       default -> readers.readValue();
     }
     return readers.calls;
+  }
+
+  /** Returns what {@link #read} returns for the encoding of a control or export message. */
+  static List<String> expected(final Object decoded) {
+    final Readers readers = new Readers(new byte[0]);
+    readers.recordMessage(decoded);
+    return readers.calls;
+  }
+
+  private void readControlMessage() {
+    final ByteBuffer frame = ByteBuffer.allocate(Integer.BYTES + message.capacity());
+    frame.order(ByteOrder.LITTLE_ENDIAN).putInt(message.capacity()).put(message.byteArray());
+    recordMessage(ControlCodec.decode(frame));
+  }
+
+  private void recordMessage(final Object decoded) {
+    if (decoded instanceof ControlMessage.Link link && link.offer() != null) {
+      record("link", link.from(), link.to(), link.offer().associationId(), link.offer().key());
+    } else if (decoded instanceof ValueRun run) {
+      record("values", run.after(), run.values(), 0, run.values().capacity());
+    } else if (decoded instanceof FilePart part) {
+      record("part", part.fileLength(), part.bytes(), 0, part.bytes().capacity());
+    } else {
+      record("message", decoded);
+    }
   }
 
   private void readFromPeer() {

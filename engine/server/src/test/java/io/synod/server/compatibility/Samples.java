@@ -32,7 +32,18 @@ import io.synod.paxos.internal.LeaseTerms;
 import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.Quorums;
 import io.synod.paxos.internal.Role;
+import io.synod.server.internal.cipher.KeyOffer;
+import io.synod.server.internal.control.ControlCodec;
 import io.synod.server.internal.control.ControlMessage;
+import io.synod.server.internal.log.ExportCodec;
+import io.synod.server.internal.log.ExportMessage;
+import io.synod.server.internal.log.ExportMessage.ArchiveReport;
+import io.synod.server.internal.log.ExportMessage.ExportRefusal;
+import io.synod.server.internal.log.ExportMessage.ExportStatus;
+import io.synod.server.internal.log.ExportMessage.FilePart;
+import io.synod.server.internal.log.ExportMessage.ReadSnapshot;
+import io.synod.server.internal.log.ExportMessage.ReadValues;
+import io.synod.server.internal.log.ExportMessage.ValueRun;
 import io.synod.server.internal.rsm.BatchBuilder;
 import io.synod.server.internal.rsm.CommandRun;
 import io.synod.server.internal.wire.MessageKind;
@@ -47,27 +58,20 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * One message of every type in the peer, client, feed and log schemas, as this build writes it. The
- * fixtures of earlier releases hold the same samples, so their values must not change. Add a sample
- * for each new message.
+ * One message of every type in the {@link #SCHEMAS}, as this build writes it. The fixtures of
+ * earlier releases hold the same samples, so their values must not change. Add a sample for each
+ * new message.
  */
 final class Samples {
-  static final List<String> SCHEMAS = List.of("peer", "client", "feed", "log");
+  static final List<String> SCHEMAS = List.of("peer", "client", "feed", "control", "export", "log");
 
-  /** The messages between members on TCP, which have no schema. */
-  static final List<ControlMessage> CONTROL =
-      List.of(
-          new ControlMessage.Link(1, 2, null),
-          new ControlMessage.Describe(3, "a:9000", 4),
-          new ControlMessage.Description(
-              5, "ledger", configuration(), configuration(), true, List.of(2), false),
-          new ControlMessage.Unlisted(6, true),
-          new ControlMessage.Bootstrap("ticket"),
-          new ControlMessage.Ticket("ticket", 1, "1=a:9000", 7),
-          new ControlMessage.Refusal("no"));
+  static final ControlMessage.Description CLUSTER =
+      new ControlMessage.Description(
+          5, "ledger", configuration(), configuration(), true, List.of(2, 3), false);
 
   /** The log revokes a certificate by an id that is derived from its identity. */
   static final Identity CERTIFIED = new Identity(5, Identity.Role.CLIENT, "trader", BigInteger.TEN);
@@ -99,12 +103,71 @@ final class Samples {
         all.addResults();
       }
       case "feed" -> all.addFeedMessages();
+      case "control" -> all.addControlMessages();
+      case "export" -> all.addExportMessages();
       default -> {
         all.addBatches();
         all.samples.put("CHANGE", ConfigurationCodec.encode(configuration()));
       }
     }
     return all.samples;
+  }
+
+  static Map<String, ControlMessage> controlMessages() {
+    final byte[] key = new byte[KeyOffer.KEY_LENGTH];
+    Arrays.fill(key, (byte) 9);
+    return Map.of(
+        "LINK",
+        new ControlMessage.Link(1, 2, null),
+        "LINK_WITH_KEY",
+        new ControlMessage.Link(1, 2, new KeyOffer(3, key)),
+        "DESCRIBE",
+        new ControlMessage.Describe(3, "a:9000", 4),
+        "DESCRIPTION",
+        CLUSTER,
+        "UNLISTED",
+        new ControlMessage.Unlisted(6, true),
+        "BOOTSTRAP",
+        new ControlMessage.Bootstrap("ticket"),
+        "TICKET",
+        new ControlMessage.Ticket("ticket", 1, "1=a:9000", 7),
+        "REFUSAL",
+        new ControlMessage.Refusal("no"));
+  }
+
+  static Map<String, ExportMessage> exportMessages() {
+    final DirectBuffer bytes = new UnsafeBuffer(new byte[] {1, 0, 0, 0, 7});
+    return Map.of(
+        "REFUSAL",
+        new ExportRefusal("no"),
+        "STATUS",
+        new ExportStatus(true, 2, 3, 4, CLUSTER),
+        "REPORT",
+        new ArchiveReport(5, 6),
+        "READ_VALUES",
+        new ReadValues(7),
+        "VALUE_RUN",
+        new ValueRun(7, bytes),
+        "HEARTBEAT",
+        new ValueRun(8, new UnsafeBuffer(new byte[0])),
+        "READ_SNAPSHOT",
+        new ReadSnapshot(9),
+        "FILE_PART",
+        new FilePart(10, bytes));
+  }
+
+  private void addControlMessages() {
+    controlMessages()
+        .forEach(
+            (name, message) -> {
+              final byte[] frame = ControlCodec.encode(message).array();
+              samples.put(name, Arrays.copyOfRange(frame, Integer.BYTES, frame.length));
+            });
+  }
+
+  private void addExportMessages() {
+    final ExpandableArrayBuffer out = new ExpandableArrayBuffer();
+    exportMessages().forEach((name, message) -> add(name, out, ExportCodec.encode(message, out)));
   }
 
   private void addPeerMessages() {

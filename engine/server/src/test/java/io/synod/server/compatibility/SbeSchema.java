@@ -23,7 +23,8 @@ import org.xml.sax.SAXException;
  * of earlier releases, and use it to extend messages as the next release might.
  */
 final class SbeSchema {
-  static final List<String> NAMES = List.of("peer", "client", "feed", "log", "journal", "snapshot");
+  static final List<String> NAMES =
+      List.of("peer", "client", "feed", "control", "export", "log", "journal", "snapshot");
 
   /** The semantic type of a block that has no message header, and so no length and no version. */
   static final String HEADERLESS = "Headerless";

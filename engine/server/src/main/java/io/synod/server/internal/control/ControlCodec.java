@@ -1,6 +1,29 @@
 package io.synod.server.internal.control;
 
+import static io.synod.codec.internal.frame.MessageBounds.flag;
+import static io.synod.codec.internal.frame.MessageBounds.require;
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
 import io.synod.client.internal.protocol.Endpoint;
+import io.synod.codec.internal.control.BootstrapDecoder;
+import io.synod.codec.internal.control.BootstrapEncoder;
+import io.synod.codec.internal.control.ControlRefusalDecoder;
+import io.synod.codec.internal.control.ControlRefusalEncoder;
+import io.synod.codec.internal.control.DescribeDecoder;
+import io.synod.codec.internal.control.DescribeEncoder;
+import io.synod.codec.internal.control.DescriptionDecoder;
+import io.synod.codec.internal.control.DescriptionDecoder.HeardDecoder;
+import io.synod.codec.internal.control.DescriptionEncoder;
+import io.synod.codec.internal.control.LinkDecoder;
+import io.synod.codec.internal.control.LinkEncoder;
+import io.synod.codec.internal.control.MessageHeaderDecoder;
+import io.synod.codec.internal.control.MessageHeaderEncoder;
+import io.synod.codec.internal.control.TicketDecoder;
+import io.synod.codec.internal.control.TicketEncoder;
+import io.synod.codec.internal.control.UnlistedDecoder;
+import io.synod.codec.internal.control.UnlistedEncoder;
+import io.synod.codec.internal.frame.Bytes;
+import io.synod.codec.internal.frame.MessageBounds;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.ConfigurationCodec;
 import io.synod.server.internal.cipher.KeyOffer;
@@ -11,50 +34,39 @@ import io.synod.server.internal.control.ControlMessage.Link;
 import io.synod.server.internal.control.ControlMessage.Refusal;
 import io.synod.server.internal.control.ControlMessage.Ticket;
 import io.synod.server.internal.control.ControlMessage.Unlisted;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
-/**
- * The encoding of a {@link ControlMessage}: its length, its type, and its fields in the order of
- * their declaration. Numbers and flags take 32 bits and are little-endian; a cluster id takes 64. A
- * text, a key, a configuration or a list is preceded by its length. A later version may append
- * fields, which this one ignores.
- */
+/** Converts between a {@link ControlMessage} and its frame of {@code control.xml}. */
 public final class ControlCodec {
   static final int MAX_REQUEST_LENGTH = 1024;
   static final int MAX_ANSWER_LENGTH = 64 * 1024;
 
-  private static final int LINK = 1;
-  private static final int DESCRIBE = 2;
-  private static final int DESCRIPTION = 3;
-  private static final int UNLISTED = 4;
-  private static final int BOOTSTRAP = 5;
-  private static final int TICKET = 6;
-  private static final int REFUSAL = 7;
-
-  private static final int MAX_NODE_ID = 0xFFFF;
   private static final Pattern APPLICATION = Pattern.compile("[A-Za-z0-9._$-]*");
+  private static final KeyOffer NO_OFFER = new KeyOffer(0, new byte[0]);
 
-  private final ByteBuffer bytes;
+  private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+  private final DirectBuffer buffer;
+  private final MessageBounds bounds;
 
-  private ControlCodec(final ByteBuffer bytes) {
-    this.bytes = bytes.order(ByteOrder.LITTLE_ENDIAN);
+  private ControlCodec(final DirectBuffer buffer) {
+    this.buffer = buffer;
+    bounds = new MessageBounds(buffer, MessageHeaderDecoder.SCHEMA_ID);
   }
 
   /** Returns a message with its length in front. */
   public static ByteBuffer encode(final ControlMessage message) {
-    final byte[] array = new byte[MAX_ANSWER_LENGTH];
-    final ControlCodec out = new ControlCodec(ByteBuffer.wrap(array));
-    out.put(0).putFields(message);
-    final int length = out.bytes.position();
-    out.bytes.putInt(0, length - Integer.BYTES);
-    return ByteBuffer.wrap(Arrays.copyOf(array, length));
+    final MutableDirectBuffer out = new ExpandableArrayBuffer();
+    final int end = write(message, out);
+    out.putInt(0, end - Integer.BYTES, LITTLE_ENDIAN);
+    return ByteBuffer.wrap(Bytes.copy(out, 0, end));
   }
 
   /**
@@ -64,142 +76,158 @@ public final class ControlCodec {
    * @throws IllegalArgumentException if the message is invalid or does not fit the buffer.
    */
   public static ControlMessage decode(final ByteBuffer received) {
-    final ControlCodec in = new ControlCodec(received.duplicate().flip());
-    if (in.bytes.remaining() < Integer.BYTES) {
+    if (received.position() < Integer.BYTES) {
       return null;
     }
-    final int length = in.number(received.capacity() - Integer.BYTES);
-    if (in.bytes.remaining() < length) {
-      return null;
-    }
-    in.bytes.limit(Integer.BYTES + length);
-    try {
-      return in.fields();
-    } catch (final BufferUnderflowException e) {
-      throw new IllegalArgumentException("the message is truncated", e);
-    }
+    final int length = new UnsafeBuffer(received).getInt(0, LITTLE_ENDIAN);
+    require(length >= 0 && length <= received.capacity() - Integer.BYTES);
+    return received.position() < Integer.BYTES + length
+        ? null
+        : new ControlCodec(new UnsafeBuffer(received, Integer.BYTES, length)).read();
   }
 
-  private void putFields(final ControlMessage message) {
+  private static int write(final ControlMessage message, final MutableDirectBuffer out) {
+    final MessageHeaderEncoder header = new MessageHeaderEncoder();
     if (message instanceof Link m) {
-      put(LINK).put(m.from()).put(m.to()).put(m.offer() != null);
-      if (m.offer() != null) {
-        put(m.offer().associationId()).put(m.offer().key());
-      }
+      return write(m, new LinkEncoder().wrapAndApplyHeader(out, Integer.BYTES, header));
     } else if (message instanceof Describe m) {
-      put(DESCRIBE).put(m.callerId()).put(m.address()).put(m.number());
+      return new DescribeEncoder()
+          .wrapAndApplyHeader(out, Integer.BYTES, header)
+          .number(m.number())
+          .callerId(m.callerId())
+          .address(m.address())
+          .limit();
     } else if (message instanceof Description m) {
-      put(DESCRIPTION).bytes.putLong(m.clusterId());
-      put(m.application()).put(ConfigurationCodec.encode(m.origin()));
-      put(ConfigurationCodec.encode(m.latest())).put(m.isSettled()).put(m.heard().size());
-      m.heard().forEach(this::put);
-      put(m.isReady());
+      return write(m, new DescriptionEncoder().wrapAndApplyHeader(out, Integer.BYTES, header));
     } else if (message instanceof Unlisted m) {
-      put(UNLISTED).put(m.fingerprint()).put(m.isRemoved());
+      return new UnlistedEncoder()
+          .wrapAndApplyHeader(out, Integer.BYTES, header)
+          .fingerprint(m.fingerprint())
+          .removed(bit(m.isRemoved()))
+          .limit();
     } else if (message instanceof Bootstrap m) {
-      put(BOOTSTRAP).put(m.ticketId());
+      return new BootstrapEncoder()
+          .wrapAndApplyHeader(out, Integer.BYTES, header)
+          .ticketId(m.ticketId())
+          .limit();
     } else if (message instanceof Ticket m) {
-      put(TICKET).put(m.id()).put(m.nodeId()).put(m.members()).put(m.terms());
-    } else {
-      put(REFUSAL).put(((Refusal) message).reason());
+      return write(m, new TicketEncoder().wrapAndApplyHeader(out, Integer.BYTES, header));
     }
+    return new ControlRefusalEncoder()
+        .wrapAndApplyHeader(out, Integer.BYTES, header)
+        .reason(((Refusal) message).reason())
+        .limit();
   }
 
-  private ControlMessage fields() {
-    final int type = bytes.getInt();
-    return switch (type) {
-      case LINK -> new Link(nodeId(), nodeId(), flag() ? offer() : null);
-      case DESCRIBE -> new Describe(nodeId(), address(), number(Integer.MAX_VALUE));
-      case DESCRIPTION -> description();
-      case UNLISTED -> new Unlisted(bytes.getInt(), flag());
-      case BOOTSTRAP -> new Bootstrap(text());
-      case TICKET -> new Ticket(text(), nodeId(), text(), bytes.getInt());
-      case REFUSAL -> new Refusal(text());
-      default ->
-          throw new IllegalArgumentException(
-              "the message has the type " + type + ", which only a newer build knows");
+  private static int write(final Link link, final LinkEncoder out) {
+    final KeyOffer offer = link.offer() == null ? NO_OFFER : link.offer();
+    out.from(link.from()).to(link.to()).associationId(offer.associationId());
+    return out.putKey(offer.key(), 0, offer.key().length).limit();
+  }
+
+  private static int write(final Description cluster, final DescriptionEncoder out) {
+    out.clusterId(cluster.clusterId())
+        .settled(bit(cluster.isSettled()))
+        .ready(bit(cluster.isReady()));
+    final DescriptionEncoder.HeardEncoder heard = out.heardCount(cluster.heard().size());
+    cluster.heard().forEach(id -> heard.next().nodeId(id));
+    final byte[] origin = ConfigurationCodec.encode(cluster.origin());
+    final byte[] latest = ConfigurationCodec.encode(cluster.latest());
+    return out.application(cluster.application())
+        .putOrigin(origin, 0, origin.length)
+        .putLatest(latest, 0, latest.length)
+        .limit();
+  }
+
+  private static int write(final Ticket ticket, final TicketEncoder out) {
+    out.settingsChecksum(ticket.terms()).nodeId(ticket.nodeId());
+    return out.ticketId(ticket.id()).members(ticket.members()).limit();
+  }
+
+  private static short bit(final boolean value) {
+    return (short) (value ? 1 : 0);
+  }
+
+  private ControlMessage read() {
+    return switch (bounds.templateId()) {
+      case LinkDecoder.TEMPLATE_ID -> link();
+      case DescribeDecoder.TEMPLATE_ID -> describe();
+      case DescriptionDecoder.TEMPLATE_ID -> description();
+      case UnlistedDecoder.TEMPLATE_ID -> unlisted();
+      case BootstrapDecoder.TEMPLATE_ID -> bootstrap();
+      case TicketDecoder.TEMPLATE_ID -> ticket();
+      case ControlRefusalDecoder.TEMPLATE_ID -> refusal();
+      default -> throw bounds.unknownTemplate();
     };
   }
 
-  private Description description() {
-    final long clusterId = bytes.getLong();
-    final String application = text();
-    require(clusterId >= 0 && APPLICATION.matcher(application).matches());
-    return new Description(
-        clusterId, application, configuration(), configuration(), flag(), nodeIds(), flag());
+  private Link link() {
+    bounds.block(LinkDecoder.BLOCK_LENGTH).data(1);
+    final LinkDecoder in = new LinkDecoder().wrapAndApplyHeader(buffer, 0, header);
+    final byte[] key = copy(in::wrapKey);
+    require(key.length == 0 || key.length == KeyOffer.KEY_LENGTH);
+    return new Link(
+        in.from(), in.to(), key.length == 0 ? null : new KeyOffer(in.associationId(), key));
   }
 
-  private Configuration configuration() {
-    final Configuration configuration = ConfigurationCodec.decode(array());
+  private Describe describe() {
+    bounds.block(DescribeDecoder.BLOCK_LENGTH).data(1);
+    final DescribeDecoder in = new DescribeDecoder().wrapAndApplyHeader(buffer, 0, header);
+    require(in.number() >= 0);
+    final String address = in.address();
+    return new Describe(
+        in.callerId(), address.isEmpty() ? "" : Endpoint.parse(address).toString(), in.number());
+  }
+
+  private Description description() {
+    bounds.block(DescriptionDecoder.BLOCK_LENGTH).group(HeardDecoder.sbeBlockLength()).data(3);
+    final DescriptionDecoder in = new DescriptionDecoder().wrapAndApplyHeader(buffer, 0, header);
+    final List<Integer> heard = new ArrayList<>();
+    in.heard().forEach(peer -> heard.add(peer.nodeId()));
+    final String application = in.application();
+    require(in.clusterId() >= 0 && APPLICATION.matcher(application).matches());
+    return new Description(
+        in.clusterId(),
+        application,
+        configuration(copy(in::wrapOrigin)),
+        configuration(copy(in::wrapLatest)),
+        flag(in.settled()),
+        List.copyOf(heard),
+        flag(in.ready()));
+  }
+
+  private Unlisted unlisted() {
+    bounds.block(UnlistedDecoder.BLOCK_LENGTH);
+    final UnlistedDecoder in = new UnlistedDecoder().wrapAndApplyHeader(buffer, 0, header);
+    return new Unlisted(in.fingerprint(), flag(in.removed()));
+  }
+
+  private Bootstrap bootstrap() {
+    bounds.block(BootstrapDecoder.BLOCK_LENGTH).data(1);
+    return new Bootstrap(new BootstrapDecoder().wrapAndApplyHeader(buffer, 0, header).ticketId());
+  }
+
+  private Ticket ticket() {
+    bounds.block(TicketDecoder.BLOCK_LENGTH).data(2);
+    final TicketDecoder in = new TicketDecoder().wrapAndApplyHeader(buffer, 0, header);
+    return new Ticket(in.ticketId(), in.nodeId(), in.members(), in.settingsChecksum());
+  }
+
+  private Refusal refusal() {
+    bounds.block(ControlRefusalDecoder.BLOCK_LENGTH).data(1);
+    return new Refusal(new ControlRefusalDecoder().wrapAndApplyHeader(buffer, 0, header).reason());
+  }
+
+  private static Configuration configuration(final byte[] bytes) {
+    final Configuration configuration = ConfigurationCodec.decode(bytes);
     // An invalid address must be refused here, because it would stop the node's thread.
     configuration.peers().forEach(member -> Endpoint.parse(member.address()));
     return configuration;
   }
 
-  private KeyOffer offer() {
-    final KeyOffer offer = new KeyOffer(bytes.getInt(), array());
-    require(offer.key().length == KeyOffer.KEY_LENGTH);
-    return offer;
-  }
-
-  private String address() {
-    final String text = text();
-    return text.isEmpty() ? text : Endpoint.parse(text).toString();
-  }
-
-  private List<Integer> nodeIds() {
-    final List<Integer> ids = new ArrayList<>();
-    for (int count = number(MAX_NODE_ID); count > 0; count--) {
-      ids.add(nodeId());
-    }
-    return List.copyOf(ids);
-  }
-
-  private String text() {
-    return new String(array(), StandardCharsets.UTF_8);
-  }
-
-  private byte[] array() {
-    final byte[] array = new byte[number(bytes.remaining())];
-    bytes.get(array);
-    return array;
-  }
-
-  private int nodeId() {
-    return number(MAX_NODE_ID);
-  }
-
-  private boolean flag() {
-    return number(1) == 1;
-  }
-
-  private int number(final int max) {
-    final int value = bytes.getInt();
-    require(value >= 0 && value <= max);
-    return value;
-  }
-
-  private static void require(final boolean isValid) {
-    if (!isValid) {
-      throw new IllegalArgumentException("the message has an invalid length or field");
-    }
-  }
-
-  private ControlCodec put(final int value) {
-    bytes.putInt(value);
-    return this;
-  }
-
-  private ControlCodec put(final boolean value) {
-    return put(value ? 1 : 0);
-  }
-
-  private ControlCodec put(final String text) {
-    return put(text.getBytes(StandardCharsets.UTF_8));
-  }
-
-  private ControlCodec put(final byte[] array) {
-    bytes.putInt(array.length).put(array);
-    return this;
+  private static byte[] copy(final Consumer<DirectBuffer> field) {
+    final DirectBuffer view = new UnsafeBuffer();
+    field.accept(view);
+    return Bytes.copy(view, 0, view.capacity());
   }
 }

@@ -5,6 +5,8 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import io.synod.client.internal.net.SocketStream;
 import io.synod.client.internal.protocol.BufferBudget;
 import io.synod.client.internal.protocol.FrameChannel;
+import io.synod.server.internal.log.ExportMessage.ExportRefusal;
+import io.synod.server.internal.log.ExportMessage.ExportStatus;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ProtocolException;
@@ -12,37 +14,14 @@ import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/**
- * Either end of a connection to the log service, for one thread that may block. Every frame has a
- * {@link FrameType}, two numbers and a body. The node speaks first, with a status or a refusal.
- */
+/** Either end of a connection to the log service, for one thread that may block. */
 final class LogConnection implements AutoCloseable {
-  /** The code of a type is its ordinal. */
-  enum FrameType {
-    /** The body says why the node ends the connection. */
-    REFUSAL,
-    /** The body is a {@link NodeStatus}. */
-    STATUS,
-    /** Asks for a status. It has the archived instance, or -1 for none, and the number of gaps. */
-    REPORT,
-    /** Asks for the values after an instance, for as long as the connection lasts. */
-    READ,
-    /** Has the instance after which the values in the body follow. It is empty as a heartbeat. */
-    VALUES,
-    /** Asks for a snapshot at or after an instance. */
-    FETCH,
-    /** Has a snapshot's instance, its length and its next bytes. All are 0 as a heartbeat. */
-    PART
-  }
-
-  static final int HEAD_LENGTH = 1 + 2 * Long.BYTES;
 
   /** A node that serves a request sends a frame at least this often. */
   static final long HEARTBEAT_NS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -50,9 +29,6 @@ final class LogConnection implements AutoCloseable {
   /** Either side gives up if the other moves no byte for this long. */
   static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
 
-  static final DirectBuffer EMPTY = new UnsafeBuffer(new byte[0]);
-
-  private static final FrameType[] TYPES = FrameType.values();
   private static final int READ_LENGTH = 64 * 1024;
   private static final long POLL_INTERVAL_MS = 2;
 
@@ -60,7 +36,8 @@ final class LogConnection implements AutoCloseable {
   private final Selector selector;
   private final FrameChannel channel;
   private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
-  private final UnsafeBuffer body = new UnsafeBuffer(EMPTY);
+  private final ExpandableArrayBuffer outgoing = new ExpandableArrayBuffer();
+  private ExportStatus status;
   private int frameLength;
   private long silentNs;
 
@@ -84,11 +61,11 @@ final class LogConnection implements AutoCloseable {
 
   /** Sends a refusal if the socket accepts it at once, and closes the stream. */
   static void refuse(final SocketStream stream, final String reason) {
-    final byte[] text = reason.getBytes(StandardCharsets.UTF_8);
-    final ByteBuffer bytes =
-        ByteBuffer.allocate(FrameChannel.PREFIX_LENGTH + HEAD_LENGTH + text.length);
-    bytes.order(LITTLE_ENDIAN).putInt(HEAD_LENGTH + text.length).put(new byte[HEAD_LENGTH]);
-    stream.write(bytes.put(text).flip());
+    final ExpandableArrayBuffer message = new ExpandableArrayBuffer();
+    final int length = ExportCodec.encode(new ExportRefusal(reason), message);
+    final ByteBuffer bytes = ByteBuffer.allocate(FrameChannel.PREFIX_LENGTH + length);
+    stream.write(
+        bytes.order(LITTLE_ENDIAN).putInt(length).put(message.byteArray(), 0, length).flip());
     stream.flush();
     stream.close();
   }
@@ -98,18 +75,8 @@ final class LogConnection implements AutoCloseable {
   }
 
   /** Passes a whole frame to the operating system. */
-  void send(
-      final FrameType type,
-      final long first,
-      final long second,
-      final DirectBuffer bytes,
-      final int length)
-      throws IOException {
-    final UnsafeBuffer head = new UnsafeBuffer(new byte[HEAD_LENGTH]);
-    head.putByte(0, (byte) type.ordinal());
-    head.putLong(1, first, LITTLE_ENDIAN);
-    head.putLong(1 + Long.BYTES, second, LITTLE_ENDIAN);
-    channel.send(head, HEAD_LENGTH, bytes, 0, length);
+  void send(final ExportMessage message) throws IOException {
+    channel.send(outgoing, ExportCodec.encode(message, outgoing));
     silentNs = 0;
     while (true) {
       silentNs = channel.flush() > 0 ? 0 : silentNs;
@@ -121,12 +88,12 @@ final class LogConnection implements AutoCloseable {
   }
 
   /**
-   * Waits for the next frame, which the getters then describe.
+   * Waits for the next message.
    *
    * @return null after the timeout.
    * @throws ProtocolException if the frame is invalid or is a refusal.
    */
-  FrameType poll(final long timeoutNs) throws IOException {
+  ExportMessage poll(final long timeoutNs) throws IOException {
     final long startNs = System.nanoTime();
     frameLength = -1;
     while (true) {
@@ -144,24 +111,23 @@ final class LogConnection implements AutoCloseable {
   }
 
   /** Waits for a frame of one type. */
-  void expect(final FrameType type, final long timeoutNs) throws IOException {
-    final FrameType received = poll(timeoutNs);
+  <T extends ExportMessage> T expect(final Class<T> type, final long timeoutNs) throws IOException {
+    final ExportMessage received = poll(timeoutNs);
     if (received == null) {
       throw new SocketTimeoutException("it does not answer");
     }
-    require(received == type);
+    require(type.isInstance(received));
+    return type.cast(received);
   }
 
-  long first() {
-    return frame.getLong(1, LITTLE_ENDIAN);
+  /** Waits for the status with which a node opens the connection and answers a report. */
+  void awaitStatus(final long timeoutNs) throws IOException {
+    status = expect(ExportStatus.class, timeoutNs);
   }
 
-  long second() {
-    return frame.getLong(1 + Long.BYTES, LITTLE_ENDIAN);
-  }
-
-  DirectBuffer body() {
-    return body;
+  /** Returns the status that {@link #awaitStatus} has last received. */
+  ExportStatus status() {
+    return status;
   }
 
   static void require(final boolean isValid) throws ProtocolException {
@@ -184,14 +150,18 @@ final class LogConnection implements AutoCloseable {
     return true;
   }
 
-  private FrameType decode() throws ProtocolException {
-    require(frameLength >= HEAD_LENGTH && frame.getByte(0) >= 0 && frame.getByte(0) < TYPES.length);
-    body.wrap(frame.byteArray(), HEAD_LENGTH, frameLength - HEAD_LENGTH);
-    final FrameType type = TYPES[frame.getByte(0)];
-    if (type == FrameType.REFUSAL) {
-      throw new ProtocolException(body.getStringWithoutLengthUtf8(0, body.capacity()));
+  private ExportMessage decode() throws ProtocolException {
+    require(frameLength >= 0);
+    final ExportMessage message;
+    try {
+      message = ExportCodec.decode(new UnsafeBuffer(frame.byteArray(), 0, frameLength));
+    } catch (final IllegalArgumentException e) {
+      throw new ProtocolException(e.getMessage() + "; use one Synod version");
     }
-    return type;
+    if (message instanceof ExportRefusal refusal) {
+      throw new ProtocolException(refusal.reason());
+    }
+    return message;
   }
 
   private void await(final int operations, final long timeoutNs) throws IOException {

@@ -1,6 +1,5 @@
 package io.synod.server.internal.log;
 
-import static io.synod.server.internal.log.LogConnection.EMPTY;
 import static io.synod.server.internal.log.LogConnection.HEARTBEAT_NS;
 
 import io.synod.client.internal.net.SocketStream;
@@ -8,7 +7,12 @@ import io.synod.client.internal.tls.Identity;
 import io.synod.server.internal.control.ControlMessage.Description;
 import io.synod.server.internal.group.LogReaders;
 import io.synod.server.internal.group.ReplicaGroup;
-import io.synod.server.internal.log.LogConnection.FrameType;
+import io.synod.server.internal.log.ExportMessage.ArchiveReport;
+import io.synod.server.internal.log.ExportMessage.ExportStatus;
+import io.synod.server.internal.log.ExportMessage.FilePart;
+import io.synod.server.internal.log.ExportMessage.ReadSnapshot;
+import io.synod.server.internal.log.ExportMessage.ReadValues;
+import io.synod.server.internal.log.ExportMessage.ValueRun;
 import io.synod.server.internal.runtime.ThreadWorker;
 import io.synod.server.internal.snapshot.SnapshotDirectory;
 import java.io.IOException;
@@ -26,7 +30,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -36,6 +39,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class LogServer implements AutoCloseable {
   static final int MAX_CONNECTIONS = 16;
 
+  private static final int MAX_REQUEST_LENGTH = 1024;
   private static final int BUFFER_LENGTH = 512 * 1024;
   private static final int PART_LENGTH = 64 * 1024;
   private static final long FILL_POLL_NS = TimeUnit.MICROSECONDS.toNanos(250);
@@ -111,7 +115,7 @@ public final class LogServer implements AutoCloseable {
   }
 
   private void run(final SocketStream stream, final ThreadWorker thread) {
-    try (LogConnection connection = new LogConnection(stream, LogConnection.HEAD_LENGTH)) {
+    try (LogConnection connection = new LogConnection(stream, MAX_REQUEST_LENGTH)) {
       try {
         serve(connection);
       } catch (final ProtocolException e) {
@@ -125,45 +129,46 @@ public final class LogServer implements AutoCloseable {
   }
 
   private void serve(final LogConnection connection) throws IOException {
-    while (true) {
-      final DirectBuffer status =
-          new NodeStatus(
-                  group.health().role().isLeader(),
-                  readers.compactedThrough(),
-                  readers.appliedThrough(),
-                  readers.chosenThrough(),
-                  description.get())
-              .encode();
-      connection.send(FrameType.STATUS, 0, 0, status, status.capacity());
-      final FrameType type = connection.poll(LogConnection.TIMEOUT_NS);
-      final long instance = connection.first();
-      checkAccess(connection);
-      LogConnection.require(instance >= -1 && instance < Long.MAX_VALUE);
-      if (type != FrameType.REPORT) {
-        LogConnection.require((type == FrameType.READ || type == FrameType.FETCH) && instance >= 0);
-        transfer(connection, type, instance);
-        return;
+    ExportMessage request = nextRequest(connection);
+    while (request instanceof ArchiveReport report) {
+      if (report.archivedThrough() >= 0) {
+        progress.report(report.archivedThrough(), report.gaps());
       }
-      LogConnection.require(connection.second() >= 0);
-      if (instance >= 0) {
-        progress.report(instance, connection.second());
+      request = nextRequest(connection);
+    }
+    if (request instanceof ReadSnapshot read) {
+      // The cursor only keeps the log that follows the snapshot.
+      try (LogReaders.Cursor cursor = openCursor(awaitSnapshot(connection, read.minInstance()))) {
+        sendSnapshot(connection, cursor.position());
+      }
+    } else {
+      LogConnection.require(request instanceof ReadValues);
+      try (LogReaders.Cursor cursor = openCursor(((ReadValues) request).after())) {
+        sendValues(connection, cursor);
       }
     }
   }
 
-  /** During the transfer of a snapshot, the cursor only keeps the log that follows it. */
-  private void transfer(final LogConnection connection, final FrameType type, final long instance)
-      throws IOException {
-    final long after = type == FrameType.READ ? instance : awaitSnapshot(connection, instance);
-    try (LogReaders.Cursor cursor = readers.open(after, BUFFER_LENGTH)) {
-      if (cursor == null) {
-        throw new ProtocolException("it has too many readers of its log; try again later");
-      } else if (type == FrameType.READ) {
-        sendValues(connection, cursor);
-      } else {
-        sendSnapshot(connection, after);
-      }
+  /** Sends the status and waits for a request. Returns null after the timeout. */
+  private ExportMessage nextRequest(final LogConnection connection) throws IOException {
+    connection.send(
+        new ExportStatus(
+            group.health().role().isLeader(),
+            readers.compactedThrough(),
+            readers.appliedThrough(),
+            readers.chosenThrough(),
+            description.get()));
+    final ExportMessage request = connection.poll(LogConnection.TIMEOUT_NS);
+    checkAccess(connection);
+    return request;
+  }
+
+  private LogReaders.Cursor openCursor(final long after) throws ProtocolException {
+    final LogReaders.Cursor cursor = readers.open(after, BUFFER_LENGTH);
+    if (cursor == null) {
+      throw new ProtocolException("it has too many readers of its log; try again later");
     }
+    return cursor;
   }
 
   private void sendValues(final LogConnection connection, final LogReaders.Cursor cursor)
@@ -179,7 +184,7 @@ public final class LogServer implements AutoCloseable {
       }
       checkAccess(connection);
       if (cursor.length() > 0 || requestNs - sentNs >= HEARTBEAT_NS) {
-        connection.send(FrameType.VALUES, after, 0, cursor.buffer(), cursor.length());
+        connection.send(new ValueRun(after, new UnsafeBuffer(cursor.buffer(), 0, cursor.length())));
         sentNs = requestNs;
       }
       if (!cursor.isFull()) {
@@ -203,7 +208,7 @@ public final class LogServer implements AutoCloseable {
     final CompletableFuture<Long> taken = group.takeSnapshot();
     while (!taken.isDone()) {
       checkAccess(connection);
-      connection.send(FrameType.PART, 0, 0, EMPTY, 0);
+      connection.send(new FilePart(0, new UnsafeBuffer(new byte[0])));
       LockSupport.parkNanos(LINGER_NS);
     }
     try {
@@ -216,13 +221,13 @@ public final class LogServer implements AutoCloseable {
   private void sendSnapshot(final LogConnection connection, final long instance)
       throws IOException {
     final Path file = SnapshotDirectory.file(snapshots, instance);
-    final UnsafeBuffer part = new UnsafeBuffer(new byte[PART_LENGTH]);
+    final byte[] part = new byte[PART_LENGTH];
     try (InputStream in = Files.newInputStream(file)) {
       final long total = Files.size(file);
       int length;
-      while ((length = in.read(part.byteArray())) > 0) {
+      while ((length = in.read(part)) > 0) {
         checkAccess(connection);
-        connection.send(FrameType.PART, instance, total, part, length);
+        connection.send(new FilePart(total, new UnsafeBuffer(part, 0, length)));
       }
     } catch (final FileSystemException e) {
       throw new ProtocolException("it cannot read its snapshot: " + e);

@@ -1,13 +1,15 @@
 package io.synod.server.internal.log;
 
-import static io.synod.server.internal.log.LogConnection.EMPTY;
-
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.client.internal.protocol.Greeting;
 import io.synod.client.internal.tls.TlsContext;
 import io.synod.paxos.internal.Configuration;
 import io.synod.server.internal.control.ControlMessage.Description;
-import io.synod.server.internal.log.LogConnection.FrameType;
+import io.synod.server.internal.log.ExportMessage.ExportStatus;
+import io.synod.server.internal.log.ExportMessage.FilePart;
+import io.synod.server.internal.log.ExportMessage.ReadSnapshot;
+import io.synod.server.internal.log.ExportMessage.ReadValues;
+import io.synod.server.internal.log.ExportMessage.ValueRun;
 import io.synod.server.internal.log.MemberWatch.Node;
 import io.synod.server.internal.snapshot.SnapshotException;
 import io.synod.server.internal.snapshot.SnapshotReader;
@@ -47,7 +49,7 @@ public final class LogSubscriber implements AutoCloseable {
   public record Cluster(
       long clusterId, String application, Configuration origin, long appliedThrough) {}
 
-  private record Source(Node node, NodeStatus status) {}
+  private record Source(Node node, ExportStatus status) {}
 
   private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(10);
   private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
@@ -90,17 +92,17 @@ public final class LogSubscriber implements AutoCloseable {
   public Cluster cluster() throws IOException {
     awaitSurvey();
     // A status may be older than a reply that the caller has seen.
-    final List<NodeStatus> answers = new ArrayList<>();
+    final List<ExportStatus> answers = new ArrayList<>();
     for (final Source source : sources()) {
       try (LogConnection fresh = source.node.connect()) {
-        answers.add(NodeStatus.decode(fresh.body()));
+        answers.add(fresh.status());
       } catch (final IOException e) {
         source.node.failure = e;
       }
     }
-    final NodeStatus best =
+    final ExportStatus best =
         answers.stream()
-            .max(Comparator.comparingLong(NodeStatus::appliedThrough))
+            .max(Comparator.comparingLong(ExportStatus::appliedThrough))
             .orElseThrow(() -> new IOException(noAnswer()));
     final Description cluster = best.description();
     return new Cluster(
@@ -218,7 +220,7 @@ public final class LogSubscriber implements AutoCloseable {
     disconnect();
     current = best.node;
     connection = current.connect();
-    connection.send(FrameType.READ, position, 0, EMPTY, 0);
+    connection.send(new ReadValues(position));
     say("reads the log from " + current);
   }
 
@@ -226,7 +228,7 @@ public final class LogSubscriber implements AutoCloseable {
   private List<Source> sources() {
     final List<Source> sources = new ArrayList<>();
     for (final Node node : watch.learners()) {
-      final NodeStatus status = node.status;
+      final ExportStatus status = node.status;
       if (status != null) {
         sources.add(new Source(node, status));
       }
@@ -246,13 +248,13 @@ public final class LogSubscriber implements AutoCloseable {
   }
 
   private int receive(final ValueHandler handler, final long timeoutNs) throws IOException {
-    final FrameType type = connection.poll(timeoutNs);
-    if (type == null) {
+    final ExportMessage message = connection.poll(timeoutNs);
+    if (message == null) {
       return 0;
     }
-    LogConnection.require(type == FrameType.VALUES && connection.first() == position);
+    LogConnection.require(message instanceof ValueRun run && run.after() == position);
     try {
-      return deliver(connection.body(), handler);
+      return deliver(((ValueRun) message).values(), handler);
     } catch (final RuntimeException e) {
       // The rest of the frame is lost.
       disconnect();
@@ -276,7 +278,7 @@ public final class LogSubscriber implements AutoCloseable {
 
   /** A gap is permanent, so the verdict must hold for longer than any status may be stale. */
   private void checkAvailable() throws LogCompactedException {
-    final List<NodeStatus> all = sources().stream().map(Source::status).toList();
+    final List<ExportStatus> all = sources().stream().map(Source::status).toList();
     if (!watch.isSurveyed()
         || all.stream().noneMatch(node -> node.compactedThrough() > position)
         || all.stream()
@@ -294,11 +296,13 @@ public final class LogSubscriber implements AutoCloseable {
       throws IOException {
     try (LogConnection from = source.node.connect();
         OutputStream out = Files.newOutputStream(file)) {
-      from.send(FrameType.FETCH, minInstance, 0, EMPTY, 0);
+      from.send(new ReadSnapshot(minInstance));
       long received = 0;
-      while (received == 0 || received < from.second()) {
-        from.expect(FrameType.PART, Long.MAX_VALUE);
-        final DirectBuffer part = from.body();
+      long fileLength = 0;
+      while (received == 0 || received < fileLength) {
+        final FilePart next = from.expect(FilePart.class, Long.MAX_VALUE);
+        fileLength = next.fileLength();
+        final DirectBuffer part = next.bytes();
         try {
           out.write(part.byteArray(), part.wrapAdjustment(), part.capacity());
         } catch (final IOException e) {

@@ -1,7 +1,5 @@
 package io.synod.server.internal.log;
 
-import static io.synod.server.internal.log.LogConnection.EMPTY;
-
 import io.synod.client.internal.net.SocketStream;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.client.internal.protocol.Greeting;
@@ -10,7 +8,8 @@ import io.synod.client.internal.tls.TlsContext;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
 import io.synod.server.internal.control.ControlMessage.Description;
-import io.synod.server.internal.log.LogConnection.FrameType;
+import io.synod.server.internal.log.ExportMessage.ArchiveReport;
+import io.synod.server.internal.log.ExportMessage.ExportStatus;
 import io.synod.server.internal.runtime.ThreadWorker;
 import java.io.IOException;
 import java.net.ProtocolException;
@@ -32,14 +31,12 @@ final class MemberWatch implements AutoCloseable {
   private static final long ANSWER_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
   private static final long CLOSE_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  private record Report(long archivedThrough, int gaps) {}
-
   /** A member, or a seed with the id {@link Greeting#ANY_NODE}. */
   final class Node {
     final int id;
 
     /** Null unless the node has answered the last request. */
-    volatile NodeStatus status;
+    volatile ExportStatus status;
 
     /** Whether the node has answered, or has failed on every route. */
     volatile boolean isTried;
@@ -74,7 +71,7 @@ final class MemberWatch implements AutoCloseable {
               SocketStream.connect(routes.get(route), Service.LOG, id, clusterId, tls),
               MAX_FRAME_LENGTH);
       try {
-        connection.expect(FrameType.STATUS, ANSWER_TIMEOUT_NS);
+        connection.awaitStatus(ANSWER_TIMEOUT_NS);
         return connection;
       } catch (final IOException e) {
         connection.close();
@@ -111,7 +108,7 @@ final class MemberWatch implements AutoCloseable {
     private void exchange(final LogConnection connection) throws IOException {
       boolean isLast = false;
       while (true) {
-        final NodeStatus received = NodeStatus.decode(connection.body());
+        final ExportStatus received = connection.status();
         onDescription(received.description());
         status = received;
         failure = null;
@@ -121,9 +118,8 @@ final class MemberWatch implements AutoCloseable {
         }
         LockSupport.parkNanos(isDropped ? 0 : LogConnection.HEARTBEAT_NS);
         isLast = isDropped;
-        final Report current = report;
-        connection.send(FrameType.REPORT, current.archivedThrough, current.gaps, EMPTY, 0);
-        connection.expect(FrameType.STATUS, ANSWER_TIMEOUT_NS);
+        connection.send(report);
+        connection.awaitStatus(ANSWER_TIMEOUT_NS);
       }
     }
   }
@@ -133,7 +129,7 @@ final class MemberWatch implements AutoCloseable {
   private final List<Node> nodes = new CopyOnWriteArrayList<>();
   private volatile long clusterId;
   private volatile Configuration latest;
-  private volatile Report report = new Report(-1, 0);
+  private volatile ArchiveReport report = new ArchiveReport(-1, 0);
   private boolean isClosed;
 
   MemberWatch(final List<Endpoint> seeds, final long clusterId, final TlsContext tls) {
@@ -146,7 +142,7 @@ final class MemberWatch implements AutoCloseable {
   }
 
   void report(final long archivedThrough, final int gaps) {
-    report = new Report(archivedThrough, gaps);
+    report = new ArchiveReport(archivedThrough, gaps);
   }
 
   /** Returns the members that have a state machine, and so serve the log. */

@@ -118,9 +118,12 @@ class ControlServerTest {
   @CsvSource({
     "ffffff7f, invalid length",
     "ffffffff, invalid length",
-    "0400000063000000, only a newer build knows",
+    "08000000000063005f1b0000, only a newer build knows",
     "0400000001000000, truncated",
-    "0800000005000000ffffff7f, invalid length"
+    "0c000000000005005f1b0000ffffff7f, truncated",
+    "0c000000000005005f1b0000ffffffff, truncated",
+    "0c00000000000500591b000000000000, invalid length or field",
+    "08000000000004005f1b0000, invalid length or field"
   })
   void shouldSayWhatIsWrongWithARequest(final String hex, final String reason) throws IOException {
     assertTrue(

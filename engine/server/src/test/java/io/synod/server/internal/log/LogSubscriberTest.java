@@ -16,6 +16,7 @@ import io.synod.client.internal.protocol.Greeting;
 import io.synod.client.internal.protocol.Service;
 import io.synod.client.internal.tls.Identity.Role;
 import io.synod.client.internal.tls.TlsContext;
+import io.synod.codec.internal.export.MessageHeaderDecoder;
 import io.synod.server.EchoMachine;
 import io.synod.server.MembershipChange;
 import io.synod.server.NodeContext;
@@ -26,7 +27,8 @@ import io.synod.server.internal.control.ControlMessage.Describe;
 import io.synod.server.internal.group.LogReaders;
 import io.synod.server.internal.host.InProcessCluster.Mode;
 import io.synod.server.internal.host.TestPorts;
-import io.synod.server.internal.log.LogConnection.FrameType;
+import io.synod.server.internal.log.ExportMessage.ReadValues;
+import io.synod.server.internal.log.ExportMessage.ValueRun;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.snapshot.SnapshotReader;
 import java.io.IOException;
@@ -247,8 +249,9 @@ class LogSubscriberTest {
     final long[] numbers = {Long.MIN_VALUE, -2, -1, 0, Long.MAX_VALUE - 1, Long.MAX_VALUE};
     for (int i = 0; i < 200; i++) {
       final ByteBuffer frame = ByteBuffer.allocate(64).order(ByteOrder.LITTLE_ENDIAN);
-      frame.putInt(i % 2 == 0 ? LogConnection.HEAD_LENGTH : random.nextInt() >> random.nextInt(32));
-      frame.put((byte) (random.nextInt(10) - 1));
+      frame.putInt(i % 2 == 0 ? 24 : random.nextInt() >> random.nextInt(32));
+      frame.putShort((short) 16).putShort((short) (random.nextInt(10) - 1));
+      frame.putInt(MessageHeaderDecoder.SCHEMA_ID);
       frame.putLong(numbers[random.nextInt(6)]).putLong(numbers[random.nextInt(6)]);
       try (LogConnection hostile = open()) {
         hostile.stream().write(frame.clear());
@@ -260,7 +263,7 @@ class LogSubscriberTest {
     cluster.await("the end of its threads", () -> serverThreads() == 0);
 
     for (int i = 0; i < LogReaders.MAX_READERS; i++) {
-      openReader().expect(FrameType.VALUES, Long.MAX_VALUE);
+      openReader().expect(ValueRun.class, Long.MAX_VALUE);
     }
     assertRefused("too many readers", () -> openReader().poll(Long.MAX_VALUE));
     assertRefused(
@@ -272,27 +275,6 @@ class LogSubscriberTest {
         });
     // The readers never read, and this is more than their sockets hold.
     send(200, 60_000);
-  }
-
-  @Test
-  void shouldRefuseEveryDamagedStatusCleanly() throws Exception {
-    start(1, false, context -> {});
-    final LogConnection connection = open();
-    final byte[] intact = new byte[connection.body().capacity()];
-    connection.body().getBytes(0, intact);
-    final Random random = new Random(47);
-    int refused = 0;
-    for (int i = 0; i < 20_000; i++) {
-      final byte[] bytes =
-          Arrays.copyOf(intact, i % 4 == 0 ? 1 + random.nextInt(intact.length) : intact.length);
-      bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
-      try {
-        NodeStatus.decode(new UnsafeBuffer(bytes));
-      } catch (final ProtocolException e) {
-        refused++;
-      }
-    }
-    assertTrue(refused > 5_000);
   }
 
   private void start(final int size, final boolean hasTls, final Consumer<NodeContext> settings) {
@@ -391,13 +373,13 @@ class LogSubscriberTest {
   private LogConnection open() throws IOException {
     final LogConnection connection = new LogConnection(dial(Service.LOG, null), 1 << 20);
     resources.add(connection);
-    connection.expect(FrameType.STATUS, Long.MAX_VALUE);
+    connection.awaitStatus(Long.MAX_VALUE);
     return connection;
   }
 
   private LogConnection openReader() throws IOException {
     final LogConnection connection = open();
-    connection.send(FrameType.READ, 0, 0, LogConnection.EMPTY, 0);
+    connection.send(new ReadValues(0));
     return connection;
   }
 
