@@ -28,12 +28,6 @@
       <artifactId>agrona</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.aeron</groupId>
-      <artifactId>aeron-client</artifactId>
-      <!-- Only ClientContext.localNode needs it. -->
-      <optional>true</optional>
-    </dependency>
-    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>

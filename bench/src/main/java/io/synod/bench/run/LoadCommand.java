@@ -77,12 +77,6 @@ public final class LoadCommand implements Callable<Integer> {
           "Plot the latencies to a .png or .svg file; with --ramp, plot them against the load.")
   private Path plot;
 
-  @Option(
-      names = "--shared-memory",
-      description =
-          "Use shared memory while the node of CONFIG leads. It must run on this host as this user.")
-  private boolean useSharedMemory;
-
   @Override
   public Integer call() throws Exception {
     Arguments.check(
@@ -121,9 +115,6 @@ public final class LoadCommand implements Callable<Integer> {
             .clusterId(cluster.clusterId(clusterId))
             .ingressEndpoints(
                 cluster.endpoints().stream().map(Endpoint::toString).toArray(String[]::new));
-    if (useSharedMemory) {
-      cluster.byMemory(client);
-    }
     return identity.secure(client, cluster.config());
   }
 
@@ -134,12 +125,7 @@ public final class LoadCommand implements Callable<Integer> {
         new FlowRun(
             options, isRamp ? Ramp.WINDOW : options.pacing().window(), this::client, null, out)) {
 
-      out.println(
-          "node "
-              + run.awaitLeader(() -> {})
-              + " leads"
-              + (run.connection().client().isLocal() ? " and is reached by shared memory; " : "; ")
-              + description);
+      out.println("node " + run.awaitLeader(() -> {}) + " leads; " + description);
       if (options.hasBooks()) {
         final Path party = identity.directory(cluster.config());
         final String account = party == null ? "" : TlsContext.of(party).own().name();

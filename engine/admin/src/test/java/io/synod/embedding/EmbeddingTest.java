@@ -128,7 +128,6 @@ class EmbeddingTest {
 
       final String output = run(arguments);
       assertTrue(output.contains("reply 42") && output.contains("event 42"), output);
-      assertTrue(output.contains("add the dependency io.aeron:aeron-client"), output);
       assertEquals("", node.failure());
     }
   }

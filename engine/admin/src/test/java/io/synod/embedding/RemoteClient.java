@@ -4,14 +4,12 @@ import io.synod.client.AsyncClient;
 import io.synod.client.ClientContext;
 import io.synod.client.FeedListener;
 import io.synod.client.FeedSubscriber;
-import io.synod.client.SynodClient;
-import java.nio.file.Path;
 import java.time.Duration;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Sends a command and reads its event. {@link EmbeddingTest} runs it without Aeron. The arguments
- * are the cluster's id, a node's address and any directory.
+ * are the cluster's id and a node's address.
  */
 public final class RemoteClient {
   private RemoteClient() {}
@@ -30,11 +28,6 @@ public final class RemoteClient {
         feed.poll();
         Thread.sleep(1);
       }
-    }
-    try {
-      SynodClient.connect(context.localNode(arguments[1], Path.of(arguments[2]))).close();
-    } catch (final IllegalStateException e) {
-      System.out.println(e.getMessage());
     }
   }
 }

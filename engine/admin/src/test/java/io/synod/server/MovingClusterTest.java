@@ -95,10 +95,6 @@ class MovingClusterTest {
           started.connect(
               cluster
                   .clientContext(1, 2, 3)
-                  .localNode(cluster.endpoint(1), aeron(1))
-                  .localNode(cluster.endpoint(4), aeron(4))
-                  .localNode(cluster.endpoint(5), aeron(5))
-                  .localNode(cluster.endpoint(6), aeron(6))
                   .maxInFlightCommands(16)
                   .replyListener(
                       (sequence, instance, buffer, offset, length) ->
@@ -141,7 +137,6 @@ class MovingClusterTest {
       cluster.await("all events", () -> feed.poll() >= 0 && events == sent && replied == sent);
 
       assertEquals(endpoints, client.endpoints());
-      cluster.await("shared memory", client::isLocal);
       cluster.await(
           "a query", () -> reader.offerQuery(command, 0, 1, ReadConsistency.LINEARIZABLE) > 0);
       cluster.await("its result", () -> queryResult == sent);
@@ -171,7 +166,6 @@ class MovingClusterTest {
             node -> {
               secure.forEach(node::set);
               node.set("http.port", "auto")
-                  .aeronDirectory(aeron(node.nodeId()))
                   .feedMaxBytes(64 << 20)
                   .set("disk.reserve.bytes", 1 << 20)
                   .set("segment.length", 128 << 10)
@@ -185,10 +179,6 @@ class MovingClusterTest {
       cluster.start(id, true, new Counter());
     }
     return cluster;
-  }
-
-  private Path aeron(final int id) {
-    return directory.resolve("aeron-" + id);
   }
 
   private void onEvent(

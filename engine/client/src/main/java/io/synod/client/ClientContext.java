@@ -14,9 +14,7 @@ import io.synod.codec.internal.frame.CommandEntry;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.agrona.BitUtil;
@@ -41,7 +39,6 @@ public final class ClientContext {
 
   private long clusterId;
   private List<String> ingressEndpoints = List.of();
-  private final Map<String, Path> localNodes = new LinkedHashMap<>();
 
   private IdleStrategy idleStrategy;
 
@@ -107,19 +104,6 @@ public final class ClientContext {
             .flatMap(list -> Arrays.stream(list.split(",", -1)))
             .map(String::strip)
             .toList();
-    return this;
-  }
-
-  /**
-   * Declares that a node runs on this host under the same user. The client reaches that node
-   * through shared memory, which saves each side two system calls per round trip. This needs the
-   * dependency {@code io.aeron:aeron-client}.
-   *
-   * @param endpoint the node's endpoint, exactly as in the nodes' {@code members}.
-   * @param aeronDirectory the node's {@code aeron.dir}.
-   */
-  public ClientContext localNode(final String endpoint, final Path aeronDirectory) {
-    localNodes.put(endpoint, Objects.requireNonNull(aeronDirectory, "aeronDirectory"));
     return this;
   }
 
@@ -341,8 +325,6 @@ public final class ClientContext {
   public String toString() {
     return "ingressEndpoints="
         + ingressEndpoints
-        + " localNodes="
-        + localNodes.keySet()
         + " maxCommandLength="
         + maxCommandLength
         + " maxInFlightCommands="
@@ -397,7 +379,7 @@ public final class ClientContext {
   /** Validates the settings, and returns the network of a client with a session or queries. */
   NetworkConnector connector() {
     final ClientConfig config = validate();
-    return new NetworkConnector(config, tls, localNodes);
+    return new NetworkConnector(config, tls);
   }
 
   ClientListeners listeners() {
@@ -435,8 +417,7 @@ public final class ClientContext {
     if (ingressEndpoints.isEmpty()) {
       problems.add("ingressEndpoints is required: host:port of at least one node");
     }
-    ingressEndpoints.forEach(endpoint -> checkEndpoint(problems, "ingressEndpoints", endpoint));
-    localNodes.keySet().forEach(endpoint -> checkEndpoint(problems, "localNode", endpoint));
+    ingressEndpoints.forEach(endpoint -> checkEndpoint(problems, endpoint));
   }
 
   private void checkLimits(final List<String> problems) {
@@ -503,14 +484,13 @@ public final class ClientContext {
     }
   }
 
-  private static void checkEndpoint(
-      final List<String> problems, final String name, final String endpoint) {
+  private static void checkEndpoint(final List<String> problems, final String endpoint) {
     try {
       if (Endpoint.parse(endpoint).port() == 0) {
-        problems.add(name + " needs a port: endpoint=" + endpoint);
+        problems.add("ingressEndpoints needs a port: endpoint=" + endpoint);
       }
     } catch (final IllegalArgumentException e) {
-      problems.add(name + ": " + e.getMessage());
+      problems.add("ingressEndpoints: " + e.getMessage());
     }
   }
 }

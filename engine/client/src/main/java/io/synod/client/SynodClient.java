@@ -209,11 +209,6 @@ public final class SynodClient implements AutoCloseable {
     return core.isConnected();
   }
 
-  /** Returns true if connected through shared memory. See {@link ClientContext#localNode}. */
-  public boolean isLocal() {
-    return core.isLocal();
-  }
-
   /** Returns true if a follower relays this client, because it cannot reach the leader. */
   public boolean isRelayed() {
     return core.isRelayed();

@@ -334,8 +334,8 @@ public final class LocalCluster implements AutoCloseable {
 
   /**
    * Partitions a node from its peers and clients. The node keeps running, but its media driver
-   * drops every datagram in both directions until {@link #reconnect}. The admin API, the event feed
-   * and clients that use shared memory are not affected.
+   * drops every datagram in both directions until {@link #reconnect}. The admin API and the event
+   * feed are not affected.
    *
    * @throws IllegalStateException if the node is stopped or uses an external media driver.
    */

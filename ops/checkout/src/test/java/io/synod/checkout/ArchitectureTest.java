@@ -226,6 +226,16 @@ class ArchitectureTest {
   }
 
   @Test
+  void shouldKeepAeronOutOfTheClient() {
+    noClasses()
+        .that()
+        .resideInAPackage("io.synod.client..")
+        .should()
+        .dependOnClassesThat(resideInAPackage("io.aeron.."))
+        .check(CLASSES);
+  }
+
+  @Test
   void shouldUseAeronClusterOnlyInTheBenchmarks() {
     noClasses()
         .that()

@@ -18,7 +18,7 @@ public final class ClientJvmFlags {
   private ClientJvmFlags() {}
 
   /**
-   * Checks the flags of a process that uses Agrona and Aeron, but not Chronicle.
+   * Checks the flags of a process that uses Agrona, but not Chronicle.
    *
    * @param otherMissing further flags to report. Null elements are ignored.
    * @throws IllegalStateException if any flag is missing. The message lists all of them.

@@ -1,6 +1,5 @@
 package io.synod.cli.internal;
 
-import io.synod.client.ClientContext;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.server.internal.config.ClusterMember;
 import io.synod.server.internal.config.NodeConfig;
@@ -168,27 +167,6 @@ public final class ClusterOptions {
   /** Whether the settings or the identity name the cluster's id. */
   public boolean hasClusterId() {
     return hasSettings() || IdentityOption.settingsOf(spec) != null;
-  }
-
-  /**
-   * Configures a client to use shared memory while the node of the settings file is the leader.
-   *
-   * @throws UserException if the file does not set {@code aeron.dir}.
-   */
-  public ClientContext byMemory(final ClientContext client) {
-    if (!hasSettings()) {
-      throw new ParameterException(
-          spec.commandLine(),
-          "--shared-memory needs CONFIG, the settings file of the node that runs on this host");
-    }
-    final NodeConfig node = stored().orElseGet(() -> read(NodeConfig.Builder::build));
-    if (node.aeronDirectory().isEmpty()) {
-      throw new UserException(
-          "--shared-memory needs the directory of the node's media driver: set aeron.dir in "
-              + origin()
-              + ", for example to /dev/shm/synod-node, and restart the node");
-    }
-    return client.localNode(node.ownEndpoint().toString(), Path.of(node.aeronDirectory()));
   }
 
   /**

@@ -194,10 +194,6 @@ public final class ClientCore {
     return connection.isConnected();
   }
 
-  public boolean isLocal() {
-    return connection.isLocal();
-  }
-
   public boolean isRelayed() {
     return connection.isRelayed();
   }
@@ -277,11 +273,9 @@ public final class ClientCore {
     return work;
   }
 
-  /** Commands and queries have different round trips. Shared memory loses nothing. */
+  /** Commands and queries have different round trips. */
   private int probe(final long nowNs) {
-    return connection.isConnected() && !connection.isLocal()
-        ? commands.probe(nowNs) + queries.probe(nowNs)
-        : 0;
+    return connection.isConnected() ? commands.probe(nowNs) + queries.probe(nowNs) : 0;
   }
 
   private void notifyBackPressure() {

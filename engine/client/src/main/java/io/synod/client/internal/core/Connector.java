@@ -2,7 +2,7 @@ package io.synod.client.internal.core;
 
 import io.synod.client.internal.protocol.ByteStream;
 
-/** The network of one {@link ClientCore}: TCP and Aeron IPC in production, or a simulated one. */
+/** The network of one {@link ClientCore}: TCP in production, or a simulated one. */
 public interface Connector {
   /**
    * Starts to connect, without blocking. If that fails, the stream ends.
@@ -11,11 +11,6 @@ public interface Connector {
    * @param nodeId 0 for the node that answers, or the member to which it must forward the bytes.
    */
   ByteStream open(String endpoint, int nodeId);
-
-  /** Returns true if a stream to this endpoint that is not forwarded uses shared memory. */
-  default boolean isLocal(final String endpoint) {
-    return false;
-  }
 
   /**
    * Returns false if the process is too busy with handshakes to start another one now.

@@ -100,7 +100,7 @@ final class LeaderConnection {
     this.publisher = publisher;
     this.listener = listener;
     this.nowNs = nowNs;
-    links = new NodeLinks(config, connector);
+    links = new NodeLinks(config);
     readLength = Math.min(MAX_READ_LENGTH, Math.max(MIN_READ_LENGTH, config.maxInFlightBytes()));
     scratch = new FrameChannel.Scratch(ByteBuffer.allocateDirect(readLength));
     idleIntervalNs = Math.max(config.idleKeepAliveIntervalNs(), config.keepAliveIntervalNs());
@@ -112,10 +112,6 @@ final class LeaderConnection {
 
   boolean isConnected() {
     return leader != null;
-  }
-
-  boolean isLocal() {
-    return leader != null && leader.isLocal;
   }
 
   boolean isRelayed() {

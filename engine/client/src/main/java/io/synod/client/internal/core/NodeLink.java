@@ -26,8 +26,6 @@ final class NodeLink {
   /** True if the node at the endpoint forwards the bytes to another one. */
   final boolean isRelay;
 
-  final boolean isLocal;
-
   /** The node that the link leads to, or did last time. It is 0 if that is not known. */
   int nodeId;
 
@@ -57,15 +55,10 @@ final class NodeLink {
   private long keepAliveNs;
   private boolean awaitsAnswer;
 
-  NodeLink(
-      final ClientConfig config,
-      final String endpoint,
-      final boolean isRelay,
-      final boolean isLocal) {
+  NodeLink(final ClientConfig config, final String endpoint, final boolean isRelay) {
     this.config = config;
     this.endpoint = endpoint;
     this.isRelay = isRelay;
-    this.isLocal = isLocal;
   }
 
   /** Returns the connection, or null if there is none. */
@@ -83,7 +76,7 @@ final class NodeLink {
 
   /** Returns true if this link is the better one of two that lead to the same node. */
   boolean isBetterThan(final NodeLink other) {
-    return (isLocal && !other.isLocal) || (!isRelay && other.isRelay);
+    return !isRelay && other.isRelay;
   }
 
   /** Returns true if the link has no connection, and it is time for another attempt. */

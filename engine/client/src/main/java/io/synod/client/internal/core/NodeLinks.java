@@ -12,7 +12,6 @@ import java.util.stream.Stream;
  */
 final class NodeLinks {
   private final ClientConfig config;
-  private final Connector connector;
   private final List<NodeLink> links = new ArrayList<>();
   private List<NodeAddress> members = List.of();
   private List<String> endpoints;
@@ -20,9 +19,8 @@ final class NodeLinks {
   private int index = -1;
   private int relayIndex;
 
-  NodeLinks(final ClientConfig config, final Connector connector) {
+  NodeLinks(final ClientConfig config) {
     this.config = config;
-    this.connector = connector;
     endpoints = config.endpoints();
     endpoints.forEach(this::add);
   }
@@ -146,7 +144,7 @@ final class NodeLinks {
     links.removeIf(link -> link.isRelay);
     final List<NodeLink> namers = links.stream().filter(link -> link.leaderId == leaderId).toList();
     final String endpoint = namers.get(Math.floorMod(relayIndex++, namers.size())).endpoint;
-    final NodeLink relay = new NodeLink(config, endpoint, true, false);
+    final NodeLink relay = new NodeLink(config, endpoint, true);
     relay.nodeId = leaderId;
     links.add(relay);
     return relay;
@@ -172,7 +170,7 @@ final class NodeLinks {
 
   private void add(final String endpoint) {
     if (links.stream().noneMatch(link -> !link.isRelay && link.endpoint.equals(endpoint))) {
-      links.add(new NodeLink(config, endpoint, false, connector.isLocal(endpoint)));
+      links.add(new NodeLink(config, endpoint, false));
     }
   }
 

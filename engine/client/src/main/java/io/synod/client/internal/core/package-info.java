@@ -1,5 +1,5 @@
 /**
  * The deterministic client core: connecting, authentication, sessions and resending. It uses no
- * clock, threads, sockets or Aeron, so that the simulator can run it.
+ * clock, threads or sockets, so that the simulator can run it.
  */
 package io.synod.client.internal.core;

@@ -1,2 +1,2 @@
-/** Connects the client core to TCP, TLS, Aeron IPC and the name service. */
+/** Connects the client core to TCP, TLS and the name service. */
 package io.synod.client.internal.net;

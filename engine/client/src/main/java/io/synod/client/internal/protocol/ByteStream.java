@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 
 /**
  * An ordered and reliable stream of bytes in both directions: a TCP connection with or without TLS,
- * a pair of Aeron IPC streams, or a simulated connection. No method blocks, and none throws for a
- * fault of the network or of the other side. One thread at a time may use a stream.
+ * or a simulated connection. No method blocks, and none throws for a fault of the network or of the
+ * other side. One thread at a time may use a stream.
  *
  * <p>A stream that is still connecting reads and writes no bytes. Every call advances its
  * handshake.

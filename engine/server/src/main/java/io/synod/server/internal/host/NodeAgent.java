@@ -22,7 +22,6 @@ import io.synod.server.internal.group.Environment;
 import io.synod.server.internal.group.Interceptor;
 import io.synod.server.internal.group.ReplicaGroup;
 import io.synod.server.internal.group.TransferCoordinator;
-import io.synod.server.internal.ingress.IpcClients;
 import io.synod.server.internal.ingress.TcpClients;
 import io.synod.server.internal.journal.Journal;
 import io.synod.server.internal.journal.JournalSettings;
@@ -511,17 +510,12 @@ public final class NodeAgent implements Agent {
   }
 
   private Environment environment(final SnapshotDirectory snapshots) {
-    final IpcClients ipcClients =
-        new IpcClients(runtime.aeron(), config.self().endpoint(), config.clusterId());
     return new Environment(
         SystemNanoClock.INSTANCE,
         config.wallClock(),
         new Random(journal.incarnation() * 31 + config.nodeId()),
         peers,
-        (frontend, timeNs) -> {
-          tcpClients.poll(frontend, timeNs);
-          ipcClients.poll(frontend, timeNs);
-        },
+        tcpClients,
         journal,
         snapshots,
         ThreadWorker::startedForTasks,

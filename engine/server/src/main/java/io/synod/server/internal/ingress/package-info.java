@@ -1,5 +1,5 @@
 /**
- * The sockets and the shared memory of a node's clients, which the node's thread polls. The client
- * protocol itself is in {@code io.synod.server.internal.frontend}.
+ * The sockets of a node's clients, which the node's thread polls. The client protocol itself is in
+ * {@code io.synod.server.internal.frontend}.
  */
 package io.synod.server.internal.ingress;

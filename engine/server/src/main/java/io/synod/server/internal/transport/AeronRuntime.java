@@ -9,7 +9,6 @@ import io.aeron.driver.MediaDriverVersion;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.exceptions.AeronException;
 import io.aeron.exceptions.DriverTimeoutException;
-import io.synod.client.internal.net.ExternalDriverClock;
 import io.synod.server.common.DriverMode;
 import io.synod.server.internal.cipher.AesGcm;
 import io.synod.server.internal.cipher.KeyRing;
@@ -260,7 +259,6 @@ public final class AeronRuntime implements AutoCloseable {
             .termBufferSparseFile(true)
             .counterValuesBufferLength(COUNTERS_BYTES)
             .mtuLength(settings.mtuBytes())
-            .ipcMtuLength(settings.mtuBytes())
             .publicationTermBufferLength(settings.limits().controlTermBytes())
             .socketSndbufLength(socketBufferBytes)
             .socketRcvbufLength(socketBufferBytes)

@@ -2,7 +2,6 @@ package io.synod.server.internal.transport;
 
 import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
-import io.synod.client.internal.net.PauseFreeClock;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.NanoClock;
 

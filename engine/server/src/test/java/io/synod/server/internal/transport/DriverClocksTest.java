@@ -7,7 +7,6 @@ import io.aeron.Aeron;
 import io.aeron.Counter;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
-import io.synod.client.internal.net.ExternalDriverClock;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -65,8 +64,6 @@ class DriverClocksTest {
   @Test
   void shouldFollowAnExternalDriverWhoseClockDiffersFromTheWallClock() throws InterruptedException {
     shiftMs.set(-HOUR_MS);
-    final ExternalDriverClock clock = new ExternalDriverClock(directory.resolve("aeron"));
-    assertFalse(clock.isDriverActive(1_000));
     try (MediaDriver driver =
             MediaDriver.launch(
                 driverContext().epochClock(() -> System.currentTimeMillis() + shiftMs.get()));
@@ -74,14 +71,10 @@ class DriverClocksTest {
             Aeron.connect(
                 new ExternalDriverClock(directory.resolve("aeron"))
                     .configure(clientContext(driver)))) {
-      while (!clock.isDriverActive(1_000)) {
-        Thread.sleep(1);
-      }
       awaitHeartbeats(client);
       shiftMs.addAndGet(-HOUR_MS);
       awaitHeartbeats(client);
     }
-    assertFalse(clock.isDriverActive(1_000));
   }
 
   /** Runs the client for a keep-alive interval, so that each side checks the other. */

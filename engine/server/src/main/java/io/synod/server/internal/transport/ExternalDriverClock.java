@@ -1,4 +1,4 @@
-package io.synod.client.internal.net;
+package io.synod.server.internal.transport;
 
 import io.aeron.Aeron;
 import io.aeron.CncFileDescriptor;
@@ -18,7 +18,7 @@ import org.agrona.concurrent.ringbuffer.RingBuffer;
  * a clock step or a pause. This clock therefore follows the heartbeat in the driver's CnC file. The
  * driver counts as dead only if its heartbeat does not change while this client is running.
  */
-public final class ExternalDriverClock {
+final class ExternalDriverClock {
   private final Path directory;
   private final PauseFreeClock clock = new PauseFreeClock(System::nanoTime);
 
@@ -28,12 +28,12 @@ public final class ExternalDriverClock {
   private long lastHeartbeatMs;
 
   /** Creates a clock for the driver in the given directory. One client at a time may use it. */
-  public ExternalDriverClock(final Path directory) {
+  ExternalDriverClock(final Path directory) {
     this.directory = directory;
   }
 
   /** Installs this clock in a client that has not connected, and returns the same context. */
-  public Aeron.Context configure(final Aeron.Context context) {
+  Aeron.Context configure(final Aeron.Context context) {
     return context
         .aeronDirectoryName(directory.toString())
         .nanoClock(clock)
@@ -43,17 +43,6 @@ public final class ExternalDriverClock {
               return timeMs(
                   commands == null ? readHeartbeatMs() : commands.consumerHeartbeatTime());
             });
-  }
-
-  /**
-   * Returns true if the driver's heartbeat is fresh, without blocking. If the driver's clock is
-   * behind the wall clock, the result is false until two calls have seen different heartbeats.
-   *
-   * @param timeoutMs the age at which a heartbeat is stale.
-   */
-  public boolean isDriverActive(final long timeoutMs) {
-    final long heartbeatMs = readHeartbeatMs();
-    return heartbeatMs > 0 && timeMs(heartbeatMs) - heartbeatMs <= timeoutMs;
   }
 
   private long timeMs(final long heartbeatMs) {

@@ -1,4 +1,4 @@
-package io.synod.client.internal.net;
+package io.synod.server.internal.transport;
 
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.NanoClock;
@@ -8,7 +8,7 @@ import org.agrona.concurrent.NanoClock;
  * {@link #nanoTime()}, so a pause of any length counts as at most {@link #MAX_STEP_NS}. This class
  * is thread-safe.
  */
-public final class PauseFreeClock implements NanoClock {
+final class PauseFreeClock implements NanoClock {
   /** Longer than Aeron's keep-alive interval (500 ms) and shorter than every liveness timeout. */
   public static final long MAX_STEP_NS = TimeUnit.MILLISECONDS.toNanos(750);
 
@@ -16,7 +16,7 @@ public final class PauseFreeClock implements NanoClock {
   private long lastCallNs;
   private long elapsedNs;
 
-  public PauseFreeClock(final NanoClock source) {
+  PauseFreeClock(final NanoClock source) {
     this.source = source;
     lastCallNs = source.nanoTime();
   }
