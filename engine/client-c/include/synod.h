@@ -100,6 +100,11 @@ typedef struct synod_options {
     const char *directory;
     /** HOST:PORT for each node, separated by commas. It replaces the directory's addresses. */
     const char *members;
+    /**
+     * The client's principal in a cluster without TLS: up to 64 characters of A-Z a-z 0-9 . _ @ -,
+     * starting with a letter or a digit. With TLS, nodes refuse any name but the certificate's.
+     */
+    const char *name;
     /** The id of a cluster without TLS, if there is no directory. */
     int64_t cluster_id;
 
@@ -139,12 +144,6 @@ typedef struct synod_options {
     void (*on_message)(void *user, const synod_message_t *message);
     /** Called for pushes or events that will never arrive. A feed without this callback stops. */
     void (*on_lost)(void *user, int64_t first, int64_t count);
-    /**
-     * Writes the credentials for the nodes' authenticator. The challenge is empty in the first call
-     * for each connection. Returns their length, or a negative number to stop the handle.
-     */
-    int (*credentials)(void *user, const void *challenge, size_t challenge_length, void *buffer,
-                       size_t capacity);
     /**
      * Writes the addresses of a host name, and returns their count, or 0 if they are not known yet.
      * It is called for every connection to a name, and must not block. The library sets the port.

@@ -49,8 +49,6 @@ struct handlers {
     std::function<void(const synod_reply_t &)> on_late_reply;
     std::function<void(const synod_message_t &)> on_message;
     std::function<void(int64_t first, int64_t count)> on_lost;
-    std::function<int(const void *challenge, size_t length, void *buffer, size_t capacity)>
-        credentials;
     std::function<int(const char *host, sockaddr_storage *addresses, int capacity)> resolve;
 };
 
@@ -70,7 +68,6 @@ public:
         bind<&handlers::on_late_reply>(options.on_late_reply);
         bind<&handlers::on_message>(options.on_message);
         bind<&handlers::on_lost>(options.on_lost);
-        bind<&handlers::credentials>(options.credentials);
         bind<&handlers::resolve>(options.resolve);
         return options;
     }

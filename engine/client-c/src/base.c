@@ -18,7 +18,7 @@ const char *synod_strerror(int code)
         return "the request is too long; raise max_request_length or the cluster's "
                "max.command.length";
     case SYNOD_E_REFUSED:
-        return "the client does not fit the cluster; check its directory and its credentials";
+        return "the client does not fit the cluster; check its directory and its name";
     case SYNOD_E_SESSION_ENDED:
         return "the session has ended; open a new client";
     case SYNOD_E_LOST:

@@ -78,7 +78,7 @@ void synod_link_fail(synod_client_t *client, struct link *link, bool is_rejectio
 int synod_session_init(synod_client_t *client, synod_error_t *error);
 /* Handles the complete frames that a link has received. Returns their count, or an error. */
 int synod_session_receive(synod_client_t *client, struct link *link);
-void synod_session_authenticate(synod_client_t *client, struct link *link, struct span challenge);
+void synod_session_authenticate(synod_client_t *client, struct link *link);
 bool synod_session_connect(synod_client_t *client, struct link *link);
 void synod_session_keep_alive(struct link *link);
 void synod_session_disconnect(synod_client_t *client);

@@ -132,11 +132,27 @@ static int load_directory(struct cluster *cluster, char *text, synod_error_t *er
                           path_in(directory, properties.ca_file, ca), error);
 }
 
+static int copy_name(struct cluster *cluster, const char *name, synod_error_t *error)
+{
+    size_t length =
+        strspn(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._@-");
+    if (name[length] != '\0' || length > MAX_NAME_LENGTH || strspn(name, "._@-") > 0)
+        return synod_fail(error, SYNOD_E_INVALID,
+                          "name must start with a letter or a digit, and have at most %d of the "
+                          "characters A-Z a-z 0-9 . _ @ -",
+                          MAX_NAME_LENGTH);
+    memcpy(cluster->name, name, length);
+    cluster->name_length = (uint32_t)length;
+    return 0;
+}
+
 int synod_cluster_init(struct cluster *cluster, const synod_options_t *options,
                        synod_error_t *error)
 {
     cluster->options = *options;
     cluster->id = options->cluster_id;
+    if (options->name && copy_name(cluster, options->name, error) < 0)
+        return SYNOD_E_INVALID;
     if (!options->directory)
         return add_seeds(cluster, span_of(options->members ? options->members : ""), error);
     char *text = malloc(MAX_PROPERTIES_LENGTH);
@@ -219,19 +235,4 @@ const union address *synod_cluster_address(struct cluster *cluster, struct node 
             add_address(node, (const struct sockaddr *)&results[i]);
     }
     return node->address_count ? &node->addresses[node->failures % node->address_count] : NULL;
-}
-
-int synod_cluster_credentials(const struct cluster *cluster, struct span challenge,
-                              char credentials[MAX_CREDENTIALS], synod_error_t *error)
-{
-    const synod_options_t *options = &cluster->options;
-    if (!options->credentials)
-        return 0;
-    int length = options->credentials(options->user, challenge.data, challenge.length, credentials,
-                                      MAX_CREDENTIALS);
-    if (length < 0 || length > MAX_CREDENTIALS)
-        return synod_fail(error, SYNOD_E_REFUSED,
-                          "the credentials callback returned %d, and not a length from 0 to %d",
-                          length, MAX_CREDENTIALS);
-    return length;
 }

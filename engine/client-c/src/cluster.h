@@ -10,7 +10,7 @@
 #define MAX_NODES (SYNOD_MAX_FDS - 1) /* One more connection may be forwarded. */
 #endif
 #define MAX_ADDRESSES 4
-#define MAX_CREDENTIALS 4096
+#define MAX_NAME_LENGTH 64
 
 union address {
     struct sockaddr any;
@@ -35,6 +35,8 @@ struct node {
 struct cluster {
     synod_options_t options;
     int64_t id;
+    char name[MAX_NAME_LENGTH];
+    uint32_t name_length;
     struct tls_context *tls; /* NULL without TLS. */
     int32_t configuration;
     uint64_t sockets_opened;
@@ -58,10 +60,6 @@ void synod_cluster_look_up(struct cluster *cluster, int64_t outage_ns);
 
 /* Returns the address for the next attempt without blocking, or NULL if there is none. */
 const union address *synod_cluster_address(struct cluster *cluster, struct node *node);
-
-/* Asks the user for credentials. Returns their length, or an error. */
-int synod_cluster_credentials(const struct cluster *cluster, struct span challenge,
-                              char credentials[MAX_CREDENTIALS], synod_error_t *error);
 
 static inline bool node_is_current(const struct node *node)
 {

@@ -5,7 +5,6 @@
  */
 #include "conn.h"
 
-#include "feed/challenge.h"
 #include "feed/event.h"
 #include "feed/keepAlive.h"
 #include "feed/members.h"
@@ -15,7 +14,7 @@
 
 #include <stdlib.h>
 
-#define OUTPUT_CAPACITY (2 * MAX_CREDENTIALS)
+#define OUTPUT_CAPACITY 8192
 
 /* A longer gap between two polls is a pause of the process, and not the nodes' silence. */
 #define PAUSE_NS (200 * MS)
@@ -87,19 +86,16 @@ static void stop(synod_feed_t *feed, int code)
         synod_conn_close(&source->conn);
 }
 
-static void send_request(synod_feed_t *feed, struct source *source, struct span challenge)
+static void send_request(synod_feed_t *feed, struct source *source)
 {
-    char credentials[MAX_CREDENTIALS];
     struct feed_request message;
     struct feed_requestFlags flags;
-    int length = synod_cluster_credentials(&feed->cluster, challenge, credentials, &feed->problem);
-    if (length < 0) {
-        stop(feed, length);
-    } else if (ENCODE(feed_request, &message, &source->conn, LENGTH_SIZE + (size_t)length) &&
-               feed_request_flags(&message, &flags)) {
+    uint32_t length = feed->cluster.name_length;
+    if (ENCODE(feed_request, &message, &source->conn, LENGTH_SIZE + length) &&
+        feed_request_flags(&message, &flags)) {
         feed_request_set_from(&message, source->from);
         feed_requestFlags_set_follow(&flags, source == feed->live);
-        feed_request_put_credentials(&message, credentials, (uint32_t)length);
+        feed_request_put_name(&message, feed->cluster.name, length);
         source->sent_ns = feed->now_ns;
         source->heard_ns = feed->awake_ns;
         synod_conn_flush(&source->conn);
@@ -162,7 +158,7 @@ static void follow(synod_feed_t *feed, struct source *source)
     feed->live_event_ns = feed->awake_ns;
     feed->is_live_blocked = false;
     source->from = feed->next;
-    send_request(feed, source, span_of(""));
+    send_request(feed, source);
 }
 
 static void on_page_end(synod_feed_t *feed, struct source *source)
@@ -250,11 +246,6 @@ static int on_frame(synod_feed_t *feed, struct source *source, const struct fram
         return on_position(feed, source, frame);
     case FEED_REFUSAL_SBE_TEMPLATE_ID:
         return on_refusal(source, frame);
-    case FEED_CHALLENGE_SBE_TEMPLATE_ID:
-        if (!synod_frame_data(frame, &data))
-            return synod_conn_malformed(&source->conn);
-        send_request(feed, source, data);
-        return 0;
     case FEED_MEMBERS_SBE_TEMPLATE_ID:
         if (!DECODE(feed_members, &members, frame) || !synod_frame_data(frame, &data) ||
             !synod_cluster_update(&feed->cluster, feed_members_configuration(&members), data))
@@ -379,7 +370,7 @@ static int ask_next(synod_feed_t *feed)
         if (source->conn.state == CONN_CLOSED && open_source(feed, source) < 0)
             on_failure(feed, source);
         else
-            send_request(feed, source, span_of(""));
+            send_request(feed, source);
         return 1;
     }
     return 0;

@@ -303,7 +303,7 @@ static int open_link(synod_client_t *client, struct link *link, struct node *nod
     if (synod_conn_open(&link->conn, node, wanted_id) < 0)
         synod_link_fail(client, link, false);
     else
-        synod_session_authenticate(client, link, span_of(""));
+        synod_session_authenticate(client, link);
     return 1;
 }
 

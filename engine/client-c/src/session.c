@@ -1,7 +1,6 @@
 #include "client.h"
 
 #include "session/authenticate.h"
-#include "session/challenge.h"
 #include "session/cluster.h"
 #include "session/connect.h"
 #include "session/connected.h"
@@ -53,16 +52,12 @@ int synod_session_init(synod_client_t *client, synod_error_t *error)
     return 0;
 }
 
-void synod_session_authenticate(synod_client_t *client, struct link *link, struct span challenge)
+void synod_session_authenticate(synod_client_t *client, struct link *link)
 {
-    char credentials[MAX_CREDENTIALS];
     struct session_authenticate message;
-    int length =
-        synod_cluster_credentials(&client->cluster, challenge, credentials, &client->problem);
-    if (length < 0)
-        synod_client_stop(client, length);
-    else if (ENCODE(session_authenticate, &message, &link->conn, LENGTH_SIZE + (size_t)length))
-        session_authenticate_put_credentials(&message, credentials, (uint32_t)length);
+    uint32_t length = client->cluster.name_length;
+    if (ENCODE(session_authenticate, &message, &link->conn, LENGTH_SIZE + length))
+        session_authenticate_put_name(&message, client->cluster.name, length);
 }
 
 bool synod_session_connect(synod_client_t *client, struct link *link)
@@ -104,15 +99,6 @@ static void skip_pushes(synod_client_t *client, int64_t through)
     client->pushed_through = MAX(previous, through);
     if (through > previous && previous >= 0 && options->on_message && options->on_lost)
         options->on_lost(options->user, previous + 1, through - previous);
-}
-
-static bool on_challenge(synod_client_t *client, struct link *link, const struct frame *frame)
-{
-    struct span challenge;
-    if (!synod_frame_data(frame, &challenge))
-        return false;
-    synod_session_authenticate(client, link, challenge);
-    return true;
 }
 
 static bool on_cluster(synod_client_t *client, struct link *link, const struct frame *frame)
@@ -295,8 +281,6 @@ static bool on_frame(synod_client_t *client, struct link *link, const struct fra
         return link != client->leader || on_push(client, frame);
     case SESSION_KEEP_ALIVE_ACK_SBE_TEMPLATE_ID:
         return link != client->leader || on_keep_alive_ack(client, frame);
-    case SESSION_CHALLENGE_SBE_TEMPLATE_ID:
-        return on_challenge(client, link, frame);
     case SESSION_CLUSTER_SBE_TEMPLATE_ID:
         return on_cluster(client, link, frame);
     case SESSION_LEADER_SBE_TEMPLATE_ID:

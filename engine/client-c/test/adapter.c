@@ -32,8 +32,6 @@ struct adapter {
     synod_error_t error; /* Its code is not 0 after `error` has been printed. */
     bool is_announced;
     struct backlog commands, queries;
-    char credentials[4096];
-    size_t credentials_length;
 };
 
 static int64_t now_ns(void)
@@ -148,16 +146,6 @@ static void on_lost(void *user, int64_t first, int64_t count)
     printf("%s %" PRId64 " %" PRId64 "\n", adapter->feed ? "lost" : "missed", first, count);
 }
 
-static int respond(void *user, const void *challenge, size_t length, void *buffer, size_t capacity)
-{
-    struct adapter *adapter = user;
-    if (adapter->credentials_length + length > capacity)
-        return -1;
-    memcpy(buffer, adapter->credentials, adapter->credentials_length);
-    memcpy((char *)buffer + adapter->credentials_length, challenge, length);
-    return (int)(adapter->credentials_length + length);
-}
-
 static void print_error(struct adapter *adapter)
 {
     printf("error ");
@@ -189,10 +177,8 @@ static void start(struct adapter *adapter, char *line, bool is_feed)
             options.resume = value;
         } else if (strcmp(option, "resume-from") == 0) {
             options.resume_from = next_number(&value);
-        } else if (strcmp(option, "credentials") == 0) {
-            options.credentials = respond;
-            adapter->credentials_length =
-                parse_bytes(value, adapter->credentials, sizeof adapter->credentials);
+        } else if (strcmp(option, "name") == 0) {
+            options.name = value;
         }
     }
     if (is_feed ? synod_feed_open(&adapter->feed, &options, from, &adapter->error)

@@ -355,6 +355,11 @@ static void check_invalid(synod_options_t options, const char *cause)
 
 static void names_the_invalid_option(void)
 {
+    char long_name[66] = {0};
+    const char *names[] = {"member/a:1", "-a", memset(long_name, 'a', 65)};
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++)
+        check_invalid((synod_options_t){.members = "a:1", .name = names[i], .on_reply = on_reply},
+                      "name must");
     check_invalid((synod_options_t){0}, "no members");
     check_invalid((synod_options_t){.members = "::1:9000"}, "brackets");
     check_invalid((synod_options_t){.members = "a:1", .window = 3}, "power of two");

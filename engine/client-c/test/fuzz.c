@@ -92,15 +92,6 @@ static void on_message(void *user, const synod_message_t *message)
     on_lost(user, message->number, 1);
 }
 
-static int credentials(void *user, const void *challenge, size_t length, void *buffer,
-                       size_t capacity)
-{
-    (void)user;
-    touch(challenge, length);
-    memset(buffer, 0, capacity);
-    return length == 3 ? -1 : length == 4 ? (int)capacity : 0;
-}
-
 static void send_message(struct peer *peer)
 {
     int64_t kind = next_byte(), a = next_number(), b = next_number(), c = next_number();
@@ -264,7 +255,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         .on_reply = on_reply,
         .on_message = on_message,
         .on_lost = on_lost,
-        .credentials = credentials,
+        .name = "fuzz",
     };
     if (mode % 8 >= 5)
         CHECK(synod_feed_open(&run.feed, &options, mode / 8 % 4, NULL) == 0);

@@ -2,8 +2,8 @@
 
 import os
 import re
-from collections.abc import Callable, Sequence
-from dataclasses import dataclass, field
+from collections.abc import Sequence
+from dataclasses import dataclass
 from pathlib import Path
 from typing import NamedTuple
 
@@ -47,8 +47,7 @@ class Config:
         endpoints: `HOST:PORT` of at least one node, or of a load balancer.
         cluster_id: The cluster to connect to, or None for the one that answers first.
         tls: The client's certificate, or None for a cluster without TLS.
-        credentials: Up to 4,096 bytes for the nodes' authenticator.
-        on_challenge: Returns the response to an authenticator's challenge. It must not block.
+        name: The client's principal without TLS. With TLS, the certificate decides.
         connect_timeout: The seconds to wait for the first admission, or None to wait for ever.
         node_timeout: The seconds that a node may take to answer a keep-alive.
         forwarding: Whether to ask a node to forward to a member that is not reachable.
@@ -57,8 +56,7 @@ class Config:
     endpoints: Sequence[str]
     cluster_id: int | None = None
     tls: Tls | None = None
-    credentials: bytes = field(default=b"", repr=False)
-    on_challenge: Callable[[bytes], bytes] | None = None
+    name: str = ""
     connect_timeout: float | None = 10.0
     node_timeout: float = 0.3
     forwarding: bool = True

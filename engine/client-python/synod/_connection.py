@@ -4,6 +4,7 @@ import asyncio
 import logging
 import math
 import os
+import re
 import socket
 import ssl
 from collections.abc import Coroutine
@@ -279,7 +280,7 @@ class Dialer:
             raise ConfigError(f"the cluster id {self.cluster_id} does not fit into 64 bits")
         self.service = service
         self.identity = Identity(config.tls) if config.tls else None
-        self.credentials = _checked(config.credentials)
+        self.name = _encode_name(config.name)
         self.members: list[Member] = []
         self.admitted = asyncio.Event()  # It is set at the first admission, and after a stop.
         self.stopped = asyncio.Event()
@@ -318,12 +319,6 @@ class Dialer:
         """Counts the attempts, so that each starts with another IP address of a host name."""
         self._attempts[address] = self._attempts.get(address, -1) + 1
         return self._attempts[address]
-
-    def respond(self, challenge: bytes) -> bytes:
-        """Returns the application's response to a challenge."""
-        if not self.config.on_challenge:
-            raise Refusal("sent a challenge for credentials; set Config.on_challenge")
-        return _checked(self.config.on_challenge(challenge))
 
     def report(self, route: Route, failure: Failure) -> None:
         """Records the state of a route. Raises ConnectError if every address refuses the client."""
@@ -397,7 +392,10 @@ class Dialer:
             self.stop(error)
 
 
-def _checked(credentials: bytes) -> bytes:
-    if len(credentials) > wire.MAX_CREDENTIALS_LENGTH:
-        raise ConfigError(f"the credentials have {len(credentials)} bytes; the limit is 4,096")
-    return credentials
+def _encode_name(name: str) -> bytes:
+    if name and not re.fullmatch("[A-Za-z0-9][A-Za-z0-9._@-]{0,63}", name):
+        raise ConfigError(
+            f"the name {name!r} must start with a letter or a digit,"
+            " and have at most 64 of the characters A-Z a-z 0-9 . _ @ -"
+        )
+    return name.encode()

@@ -74,16 +74,12 @@ class Feed(Dialer):
 
     @contextlib.asynccontextmanager
     async def _subscribe(self, route: Route, follow: bool) -> AsyncIterator[Connection]:
-        """Opens a connection, and sends a request from the next event until it is admitted."""
-        link, credentials, start = Connection(self, route), self.credentials, self._next
+        """Opens a connection, requests the next event, and waits for the admission."""
+        link, start = Connection(self, route), self._next
         try:
             await link.open()
-            while True:
-                link.send(wire.FEED_REQUEST.encode(start, follow, data=credentials))
-                message, _, data = self._check(link, await link.receive())
-                if message is not wire.FEED_CHALLENGE:
-                    break
-                credentials = self.respond(data)
+            link.send(wire.FEED_REQUEST.encode(start, follow, data=self.name))
+            message, _, _ = self._check(link, await link.receive())
             if message is not wire.FEED_MEMBERS:
                 raise Failure("sent events before the members")
             link.patience = link.silence_limit = _SILENCE_LIMIT

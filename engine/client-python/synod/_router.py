@@ -140,7 +140,7 @@ class Router(Dialer, ABC):
         link = Link(self, route)
         try:
             await link.open()
-            link.send(wire.AUTHENTICATE.encode(data=self.credentials))
+            link.send(wire.AUTHENTICATE.encode(data=self.name))
             while True:
                 self._dispatch(link, await link.receive())
         except Failure as failure:
@@ -161,8 +161,7 @@ class Router(Dialer, ABC):
         elif message is wire.CLUSTER:
             self._on_cluster(link, fields, data)
         elif link not in self._links:
-            if message is wire.CHALLENGE:
-                link.send(wire.AUTHENTICATE.encode(data=self.respond(data)))
+            return  # Nothing else counts before Cluster.
         elif message is wire.LEADER:
             if not self.read_only:
                 link.ballot, link.leader_id = fields
@@ -219,7 +218,7 @@ class Router(Dialer, ABC):
         elif reason == _MALFORMED:
             raise SynodError(f"{link.route.address} reports a defect in this client: {why}")
         elif reason == _NOT_AUTHENTICATED:
-            why = f"does not accept the client's certificate or credentials: {why}"
+            why = f"does not accept the client's certificate or name: {why}"
             if link is self._target and not self.link:
                 raise ConnectError(f"{link.route.address} {why}")
             raise Refusal(why)

@@ -12,7 +12,6 @@ VERSION = 1
 SESSION_SERVICE, FEED_SERVICE = 1, 2
 MAX_FRAME_LENGTH = 1_052_668
 MAX_BATCH_LENGTH = 16_384
-MAX_CREDENTIALS_LENGTH = 4_096
 
 GREETING = Struct("<4sBBHq")
 _HEADER = Struct("<iHHHH")
@@ -44,7 +43,6 @@ COMMANDS = Message(7002, 3, "qq")
 QUERIES = Message(7002, 4, "qB7x")
 KEEP_ALIVE = Message(7002, 5, "")
 DISCONNECT = Message(7002, 6, "")
-CHALLENGE = Message(7002, 11, "", variable=True)
 CLUSTER = Message(7002, 12, "iiH", variable=True)
 LEADER = Message(7002, 13, "qH")
 CONNECTED = Message(7002, 14, "qqqqqiiB")
@@ -55,7 +53,6 @@ REJECTED = Message(7002, 19, "qB", variable=True)
 
 FEED_REQUEST = Message(7005, 1, "qB", variable=True)
 FEED_KEEP_ALIVE = Message(7005, 2, "")
-FEED_CHALLENGE = Message(7005, 3, "", variable=True)
 FEED_REFUSAL = Message(7005, 4, "B", variable=True)
 FEED_MEMBERS = Message(7005, 5, "i", variable=True)
 FEED_EVENT = Message(7005, 6, "qq", variable=True)
@@ -64,8 +61,8 @@ FEED_POSITION = Message(7005, 7, "q")
 _SCHEMAS = {SESSION_SERVICE: 7002, FEED_SERVICE: 7005}
 _INCOMING = {
     (message.schema, message.template): message
-    for message in (CHALLENGE, CLUSTER, LEADER, CONNECTED, REPLIES, PUSH, KEEP_ALIVE_ACK, REJECTED)
-    + (FEED_CHALLENGE, FEED_REFUSAL, FEED_MEMBERS, FEED_EVENT, FEED_POSITION)
+    for message in (CLUSTER, LEADER, CONNECTED, REPLIES, PUSH, KEEP_ALIVE_ACK, REJECTED)
+    + (FEED_REFUSAL, FEED_MEMBERS, FEED_EVENT, FEED_POSITION)
 }
 
 Frame = tuple[Message, tuple[int, ...], bytes]

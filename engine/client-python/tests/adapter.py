@@ -50,8 +50,7 @@ def configure(directory: str, words: list[str]) -> tuple[synod.Config, dict[str,
     options = {name: value for name, _, value in (word.partition("=") for word in words)}
     config = synod.Config.load(directory)
     config.connect_timeout = None
-    config.credentials = unhex(options.get("credentials", "-"))
-    config.on_challenge = lambda challenge: config.credentials + challenge
+    config.name = options.get("name", "")
     return config, options
 
 

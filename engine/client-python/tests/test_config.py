@@ -55,3 +55,9 @@ def test_gives_up_on_a_wrong_address(create, listen, cause):
         address = f"127.0.0.1:{other.getsockname()[1]}"
         with pytest.raises(synod.ConnectError, match=f"{address} {cause}"):
             create(synod.Config([address], connect_timeout=0.5))
+
+
+@pytest.mark.parametrize("name", ["member/a:1", "-a", "ann\n", "a" * 65])
+def test_an_invalid_name_is_refused(name):
+    with pytest.raises(synod.ConfigError, match="must start with a letter"):
+        synod.Client(synod.Config(["a:1"], name=name))

@@ -23,7 +23,7 @@ SENT = {
     "greeting/hello-forwarded": wire.GREETING.pack(wire.MAGIC, 1, wire.FEED_SERVICE, 3, 7),
     "greeting/welcome-tls": wire.GREETING.pack(wire.MAGIC, 1, 2, 3, 7),
     "greeting/welcome-other": wire.GREETING.pack(wire.MAGIC, 1, 4, 1, 9),
-    "requests/authenticate": wire.AUTHENTICATE.encode(),
+    "requests/authenticate": wire.AUTHENTICATE.encode(data=b"ann"),
     "requests/connect": wire.CONNECT.encode(1, 2, 0, 3, 16, True),
     "requests/commands": wire.encode_requests(wire.COMMANDS, 5, 4, [b"hi"]),
     "requests/queries": wire.encode_requests(wire.QUERIES, 1, 1, [b"hi"]),
@@ -33,7 +33,6 @@ SENT = {
     "feed/keep-alive": wire.FEED_KEEP_ALIVE.encode(),
 }
 RECEIVED = {
-    "responses/challenge": (wire.CHALLENGE, (), b"\xca\xfe"),
     "responses/cluster": (wire.CLUSTER, (10_000, 1, 1), b"1=a:9/server"),
     "responses/leader": (wire.LEADER, (7, 1), b""),
     "responses/connected": (wire.CONNECTED, (9, 7, 4, 3, 0, 64, 16, 1), b""),
@@ -41,7 +40,6 @@ RECEIVED = {
     "responses/push": (wire.PUSH, (1, 8), b"hi"),
     "responses/keep-alive-ack": (wire.KEEP_ALIVE_ACK, (1,), b""),
     "responses/rejected": (wire.REJECTED, (6, 5), b"no"),
-    "feed/challenge": (wire.FEED_CHALLENGE, (), b"\xca\xfe"),
     "feed/refusal": (wire.FEED_REFUSAL, (1,), b"no"),
     "feed/members": (wire.FEED_MEMBERS, (2,), b"1=a:9"),
     "feed/event": (wire.FEED_EVENT, (5, 1000), b"hi"),

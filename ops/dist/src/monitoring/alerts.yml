@@ -301,7 +301,7 @@ groups:
           severity: warning
         annotations:
           summary: Clients fail to authenticate.
-          description: "{{ $labels.instance }} keeps rejecting the credentials of clients."
+          description: "{{ $labels.instance }} keeps rejecting the certificates or names of clients."
           runbook_url: file:///opt/synod/doc/operations/alerts.md#synodauthenticationfailures
 
       - alert: SynodNodeWarning

@@ -27,7 +27,8 @@ public interface Authoriser {
   /**
    * Checks one request. If this method throws, the request is rejected.
    *
-   * @param principal the name that the {@link Authenticator} gave the client.
+   * @param principal the name in the client's certificate. Without TLS, it is the name that the
+   *     client states, which may be empty or false.
    * @param buffer the command or query. It is valid only during the call.
    * @return null to allow the request, or else the text that the client receives, truncated to 256
    *     characters.

@@ -11,8 +11,8 @@ public interface CommandContext extends EventContext {
   long sessionId();
 
   /**
-   * Returns the name that the {@link Authenticator} gave the client when the session was opened, or
-   * an empty string if clients are not authenticated.
+   * Returns the name in the certificate of the client that opened the session. Without TLS, it is
+   * the name that the client stated, which may be empty or false.
    */
   String principal();
 

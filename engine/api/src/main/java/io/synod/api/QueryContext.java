@@ -20,8 +20,8 @@ public interface QueryContext {
   int applicationVersion();
 
   /**
-   * Returns the name that the {@link Authenticator} gave the client that sent the query, or an
-   * empty string if clients are not authenticated. Read-only clients also have a principal.
+   * Returns the {@linkplain CommandContext#principal() principal} of the client that sent the
+   * query. Read-only clients also have a principal.
    */
   String principal();
 

@@ -48,8 +48,7 @@ public interface StateMachine {
    * session.
    *
    * @param sessionId the value of {@link CommandContext#sessionId()} for the session's commands.
-   * @param principal the name that the {@link Authenticator} gave the client, or empty if clients
-   *     are not authenticated.
+   * @param principal the value of {@link CommandContext#principal()} for the session's commands.
    */
   default void onSessionOpened(
       final EventContext context, final long sessionId, final String principal) {}

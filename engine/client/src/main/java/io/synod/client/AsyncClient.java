@@ -153,7 +153,7 @@ public final class AsyncClient implements AutoCloseable {
 
   /**
    * Returns true if waiting will not help, because the cluster id, the protocol version or the
-   * credentials are wrong, or the client has stopped. {@link #connectionProblem} gives the reason.
+   * identity is wrong, or the client has stopped. {@link #connectionProblem} gives the reason.
    */
   public boolean isPermanentlyRejected() {
     return loop.status().isPermanentlyRejected();

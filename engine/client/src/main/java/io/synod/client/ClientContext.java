@@ -6,6 +6,7 @@ import io.synod.client.internal.core.ClientConfig;
 import io.synod.client.internal.core.ClientListeners;
 import io.synod.client.internal.core.SessionToken;
 import io.synod.client.internal.net.NetworkConnector;
+import io.synod.client.internal.protocol.ClientName;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.client.internal.tls.Identity;
 import io.synod.client.internal.tls.TlsContext;
@@ -48,7 +49,7 @@ public final class ClientContext {
   private long keepAliveIntervalMs = 100;
   private long idleKeepAliveIntervalMs = 1000;
   private long leaderTimeoutMs = 400;
-  private Credentials credentials = Credentials.NONE;
+  private String name = "";
 
   private List<Path> tlsFiles = List.of();
   private TlsContext tls;
@@ -194,9 +195,15 @@ public final class ClientContext {
     return leaderTimeoutMs;
   }
 
-  /** Sets what the client presents to the nodes' own authenticator. The default is nothing. */
-  public ClientContext credentials(final Credentials value) {
-    credentials = Objects.requireNonNull(value, "credentials");
+  /**
+   * Sets the client's principal in a cluster without TLS, which believes any name. The default is
+   * empty. With TLS, the certificate names the principal, and any other name is refused.
+   *
+   * @param value up to 64 ASCII letters, digits and characters of {@code ._@-}, starting with a
+   *     letter or a digit.
+   */
+  public ClientContext name(final String value) {
+    name = Objects.requireNonNull(value, "name");
     return this;
   }
 
@@ -227,8 +234,8 @@ public final class ClientContext {
 
   /**
    * Resumes the session of an earlier client, for example after a restart, instead of opening a new
-   * one. The session must not have ended, and the credentials must be those of the same principal.
-   * If the earlier client is still running, it fails with {@link SessionEndedException}.
+   * one. The session must not have ended, and the client must be the same principal. If the earlier
+   * client is still running, it fails with {@link SessionEndedException}.
    *
    * <p>By default, the client continues after the last applied command. Commands of the earlier
    * client that had not been applied by then never will be. See {@link #resumeFrom} to replay them.
@@ -351,6 +358,7 @@ public final class ClientContext {
     checkLimits(problems);
     final SessionToken token = checkSession(problems);
     tls = loadTls(problems, isForFeed);
+    checkName(problems);
     if (!problems.isEmpty()) {
       throw new IllegalArgumentException(
           "invalid client settings:\n  " + String.join("\n  ", problems));
@@ -364,7 +372,7 @@ public final class ClientContext {
         TimeUnit.MILLISECONDS.toNanos(keepAliveIntervalMs),
         TimeUnit.MILLISECONDS.toNanos(idleKeepAliveIntervalMs),
         TimeUnit.MILLISECONDS.toNanos(leaderTimeoutMs),
-        credentials,
+        name,
         token,
         resumeFrom,
         readOnly,
@@ -410,6 +418,13 @@ public final class ClientContext {
     } catch (final IllegalArgumentException e) {
       problems.add("tls: " + e.getMessage());
       return null;
+    }
+  }
+
+  private void checkName(final List<String> problems) {
+    final String refusal = ClientName.refusal(name, tls == null ? null : tls.own().principal());
+    if (refusal != null) {
+      problems.add("name: " + refusal);
     }
   }
 

@@ -75,15 +75,15 @@ public final class FeedSubscriber implements AutoCloseable {
         config.endpoints(),
         new FeedAccess(
             (node, id) -> SocketStream.connect(node, Service.FEED, id, config.clusterId(), tls),
-            config.credentials(),
+            config.name(),
             false));
   }
 
   /**
    * Creates a subscriber, which connects while it is polled.
    *
-   * @param context supplies the cluster's id and the nodes' endpoints. Its certificate and
-   *     credentials are used as for a session.
+   * @param context supplies the cluster's id and the nodes' endpoints. Its certificate and name are
+   *     used as for a session.
    * @param from the number of the first event to deliver, from 1, or {@link #NOW}.
    * @throws IllegalArgumentException if settings are invalid; the message lists all of them.
    */

@@ -229,7 +229,7 @@ public final class SynodClient implements AutoCloseable {
 
   /**
    * Returns true if waiting will not help, because the cluster id, the protocol version or the
-   * credentials are wrong, or the session has ended. {@link #connectionProblem} gives the reason.
+   * identity is wrong, or the session has ended. {@link #connectionProblem} gives the reason.
    */
   public boolean isPermanentlyRejected() {
     return core.isPermanentlyRejected();

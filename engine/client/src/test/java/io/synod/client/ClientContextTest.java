@@ -36,6 +36,7 @@ class ClientContextTest {
             .maxCommandLength(0)
             .maxInFlightCommands(3)
             .leaderTimeoutMs(1)
+            .name("member/a:1")
             .resumeFrom(5)
             .resume("no token");
 
@@ -49,10 +50,11 @@ class ClientContextTest {
             "maxCommandLength=0",
             "maxInFlightCommands=3",
             "leaderTimeoutMs=1",
+            "name: a client's name must",
             "resume: not a session token: 'no token'")) {
       assertTrue(message.contains(part), () -> part + " is missing in: " + message);
     }
-    assertEquals(7, message.lines().count());
+    assertEquals(8, message.lines().count());
   }
 
   @Test

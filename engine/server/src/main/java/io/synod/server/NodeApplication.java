@@ -1,7 +1,6 @@
 package io.synod.server;
 
 import io.synod.api.Application;
-import io.synod.api.Authenticator;
 import io.synod.api.Authoriser;
 import java.util.Optional;
 
@@ -11,10 +10,6 @@ import java.util.Optional;
  * does not start if one throws. Other commands never call them.
  */
 public interface NodeApplication extends Application {
-  /** Returns the check of the clients' credentials; see {@link NodeContext#authenticator}. */
-  default Optional<Authenticator> authenticator() {
-    return Optional.empty();
-  }
 
   /** Returns the check of the clients' requests; see {@link NodeContext#authoriser}. */
   default Optional<Authoriser> authoriser() {

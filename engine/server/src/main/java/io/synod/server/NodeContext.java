@@ -1,6 +1,5 @@
 package io.synod.server;
 
-import io.synod.api.Authenticator;
 import io.synod.api.Authoriser;
 import io.synod.api.Durability;
 import io.synod.api.WarmUpWorkload;
@@ -273,15 +272,6 @@ public final class NodeContext {
             directory.resolve(TlsContext.CERTIFICATE_FILE).toString())
         .with(NodeSettings.TLS_KEY_FILE, directory.resolve(TlsContext.KEY_FILE).toString())
         .with(NodeSettings.TLS_CA_FILE, directory.resolve(TlsContext.AUTHORITIES_FILE).toString());
-  }
-
-  /**
-   * Sets a check of the clients' credentials, such as a password. With TLS, a client needs its
-   * certificate as well. By default no credentials are needed.
-   */
-  public NodeContext authenticator(final Authenticator value) {
-    builder().authenticator(value);
-    return this;
   }
 
   /** Sets the authoriser. By default every admitted client may send every command and query. */

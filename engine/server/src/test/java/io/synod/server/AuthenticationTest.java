@@ -1,13 +1,9 @@
 package io.synod.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.api.Authenticator;
-import io.synod.api.Authenticator.Authenticated;
-import io.synod.api.Authenticator.Pending;
 import io.synod.api.Authoriser.Operation;
 import io.synod.api.CommandContext;
 import io.synod.api.EventContext;
@@ -19,7 +15,6 @@ import io.synod.api.StateMachine;
 import io.synod.client.AsyncClient;
 import io.synod.client.ClientContext;
 import io.synod.client.ConnectionListener;
-import io.synod.client.Credentials;
 import io.synod.client.NotSentException;
 import io.synod.client.ReplyListener;
 import io.synod.client.SynodClient;
@@ -33,7 +28,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
@@ -51,17 +45,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("essential")
 class AuthenticationTest {
   private static final int BASE_PORT = TestPorts.reserve();
-
-  /** Challenges a client, and believes the name with which it responds. */
-  private static final Authenticator BY_NAME =
-      (credentials, challenge) -> {
-        if (challenge.length == 0) {
-          return new Authenticator.Challenged(new byte[1]);
-        }
-        return credentials.length == 0
-            ? new Authenticator.Rejected("no name")
-            : new Authenticated(new String(credentials, StandardCharsets.UTF_8));
-      };
 
   @TempDir private Path directory;
   private final UnsafeBuffer command = new UnsafeBuffer(new byte[8]);
@@ -86,34 +69,28 @@ class AuthenticationTest {
   }
 
   @Test
-  void shouldRejectAClientThatFailsToAuthenticate() {
-    try (TestCluster cluster = cluster(true, context -> context.authenticator(BY_NAME))) {
+  void shouldNotLetAClientPoseAsAnother() {
+    try (TestCluster cluster = cluster(true, context -> {})) {
       final SynodClient ann = cluster.connect(client(cluster, "ann"));
       call(cluster, ann);
-      // The certificate does not replace the credentials, and both must name the same client.
-      for (final Credentials wrong : List.of(Credentials.NONE, name("bob"))) {
-        final SynodClient client = cluster.connect(client(cluster, "ann").credentials(wrong));
-        cluster.await("a refusal", client::isPermanentlyRejected);
-        assertFalse(client.isConnected());
-        assertTrue(
-            client.connectionProblem().contains(" rejected the client: "),
-            client.connectionProblem());
-        assertThrows(NotSentException.class, () -> client.call(command, 0, 8, Duration.ofDays(1)));
-      }
+      assertThrows(IllegalArgumentException.class, client(cluster, "bob").name("ann")::conclude);
       // Another principal that knows the session token must not resume the session.
       final SynodClient thief = cluster.connect(client(cluster, "bob").resume(ann.sessionToken()));
       cluster.await("a refusal", thief::isPermanentlyRejected);
       assertTrue(thief.connectionProblem().contains("another principal"), thief::connectionProblem);
+      assertThrows(NotSentException.class, () -> thief.call(command, 0, 8, Duration.ofDays(1)));
       assertEquals("ann", call(cluster, ann));
     }
   }
 
   @Test
   void shouldKnowWhyAsSoonAsARequestIsRefused() {
-    try (TestCluster cluster = cluster(context -> context.authenticator(BY_NAME));
+    try (TestCluster cluster = cluster(context -> {});
         AsyncClient client =
             AsyncClient.launch(
-                client(cluster, Credentials.NONE)
+                cluster
+                    .clientContext(1, 2, 3)
+                    .clusterId(cluster.clusterId() + 1)
                     // The client must give up in the same duty cycle in which it is rejected.
                     .idleStrategy(
                         new IdleStrategy() {
@@ -142,40 +119,16 @@ class AuthenticationTest {
     }
   }
 
-  @Test
-  void shouldNotGiveUpIfAFollowerRejectsItWhileTheLeaderIsSlow() {
-    final Authenticator nobody = (credentials, challenge) -> new Authenticator.Rejected("not here");
-    try (TestCluster cluster =
-        new TestCluster(
-            directory,
-            BASE_PORT,
-            context ->
-                context
-                    .set("preferred.leaders", "1")
-                    .authenticator(context.nodeId() == 1 ? Authenticator.ALLOW_ALL : nobody),
-            "server",
-            "server")) {
-      cluster.startAll(2);
-      cluster.await("node 1 to lead", () -> cluster.leader() == 1);
-      final SynodClient client =
-          cluster.connect(cluster.clientContext(1, 2).leaderTimeoutMs(600_000));
-      cluster.await("a connection", client::isConnected);
-      cluster.pause(1);
-      final long before = cluster.metric(2, Metric.CLIENT_REJECTIONS);
-      cluster.await("refusals", () -> cluster.metric(2, Metric.CLIENT_REJECTIONS) > before + 2);
-      assertFalse(client.isPermanentlyRejected());
-      cluster.resume(1);
-    }
-  }
-
   /** Session ids are not secret from anybody who can read a snapshot or the network. */
   @Test
   void shouldNotEvictAClientForAnImpostorThatKnowsItsSession() {
     final List<String> lost = new ArrayList<>();
-    try (TestCluster cluster = cluster(context -> context.authenticator(BY_NAME))) {
+    try (TestCluster cluster = cluster(context -> {})) {
       final SynodClient ann =
           cluster.connect(
-              client(cluster, name("ann"))
+              cluster
+                  .clientContext(1, 2, 3)
+                  .name("ann")
                   .connectionListener(
                       new ConnectionListener() {
                         @Override
@@ -187,34 +140,15 @@ class AuthenticationTest {
                         }
                       }));
       call(cluster, ann);
-      for (final Credentials wrong : List.of(Credentials.NONE, name("bob"))) {
+      for (final String wrong : List.of("", "bob")) {
         final SynodClient thief =
-            cluster.connect(client(cluster, wrong).resume(ann.sessionToken()));
+            cluster.connect(cluster.clientContext(1, 2, 3).name(wrong).resume(ann.sessionToken()));
         cluster.await("a refusal", thief::isPermanentlyRejected);
         for (int i = 0; i < 20; i++) {
           assertEquals("ann", call(cluster, ann));
         }
       }
       assertEquals(List.of(), lost);
-    }
-  }
-
-  @Test
-  void shouldRetryAPendingAuthenticatorAndSurviveItsException() {
-    final AtomicInteger asked = new AtomicInteger();
-    final Authenticator slow =
-        (credentials, challenge) -> {
-          if (credentials.length == 0) {
-            throw new IllegalStateException("as told");
-          }
-          return asked.incrementAndGet() < 4 ? new Pending() : new Authenticated("slow");
-        };
-    try (TestCluster cluster = cluster(context -> context.authenticator(slow))) {
-      final SynodClient client = cluster.connect(client(cluster, challenge -> new byte[3000]));
-      assertEquals("slow", call(cluster, client));
-      final SynodClient other = cluster.connect(client(cluster, Credentials.NONE));
-      cluster.await("a refusal", other::isPermanentlyRejected);
-      assertEquals("slow", call(cluster, client));
     }
   }
 
@@ -229,7 +163,8 @@ class AuthenticationTest {
                     (operation, principal, buffer, offset, length) ->
                         buffer.getLong(offset) % 3 == 0 ? operation + " of three" : null))) {
       final ClientContext context =
-          client(cluster, Credentials.NONE)
+          cluster
+              .clientContext(1, 2, 3)
               .replyListener(
                   new ReplyListener() {
                     @Override
@@ -262,7 +197,8 @@ class AuthenticationTest {
       final List<String> answers = new ArrayList<>();
       final SynodClient reader =
           cluster.connect(
-              client(cluster, Credentials.NONE)
+              cluster
+                  .clientContext(1, 2, 3)
                   .readOnly(true)
                   .queryListener(
                       new io.synod.client.QueryListener() {
@@ -338,10 +274,6 @@ class AuthenticationTest {
     cluster.start(id, bootstrap, machine);
   }
 
-  private static ClientContext client(final TestCluster cluster, final Credentials credentials) {
-    return cluster.clientContext(1, 2, 3).credentials(credentials);
-  }
-
   private String call(final TestCluster cluster, final SynodClient client) {
     cluster.await("an accepted offer", () -> client.offer(command, 0, 8) > 0);
     cluster.await("a reply", () -> !client.hasInFlightCommands());
@@ -350,11 +282,7 @@ class AuthenticationTest {
   }
 
   private static ClientContext client(final TestCluster cluster, final String name) {
-    return client(cluster, name(name)).tls(cluster.certificate(Role.CLIENT, name));
-  }
-
-  private static Credentials name(final String name) {
-    return challenge -> challenge.length == 0 ? challenge : name.getBytes(StandardCharsets.UTF_8);
+    return cluster.clientContext(1, 2, 3).tls(cluster.certificate(Role.CLIENT, name));
   }
 
   /**

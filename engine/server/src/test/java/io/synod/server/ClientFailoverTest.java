@@ -3,16 +3,15 @@ package io.synod.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.api.Authenticator;
 import io.synod.client.ClientContext;
 import io.synod.client.ConnectionListener;
 import io.synod.client.SynodClient;
 import io.synod.server.internal.host.TestPorts;
+import io.synod.server.internal.metrics.Metric;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
@@ -91,17 +90,14 @@ class ClientFailoverTest implements ConnectionListener {
       final long awayUntilNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(15 * SHORT_MS);
       cluster.await("the client to give it up", () -> System.nanoTime() - awayUntilNs > 0);
 
-      final AtomicBoolean isIntroduced = new AtomicBoolean();
-      final Authenticator noting =
-          (credentials, challenge) -> {
-            isIntroduced.set(true);
-            return new Authenticator.Authenticated("");
-          };
-      cluster.start(3, cluster.context(3).bootstrap(true).authenticator(noting), new EchoMachine());
+      cluster.start(3, true, new EchoMachine());
 
-      cluster.await("a standby connection", isIntroduced::get);
+      // The node's two peers hold one connection each.
+      cluster.await("a standby connection", () -> cluster.metric(3, Metric.CONNECTIONS) > 2);
       assertTrue(client.isConnected());
       assertEquals(1, events.size());
+      client.close();
+      cluster.await("its end", () -> cluster.metric(3, Metric.CONNECTIONS) == 2);
     }
   }
 

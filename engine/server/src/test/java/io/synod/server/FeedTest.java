@@ -233,7 +233,7 @@ class FeedTest {
         silent
             .getOutputStream()
             .write(Greeting.hello(Service.FEED, 0, TestCluster.CLUSTER_ID).encode().array());
-        silent.getOutputStream().write(FeedFrame.request(1, true, false, new byte[0]).array());
+        silent.getOutputStream().write(FeedFrame.request(1, true, false, "").array());
         for (int i = 0; i < 20_000; i++) {
           send(cluster, client, 1000);
           running.poll();

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.synod.api.ReadConsistency;
 import io.synod.client.ConnectionListener;
-import io.synod.client.Credentials;
 import io.synod.client.QueryListener;
 import io.synod.client.internal.core.ClientConfig;
 import io.synod.client.internal.core.ClientCore;
@@ -201,7 +200,7 @@ class ForwardingTest {
             keepAliveNs,
             keepAliveNs,
             4 * keepAliveNs,
-            Credentials.NONE,
+            "",
             null,
             0,
             false,

@@ -62,7 +62,7 @@ public final class RawClient implements AutoCloseable {
   }
 
   void authenticate() {
-    publisher.authenticate(channel, new byte[0]);
+    publisher.authenticate(channel, "");
   }
 
   /** Asks for admission. */

@@ -1,11 +1,11 @@
 package io.synod.testkit;
 
-import io.synod.api.Authenticator;
 import io.synod.api.SessionCloseReason;
 import io.synod.api.StateMachine;
 import io.synod.api.StateMachineException;
 import io.synod.client.RejectedException;
 import io.synod.client.internal.ClientJvmFlags;
+import io.synod.client.internal.protocol.ClientName;
 import io.synod.codec.internal.frame.Bytes;
 import io.synod.codec.internal.log.EntryKind;
 import io.synod.paxos.internal.ClusterTerms;
@@ -146,17 +146,20 @@ public final class StateMachineHarness<M extends StateMachine> {
    *
    * @param principal the client's authenticated name, or empty for an anonymous client.
    * @return the session's id.
-   * @throws IllegalArgumentException if no {@link Authenticator} could return this principal.
+   * @throws IllegalArgumentException if no client can have this name.
    * @throws IllegalStateException if {@code session.limit} sessions are open.
    */
   public long openSession(final String principal) {
     checkRunning();
-    final String validated = new Authenticator.Authenticated(principal).principal();
+    final String refusal = ClientName.refusal(principal, null);
+    if (refusal != null) {
+      throw new IllegalArgumentException(refusal + ": principal=" + principal);
+    }
     if (applier.sessions().size() >= sessionLimit) {
       throw new IllegalStateException("too many open sessions: session.limit=" + sessionLimit);
     }
     final long sessionId = SessionTable.idOf(instance + 1, 0);
-    batch.appendOpen(sessionId, 0, sessionTimeoutNs, 1, sessionLimit, validated);
+    batch.appendOpen(sessionId, 0, sessionTimeoutNs, 1, sessionLimit, principal);
     replies.put(sessionId, new ArrayList<>());
     pushes.put(sessionId, new ArrayList<>());
     apply();

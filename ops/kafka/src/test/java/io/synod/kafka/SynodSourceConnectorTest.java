@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.api.Authenticator;
+import io.synod.api.Authoriser;
 import io.synod.client.AsyncClient;
 import io.synod.kafka.internal.FeedOffset;
 import io.synod.kafka.internal.FeedTask;
@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -112,27 +111,21 @@ class SynodSourceConnectorTest {
   }
 
   @Test
-  void shouldCopyEventsAndResumeWithTlsAndCredentials() throws InterruptedException {
-    final byte[] secret = "secret".getBytes(UTF_8);
-    final Authenticator authenticator =
-        (credentials, challenge) ->
-            Arrays.equals(secret, credentials)
-                ? new Authenticator.Authenticated("")
-                : new Authenticator.Rejected("wrong password");
+  void shouldCopyEventsAndResumeWithTls() throws InterruptedException {
+    final Authoriser authoriser =
+        (operation, principal, buffer, offset, length) ->
+            principal.equals("eve") ? "not for eve" : null;
     try (LocalCluster cluster =
             LocalCluster.startWithTls(
-                1,
-                Publisher::new,
-                node -> node.feedMaxBytes(16 << 20).authenticator(authenticator));
-        AsyncClient client =
-            AsyncClient.launch(cluster.clientContext().credentials(any -> secret))) {
+                1, Publisher::new, node -> node.feedMaxBytes(16 << 20).authoriser(authoriser));
+        AsyncClient client = AsyncClient.launch(cluster.clientContext())) {
       Publisher.publish(client, 1, 5);
       use(cluster);
-      settings.put("synod.identity", cluster.certificate("kafka").toString());
+      settings.put("synod.identity", cluster.certificate("eve").toString());
       start(null);
-      assertContains("wrong password", awaitFailure());
+      assertContains("not for eve", awaitFailure());
 
-      settings.put("synod.credentials", "secret");
+      settings.put("synod.identity", cluster.certificate("kafka").toString());
       start(null);
       final SourceRecord third = take(1, 5).get(2);
       assertEquals("events-0", third.topic() + "-" + third.kafkaPartition());

@@ -3,8 +3,6 @@ package io.synod.codec.internal.frame;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.synod.codec.internal.feed.ChallengeDecoder;
-import io.synod.codec.internal.feed.ChallengeEncoder;
 import io.synod.codec.internal.feed.EventDecoder;
 import io.synod.codec.internal.feed.KeepAliveEncoder;
 import io.synod.codec.internal.feed.MembersDecoder;
@@ -46,9 +44,9 @@ public final class FeedFrame {
   private int length;
 
   public static ByteBuffer request(
-      final long from, final boolean follows, final boolean isMember, final byte[] credentials) {
+      final long from, final boolean follows, final boolean isMember, final String name) {
     final ByteBuffer frame =
-        begin(RequestEncoder.TEMPLATE_ID, RequestEncoder.BLOCK_LENGTH, credentials);
+        begin(RequestEncoder.TEMPLATE_ID, RequestEncoder.BLOCK_LENGTH, name.getBytes(UTF_8));
     new RequestEncoder()
         .wrap(new UnsafeBuffer(frame), BLOCK_OFFSET)
         .from(from)
@@ -60,10 +58,6 @@ public final class FeedFrame {
 
   public static ByteBuffer keepAlive() {
     return begin(KeepAliveEncoder.TEMPLATE_ID, KeepAliveEncoder.BLOCK_LENGTH, null);
-  }
-
-  public static ByteBuffer challenge(final byte[] challenge) {
-    return begin(ChallengeEncoder.TEMPLATE_ID, ChallengeEncoder.BLOCK_LENGTH, challenge);
   }
 
   public static ByteBuffer refusal(final RefusalCode code, final String reason) {
@@ -172,7 +166,6 @@ public final class FeedFrame {
   private boolean isComplete() {
     return switch (templateId()) {
       case RequestDecoder.TEMPLATE_ID -> hasData(RequestDecoder.BLOCK_LENGTH);
-      case ChallengeDecoder.TEMPLATE_ID -> hasData(ChallengeDecoder.BLOCK_LENGTH);
       case RefusalDecoder.TEMPLATE_ID -> hasData(RefusalDecoder.BLOCK_LENGTH);
       case MembersDecoder.TEMPLATE_ID -> hasData(MembersDecoder.BLOCK_LENGTH);
       case EventDecoder.TEMPLATE_ID -> hasData(EventDecoder.BLOCK_LENGTH);

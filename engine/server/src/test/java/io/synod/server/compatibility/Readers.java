@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.internal.core.EgressAdapter;
 import io.synod.client.internal.core.EgressHandler;
-import io.synod.codec.internal.feed.ChallengeDecoder;
 import io.synod.codec.internal.feed.EventDecoder;
 import io.synod.codec.internal.feed.MembersDecoder;
 import io.synod.codec.internal.feed.RefusalCode;
@@ -133,7 +132,6 @@ final class Readers {
               frame.asRequest().from(),
               frame.asRequest().flags().getRaw(),
               frame.data());
-      case ChallengeDecoder.TEMPLATE_ID -> record("challenge", (Object) frame.data());
       case RefusalDecoder.TEMPLATE_ID ->
           record("refusal", frame.hasCode(RefusalCode.DENIED), frame.data());
       case MembersDecoder.TEMPLATE_ID -> record("members", frame.configuration(), frame.data());

@@ -2,7 +2,6 @@ package io.synod.server.compatibility;
 
 import io.synod.client.internal.tls.Identity;
 import io.synod.codec.internal.client.AuthenticateEncoder;
-import io.synod.codec.internal.client.ChallengeEncoder;
 import io.synod.codec.internal.client.ClusterEncoder;
 import io.synod.codec.internal.client.CommandsEncoder;
 import io.synod.codec.internal.client.ConnectEncoder;
@@ -179,10 +178,7 @@ final class Samples {
   private void addIngress() {
     add(
         "AUTHENTICATE",
-        new AuthenticateEncoder()
-            .wrapAndApplyHeader(buffer, 0, header)
-            .putCredentials(payload, 0, LENGTH)
-            .limit());
+        new AuthenticateEncoder().wrapAndApplyHeader(buffer, 0, header).name("ann").limit());
     add(
         "CONNECT",
         new ConnectEncoder()
@@ -207,12 +203,6 @@ final class Samples {
   }
 
   private void addControlResponses() {
-    add(
-        "CHALLENGE",
-        new ChallengeEncoder()
-            .wrapAndApplyHeader(buffer, 0, header)
-            .putPayload(payload, 0, LENGTH)
-            .limit());
     add(
         "CLUSTER",
         new ClusterEncoder()
@@ -275,9 +265,8 @@ final class Samples {
     final ByteBuffer event = ByteBuffer.allocate(EventMessage.lengthOf(LENGTH));
     new EventMessage().encode(new UnsafeBuffer(event), 0, 1, 3, payload, 0, LENGTH);
     Map.of(
-            "FEED_REQUEST", FeedFrame.request(2, true, false, payload.byteArray()),
+            "FEED_REQUEST", FeedFrame.request(2, true, false, "ann"),
             "FEED_KEEP_ALIVE", FeedFrame.keepAlive(),
-            "FEED_CHALLENGE", FeedFrame.challenge(payload.byteArray()),
             "FEED_REFUSAL", FeedFrame.refusal(RefusalCode.DENIED, "no"),
             "FEED_MEMBERS", FeedFrame.members(4, "1=a:9000"),
             "FEED_EVENT", event,

@@ -212,7 +212,7 @@ final class ConnectionCases {
   private static void expectRefusal(final ScriptedCluster cluster, final String cause) {
     cluster.output =
         (connection, frame) ->
-            cluster.trial.require(false, "The client must not send its credentials to this node.");
+            cluster.trial.require(false, "The client must not send a frame to this node.");
     cluster.connect().expectCause(cause);
   }
 

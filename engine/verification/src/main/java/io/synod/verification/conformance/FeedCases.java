@@ -32,9 +32,9 @@ final class FeedCases {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 1).withTls();
     SessionCases.upgrade(cluster);
     cluster.split = 40;
-    cluster.credentials = "a";
+    cluster.clientName = "ann";
     cluster.publish(30);
-    final TestedClient client = cluster.subscribe("5 credentials=61");
+    final TestedClient client = cluster.subscribe("5 name=ann");
     cluster.await(
         "A subscriber that follows must send keep-alives.",
         each -> each.isFollowing && each.keepAlives > 0);

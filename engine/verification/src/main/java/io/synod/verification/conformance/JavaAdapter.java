@@ -20,7 +20,6 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -154,9 +153,7 @@ public final class JavaAdapter implements Callable<Integer> {
       case "pushes" -> context.pushListener(listener);
       case "resume" -> context.resume(value);
       case "resume-from" -> context.resumeFrom(Long.parseLong(value));
-      case "credentials" ->
-          context.credentials(
-              challenge -> Adapter.bytes(value + HexFormat.of().formatHex(challenge)));
+      case "name" -> context.name(value);
       default -> throw new IllegalArgumentException("unknown option: " + option);
     }
   }

@@ -68,8 +68,8 @@ final class ScriptedCluster {
 
   TemporaryAuthority authority;
 
-  /** The credentials that the nodes require before they send two challenges, or null. */
-  String credentials;
+  /** The name that the client must state. */
+  String clientName = "";
 
   /** The most bytes in a TCP segment or a TLS record, or 0 to coalesce all that is waiting. */
   int split;

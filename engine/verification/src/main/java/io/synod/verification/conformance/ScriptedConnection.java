@@ -32,7 +32,6 @@ final class ScriptedConnection {
   private boolean isFeed;
   private boolean knowsSession;
   private boolean hasLed;
-  private int challenges;
   private int routineFrames;
   private int window = -1;
 
@@ -241,13 +240,11 @@ final class ScriptedConnection {
     }
     final long from = frame.getLong();
     final int flags = frame.get();
-    final String credentials = Frame.take(frame, frame.getInt());
+    final String statedName = Frame.take(frame, frame.getInt());
     trial.require(!isFollowing, "A subscriber that follows must send no further request.");
     trial.require(from >= 0 && (flags & ~1) == 0, "A request must have a legal number and flags.");
     if (!isAuthenticated) {
-      if (!authenticate(credentials)) {
-        return;
-      }
+      authenticate(statedName);
       send(Frame.feed(5, variable(cluster.members("")), cluster.configuration));
     }
     next = from == 0 ? Math.min(cluster.lastEvent, node.lastEvent) + 1 : from;
@@ -264,10 +261,9 @@ final class ScriptedConnection {
         "A client must send Authenticate, and only that, until Cluster arrives.");
     switch (template) {
       case 1 -> {
-        if (authenticate(Frame.take(frame, frame.getInt()))) {
-          sendCluster();
-          sendLeader();
-        }
+        authenticate(Frame.take(frame, frame.getInt()));
+        sendCluster();
+        sendLeader();
       }
       case 2 -> onConnect(frame);
       case 3 -> onCommands(frame.getLong(), frame.getLong(), requests(frame));
@@ -283,17 +279,11 @@ final class ScriptedConnection {
     }
   }
 
-  private boolean authenticate(final String credentials) {
-    final String first = cluster.credentials == null ? "" : cluster.credentials;
+  private void authenticate(final String statedName) {
     trial.require(
-        credentials.equals(first + "\200?".repeat(challenges)),
-        "The credentials must be those of the option, followed by the challenge.");
-    isAuthenticated = cluster.credentials == null || challenges == 2;
-    if (!isAuthenticated) {
-      final String challenge = variable("\200?".repeat(++challenges));
-      send(isFeed ? Frame.feed(3, challenge) : Frame.session(11, challenge));
-    }
-    return isAuthenticated;
+        statedName.equals(cluster.clientName),
+        "The name must be that of the option, or empty without it.");
+    isAuthenticated = true;
   }
 
   private void onConnect(final ByteBuffer frame) {

@@ -69,8 +69,8 @@ final class SessionCases {
 
   static void split(final ScriptedCluster cluster) {
     cluster.split = cluster.certificate == null ? 1 : 9;
-    cluster.credentials = "s\0\377";
-    final TestedClient client = cluster.connect("credentials=7300ff");
+    cluster.clientName = "ann";
+    final TestedClient client = cluster.connect("name=ann");
     expectOnce(cluster, client, client.commands(12));
   }
 
@@ -265,8 +265,8 @@ final class SessionCases {
   private static void laterRelease(final Trial trial) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 1);
     upgrade(cluster);
-    cluster.credentials = "a";
-    final TestedClient client = cluster.connect("pushes", "credentials=61");
+    cluster.clientName = "Az09._@-".repeat(8);
+    final TestedClient client = cluster.connect("pushes", "name=" + cluster.clientName);
     expectOnce(cluster, client, client.commands(5));
     cluster
         .await("The client must stay connected.", each -> each.isAdmitted)

@@ -44,7 +44,7 @@ class ConformanceCommandTest {
           deadline-unknown ~ "$@" | sed -u 's/ unknown / not-sent /' ~ must not fail as not-sent
           deadline-not-sent ~ "$@" | sed -u 's/ not-sent / unknown /' ~ must fail as not-sent
           commands-split ~ "$@" | sed -u '/^reply 3 /p' ~ exactly one outcome
-          commands-split ~ sed -u 's/=7300ff/=73/' | "$@" ~ credentials must be
+          commands-split ~ sed -u 's/=ann/=an/' | "$@" ~ name must be
           feed-gaps ~ "$@" | sed -u '/^event 30 /d' ~ number 30 is due
           session-detach ~ sed -u '/^detach/{s//close/;q;}' | "$@" ~ must not send Disconnect
           tls-node-is-a-client ~ "$@"; echo a leak >&2; exit 23 ~ status is 23(?s).*a leak

@@ -14,9 +14,14 @@ final class PrincipalMutants {
                   "SessionAdmission",
                   "if (session.principal().equals(connection.principal)) { return",
                   "if (true) { return"),
-          mutant("credentials of another accepted", "credentials must match the certificate")
-              .edit("ConnectionAuthenticator", "&& !name.equals(certified)", "&& false")
-              .caughtBy("false credentials"),
+          mutant("name of another accepted", "a stated name must match the certificate")
+              .edit("ClientName", "&& !stated.equals(certified)", "&& false")
+              .caughtBy("false name"),
+          mutant("invalid name accepted", "a client cannot state the name of a member")
+              .edit("ClientName", "!PATTERN.matcher(stated).matches()", "false")
+              .caughtBy("false name"),
+          mutant("stated name overrides the certificate", "the certificate names the principal")
+              .edit("IngressAdapter", "certified == null ? stated : certified", "stated"),
           mutant("principal not in the log", "the log records a session's principal")
               .edit("SessionAdmission", "connection.principal) :", "\"\") :"),
           mutant("principal lost in a snapshot", "principals are a part of every snapshot")

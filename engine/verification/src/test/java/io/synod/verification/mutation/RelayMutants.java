@@ -15,7 +15,7 @@ final class RelayMutants {
               .edit("NodeLink", "nowNs - downNs >= config", "nowNs - downNs >= 9 * config")
               .caughtBy("lost its session"),
           mutant("client stays relayed", "a client returns to the direct path")
-              .edit("NodeLink", "(!isRelay && other.isRelay)", "false")
+              .edit("NodeLink", "!isRelay && other.isRelay", "false")
               .caughtBy("still relayed"));
 
   private RelayMutants() {}

@@ -105,7 +105,7 @@ public final class ApplicationLoader implements AutoCloseable {
     if (application instanceof Bare && provider(application.name()) instanceof NodeApplication) {
       throw new UserException(
           "--application names only a state machine, which would run without its application's"
-              + " authenticator and authoriser: use --application="
+              + " authoriser: use --application="
               + application.name());
     }
     return application;

@@ -1,13 +1,11 @@
 package io.synod.cli.internal;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.Application;
-import io.synod.api.Authenticator;
 import io.synod.api.Authoriser;
 import io.synod.api.StateMachine;
 import io.synod.client.ClientContext;
@@ -38,13 +36,6 @@ class NodeApplicationTest {
     @Override
     public StateMachine createStateMachine() {
       return new SumMachine();
-    }
-
-    @Override
-    public Optional<Authenticator> authenticator() {
-      return Optional.of(
-          (credentials, challenge) ->
-              new Authenticator.Authenticated(new String(credentials, UTF_8)));
     }
 
     @Override
@@ -129,8 +120,7 @@ class NodeApplicationTest {
   }
 
   private static void add(final ClientContext context, final String name) throws Exception {
-    try (SynodClient client =
-        SynodClient.connect(context.credentials(challenge -> name.getBytes(UTF_8)))) {
+    try (SynodClient client = SynodClient.connect(context.name(name))) {
       client.call(SumMachine.command(1), 0, Long.BYTES, Duration.ofSeconds(60));
     }
   }

@@ -1,10 +1,8 @@
 package io.synod.kafka.internal;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.apache.kafka.common.config.ConfigDef.NO_DEFAULT_VALUE;
 
 import io.synod.client.ClientContext;
-import io.synod.client.Credentials;
 import io.synod.client.FeedSubscriber;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,9 +11,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
-import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.ConfigValue;
-import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /** The settings of the connector. */
@@ -23,7 +19,6 @@ public final class SourceSettings {
   private static final String NODES = "synod.nodes";
   static final String CLUSTER_ID = "synod.cluster.id";
   private static final String IDENTITY = "synod.identity";
-  private static final String CREDENTIALS = "synod.credentials";
   private static final String TOPIC = "topic";
 
   private final Map<String, Object> values;
@@ -56,13 +51,6 @@ public final class SourceSettings {
             Importance.HIGH,
             "For a cluster with TLS, a directory on every worker with a client's tls.crt, tls.key"
                 + " and ca.crt.")
-        .define(
-            CREDENTIALS,
-            ConfigDef.Type.PASSWORD,
-            null,
-            SourceSettings::checkCredentials,
-            Importance.MEDIUM,
-            "The text that the nodes' Authenticator receives, in UTF-8.")
         .define(
             TOPIC,
             ConfigDef.Type.STRING,
@@ -98,11 +86,7 @@ public final class SourceSettings {
   }
 
   private ClientContext contextWithoutTls() {
-    final byte[] credentials = bytesOf(values.get(CREDENTIALS));
-    return newContext()
-        .clusterId(clusterId())
-        .ingressEndpoints((String) values.get(NODES))
-        .credentials(challenge -> credentials);
+    return newContext().clusterId(clusterId()).ingressEndpoints((String) values.get(NODES));
   }
 
   private static ClientContext newContext() {
@@ -127,15 +111,5 @@ public final class SourceSettings {
       result.addErrorMessage(e.getMessage());
       return false;
     }
-  }
-
-  private static void checkCredentials(final String name, final Object value) {
-    if (bytesOf(value).length > Credentials.MAX_LENGTH) {
-      throw new ConfigException(name + " must have at most " + Credentials.MAX_LENGTH + " bytes");
-    }
-  }
-
-  private static byte[] bytesOf(final Object credentials) {
-    return credentials instanceof Password text ? text.value().getBytes(UTF_8) : new byte[0];
   }
 }

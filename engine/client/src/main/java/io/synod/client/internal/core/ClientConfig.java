@@ -1,6 +1,5 @@
 package io.synod.client.internal.core;
 
-import io.synod.client.Credentials;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -18,7 +17,7 @@ public record ClientConfig(
     long keepAliveIntervalNs,
     long idleKeepAliveIntervalNs,
     long leaderTimeoutNs,
-    Credentials credentials,
+    String name,
     SessionToken resumeToken,
     long resumeFrom,
     boolean readOnly,

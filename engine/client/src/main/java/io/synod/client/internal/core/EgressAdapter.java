@@ -1,8 +1,6 @@
 package io.synod.client.internal.core;
 
-import io.synod.client.Credentials;
 import io.synod.client.internal.protocol.NodeAddress;
-import io.synod.codec.internal.client.ChallengeDecoder;
 import io.synod.codec.internal.client.ClusterDecoder;
 import io.synod.codec.internal.client.ConnectedDecoder;
 import io.synod.codec.internal.client.KeepAliveAckDecoder;
@@ -24,7 +22,6 @@ public final class EgressAdapter {
   private static final int MAX_TEXT_LENGTH = 4096;
 
   private final ClientFrame frame = new ClientFrame();
-  private final ChallengeDecoder challenge = new ChallengeDecoder();
   private final ClusterDecoder cluster = new ClusterDecoder();
   private final LeaderDecoder leader = new LeaderDecoder();
   private final ConnectedDecoder connected = new ConnectedDecoder();
@@ -48,7 +45,6 @@ public final class EgressAdapter {
           case RepliesDecoder.TEMPLATE_ID -> onReplies(buffer, offset, offset + length, handler);
           case PushDecoder.TEMPLATE_ID -> onPush(buffer, offset, handler);
           case KeepAliveAckDecoder.TEMPLATE_ID -> onAlive(buffer, offset, handler);
-          case ChallengeDecoder.TEMPLATE_ID -> onChallenge(buffer, offset, handler);
           case ClusterDecoder.TEMPLATE_ID -> onCluster(buffer, offset, handler);
           case LeaderDecoder.TEMPLATE_ID -> onLeader(buffer, offset, handler);
           case ConnectedDecoder.TEMPLATE_ID -> onConnected(buffer, offset, handler);
@@ -106,18 +102,6 @@ public final class EgressAdapter {
       return false;
     }
     handler.onAlive(alive.wrapAndApplyHeader(buffer, offset, frame.header()).pushedThrough());
-    return true;
-  }
-
-  private boolean onChallenge(
-      final DirectBuffer buffer, final int offset, final EgressHandler handler) {
-    if (!frame.hasBlockAndData(ChallengeDecoder.BLOCK_LENGTH, Credentials.MAX_LENGTH)) {
-      return false;
-    }
-    challenge.wrapAndApplyHeader(buffer, offset, frame.header());
-    final byte[] bytes = new byte[challenge.payloadLength()];
-    challenge.getPayload(bytes, 0, bytes.length);
-    handler.onChallenge(bytes);
     return true;
   }
 

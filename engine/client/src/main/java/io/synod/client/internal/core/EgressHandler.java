@@ -11,7 +11,6 @@ import org.agrona.DirectBuffer;
  * only during the call.
  */
 public interface EgressHandler {
-  default void onChallenge(final byte[] challenge) {}
 
   default void onCluster(
       final int nodeId,

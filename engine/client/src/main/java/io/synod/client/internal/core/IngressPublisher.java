@@ -1,7 +1,6 @@
 package io.synod.client.internal.core;
 
 import io.synod.api.ReadConsistency;
-import io.synod.client.Credentials;
 import io.synod.client.internal.protocol.FrameChannel;
 import io.synod.codec.internal.client.AuthenticateEncoder;
 import io.synod.codec.internal.client.CommandsEncoder;
@@ -29,24 +28,11 @@ public final class IngressPublisher {
   private final QueriesEncoder queries = new QueriesEncoder();
   private final KeepAliveEncoder keepAlive = new KeepAliveEncoder();
 
-  /**
-   * Presents credentials.
-   *
-   * @throws IllegalArgumentException if they are longer than {@link Credentials#MAX_LENGTH}.
-   */
-  public void authenticate(final FrameChannel channel, final byte[] credentials) {
-    if (credentials.length > Credentials.MAX_LENGTH) {
-      throw new IllegalArgumentException(
-          "credentials are too long: length="
-              + credentials.length
-              + " max="
-              + Credentials.MAX_LENGTH);
-    }
-    final int length = HEADER + AuthenticateEncoder.credentialsHeaderLength() + credentials.length;
+  /** Sends the first message of a connection. The name may be empty. */
+  public void authenticate(final FrameChannel channel, final String name) {
+    final int length = HEADER + AuthenticateEncoder.nameHeaderLength() + name.length();
     final UnsafeBuffer message = new UnsafeBuffer(new byte[length]);
-    new AuthenticateEncoder()
-        .wrapAndApplyHeader(message, 0, header)
-        .putCredentials(credentials, 0, credentials.length);
+    new AuthenticateEncoder().wrapAndApplyHeader(message, 0, header).name(name);
     channel.send(message, length);
   }
 

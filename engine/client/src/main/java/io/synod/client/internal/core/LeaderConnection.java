@@ -58,7 +58,6 @@ final class LeaderConnection {
 
   private static final int MIN_READ_LENGTH = 4 << 10;
   private static final int MAX_READ_LENGTH = 64 << 10;
-  private static final byte[] NO_CHALLENGE = {};
 
   /** The protocol lets a node send this many bytes after a frame's length field. */
   private static final int MAX_FRAME_LENGTH = 1_052_668;
@@ -344,18 +343,9 @@ final class LeaderConnection {
     link.onOpened(channel, nowNs);
     // A read-only client prefers the nodes in the configured order, so it is more patient.
     nextOpenNs = nowNs + (config.readOnly() ? config.leaderTimeoutNs() : config.paceNs() / 4);
-    authenticate(link, NO_CHALLENGE);
+    publisher.authenticate(channel, config.name());
+    channel.flush();
     return 1;
-  }
-
-  private void authenticate(final NodeLink link, final byte[] challenge) {
-    try {
-      publisher.authenticate(link.channel(), config.credentials().respond(challenge));
-    } catch (final RuntimeException e) {
-      link.close(nowNs);
-      throw e;
-    }
-    link.channel().flush();
   }
 
   private void close(final NodeLink link, final String reason) {
@@ -406,11 +396,6 @@ final class LeaderConnection {
         onMalformed(link);
       }
       return true;
-    }
-
-    @Override
-    public void onChallenge(final byte[] challenge) {
-      authenticate(link, challenge);
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.synod.client.internal.feed;
 
-import io.synod.client.Credentials;
 import io.synod.client.internal.net.SocketStream;
 import io.synod.client.internal.protocol.Endpoint;
 import java.util.function.BiFunction;
@@ -11,6 +10,4 @@ import java.util.function.BiFunction;
  * @param connector takes an endpoint, and the id of the node that is wanted there or 0.
  */
 public record FeedAccess(
-    BiFunction<Endpoint, Integer, SocketStream> connector,
-    Credentials credentials,
-    boolean isMember) {}
+    BiFunction<Endpoint, Integer, SocketStream> connector, String name, boolean isMember) {}

@@ -7,7 +7,6 @@ import io.synod.client.internal.protocol.BufferBudget;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.client.internal.protocol.FrameChannel;
 import io.synod.client.internal.protocol.Greeting;
-import io.synod.codec.internal.feed.ChallengeDecoder;
 import io.synod.codec.internal.feed.EventDecoder;
 import io.synod.codec.internal.feed.MembersDecoder;
 import io.synod.codec.internal.feed.PositionDecoder;
@@ -20,8 +19,8 @@ import java.util.function.Predicate;
 import org.agrona.DirectBuffer;
 
 /**
- * One connection to the feed of a node. It answers challenges and passes on the list of members, so
- * that its user sees only events and positions. It never blocks.
+ * One connection to the feed of a node. It passes on the list of members, so that its user sees
+ * only events and positions. It never blocks.
  */
 public final class FeedConnection implements AutoCloseable {
   private static final int READ_LENGTH = 64 << 10;
@@ -65,7 +64,7 @@ public final class FeedConnection implements AutoCloseable {
     follows = follow;
     heardNs = nowNs;
     sentNs = nowNs;
-    sendRequest(new byte[0]);
+    sendRequest();
     send(nowNs);
   }
 
@@ -175,7 +174,7 @@ public final class FeedConnection implements AutoCloseable {
       heardNs = nowNs;
       stream.close();
       connect(!isForwarded);
-      sendRequest(new byte[0]);
+      sendRequest();
       return;
     }
     isRefused = stream.isRefused();
@@ -197,13 +196,6 @@ public final class FeedConnection implements AutoCloseable {
 
   private void onControl() {
     switch (frame.templateId()) {
-      case ChallengeDecoder.TEMPLATE_ID -> {
-        if (isAdmitted || !channel.output().isEmpty()) {
-          failure = "it sent a challenge out of turn";
-        } else {
-          sendRequest(frame.data());
-        }
-      }
       case MembersDecoder.TEMPLATE_ID ->
           nodes.onAnnounced(frame.configuration(), new String(frame.data(), UTF_8));
       case RefusalDecoder.TEMPLATE_ID -> {
@@ -216,9 +208,8 @@ public final class FeedConnection implements AutoCloseable {
     }
   }
 
-  private void sendRequest(final byte[] challenge) {
+  private void sendRequest() {
     final FeedAccess access = nodes.access();
-    final byte[] credentials = isAdmitted ? challenge : access.credentials().respond(challenge);
-    channel.send(FeedFrame.request(from, follows, access.isMember(), credentials).array());
+    channel.send(FeedFrame.request(from, follows, access.isMember(), access.name()).array());
   }
 }

@@ -1,5 +1,6 @@
 package io.synod.client.internal.tls;
 
+import io.synod.client.internal.protocol.ClientName;
 import java.math.BigInteger;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -24,7 +25,7 @@ import java.util.regex.Pattern;
  */
 public record Identity(long clusterId, Role role, String name, BigInteger serial) {
   /** The names that a client or an operator may have, as a regular expression. */
-  public static final String NAME = "[A-Za-z0-9][A-Za-z0-9._@-]{0,63}";
+  public static final String NAME = ClientName.REGEX;
 
   /** The text of a {@link #certificateId}, as a regular expression. */
   public static final String CERTIFICATE_ID = "[0-9a-f]{16}";

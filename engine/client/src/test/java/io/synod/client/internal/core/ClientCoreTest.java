@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.ReadConsistency;
 import io.synod.client.ConnectionListener;
-import io.synod.client.Credentials;
 import io.synod.client.SessionEndedException;
 import io.synod.client.internal.protocol.BufferBudget;
 import io.synod.client.internal.protocol.FrameChannel;
@@ -49,7 +48,6 @@ class ClientCoreTest {
   private final Map<String, Node> nodes = new LinkedHashMap<>();
 
   private final List<Long> replied = new ArrayList<>();
-  private Credentials credentials = Credentials.NONE;
   private SessionToken token;
   private ClientCore core;
   private long nowNs;
@@ -79,13 +77,6 @@ class ClientCoreTest {
   }
 
   @Test
-  void shouldCloseTheConnectionIfTheCredentialsAreTooLong() {
-    credentials = challenge -> new byte[Credentials.MAX_LENGTH + 1];
-    assertThrows(IllegalArgumentException.class, () -> start("a:1"));
-    assertTrue(nodes.get("a:1").stream.other().isClosed());
-  }
-
-  @Test
   void shouldGiveUpOnlyAfterEverySeedHasRefused() {
     start("a:1", "b:1").stream.other().refuse("an expired certificate");
     run(1);
@@ -109,6 +100,18 @@ class ClientCoreTest {
     nodes.get("a:1").stream.other().refuse("another cluster");
     run(1);
     assertFalse(core.isConnected() || core.isPermanentlyRejected());
+  }
+
+  @Test
+  void shouldNotGiveUpIfOnlyAFollowerRejectsIt() {
+    start("a:1").lead(1);
+    run(500);
+    final Node follower = nodes.get("b:1");
+    follower.reject(RejectCode.NOT_AUTHENTICATED, 0);
+    run(1);
+    assertTrue(follower.stream.other().isClosed());
+    assertTrue(core.isConnected());
+    assertFalse(core.isPermanentlyRejected());
   }
 
   @Test
@@ -280,7 +283,7 @@ class ClientCoreTest {
             100 * MS,
             1000 * MS,
             400 * MS,
-            credentials,
+            "",
             token,
             0,
             false,
@@ -385,11 +388,15 @@ class ClientCoreTest {
     }
 
     void fence(final long latestEpoch) {
+      reject(RejectCode.FENCED, latestEpoch);
+    }
+
+    void reject(final RejectCode code, final long latestEpoch) {
       send(
           new RejectedEncoder()
               .wrapAndApplyHeader(message, 0, header)
               .latestEpoch(latestEpoch)
-              .reason(RejectCode.FENCED)
+              .reason(code)
               .text("")
               .limit());
     }

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.client.Credentials;
 import io.synod.client.internal.net.SocketStream;
 import io.synod.client.internal.protocol.Greeting;
 import io.synod.client.internal.protocol.Service;
@@ -152,7 +151,7 @@ class EventOrderTest {
             nodes,
             new FeedAccess(
                 (node, id) -> SocketStream.connect(node, Service.FEED, id, CLUSTER_ID, null),
-                Credentials.NONE,
+                "",
                 false)));
   }
 

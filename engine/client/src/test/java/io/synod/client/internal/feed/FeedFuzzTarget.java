@@ -8,7 +8,6 @@ import io.synod.client.internal.protocol.BufferBudget;
 import io.synod.client.internal.protocol.ByteStream;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.client.internal.protocol.FrameChannel;
-import io.synod.codec.internal.feed.ChallengeDecoder;
 import io.synod.codec.internal.feed.MembersDecoder;
 import io.synod.codec.internal.feed.RefusalCode;
 import io.synod.codec.internal.feed.RefusalDecoder;
@@ -57,9 +56,8 @@ public final class FeedFuzzTarget implements FuzzTarget {
     System.arraycopy(events, 0, events, events.length / 2, events.length / 2);
     return List.of(
         events,
-        FeedFrame.request(1, true, false, new byte[3]).array(),
+        FeedFrame.request(1, true, false, "ann").array(),
         FeedFrame.keepAlive().array(),
-        FeedFrame.challenge(new byte[3]).array(),
         FeedFrame.refusal(RefusalCode.DENIED, "no").array(),
         FeedFrame.members(2, "1=a:1,2=[::1]:2").array(),
         FeedFrame.position(5).array());
@@ -100,9 +98,8 @@ public final class FeedFuzzTarget implements FuzzTarget {
     switch (frame.templateId()) {
       case RequestDecoder.TEMPLATE_ID -> {
         frame.asRequest().flags().follow();
-        assertEquals(frame.data().length, frame.asRequest().credentialsLength());
+        assertEquals(frame.data().length, frame.asRequest().nameLength());
       }
-      case ChallengeDecoder.TEMPLATE_ID -> frame.data();
       case RefusalDecoder.TEMPLATE_ID -> {
         frame.hasCode(RefusalCode.DENIED);
         frame.data();

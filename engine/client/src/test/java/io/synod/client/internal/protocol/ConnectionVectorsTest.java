@@ -63,9 +63,8 @@ class ConnectionVectorsTest {
     assertEquals(
         vectors("feed"),
         Map.of(
-            "request", FeedFrame.request(5, true, false, new byte[0]),
+            "request", FeedFrame.request(5, true, false, ""),
             "keep-alive", FeedFrame.keepAlive(),
-            "challenge", FeedFrame.challenge(HexFormat.of().parseHex("cafe")),
             "refusal", FeedFrame.refusal(RefusalCode.DENIED, "no"),
             "members", FeedFrame.members(2, FeedNodes.format(Map.of("a:9", 1))),
             "event", event,
@@ -92,7 +91,7 @@ class ConnectionVectorsTest {
     assertEquals(
         vectors("requests"),
         Map.of(
-            "authenticate", sent(to -> publisher.authenticate(to, new byte[0])),
+            "authenticate", sent(to -> publisher.authenticate(to, "ann")),
             "connect",
                 sent(to -> publisher.connect(to, new SessionToken(7, 1, 2, 0, 0), 3, 16, true)),
             "commands", sent(to -> publisher.commands(to, 5, 4, entry, 0, entry.capacity())),
@@ -111,7 +110,6 @@ class ConnectionVectorsTest {
     vectors("responses").forEach((name, frame) -> decoded.put(name, received(frame)));
     assertEquals(
         Map.of(
-            "challenge", "onChallenge[[-54, -2]]",
             "cluster", "onCluster[1, 10000, 1, [NodeAddress[id=1, endpoint=a:9, role=server]]]",
             "leader", "onLeader[1, 7]",
             "connected", "onConnected[" + new ConnectResponse(9, 7, 4, 3, 0, 64, 16) + "]",

@@ -44,7 +44,7 @@ public final class ExchangeCommand {
   void account(
       @Parameters(
               paramLabel = "NAME",
-              description = "The account's principal. Use '' if clients are not authenticated.")
+              description = "The account's principal. Use '' for clients without a name.")
           final String name,
       @Mixin final LimitOptions limits,
       @Mixin final RequestOptions request) {

@@ -35,8 +35,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * rejected in the reply, and never throws.
  *
  * <p>A session trades for the account that has the name of its principal. The principal {@value
- * #OPERATOR} defines accounts and instruments. If the cluster does not authenticate clients, every
- * client has the empty principal, which is the operator and may have an account as well.
+ * #OPERATOR} defines accounts and instruments. Without TLS, a client that states no name has the
+ * empty principal, which is the operator and may have an account as well.
  */
 public final class ExchangeMachine implements StateMachine {
   /** The principal of the operator. */

@@ -1,7 +1,6 @@
 package io.synod.server.internal.config;
 
 import io.aeron.protocol.DataHeaderFlyweight;
-import io.synod.api.Authenticator;
 import io.synod.api.Authoriser;
 import io.synod.api.Durability;
 import io.synod.api.WarmUpWorkload;
@@ -56,7 +55,6 @@ public final class NodeConfig {
   private final TlsContext tls;
   private final String adminToken;
   private final String readToken;
-  private final Authenticator authenticator;
   private final Authoriser authoriser;
   private final EpochNanoClock wallClock;
   private final WarmUpWorkload warmUpWorkload;
@@ -70,7 +68,6 @@ public final class NodeConfig {
   public static final class Builder {
     private final Map<String, String> texts = new LinkedHashMap<>();
     private final List<String> fileProblems = new ArrayList<>();
-    private Authenticator authenticator;
     private Authoriser authoriser;
 
     private EpochNanoClock wallClock;
@@ -149,11 +146,6 @@ public final class NodeConfig {
       return value;
     }
 
-    public Builder authenticator(final Authenticator value) {
-      authenticator = value;
-      return this;
-    }
-
     /** Makes the node report and accept the format versions of another build, for upgrade tests. */
     public Builder highestFormatVersion(final int value) {
       highestFormatVersion = value;
@@ -200,7 +192,6 @@ public final class NodeConfig {
     tls = readTls(problems);
     adminToken = readFile(NodeSettings.ADMIN_TOKEN_FILE, PrivateFile::token, problems);
     readToken = readFile(NodeSettings.ADMIN_READ_TOKEN_FILE, PrivateFile::token, problems);
-    authenticator = builder.authenticator == null ? Authenticator.ALLOW_ALL : builder.authenticator;
     authoriser = builder.authoriser;
     wallClock = builder.wallClock;
     warmUpWorkload = builder.warmUpWorkload;
@@ -247,7 +238,6 @@ public final class NodeConfig {
     tls = other.tls;
     adminToken = other.adminToken;
     readToken = other.readToken;
-    authenticator = other.authenticator;
     authoriser = other.authoriser;
     wallClock = other.wallClock;
     warmUpWorkload = other.warmUpWorkload;
@@ -607,10 +597,6 @@ public final class NodeConfig {
   /** The token that allows only reading, or null if reading needs no token. */
   public String readToken() {
     return readToken;
-  }
-
-  public Authenticator authenticator() {
-    return authenticator;
   }
 
   /** The authoriser, or null if every client may do everything. */

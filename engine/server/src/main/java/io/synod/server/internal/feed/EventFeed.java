@@ -1,6 +1,5 @@
 package io.synod.server.internal.feed;
 
-import io.synod.client.Credentials;
 import io.synod.client.internal.feed.EventOrder;
 import io.synod.client.internal.feed.EventRequests;
 import io.synod.client.internal.feed.FeedAccess;
@@ -97,8 +96,7 @@ public final class EventFeed implements AutoCloseable {
     sources =
         new FeedNodes(
             List.of(),
-            new FeedAccess(
-                (node, id) -> listener.connect(node, Service.FEED), Credentials.NONE, true));
+            new FeedAccess((node, id) -> listener.connect(node, Service.FEED), "", true));
     requests = new EventRequests(sources);
     buffer = new EventBuffer(this::lacks);
     members = settings.members();

@@ -1,13 +1,10 @@
 package io.synod.server.internal.feed;
 
-import io.synod.api.Authenticator;
-import io.synod.api.Authenticator.Authenticated;
-import io.synod.api.Authenticator.Rejected;
-import io.synod.api.Authenticator.Verdict;
 import io.synod.api.Authoriser;
+import io.synod.client.internal.protocol.ClientName;
 import io.synod.client.internal.tls.Identity;
 import io.synod.server.internal.runtime.ErrorLog;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -15,13 +12,12 @@ import java.util.function.Predicate;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Decides who may read the feed. The application's authenticator and authoriser are called on the
- * node's thread, as for sessions, so they need not be thread-safe.
+ * Decides who may read the feed. The application's authoriser is called on the node's thread, as
+ * for sessions, so it need not be thread-safe.
  */
 public final class FeedAdmission {
   private static final int MAX_WAITING = 1024;
 
-  private final Authenticator authenticator;
   private final Authoriser authoriser;
   private final Predicate<Identity> isAccepted;
   private final ErrorLog log;
@@ -37,11 +33,7 @@ public final class FeedAdmission {
    * @param isAccepted false for a revoked certificate or a removed member. Any thread may call it.
    */
   public FeedAdmission(
-      final Authenticator authenticator,
-      final Authoriser authoriser,
-      final Predicate<Identity> isAccepted,
-      final ErrorLog log) {
-    this.authenticator = authenticator;
+      final Authoriser authoriser, final Predicate<Identity> isAccepted, final ErrorLog log) {
     this.authoriser = authoriser;
     this.isAccepted = isAccepted;
     this.log = log;
@@ -71,61 +63,43 @@ public final class FeedAdmission {
   }
 
   /**
-   * Begins a decision. Without TLS, a member cannot prove what it is, so its claim is believed.
+   * Begins a decision. Without TLS, nobody can prove what it is, so its claims are believed.
    *
    * @param peer null without TLS.
+   * @return a future with the reason for a refusal, if any. It is null if too many decisions wait.
    */
-  CompletableFuture<Verdict> decide(
-      final Identity peer,
-      final boolean claimsMembership,
-      final byte[] credentials,
-      final byte[] challenge) {
-    final String refusal = refusal(peer);
-    if (refusal != null) {
-      return CompletableFuture.completedFuture(new Rejected(refusal));
-    }
-    if (peer != null && peer.role() == Identity.Role.ARCHIVER) {
-      return CompletableFuture.completedFuture(
-          new Rejected("the certificate of " + peer + " does not read the feed; use a client's"));
-    }
+  CompletableFuture<Optional<String>> decide(
+      final Identity peer, final boolean claimsMembership, final String statedName) {
+    final Optional<String> refusal = checkIdentity(peer, statedName);
     final boolean isMember = peer == null ? claimsMembership : peer.role() == Identity.Role.MEMBER;
-    if (isMember || (authenticator == Authenticator.ALLOW_ALL && authoriser == null)) {
-      return CompletableFuture.completedFuture(new Authenticated(""));
+    if (refusal.isPresent() || isMember || authoriser == null) {
+      return CompletableFuture.completedFuture(refusal);
     }
-    final CompletableFuture<Verdict> verdict = new CompletableFuture<>();
-    if (!waiting.offer(() -> verdict.complete(ask(peer, credentials, challenge)))) {
-      verdict.complete(new Authenticator.Pending());
-    }
+    final String principal = peer == null ? statedName : peer.principal();
+    final CompletableFuture<Optional<String>> verdict = new CompletableFuture<>();
+    final boolean isQueued = waiting.offer(() -> verdict.complete(authorise(principal)));
     hasWaiting = true;
-    return verdict;
+    return isQueued ? verdict : null;
   }
 
-  private Verdict ask(final Identity peer, final byte[] credentials, final byte[] challenge) {
+  private Optional<String> checkIdentity(final Identity peer, final String statedName) {
+    if (peer != null && peer.role() == Identity.Role.ARCHIVER) {
+      return Optional.of("the certificate of " + peer + " does not read the feed; use a client's");
+    }
+    final String refusal = refusal(peer);
+    final String certified = peer == null ? null : peer.principal();
+    return Optional.ofNullable(
+        refusal != null ? refusal : ClientName.refusal(statedName, certified));
+  }
+
+  private Optional<String> authorise(final String principal) {
     try {
-      final Verdict verdict =
-          Objects.requireNonNull(authenticator.authenticate(credentials, challenge));
-      if (peer != null
-          && verdict instanceof Authenticated named
-          && !named.principal().isEmpty()
-          && !named.principal().equals(peer.principal())) {
-        return new Rejected(
-            "the credentials are those of "
-                + named.principal()
-                + ", but the certificate is that of "
-                + peer.principal());
-      }
-      if (authoriser != null && verdict instanceof Authenticated admitted) {
-        final String principal = peer == null ? admitted.principal() : peer.principal();
-        final String reason =
-            authoriser.rejectionReason(
-                Authoriser.Operation.FEED, principal, new UnsafeBuffer(new byte[0]), 0, 0);
-        return reason == null ? verdict : new Rejected(reason);
-      }
-      return verdict;
+      return Optional.ofNullable(
+          authoriser.rejectionReason(
+              Authoriser.Operation.FEED, principal, new UnsafeBuffer(new byte[0]), 0, 0));
     } catch (final RuntimeException e) {
-      log.onWarning(
-          "rejected a subscriber, because the authenticator or the authoriser threw " + e);
-      return new Rejected("the node's authenticator or authoriser failed; see the node's log");
+      log.onWarning("rejected a subscriber, because the authoriser threw " + e);
+      return Optional.of("the node's authoriser failed; see the node's log");
     }
   }
 }

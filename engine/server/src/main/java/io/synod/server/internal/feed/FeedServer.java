@@ -1,10 +1,9 @@
 package io.synod.server.internal.feed;
 
-import io.synod.api.Authenticator;
-import io.synod.api.Authenticator.Verdict;
 import io.synod.client.internal.feed.EventOrder;
 import io.synod.client.internal.feed.FeedNodes;
 import io.synod.client.internal.net.SocketStream;
+import io.synod.client.internal.protocol.ClientName;
 import io.synod.client.internal.protocol.FrameChannel;
 import io.synod.client.internal.protocol.Service;
 import io.synod.codec.internal.feed.RefusalCode;
@@ -18,9 +17,10 @@ import io.synod.server.internal.runtime.FairShare;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -123,7 +123,7 @@ final class FeedServer extends SelectorLoop {
     for (int i = 0; i < limit && !arrivals.isEmpty(); i++) {
       final Subscriber arrival = new Subscriber(arrivals.remove(), scratch);
       subscribers.add(arrival);
-      charge(arrival, "");
+      charge(arrival);
       receive(arrival);
     }
     subscribers.removeIf(subscriber -> subscriber.state == State.CLOSED);
@@ -193,7 +193,7 @@ final class FeedServer extends SelectorLoop {
     if (subscriber.state != State.IDLE
         || !subscriber.isBetweenFrames()
         || request.from() < 0
-        || request.credentialsLength() > Authenticator.MAX_CREDENTIALS_LENGTH) {
+        || request.nameLength() > ClientName.MAX_LENGTH) {
       refuse(subscriber, RefusalCode.MALFORMED, "a request is out of turn or out of range");
       return;
     }
@@ -204,7 +204,7 @@ final class FeedServer extends SelectorLoop {
     } else {
       subscriber.state = State.DECIDING;
       subscriber.claimsMembership = request.flags().member();
-      subscriber.credentials = frame.data();
+      subscriber.statedName = new String(frame.data(), StandardCharsets.US_ASCII);
       decide(subscriber);
     }
   }
@@ -213,28 +213,21 @@ final class FeedServer extends SelectorLoop {
   private void decide(final Subscriber subscriber) {
     subscriber.verdict =
         admission.decide(
-            subscriber.stream.peer(),
-            subscriber.claimsMembership,
-            subscriber.credentials,
-            subscriber.challenge);
-    subscriber.verdict.thenRun(selector::wakeup);
+            subscriber.stream.peer(), subscriber.claimsMembership, subscriber.statedName);
+    // If too many decisions wait, the next tick asks again.
+    if (subscriber.verdict != null) {
+      subscriber.verdict.thenRun(selector::wakeup);
+    }
   }
 
-  /** A pending verdict is asked for again at the next tick. */
   private void onVerdict(final Subscriber subscriber) {
-    final Verdict verdict = subscriber.verdict.join();
+    final Optional<String> refusal = subscriber.verdict.join();
     subscriber.verdict = null;
-    if (verdict instanceof Authenticator.Authenticated admitted) {
+    if (refusal.isPresent()) {
+      refuse(subscriber, RefusalCode.DENIED, refusal.get());
+    } else {
       subscriber.isAdmitted = true;
-      subscriber.credentials = null;
       begin(subscriber);
-      charge(subscriber, admitted.principal());
-    } else if (verdict instanceof Authenticator.Challenged challenged) {
-      subscriber.state = State.IDLE;
-      subscriber.challenge = challenged.challenge();
-      subscriber.send(FeedFrame.challenge(subscriber.challenge));
-    } else if (verdict instanceof Authenticator.Rejected rejected) {
-      refuse(subscriber, RefusalCode.DENIED, Objects.requireNonNullElse(rejected.reason(), ""));
     }
   }
 
@@ -250,18 +243,16 @@ final class FeedServer extends SelectorLoop {
     }
   }
 
-  /** If there are too many connections, the principal with the most loses one. */
-  private void charge(final Subscriber subscriber, final String principal) {
-    if (subscriber.state == State.CLOSED) {
-      return;
-    }
+  /**
+   * If there are too many connections, the party with the most loses one. Without TLS that is a
+   * host, which could state any number of names.
+   */
+  private void charge(final Subscriber subscriber) {
     final SocketStream stream = subscriber.stream;
     final Object party =
         stream.peer() != null
             ? stream.peer().uri()
-            : principal.isEmpty()
-                ? FairShare.partyOf(stream.channel().socket().getInetAddress())
-                : principal;
+            : FairShare.partyOf(stream.channel().socket().getInetAddress());
     shares.put(subscriber, party, 1);
     if (shares.total() > limit) {
       refuse(

@@ -1,11 +1,11 @@
 package io.synod.server.internal.feed;
 
-import io.synod.api.Authenticator.Verdict;
 import io.synod.client.internal.net.SocketStream;
 import io.synod.client.internal.protocol.BufferBudget;
 import io.synod.client.internal.protocol.FrameChannel;
 import io.synod.codec.internal.frame.FeedFrame;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** One connection to a node's feed: what it has asked for, and how much of that has been sent. */
@@ -27,9 +27,11 @@ final class Subscriber {
   State state = State.IDLE;
   boolean follows;
   boolean claimsMembership;
-  byte[] credentials;
-  byte[] challenge = {};
-  CompletableFuture<Verdict> verdict;
+  String statedName = "";
+
+  /** The decision about the admission: the reason for a refusal, if any. */
+  CompletableFuture<Optional<String>> verdict;
+
   boolean isAdmitted;
 
   /** True while the socket takes no more bytes. */

@@ -64,11 +64,8 @@ public final class ClientConnection {
 
   Quota quota;
 
-  // Authentication.
+  /** Null until the client is authenticated. */
   String principal;
-  byte[] challenge = {};
-  int challenges;
-  long nextVerdictNs;
 
   // Admission.
   Request request;
@@ -114,7 +111,6 @@ public final class ClientConnection {
     stateSinceNs = nowNs;
     lastHeardNs = nowNs;
     lastFrameNs = nowNs;
-    nextVerdictNs = nowNs;
   }
 
   boolean isAdmitted() {

@@ -37,7 +37,6 @@ public final class ClientFrontend implements AutoCloseable {
   private final ConnectionTable connections;
   private final ControlPublisher control;
   private final ConnectionLimiter limiter;
-  private final ConnectionAuthenticator authenticator;
   private final ReplyBatcher batcher;
   private final PushPublisher pushes;
   private CommandApplier applier;
@@ -61,9 +60,6 @@ public final class ClientFrontend implements AutoCloseable {
     connections = new ConnectionTable(settings, clock);
     control = new ControlPublisher(settings, connections, counts);
     limiter = new ConnectionLimiter(settings, connections, control, counts, warnings);
-    authenticator =
-        new ConnectionAuthenticator(
-            settings.authenticator(), connections, control, limiter, counts, warnings);
     batcher = new ReplyBatcher(settings, connections, limiter, clock, tracer, counts);
     pushes = new PushPublisher(settings, connections, batcher, clock, counts);
   }
@@ -90,7 +86,7 @@ public final class ClientFrontend implements AutoCloseable {
         new IngressAdapter(
             settings,
             connections,
-            authenticator,
+            limiter,
             admission,
             control,
             proposer,
@@ -159,7 +155,7 @@ public final class ClientFrontend implements AutoCloseable {
 
   /** Ends a connection whose certificate is not acceptable, and tells the client why. */
   public void deny(final ClientConnection connection, final String reason) {
-    authenticator.deny(connection, reason);
+    control.deny(connection, reason);
   }
 
   /**

@@ -1,6 +1,6 @@
 package io.synod.server.internal.frontend;
 
-import io.synod.client.Credentials;
+import io.synod.client.internal.protocol.ClientName;
 import io.synod.codec.internal.frame.ClientFrame;
 import java.util.concurrent.TimeUnit;
 
@@ -11,7 +11,7 @@ public final class ConnectionLimits {
 
   /** The longest frame that a client may send before it is authenticated, in bytes. */
   static final int MAX_UNAUTHENTICATED_FRAME_LENGTH =
-      Credentials.MAX_LENGTH + ClientFrame.MAX_OVERHEAD;
+      ClientName.MAX_LENGTH + ClientFrame.MAX_OVERHEAD;
 
   /** One principal may use this fraction of the buffers. */
   static final int PRINCIPAL_SHARE_DIVISOR = 4;

@@ -1,7 +1,6 @@
 package io.synod.server.internal.frontend;
 
 import io.synod.client.internal.protocol.NodeAddress;
-import io.synod.codec.internal.client.ChallengeEncoder;
 import io.synod.codec.internal.client.ClusterEncoder;
 import io.synod.codec.internal.client.ConnectedEncoder;
 import io.synod.codec.internal.client.Durability;
@@ -29,7 +28,6 @@ final class ControlPublisher {
   private final UnsafeBuffer message =
       new UnsafeBuffer(new byte[NodeAddress.MAX_LIST_LENGTH + ClientFrame.MAX_OVERHEAD]);
   private final MessageHeaderEncoder header = new MessageHeaderEncoder();
-  private final ChallengeEncoder challenge = new ChallengeEncoder();
   private final ClusterEncoder cluster = new ClusterEncoder();
   private final LeaderEncoder leader = new LeaderEncoder();
   private final ConnectedEncoder connected = new ConnectedEncoder();
@@ -124,13 +122,10 @@ final class ControlPublisher {
     }
   }
 
-  void sendChallenge(final ClientConnection connection, final byte[] payload) {
-    send(
-        connection,
-        challenge
-            .wrapAndApplyHeader(message, 0, header)
-            .putPayload(payload, 0, payload.length)
-            .encodedLength());
+  /** Rejects a client whose certificate or name is not acceptable. */
+  void deny(final ClientConnection connection, final String reason) {
+    counts.authenticationFailures += connection.isLive() ? 1 : 0;
+    reject(connection, RejectCode.NOT_AUTHENTICATED, reason);
   }
 
   /** Tells a client that it is admitted. The session is null for a read-only client. */

@@ -1,6 +1,5 @@
 package io.synod.server.internal.frontend;
 
-import io.synod.api.Authenticator;
 import io.synod.api.Authoriser;
 import io.synod.api.Durability;
 import io.synod.client.internal.protocol.Endpoint;
@@ -25,7 +24,6 @@ public record FrontendSettings(
     List<Member> members,
     Function<Member, Endpoint> endpoints,
     Durability durability,
-    Authenticator authenticator,
     Authoriser authoriser,
     int maxCommandLength,
     int maxReplyLength,

@@ -1,6 +1,6 @@
 package io.synod.server.internal.frontend;
 
-import io.synod.client.Credentials;
+import io.synod.client.internal.protocol.ClientName;
 import io.synod.client.internal.protocol.FrameChannel;
 import io.synod.codec.internal.client.AuthenticateDecoder;
 import io.synod.codec.internal.client.CommandsDecoder;
@@ -41,7 +41,7 @@ final class IngressAdapter implements FrameChannel.Handler {
   private final QueriesDecoder queries = new QueriesDecoder();
   private final CommandRun run = new CommandRun();
   private final ConnectionTable connections;
-  private final ConnectionAuthenticator authenticator;
+  private final ConnectionLimiter limiter;
   private final SessionAdmission admission;
   private final ControlPublisher control;
   private final CommandProposer proposer;
@@ -64,7 +64,7 @@ final class IngressAdapter implements FrameChannel.Handler {
   IngressAdapter(
       final FrontendSettings settings,
       final ConnectionTable connections,
-      final ConnectionAuthenticator authenticator,
+      final ConnectionLimiter limiter,
       final SessionAdmission admission,
       final ControlPublisher control,
       final CommandProposer proposer,
@@ -73,7 +73,7 @@ final class IngressAdapter implements FrameChannel.Handler {
       final FrontendCounts counts,
       final Consumer<String> warnings) {
     this.connections = connections;
-    this.authenticator = authenticator;
+    this.limiter = limiter;
     this.admission = admission;
     this.control = control;
     this.proposer = proposer;
@@ -159,12 +159,25 @@ final class IngressAdapter implements FrameChannel.Handler {
             frame.templateId() == AuthenticateDecoder.TEMPLATE_ID,
             "only Authenticate may be sent before Cluster has arrived")
         || rejectUnless(
-            frame.hasBlockAndData(AuthenticateDecoder.BLOCK_LENGTH, Credentials.MAX_LENGTH),
-            "Authenticate.credentials is incomplete or too long")) {
+            frame.hasBlockAndData(AuthenticateDecoder.BLOCK_LENGTH, ClientName.MAX_LENGTH),
+            "Authenticate.name is incomplete or too long")) {
       return true;
     }
-    authenticate.wrapAndApplyHeader(buffer, offset, frame.header());
-    return authenticator.authenticate(connection, authenticate, clock.nanoTime());
+    identify(authenticate.wrapAndApplyHeader(buffer, offset, frame.header()).name());
+    return true;
+  }
+
+  private void identify(final String stated) {
+    final String certified = connection.certifiedName;
+    final String refusal = ClientName.refusal(stated, certified);
+    if (refusal != null) {
+      control.deny(connection, refusal);
+      return;
+    }
+    connections.identify(connection, certified == null ? stated : certified);
+    connection.isClusterDue = true;
+    connections.transition(connection, ClientConnection.State.IDLE);
+    limiter.enforceLimits(connection);
   }
 
   private boolean onCommands(final DirectBuffer buffer, final int offset, final int length) {

@@ -31,8 +31,7 @@ public final class NodeFeed implements AutoCloseable {
   NodeFeed(final NodeConfig config, final Listener listener, final NodeLogger log) {
     this.config = config;
     newest = config.latestConfiguration();
-    admission =
-        new FeedAdmission(config.authenticator(), config.authoriser(), this::isAccepted, log);
+    admission = new FeedAdmission(config.authoriser(), this::isAccepted, log);
     feed =
         config.hasFeed()
             ? new EventFeed(

@@ -1,6 +1,5 @@
 package io.synod.server.internal.rsm;
 
-import io.synod.api.Authenticator;
 import io.synod.codec.internal.log.BatchEncoder;
 import io.synod.codec.internal.log.EntryEncoder;
 import io.synod.codec.internal.log.EntryKind;
@@ -49,7 +48,7 @@ public final class BatchBuilder {
   static final int ENTRY_ALIGNMENT = 8;
 
   /** The maximum length in bytes of a principal and of the reason for a rejection. */
-  static final int MAX_TEXT_LENGTH = Authenticator.MAX_PRINCIPAL_LENGTH;
+  static final int MAX_TEXT_LENGTH = 256;
 
   private static final int MAX_LENGTH_WITH_TEXT =
       HEADER_LENGTH + entryLength(Math.max(COMMAND_OVERHEAD, SESSION_OPEN_LENGTH), MAX_TEXT_LENGTH);
@@ -238,7 +237,7 @@ public final class BatchBuilder {
    * @param timeoutNs the inactivity, in cluster time, after which the session may expire.
    * @param window the maximum number of in-flight commands of the client, at least 1.
    * @param limit the maximum number of open sessions.
-   * @param principal the client's name, at most {@link Authenticator#MAX_PRINCIPAL_LENGTH} bytes.
+   * @param principal the client's name, at most {@link #MAX_TEXT_LENGTH} bytes.
    * @return false if the entry does not fit into this batch.
    */
   public boolean appendOpen(

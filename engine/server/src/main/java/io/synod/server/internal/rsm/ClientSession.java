@@ -70,7 +70,7 @@ public final class ClientSession {
     return window;
   }
 
-  /** Returns the name that the authenticator gave the client when the session was opened. */
+  /** Returns the name of the client that opened the session. */
   public String principal() {
     return principal;
   }

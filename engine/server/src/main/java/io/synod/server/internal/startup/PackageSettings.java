@@ -134,7 +134,6 @@ public final class PackageSettings {
         config.latestConfiguration().members(),
         config::endpointOf,
         config.durability(),
-        config.authenticator(),
         config.authoriser(),
         config.maxCommandLength(),
         config.maxReplyLength(),

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.api.Authenticator;
 import io.synod.server.internal.listener.TestPort;
 import io.synod.server.internal.rsm.EventSink;
 import io.synod.server.internal.runtime.ErrorLog;
@@ -40,7 +39,7 @@ class EventFeedTest {
 
   private final List<String> logged = new CopyOnWriteArrayList<>();
   private final FeedAdmission admission =
-      new FeedAdmission(Authenticator.ALLOW_ALL, null, peer -> true, errorLog(this::log));
+      new FeedAdmission(null, peer -> true, errorLog(this::log));
   private TestPort port;
 
   @BeforeEach

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.api.Authenticator;
 import io.synod.api.Authoriser;
 import io.synod.client.ClientContext;
 import io.synod.client.FeedListener;
@@ -53,7 +52,6 @@ class FeedServerTest {
   private final Set<String> revoked = ConcurrentHashMap.newKeySet();
   private final UnsafeBuffer payload = new UnsafeBuffer(new byte[1 << 20]);
   private TestAuthority authority;
-  private Authenticator authenticator = Authenticator.ALLOW_ALL;
   private Authoriser authoriser;
 
   private record Node(TestPort port, FeedAdmission admission, EventFeed feed) {
@@ -152,8 +150,8 @@ class FeedServerTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void shouldLetAMemberFetchWithoutCredentials(final boolean hasTls) throws Exception {
-    authenticator = (credentials, challenge) -> new Authenticator.Rejected("nobody");
+  void shouldLetAMemberFetchWithoutAuthorisation(final boolean hasTls) throws Exception {
+    authoriser = (operation, principal, buffer, offset, length) -> "nobody";
     final Node source = start(hasTls);
     final Node late = start(hasTls);
     publish(source, 1, 2000, 1000);
@@ -167,28 +165,15 @@ class FeedServerTest {
   @Test
   void shouldAskTheApplicationOnTheNodesThread() throws Exception {
     final Thread nodeThread = Thread.currentThread();
-    final List<String> asked = new ArrayList<>();
-    authenticator =
-        (credentials, challenge) -> {
-          assertEquals(nodeThread, Thread.currentThread());
-          asked.add(new String(credentials, UTF_8));
-          if (challenge.length == 0) {
-            return new Authenticator.Challenged("why".getBytes(UTF_8));
-          }
-          return asked.size() == 2
-              ? new Authenticator.Pending()
-              : new Authenticator.Authenticated("");
-        };
     authoriser =
-        (operation, principal, buffer, offset, length) ->
-            principal.equals("app") ? null : operation + " is not for " + principal;
+        (operation, principal, buffer, offset, length) -> {
+          assertEquals(nodeThread, Thread.currentThread());
+          return principal.equals("app") ? null : operation + " is not for " + principal;
+        };
     final Node node = start(true);
     publish(node, 1, 1, 8);
     final Checker checker = new Checker();
-    poll(
-        subscribe(context("app", node).credentials(challenge -> challenge), checker),
-        () -> checker.last == 1);
-    assertEquals(List.of("", "why", "why"), asked.subList(0, 3));
+    poll(subscribe(context("app", node), checker), () -> checker.last == 1);
 
     assertDenied(subscribe(context("other", node), checker), "FEED is not for other");
     final ClientContext operator =
@@ -198,17 +183,44 @@ class FeedServerTest {
 
   @Test
   void shouldNotBelieveThatAClientsCertificateIsAMembers() throws Exception {
-    authenticator = (credentials, challenge) -> new Authenticator.Rejected("no password");
+    authoriser = (operation, principal, buffer, offset, length) -> "members only";
     final Node node = start(true);
     final BlockingStream stream = open(node, authority.context(Role.CLIENT, "app"));
-    stream.write(FeedFrame.request(1, true, true, new byte[0]), TIMEOUT_MS);
-    assertTrue(readToEnd(stream).contains("no password"));
+    stream.write(FeedFrame.request(1, true, true, ""), TIMEOUT_MS);
+    assertTrue(readToEnd(stream).contains("members only"));
+  }
+
+  @Test
+  void shouldAuthoriseAValidStatedNameWithoutTls() throws Exception {
+    authoriser = (operation, principal, buffer, offset, length) -> "not for " + principal;
+    final Node node = start(false);
+    assertDenied(subscribe(context("unused", node).name("ann"), new Checker()), "not for ann");
+
+    final BlockingStream stream = open(node, null);
+    stream.write(FeedFrame.request(1, true, false, "operator/ann"), TIMEOUT_MS);
+    assertTrue(readToEnd(stream).contains("a client's name must"));
+  }
+
+  @Test
+  void shouldRefuseANameThatContradictsTheCertificate() throws Exception {
+    final BlockingStream stream = open(start(true), authority.context(Role.CLIENT, "eve"));
+    stream.write(FeedFrame.request(1, true, false, "ann"), TIMEOUT_MS);
+    assertTrue(readToEnd(stream).contains("its certificate is that of eve"));
+  }
+
+  @Test
+  void shouldRefuseASubscriberIfTheAuthoriserThrows() throws Exception {
+    authoriser =
+        (operation, principal, buffer, offset, length) -> {
+          throw new IllegalStateException("as told");
+        };
+    assertDenied(subscribe(context("app", start(true)), new Checker()), "authoriser failed");
   }
 
   @Test
   void shouldRefuseAnArchiver() throws Exception {
     final BlockingStream stream = open(start(true), authority.context(Role.ARCHIVER, "vault"));
-    stream.write(FeedFrame.request(1, true, false, new byte[0]), TIMEOUT_MS);
+    stream.write(FeedFrame.request(1, true, false, ""), TIMEOUT_MS);
     assertTrue(readToEnd(stream).contains("does not read the feed"));
   }
 
@@ -217,7 +229,7 @@ class FeedServerTest {
     final Node node = start(true);
     publish(node, 1, 1, 8);
     final BlockingStream stream = open(node, authority.context(Role.CLIENT, "app"));
-    stream.write(FeedFrame.request(1, true, false, new byte[0]), TIMEOUT_MS);
+    stream.write(FeedFrame.request(1, true, false, ""), TIMEOUT_MS);
     stream.read(ByteBuffer.allocate(1), TIMEOUT_MS);
     revoked.add("app");
     assertTrue(readToEnd(stream).contains("revoked"));
@@ -230,7 +242,7 @@ class FeedServerTest {
     publish(node, 1, 4000, 4000);
     final TlsContext greedy = authority.context(Role.CLIENT, "greedy");
     for (int i = 0; i < LIMIT; i++) {
-      open(node, greedy).write(FeedFrame.request(1 + i, true, false, new byte[0]), TIMEOUT_MS);
+      open(node, greedy).write(FeedFrame.request(1 + i, true, false, ""), TIMEOUT_MS);
     }
     await(() -> node.port.listener.connections() == LIMIT);
     assertTrue(readToEnd(open(node, greedy)).contains("feed.connection.limit"));
@@ -272,11 +284,12 @@ class FeedServerTest {
     publish(node, 1, 10, 8);
     final BlockingStream oversized = open(node, null);
     oversized.write(
-        FeedFrame.request(1, true, false, new byte[2 * FeedFrame.MAX_REQUEST_LENGTH]), TIMEOUT_MS);
+        FeedFrame.request(1, true, false, "a".repeat(2 * FeedFrame.MAX_REQUEST_LENGTH)),
+        TIMEOUT_MS);
     node.port.awaitWarning("a frame is too long");
     final Random random = new Random(1);
     for (int i = 0; i < 300; i++) {
-      final ByteBuffer frame = FeedFrame.request(1, random.nextBoolean(), false, new byte[4]);
+      final ByteBuffer frame = FeedFrame.request(1, random.nextBoolean(), false, "name");
       frame.put(random.nextInt(frame.limit()), (byte) random.nextInt());
       try (BlockingStream stream = open(node, null)) {
         stream.write(frame, TIMEOUT_MS);
@@ -312,7 +325,7 @@ class FeedServerTest {
         new TestPort(
             id, hasTls ? authority.context(Role.MEMBER, "node:" + id) : null, TestPort.ROOMY);
     final FeedAdmission admission =
-        new FeedAdmission(authenticator, authoriser, peer -> !revoked.contains(peer.name()), port);
+        new FeedAdmission(authoriser, peer -> !revoked.contains(peer.name()), port);
     final FeedSettings settings =
         new FeedSettings(
             CLUSTER,

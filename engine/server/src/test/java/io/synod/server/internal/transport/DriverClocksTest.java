@@ -1,7 +1,6 @@
 package io.synod.server.internal.transport;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.aeron.Aeron;
 import io.aeron.Counter;

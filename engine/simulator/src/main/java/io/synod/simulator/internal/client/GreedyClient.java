@@ -54,7 +54,8 @@ final class GreedyClient {
   }
 
   private void open(final int node, final boolean isReadOnly) {
-    new Connection(node, isReadOnly).onChallenge(new byte[0]);
+    new Connection(node, isReadOnly)
+        .client.authenticate(environment.principals().statedName(CLIENT));
   }
 
   private final class Connection implements EgressHandler {
@@ -72,11 +73,6 @@ final class GreedyClient {
       window = isReadOnly ? 0 : 1;
       final String name = environment.principals().certifiedName(CLIENT);
       client = new HostileClient(environment.network(), CLIENT, node, name, this);
-    }
-
-    @Override
-    public void onChallenge(final byte[] challenge) {
-      client.authenticate(environment.principals().credentials(CLIENT).respond(challenge));
     }
 
     @Override

@@ -19,7 +19,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * One connection of a client that writes its own messages, and so need not follow the protocol.
- * Tests script it, and simulations use it to lie about credentials and to exceed limits.
+ * Tests script it, and simulations use it to lie about names and to exceed limits.
  */
 public final class HostileClient implements ClientNetwork.Receiver {
   private static final long NONCE = 0x5E5510;
@@ -53,8 +53,8 @@ public final class HostileClient implements ClientNetwork.Receiver {
     channel = channelOf(stream);
   }
 
-  public void authenticate(final byte[] credentials) {
-    publisher.authenticate(channel, credentials);
+  public void authenticate(final String name) {
+    publisher.authenticate(channel, name);
     channel.flush();
   }
 

@@ -1,6 +1,5 @@
 package io.synod.simulator.internal.client;
 
-import io.synod.client.Credentials;
 import io.synod.client.internal.core.ConnectResponse;
 import io.synod.client.internal.core.EgressHandler;
 import io.synod.codec.internal.client.RejectCode;
@@ -10,8 +9,8 @@ import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
 
 /**
- * A client that opens a session honestly and then lies on further connections: it presents wrong
- * credentials, or claims the session as another principal. No lie may be admitted.
+ * A client that opens a session honestly and then lies on further connections: it states a false
+ * name, or claims the session as another principal. No lie may be admitted.
  */
 final class Impostor {
   /** The impostor's number, above those of all clients and readers. */
@@ -45,30 +44,22 @@ final class Impostor {
       last.client.close();
     }
     final boolean isOther = sessionId != 0 && random.nextInt(3) == 0;
-    final boolean hasWrongCredentials =
-        environment.principals().needCredentials() && random.nextInt(3) == 0;
-    last = new Attempt(node, isOther ? CLIENT + 1 : CLIENT, hasWrongCredentials);
+    final boolean hasFalseName = random.nextInt(3) == 0;
+    last = new Attempt(node, isOther ? CLIENT + 1 : CLIENT, hasFalseName);
   }
 
   private final class Attempt implements EgressHandler {
     private final HostileClient client;
-    private final Credentials credentials;
     private final boolean isLie;
 
-    Attempt(final int node, final int principal, final boolean hasWrongCredentials) {
+    Attempt(final int node, final int principal, final boolean hasFalseName) {
       final Principals principals = environment.principals();
-      isLie = principal != CLIENT || hasWrongCredentials;
-      credentials =
-          hasWrongCredentials ? principals.lie(principal) : principals.credentials(principal);
+      isLie = principal != CLIENT || hasFalseName;
       client =
           new HostileClient(
               environment.network(), CLIENT, node, principals.certifiedName(principal), this);
-      onChallenge(new byte[0]);
-    }
-
-    @Override
-    public void onChallenge(final byte[] challenge) {
-      client.authenticate(credentials.respond(challenge));
+      client.authenticate(
+          hasFalseName ? principals.falseName(principal) : principals.statedName(principal));
     }
 
     @Override
@@ -81,7 +72,7 @@ final class Impostor {
     @Override
     public void onConnected(final ConnectResponse response) {
       if (isLie) {
-        throw new SimulationFailure("a client is admitted with false credentials");
+        throw new SimulationFailure("a client is admitted under a false name");
       }
       sessionId = sessionId == 0 ? response.sessionId() : sessionId;
     }

@@ -283,7 +283,7 @@ public final class SimulatedClient {
             timeoutNs / 4,
             plan.sessionTimeoutNs() / 3,
             timeoutNs,
-            environment.principals().credentials(number),
+            environment.principals().statedName(number),
             token,
             isReplay ? session.firstUnanswered() : 0,
             false,

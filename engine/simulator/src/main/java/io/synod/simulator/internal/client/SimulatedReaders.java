@@ -183,7 +183,7 @@ public final class SimulatedReaders {
               Math.min(plan.sessionTimeoutNs() / 4, NODE_TIMEOUT_NS / 2),
               plan.sessionTimeoutNs() / 3,
               NODE_TIMEOUT_NS,
-              environment.principals().credentials(client),
+              environment.principals().statedName(client),
               null,
               0,
               true,

@@ -113,7 +113,7 @@ public record SimulationPlan(
 
   /** Returns the principal of a client in a run with authentication. */
   public static String principal(final int client) {
-    return "client " + client;
+    return "client-" + client;
   }
 
   /** Draws the plan of a seed. */

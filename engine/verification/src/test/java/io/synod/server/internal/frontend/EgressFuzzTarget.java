@@ -2,7 +2,6 @@ package io.synod.server.internal.frontend;
 
 import io.synod.api.ReadConsistency;
 import io.synod.client.ConnectionListener;
-import io.synod.client.Credentials;
 import io.synod.client.RejectedException;
 import io.synod.client.ReplyEvictedException;
 import io.synod.client.ReplyTooLongException;
@@ -50,7 +49,7 @@ public final class EgressFuzzTarget implements FuzzTarget {
                 SECOND_NS,
                 SECOND_NS,
                 2 * SECOND_NS,
-                Credentials.NONE,
+                "",
                 null,
                 0,
                 false,

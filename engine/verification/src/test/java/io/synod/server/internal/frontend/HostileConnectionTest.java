@@ -4,10 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.api.Authenticator;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.frontend.ScriptedNode.Client;
-import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
@@ -25,7 +23,7 @@ class HostileConnectionTest {
   @ParameterizedTest
   @CsvSource({
     "false, 0000 0500 5a1b 0000, only Authenticate",
-    "false, 0000 0100 5a1b 0000 01000000, Authenticate.credentials",
+    "false, 0000 0100 5a1b 0000 01000000, Authenticate.name",
     "true, 0000 0500 5d1b 0000, schemaId 7002",
     "true, 0000 0200 5a1b 0000, Connect.blockLength",
     "true, 2500 0200 5a1b 0000 ONE ONE ONE ZERO 10000000 01, Connect.epoch",
@@ -70,14 +68,7 @@ class HostileConnectionTest {
   }
 
   @Test
-  void shouldRequireCredentialsThatMatchTheCertificate() {
-    node =
-        new ScriptedNode(
-            settings ->
-                settings.authenticator(
-                    (credentials, challenge) ->
-                        new Authenticator.Authenticated(
-                            new String(credentials, StandardCharsets.UTF_8))));
+  void shouldBelieveAStatedNameOnlyWithoutACertificate() {
     assertEquals(List.of("NOT_AUTHENTICATED"), node.accept("bob").authenticate("ann").take());
     assertEquals("bob", node.accept("bob").authenticate("bob").connection.principal);
     assertEquals("bob", node.accept("bob").authenticate("").connection.principal);
@@ -85,16 +76,19 @@ class HostileConnectionTest {
   }
 
   @Test
-  void shouldBoundTheCallsOfTheAuthenticatorForOneConnection() {
-    node =
-        new ScriptedNode(
-            settings ->
-                settings.authenticator(
-                    (credentials, challenge) -> new Authenticator.Challenged(new byte[1])));
-    final Client client = node.accept(null);
-    IntStream.range(0, 100).forEach(i -> client.authenticate(""));
-    assertEquals(9, client.responses.size());
-    assertEquals("NOT_AUTHENTICATED", client.responses.get(8));
+  void shouldNotLetAClientChangeItsName() {
+    assertEquals(
+        "ann", node.accept(null).authenticate("ann").authenticate("bob").connection.principal);
+  }
+
+  @Test
+  void shouldRefuseAnInvalidName() {
+    for (final String name : List.of("member/a:1", "operator/ann", "ann\n", "a b", "-a", "a\0")) {
+      assertEquals(List.of("NOT_AUTHENTICATED"), node.accept(null).authenticate(name).take(), name);
+    }
+    final String longest = "a".repeat(64);
+    assertEquals(longest, node.accept(null).authenticate(longest).connection.principal);
+    assertEquals(List.of("MALFORMED"), node.accept(null).authenticate(longest + "a").take());
   }
 
   @ParameterizedTest

@@ -18,7 +18,7 @@ public final class IngressFuzzTarget implements FuzzTarget {
   public List<byte[]> seeds() {
     final MemoryStream stream = new MemoryStream();
     final HostileClient client = new HostileClient(stream, null);
-    client.authenticate(new byte[3]);
+    client.authenticate("ann");
     client.connect(77, 0, 1, 8);
     IntStream.range(0, 5).forEach(i -> client.keepAlive());
     client.commands(1, 0, List.of(new byte[20], new byte[0]));

@@ -26,7 +26,6 @@ import io.synod.server.internal.rsm.QueryApplier;
 import io.synod.server.internal.startup.PackageSettings;
 import io.synod.simulator.internal.client.HostileClient;
 import java.lang.reflect.Proxy;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -209,8 +208,8 @@ final class ScriptedNode implements ReplicaListener {
       connection = frontend.accept(stream.other(), certifiedName, "host");
     }
 
-    Client authenticate(final String credentials) {
-      wire.authenticate(credentials.getBytes(StandardCharsets.UTF_8));
+    Client authenticate(final String name) {
+      wire.authenticate(name);
       run();
       return this;
     }
@@ -248,11 +247,6 @@ final class ScriptedNode implements ReplicaListener {
       final List<String> taken = List.copyOf(responses);
       responses.clear();
       return taken;
-    }
-
-    @Override
-    public void onChallenge(final byte[] challenge) {
-      responses.add("challenge");
     }
 
     @Override

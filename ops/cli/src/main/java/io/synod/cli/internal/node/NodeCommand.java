@@ -105,7 +105,6 @@ public class NodeCommand implements Callable<Integer> {
       builder.set(NodeSettings.APPLICATION_NAME, application.name());
       application.warmUpWorkload().ifPresent(builder::warmUpWorkload);
       final Optional<NodeApplication> part = ApplicationLoader.nodePartOf(application);
-      part.flatMap(NodeApplication::authenticator).ifPresent(builder::authenticator);
       part.flatMap(NodeApplication::authoriser).ifPresent(builder::authoriser);
       final SupervisedSettings supervised = isSupervised ? new SupervisedSettings(builder) : null;
       final NodeConfig config =
