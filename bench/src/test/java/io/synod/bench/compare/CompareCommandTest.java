@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,19 +35,15 @@ class CompareCommandTest {
   @Test
   void shouldMeasureEverySystemAndWriteAPage() throws IOException {
     final List<String> systems =
-        compare("--loads=16,open", "--systems=aeron-cluster,synod,baseline,order-book");
+        compare(
+            "--loads=16,open",
+            "--payloads=64,1344",
+            "--systems=aeron-cluster,synod,baseline,order-book");
 
     assertEquals(
-        List.of(
-            "AERON_CLUSTER",
-            "AERON_CLUSTER",
-            "SYNOD",
-            "SYNOD",
-            "BASELINE",
-            "BASELINE",
-            "ORDER_BOOK",
-            "ORDER_BOOK"),
-        systems);
+        Map.of("AERON_CLUSTER", 4L, "SYNOD", 4L, "BASELINE", 4L, "ORDER_BOOK", 2L),
+        systems.stream().collect(Collectors.groupingBy(name -> name, Collectors.counting())));
+    assertSameRateForEachLength();
     final String page = Files.readString(directory.resolve("comparison.html"));
     assertTrue(page.contains("<h2>Where Synod loses</h2>"), page);
     assertTrue(page.contains("<td>Aeron Cluster</td>"), page);
@@ -56,10 +53,7 @@ class CompareCommandTest {
     }
   }
 
-  @Test
-  void shouldGiveAllSystemsTheSameRateForEachLength() throws IOException {
-    compare("--loads=16,open", "--payloads=64,1344", "--systems=synod,baseline");
-
+  private void assertSameRateForEachLength() throws IOException {
     final Map<Integer, List<Long>> rates = new TreeMap<>();
     for (final LoadResult result :
         Json.read(directory.resolve("comparison.json"), Page.class).measured()) {
@@ -70,7 +64,7 @@ class CompareCommandTest {
       }
     }
     assertEquals(Set.of(64, 1344), rates.keySet());
-    rates.values().forEach(both -> assertEquals(List.of(both.get(0), both.get(0)), both));
+    rates.values().forEach(all -> assertEquals(1, Set.copyOf(all).size(), all::toString));
   }
 
   private record Page(List<LoadResult> measured) {}

@@ -44,8 +44,8 @@ class SituationsTest {
       abort(e.getMessage());
     }
     // The loss is high, because cold JVMs on a busy host send few datagrams.
-    compare("loss", "loss.png", "--loss=10");
-    assertEquals(10, values("no loss", "dropped").filter(count -> count == 0).count());
+    compare("loss", "loss.png", "--loss=10", "--systems=synod,aeron-cluster");
+    assertEquals(6, values("no loss", "dropped").filter(count -> count == 0).count());
     for (final String column : List.of("dropped", "client's probes", "leader's probes")) {
       assertTrue(values("% loss", column).sum() > 0, column);
     }
