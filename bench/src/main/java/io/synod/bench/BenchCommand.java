@@ -41,6 +41,12 @@ public final class BenchCommand implements Callable<Integer> {
   private boolean quick;
 
   @Option(
+      names = "--smoke",
+      description =
+          "Run each benchmark for a moment, only to check that it does the work that it names.")
+  private boolean smoke;
+
+  @Option(
       names = "--json",
       paramLabel = "FILE",
       description =
@@ -61,8 +67,10 @@ public final class BenchCommand implements Callable<Integer> {
     final List<JmhSuite> suites =
         names.contains(ALL) ? List.of(JmhSuite.values()) : names.stream().map(this::suite).toList();
     FileProblem.checkWritable("--json", json);
-    Termination.guard(
-        () -> JmhSuite.run(suites, quick ? JmhSuite.Length.QUICK : JmhSuite.Length.FULL, json));
+    final JmhSuite.Length length =
+        smoke ? JmhSuite.Length.SMOKE : quick ? JmhSuite.Length.QUICK : JmhSuite.Length.FULL;
+    final int count = Termination.guard(() -> JmhSuite.run(suites, length, json));
+    spec.commandLine().getOut().println(count + " benchmarks passed the checks of their work");
     return 0;
   }
 

@@ -16,6 +16,7 @@ public class NoOpCommandContext implements CommandContext {
 
   private long sequence;
   private byte reason;
+  private long rejections;
   private String principal = "";
 
   /** Sets the sender of the following commands, which is the empty principal at first. */
@@ -26,6 +27,11 @@ public class NoOpCommandContext implements CommandContext {
   /** Returns the reason in the last reply. */
   public Reason reason() {
     return Reason.get(reason);
+  }
+
+  /** Returns the number of commands that the exchange has rejected. */
+  public long rejections() {
+    return rejections;
   }
 
   @Override
@@ -61,6 +67,9 @@ public class NoOpCommandContext implements CommandContext {
   @Override
   public void reply(final DirectBuffer buffer, final int offset, final int length) {
     reason = buffer.getByte(offset + REASON_OFFSET);
+    if (reason != Reason.NONE.value()) {
+      rejections++;
+    }
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.synod.bench.jmh;
 
+import io.synod.server.internal.metrics.Metric;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -23,6 +24,9 @@ import org.openjdk.jmh.annotations.TearDown;
 public class ClusterBenchmark extends ForkedBenchmark {
   private static final int BATCH_SIZE = 256;
 
+  /** Gives the checks enough to count, however short the run is. */
+  private static final int FIRST_COMMANDS = 2500;
+
   /**
    * The second value is 64 times as frequent as the default, because the cost would otherwise be
    * invisible.
@@ -36,11 +40,27 @@ public class ClusterBenchmark extends ForkedBenchmark {
   @Setup
   public void open() {
     cluster = new InvokedCluster(Map.of("state.hash.interval", Long.toString(stateHashInterval)));
+    for (int i = 0; i < FIRST_COMMANDS; i++) {
+      command();
+    }
   }
 
+  /** Checks that the nodes hashed their states as often as the parameter says. */
   @TearDown
   public void close() {
-    cluster.close();
+    try {
+      cluster.check();
+      final long hashes = cluster.count(Metric.STATE_HASHES) / InvokedCluster.NODES;
+      if (stateHashInterval == 0) {
+        WorkCheck.exactly(0, hashes, "state hashes");
+      } else {
+        // The last one may still be due.
+        WorkCheck.atLeast(
+            cluster.count(Metric.BATCHES_PROPOSED) / stateHashInterval - 1, hashes, "state hashes");
+      }
+    } finally {
+      cluster.close();
+    }
   }
 
   /** Sends one command and polls until its reply arrives. */

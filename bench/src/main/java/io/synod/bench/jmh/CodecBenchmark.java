@@ -23,6 +23,7 @@ import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
+import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.infra.Blackhole;
 
 /**
@@ -55,11 +56,25 @@ public class CodecBenchmark extends ForkedBenchmark {
           new ClaimOutput());
 
   private long instance;
+  private long offered;
+  private long committed;
 
   /** Prepares the messages that the decoding benchmarks read. */
   @Setup
   public void encodeAll() {
     encodeThousandAccepts();
+  }
+
+  /**
+   * Checks that the transport's encoder skipped no Accept, and that the messages can be decoded.
+   */
+  @TearDown
+  public void check() {
+    WorkCheck.exactly(offered, committed, "Accepts with a checksum");
+    for (int i = 0; i < BATCH; i++) {
+      decoder.wrapAndApplyHeader(messages, i * STRIDE, headerDecoder);
+      WorkCheck.exactly(VALUE_LENGTH, decoder.valueLength(), "bytes in a decoded value");
+    }
   }
 
   /** Encodes an Accept with the SBE encoder alone. */
@@ -74,6 +89,7 @@ public class CodecBenchmark extends ForkedBenchmark {
    */
   @Benchmark
   public boolean encodeAcceptWithChecksum() {
+    offered++;
     return peerEncoder.accept(65537, 1, ++instance, instance - 1, value, 0, VALUE_LENGTH);
   }
 
@@ -144,6 +160,7 @@ public class CodecBenchmark extends ForkedBenchmark {
     public boolean commit(
         final MessageKind kind, final DirectBuffer source, final int offset, final int length) {
       claim.putBytes(kind.headLength(), source, offset, length);
+      committed++;
       return true;
     }
   }

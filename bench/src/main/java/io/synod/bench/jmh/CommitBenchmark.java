@@ -11,6 +11,7 @@ import io.synod.paxos.internal.StateHashHandler;
 import io.synod.paxos.internal.ValueView;
 import io.synod.server.internal.journal.Journal;
 import io.synod.server.internal.journal.JournalSettings;
+import io.synod.server.internal.wire.MessageKind;
 import io.synod.server.internal.wire.PeerDecoder;
 import io.synod.server.internal.wire.PeerEncoder;
 import io.synod.server.internal.wire.WireConfig;
@@ -34,7 +35,10 @@ import org.openjdk.jmh.annotations.TearDown;
 
 /**
  * Commits one 64-byte value on three replicas in one thread. Covers Paxos and the peer codec, with
- * votes in journals or in memory. There is no network and there are no sessions.
+ * votes in journals or in memory. There is no network, fsync or session.
+ *
+ * <p>The replicas' clock stops after the election. No timer can then help a commit along, and a
+ * pause of the host causes no message.
  */
 @State(Scope.Thread)
 @BenchmarkMode({Mode.SampleTime, Mode.AverageTime})
@@ -42,10 +46,12 @@ import org.openjdk.jmh.annotations.TearDown;
 public class CommitBenchmark extends ForkedBenchmark {
   private static final int NODES = 3;
   private static final int VALUE_LENGTH = 64;
+  private static final int MAX_CYCLES_PER_COMMIT = 3;
+  private static final int ELECTION_MS = 1000;
 
   /** Selects where the replicas store their votes. */
   @Param({"journal", "memory"})
-  private String store;
+  String store;
 
   private final UnsafeBuffer value = new UnsafeBuffer(new byte[VALUE_LENGTH]);
 
@@ -57,6 +63,8 @@ public class CommitBenchmark extends ForkedBenchmark {
   private final PeerDecoder[] decoders = new PeerDecoder[NODES + 1];
   private Path directory;
   private Replica leader;
+  private long nowNs;
+  private long commits;
 
   /** Bootstraps a cluster and waits for a leader. */
   @Setup
@@ -88,37 +96,65 @@ public class CommitBenchmark extends ForkedBenchmark {
               ClockHandler.NONE,
               links[id]);
     }
-    for (int id = 1; id <= NODES; id++) {
-      replicas[id].start(System.nanoTime());
-    }
-    leader = null;
-    while (leader == null) {
-      doWork();
-      for (int id = 1; id <= NODES; id++) {
-        if (replicas[id].mayPropose(VALUE_LENGTH)) {
-          leader = replicas[id];
-        }
-      }
-    }
+    elect();
   }
 
+  /** Checks that each commit took one Accept and one Accepted per follower, and nothing else. */
   @TearDown
   public void close() {
     CloseHelper.quietCloseAll(journals);
     IoUtil.delete(directory.toFile(), true);
+    for (final MessageKind kind : MessageKind.values()) {
+      final boolean isPhase2 = kind == MessageKind.ACCEPT || kind == MessageKind.ACCEPTED;
+      WorkCheck.exactly(isPhase2 ? (NODES - 1) * commits : 0, received(kind), kind + " messages");
+    }
   }
 
   /** Proposes a value and runs duty cycles until the leader has applied it. */
   @Benchmark
   public long commit() {
+    for (final Journal journal : journals) {
+      if (journal != null) {
+        StandaloneJournals.prepareVote(journal, commits);
+      }
+    }
+    commits++;
     final long instance = leader.propose(value, 0, VALUE_LENGTH);
-    while (leader.appliedThrough() < instance && leader.isLeader()) {
+    for (int cycles = 1; leader.appliedThrough() < instance; cycles++) {
+      WorkCheck.atMost(MAX_CYCLES_PER_COMMIT, cycles, "duty cycles for a commit");
       doWork();
     }
-    if (!leader.isLeader()) {
-      throw new IllegalStateException("the leader was deposed: the machine is too busy");
-    }
     return instance;
+  }
+
+  /** Returns how many messages of a kind the replicas have received since the election. */
+  long received(final MessageKind kind) {
+    long count = 0;
+    for (int id = 1; id <= NODES; id++) {
+      count += links[id].received(kind);
+    }
+    return count;
+  }
+
+  private void elect() {
+    for (int id = 1; id <= NODES; id++) {
+      replicas[id].start(nowNs);
+    }
+    for (int ms = 0; ms < ELECTION_MS; ms++) {
+      nowNs = TimeUnit.MILLISECONDS.toNanos(ms);
+      for (int cycle = 0; cycle < MAX_CYCLES_PER_COMMIT; cycle++) {
+        doWork();
+      }
+    }
+    for (int id = 1; id <= NODES; id++) {
+      links[id].resetCounts();
+      if (replicas[id].isLeader()) {
+        leader = replicas[id];
+      }
+    }
+    if (leader == null) {
+      throw new IllegalStateException("the replicas elected no leader");
+    }
   }
 
   private boolean isOnDisk() {
@@ -126,7 +162,6 @@ public class CommitBenchmark extends ForkedBenchmark {
   }
 
   private void doWork() {
-    final long nowNs = System.nanoTime();
     for (int id = NODES; id >= 1; id--) {
       if (journals[id] != null) {
         journals[id].doWork();

@@ -16,6 +16,7 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
+import org.openjdk.jmh.annotations.TearDown;
 
 /**
  * Measures the exchange under a generated flow. The cost of generating the flow is measured
@@ -30,6 +31,9 @@ public class ExchangeBenchmark extends ForkedBenchmark {
   private static final long SEED = 1;
   private static final int FILLED = 200_000;
 
+  /** Every profile trades far more often than this. */
+  private static final int MAX_COMMANDS_PER_TRADE = 1000;
+
   private final UnsafeBuffer command = new UnsafeBuffer(new byte[256]);
   private final NoOpCommandContext context = new NoOpCommandContext();
 
@@ -38,6 +42,7 @@ public class ExchangeBenchmark extends ForkedBenchmark {
 
   private CommandSource flow;
   private ExchangeMachine machine;
+  private long applied;
 
   /** Fills the books with orders. */
   @Setup
@@ -45,8 +50,15 @@ public class ExchangeBenchmark extends ForkedBenchmark {
     flow = new GeneratedFlow(profile, SYMBOLS, ORDERS_PER_SYMBOL, 1, SEED).withDefinitions();
     machine = new ExchangeMachine(ExchangeMachine.DEFAULT_HEAP_BYTES);
     for (int i = 0; i < FILLED; i++) {
-      machine.onCommand(context, command, 0, flow.next(command, 0));
+      flowAndApply();
     }
+  }
+
+  /** Checks that the exchange accepted every command, and that orders traded. */
+  @TearDown
+  public void check() {
+    WorkCheck.exactly(0, context.rejections(), "rejected commands");
+    WorkCheck.atLeast(applied / MAX_COMMANDS_PER_TRADE, machine.exchange().tradeCount(), "trades");
   }
 
   /** Generates a command and applies it. */
@@ -54,6 +66,7 @@ public class ExchangeBenchmark extends ForkedBenchmark {
   public Reason flowAndApply() {
     final int length = flow.next(command, 0);
     machine.onCommand(context, command, 0, length);
+    applied++;
     return context.reason();
   }
 

@@ -11,30 +11,45 @@ import io.synod.server.internal.metrics.Metric;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Three complete nodes and a client that all run on the caller's thread. They use UDP, journals on
  * disk, sessions and the echo service.
  */
-public final class InvokedCluster implements AutoCloseable {
-  private static final int NODES = 3;
+final class InvokedCluster implements AutoCloseable {
+  static final int NODES = 3;
   private static final int MTU = LoopbackCluster.MTU;
   private static final int LOWEST_PORT = 10_000;
   private static final int COMMAND_LENGTH = 64;
+  private static final long TIMEOUT_MS = 60_000;
+
+  /** A round trip that needs this many duty cycles is waiting for a timer or for the disk. */
+  private static final int WAITING_CYCLES = 32;
+
+  /** The clocks are real, so a pause of the host may disturb one in this many round trips. */
+  private static final int DISTURBED_ONE_IN = 10;
 
   private final UnsafeBuffer command = new UnsafeBuffer(new byte[COMMAND_LENGTH]);
   private final InProcessCluster cluster;
+  private final Map<String, Long> initialCounts = new HashMap<>();
   private SynodClient client;
   private long replied;
   private long answered;
+  private long commands;
+  private long queries;
+  private long roundTrips;
+  private long waits;
+  private long cycles;
+  private long deadlineNs;
 
   /**
    * Starts the nodes and the client, and waits for a leader.
    *
    * @param settings overrides for every node.
    */
-  public InvokedCluster(final Map<String, String> settings) {
+  InvokedCluster(final Map<String, String> settings) {
     final Path parent = Path.of(System.getProperty("java.io.tmpdir"));
     cluster =
         InProcessCluster.temporary(Mode.CALLER_THREAD, parent, "bench", LOWEST_PORT, NODES, NODES);
@@ -46,13 +61,21 @@ public final class InvokedCluster implements AutoCloseable {
         settings.forEach(builder::set);
         cluster.launch(id, builder.build(), new EchoMachine());
       }
+      cluster.awaitLeader();
       client =
           cluster.connect(
               cluster
                   .clientContext(1, 2, 3)
+                  .leaderTimeoutMs(TIMEOUT_MS)
                   .replyListener((sequence, instance, buffer, offset, length) -> replied = sequence)
                   .queryListener((number, instance, buffer, offset, length) -> answered = number));
       cluster.await("a connection", client::isConnected);
+      for (int id = 1; id <= NODES; id++) {
+        cluster
+            .runner(id)
+            .metrics()
+            .forEach((key, value) -> initialCounts.merge(key, value, Long::sum));
+      }
       CostProfiler.watch(this::costs);
     } catch (final RuntimeException e) {
       close();
@@ -64,32 +87,67 @@ public final class InvokedCluster implements AutoCloseable {
    * Sends {@code count} commands of 64 bytes without waiting between them, and polls until all
    * replies have arrived. Returns the sequence number of the last command.
    */
-  public long commands(final int count) {
+  long commands(final int count) {
+    beginRoundTrip();
+    commands += count;
     long last = 0;
     for (int i = 0; i < count; i++) {
       last = client.offer(command, 0, COMMAND_LENGTH);
       while (last < 0) {
-        cluster.doWork();
+        doWork();
         last = client.offer(command, 0, COMMAND_LENGTH);
       }
     }
     while (replied < last) {
-      cluster.doWork();
+      doWork();
     }
     return last;
   }
 
   /** Sends a query of 64 bytes, polls until its result arrives, and returns its number. */
-  public long query(final ReadConsistency kind) {
+  long query(final ReadConsistency kind) {
+    beginRoundTrip();
+    queries++;
     long number = client.offerQuery(command, 0, COMMAND_LENGTH, kind);
     while (number < 0) {
-      cluster.doWork();
+      doWork();
       number = client.offerQuery(command, 0, COMMAND_LENGTH, kind);
     }
     while (answered < number) {
-      cluster.doWork();
+      doWork();
     }
     return number;
+  }
+
+  /** Checks that every request was served once, by one leader, and without the help of a timer. */
+  void check() {
+    cluster.await(
+        "the nodes to count all requests",
+        () ->
+            count(Metric.COMMANDS_APPLIED) >= NODES * commands
+                && count(Metric.QUERIES_ANSWERED) >= queries);
+    WorkCheck.exactly(NODES * commands, count(Metric.COMMANDS_APPLIED), "applied commands");
+    WorkCheck.exactly(0, count(Metric.ELECTIONS), "elections");
+    checkNearly(queries, Metric.QUERIES_ANSWERED);
+    checkNearly(0, Metric.ACCEPTS_RESENT);
+    checkNearly(0, Metric.CATCH_UP_REQUESTS);
+    WorkCheck.atMost(roundTrips / DISTURBED_ONE_IN, waits, "round trips that waited");
+  }
+
+  /** Checks a counter that a disturbed round trip may change. */
+  void checkNearly(final long expected, final Metric metric) {
+    final long slack = roundTrips / DISTURBED_ONE_IN;
+    WorkCheck.atLeast(expected - slack, count(metric), metric.key());
+    WorkCheck.atMost(expected + slack, count(metric), metric.key());
+  }
+
+  /** Returns by how much a counter has grown on all nodes since the client connected. */
+  long count(final Metric metric) {
+    return total(metric) - initialCounts.get(metric.key());
+  }
+
+  long queries() {
+    return queries;
   }
 
   /** Stops the client and the nodes, and deletes their data. */
@@ -103,16 +161,34 @@ public final class InvokedCluster implements AutoCloseable {
     cluster.close();
   }
 
-  /** Sums the costs of all nodes, so that it does not matter which one is the leader. */
-  private Map<String, Long> costs() {
-    final Map<String, Long> costs = new HashMap<>();
-    for (int id = 1; id <= NODES; id++) {
-      final Map<String, Long> metrics = cluster.runner(id).metrics();
-      costs.merge("accepts", metrics.get(Metric.BATCHES_PROPOSED.key()), Long::sum);
-      costs.merge("accepts", metrics.get(Metric.ACCEPTS_RESENT.key()), Long::sum);
-      costs.merge("bytes.sent", metrics.get(Metric.PEER_SENT_BYTES.key()), Long::sum);
-      costs.merge("bytes.journaled", metrics.get(Metric.JOURNAL_WRITTEN_BYTES.key()), Long::sum);
+  private void beginRoundTrip() {
+    roundTrips++;
+    cycles = 0;
+  }
+
+  private void doWork() {
+    cluster.doWork();
+    if (++cycles == WAITING_CYCLES) {
+      waits++;
+      deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
+    } else if (cycles > WAITING_CYCLES && System.nanoTime() - deadlineNs > 0) {
+      throw new IllegalStateException("a request was not answered" + cluster.describe());
     }
-    return costs;
+  }
+
+  private Map<String, Long> costs() {
+    return Map.of(
+        "accepts", total(Metric.BATCHES_PROPOSED) + total(Metric.ACCEPTS_RESENT),
+        "bytes.sent", total(Metric.PEER_SENT_BYTES),
+        "bytes.journaled", total(Metric.JOURNAL_WRITTEN_BYTES));
+  }
+
+  /** Sums a metric over all nodes, so that it does not matter which one is the leader. */
+  private long total(final Metric metric) {
+    long total = 0;
+    for (int id = 1; id <= NODES; id++) {
+      total += cluster.metric(id, metric);
+    }
+    return total;
   }
 }

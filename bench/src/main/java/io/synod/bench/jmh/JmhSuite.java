@@ -1,8 +1,10 @@
 package io.synod.bench.jmh;
 
 import io.synod.cli.internal.JvmFlags;
+import io.synod.cli.internal.UserException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.profile.GCProfiler;
 import org.openjdk.jmh.results.format.ResultFormatType;
@@ -32,7 +34,7 @@ public enum JmhSuite {
     FULL,
     /** Short, for a first impression. */
     QUICK,
-    /** A smoke test without a fork, which only shows that the benchmarks run. */
+    /** A moment without a fork, which only runs the benchmarks' checks of their work. */
     SMOKE
   }
 
@@ -57,10 +59,9 @@ public enum JmhSuite {
    * Runs the suites, and returns the number of benchmarks that ran.
    *
    * @param result the file to which the results are written as JSON.
-   * @throws RunnerException if a benchmark fails.
+   * @throws UserException if a benchmark or one of its checks fails.
    */
-  public static int run(final List<JmhSuite> suites, final Length length, final Path result)
-      throws RunnerException {
+  public static int run(final List<JmhSuite> suites, final Length length, final Path result) {
     final ChainedOptionsBuilder options =
         new OptionsBuilder()
             // The first profiler starts first and stops last, so its allocations are not attributed
@@ -75,9 +76,29 @@ public enum JmhSuite {
     switch (length) {
       case FULL -> time(options, 3, 5, 5, 2_000);
       case QUICK -> time(options, 1, 3, 3, 1_000);
-      case SMOKE -> time(options, 0, 0, 1, 10).mode(Mode.AverageTime).verbosity(VerboseMode.SILENT);
+      case SMOKE ->
+          time(options, 0, 0, 1, 100).mode(Mode.AverageTime).verbosity(VerboseMode.SILENT);
     }
-    return new Runner(options.build()).run().size();
+    try {
+      return new Runner(options.build()).run().size();
+    } catch (final RunnerException e) {
+      throw new UserException(describe(e), e);
+    }
+  }
+
+  /** JMH attaches a benchmark's exception to its own cause as a suppressed one. */
+  private static String describe(final RunnerException e) {
+    if (e.getCause() == null || e.getCause().getSuppressed().length == 0) {
+      return "JMH failed: " + e;
+    }
+    final Throwable cause = e.getCause().getSuppressed()[0];
+    final String place =
+        Stream.of(cause.getStackTrace())
+            .filter(frame -> frame.toString().contains("Benchmark.java:"))
+            .findFirst()
+            .map(frame -> " at " + frame.getFileName() + ":" + frame.getLineNumber())
+            .orElse("");
+    return "the results are invalid, because a benchmark failed" + place + ": " + cause;
   }
 
   private static ChainedOptionsBuilder time(

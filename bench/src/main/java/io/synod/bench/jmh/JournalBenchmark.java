@@ -25,8 +25,8 @@ import org.openjdk.jmh.annotations.TearDown;
 
 /**
  * Measures appending and reading 64-byte votes in the journal, and writing the same bytes to a
- * plain mapped file. Sampled times include reading the clock (about 25 ns), but average times do
- * not.
+ * plain mapped file. An append does not wait for an fsync. Sampled times include reading the clock
+ * (about 25 ns), but average times do not.
  */
 @BenchmarkMode({Mode.SampleTime, Mode.AverageTime})
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -49,10 +49,16 @@ public class JournalBenchmark extends ForkedBenchmark {
       instance = 0;
     }
 
+    /** Checks that every vote became a record, and that the last one can be read. */
     @TearDown(Level.Iteration)
     public void close() {
-      CloseHelper.quietClose(journal);
-      IoUtil.delete(directory.toFile(), true);
+      try {
+        WorkCheck.atLeast(instance, journal.durablePosition(), "records");
+        read(journal, instance, new ValueView());
+      } finally {
+        CloseHelper.quietClose(journal);
+        IoUtil.delete(directory.toFile(), true);
+      }
     }
   }
 
@@ -72,10 +78,7 @@ public class JournalBenchmark extends ForkedBenchmark {
       journal = JournalBenchmark.open(directory);
       final UnsafeBuffer value = new UnsafeBuffer(new byte[VALUE_LENGTH]);
       for (long instance = 1; instance <= INSTANCES; instance++) {
-        while (journal.vote(instance, BALLOT, value, 0, VALUE_LENGTH) == VoteStore.REFUSED) {
-          journal.doWork();
-        }
-        journal.doWork();
+        vote(journal, instance, value);
       }
     }
 
@@ -115,25 +118,19 @@ public class JournalBenchmark extends ForkedBenchmark {
   /** Appends a vote. */
   @Benchmark
   public long append(final Empty state) {
-    final long instance = ++state.instance;
-    long position = state.journal.vote(instance, BALLOT, state.value, 0, VALUE_LENGTH);
-    while (position == VoteStore.REFUSED) {
-      state.journal.doWork();
-      position = state.journal.vote(instance, BALLOT, state.value, 0, VALUE_LENGTH);
-    }
-    return position;
+    return vote(state.journal, ++state.instance, state.value);
   }
 
   /** Reads a random vote from the whole journal. */
   @Benchmark
   public long readAnywhere(final Filled state) {
-    return state.journal.read(1 + state.random.nextInt(Filled.INSTANCES), state.view);
+    return read(state.journal, 1 + state.random.nextInt(Filled.INSTANCES), state.view);
   }
 
   /** Reads one of the last thousand votes. */
   @Benchmark
   public long readRecent(final Filled state) {
-    return state.journal.read(Filled.INSTANCES - state.random.nextInt(1_000), state.view);
+    return read(state.journal, Filled.INSTANCES - state.random.nextInt(1_000), state.view);
   }
 
   /** Writes the same bytes to a mapped file, without a header, checksum or index. */
@@ -144,7 +141,22 @@ public class JournalBenchmark extends ForkedBenchmark {
     return state.position;
   }
 
+  private static long vote(final Journal journal, final long instance, final UnsafeBuffer value) {
+    StandaloneJournals.prepareVote(journal, instance);
+    final long position = journal.vote(instance, BALLOT, value, 0, VALUE_LENGTH);
+    if (position == VoteStore.REFUSED) {
+      throw new IllegalStateException("the journal refused the vote for instance " + instance);
+    }
+    return position;
+  }
+
+  private static long read(final Journal journal, final long instance, final ValueView view) {
+    final long ballot = journal.read(instance, view);
+    WorkCheck.exactly(VALUE_LENGTH, ballot == BALLOT ? view.length() : 0, "bytes read from a vote");
+    return ballot;
+  }
+
   private static Journal open(final Path directory) {
-    return EmptyJournal.open(directory.resolve("data"), BALLOT);
+    return StandaloneJournals.open(directory.resolve("data"), BALLOT);
   }
 }

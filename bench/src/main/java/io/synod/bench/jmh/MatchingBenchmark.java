@@ -1,7 +1,6 @@
 package io.synod.bench.jmh;
 
 import io.synod.bench.flow.NoOpCommandContext;
-import io.synod.examples.exchange.codec.Reason;
 import io.synod.examples.exchange.engine.ExchangeMachine;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -14,6 +13,7 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
+import org.openjdk.jmh.annotations.TearDown;
 
 /**
  * Measures the whole state machine of the exchange on an {@link OrderMix}: decoding, risk checks,
@@ -33,6 +33,8 @@ public class MatchingBenchmark extends ForkedBenchmark {
   private String[] principals;
   private boolean[] isAcknowledgement;
   private int next;
+  private long passes;
+  private long tradesPerPass;
 
   /** Defines the instruments and the accounts, and lays out the commands one after another. */
   @Setup
@@ -43,6 +45,7 @@ public class MatchingBenchmark extends ForkedBenchmark {
       machine.onCommand(context, new UnsafeBuffer(step.command()), 0, step.command().length);
     }
     final List<OrderMix.Step> steps = recorded.steps();
+    tradesPerPass = recorded.tradeCount();
     log = new UnsafeBuffer(new byte[steps.stream().mapToInt(step -> step.command().length).sum()]);
     offsets = new int[steps.size() + 1];
     principals = new String[steps.size()];
@@ -56,16 +59,27 @@ public class MatchingBenchmark extends ForkedBenchmark {
     }
   }
 
+  /** Completes the pass through the mix, and checks that every pass made the recorded trades. */
+  @TearDown
+  public void check() {
+    while (next != 0) {
+      exchange();
+    }
+    WorkCheck.exactly(0, context.rejections(), "rejected commands");
+    WorkCheck.atLeast(1, tradesPerPass, "trades in the mix");
+    WorkCheck.exactly(passes * tradesPerPass, machine.exchange().tradeCount(), "trades");
+  }
+
   /** Applies one trading command, and the acknowledgements of reports that follow it. */
   @Benchmark
   public void exchange() {
     do {
       context.principal(principals[next]);
       machine.onCommand(context, log, offsets[next], offsets[next + 1] - offsets[next]);
-      if (context.reason() != Reason.NONE) {
-        throw new IllegalStateException("command " + next + " is rejected: " + context.reason());
+      if (++next == principals.length) {
+        next = 0;
+        passes++;
       }
-      next = next + 1 == principals.length ? 0 : next + 1;
     } while (isAcknowledgement[next]);
   }
 }

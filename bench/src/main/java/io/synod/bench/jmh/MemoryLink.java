@@ -6,6 +6,7 @@ import io.synod.server.internal.wire.MessageKind;
 import io.synod.server.internal.wire.PeerDecoder;
 import io.synod.server.internal.wire.PeerOutput;
 import io.synod.server.internal.wire.PeerStream;
+import java.util.Arrays;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -18,6 +19,7 @@ final class MemoryLink implements PeerOutput, DecoderListener {
   private static final int HEADER_LENGTH = 2 * Integer.BYTES;
 
   private final UnsafeBuffer outbox = new UnsafeBuffer(new byte[CAPACITY]);
+  private final long[] received = new long[MessageKind.COUNT];
   private int limit;
   private int claimedEnd;
 
@@ -64,8 +66,19 @@ final class MemoryLink implements PeerOutput, DecoderListener {
     limit = 0;
   }
 
+  /** Returns how many messages of a kind this link's node has received. */
+  long received(final MessageKind kind) {
+    return received[kind.ordinal()];
+  }
+
+  void resetCounts() {
+    Arrays.fill(received, 0);
+  }
+
   @Override
-  public void onReceived(final MessageKind kind, final int length) {}
+  public void onReceived(final MessageKind kind, final int length) {
+    received[kind.ordinal()]++;
+  }
 
   @Override
   public void onDropped(final int senderIndex, final DropReason reason, final long found) {

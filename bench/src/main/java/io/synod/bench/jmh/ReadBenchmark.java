@@ -1,6 +1,7 @@
 package io.synod.bench.jmh;
 
 import io.synod.api.ReadConsistency;
+import io.synod.server.internal.metrics.Metric;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -21,6 +22,9 @@ import org.openjdk.jmh.annotations.TearDown;
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class ReadBenchmark extends ForkedBenchmark {
+  /** Gives the checks enough to count, however short the run is. */
+  private static final int FIRST_QUERIES = 1000;
+
   @Param({"LINEARIZABLE", "LEASE", "STALE"})
   private ReadConsistency kind;
 
@@ -31,11 +35,23 @@ public class ReadBenchmark extends ForkedBenchmark {
   public void open() {
     cluster = new InvokedCluster(Map.of("lease.ms", "200"));
     cluster.commands(1);
+    for (int i = 0; i < FIRST_QUERIES; i++) {
+      query();
+    }
   }
 
+  /** Checks that the queries took the path of their consistency level. */
   @TearDown
   public void close() {
-    cluster.close();
+    try {
+      cluster.check();
+      final long queries = cluster.queries();
+      cluster.checkNearly(kind == ReadConsistency.LINEARIZABLE ? queries : 0, Metric.READ_ROUNDS);
+      cluster.checkNearly(
+          kind == ReadConsistency.LEASE ? queries : 0, Metric.LEASE_QUERIES_ANSWERED);
+    } finally {
+      cluster.close();
+    }
   }
 
   /** Sends a query and polls until its result arrives. */

@@ -16,10 +16,12 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
+import org.openjdk.jmh.annotations.TearDown;
 
 /**
  * Measures the session overhead that every node pays for a chosen command: looking up the session,
- * detecting a duplicate and caching the reply.
+ * detecting a duplicate and caching the reply. It includes encoding and decoding a batch of one
+ * command.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -41,8 +43,10 @@ public class SessionBenchmark extends ForkedBenchmark {
   private int next;
   private long instance;
   private long replies;
+  private long commands;
+  private long duplicates;
 
-  /** Opens the sessions. */
+  /** Opens the sessions, and applies the first command of each. */
   @Setup
   public void open() {
     ids = new long[sessions];
@@ -71,6 +75,17 @@ public class SessionBenchmark extends ForkedBenchmark {
       apply();
       ids[i] = SessionTable.idOf(instance, 0);
     }
+    for (int i = 0; i < sessions; i++) {
+      command();
+    }
+  }
+
+  /** Checks that only the new commands were applied, and that all were answered. */
+  @TearDown
+  public void check() {
+    WorkCheck.exactly(commands, applier.commands(), "applied commands");
+    WorkCheck.exactly(duplicates, applier.deduplicated(), "duplicates");
+    WorkCheck.exactly(commands + duplicates, replies, "replies");
   }
 
   /** Applies the next command of the next session. */
@@ -78,13 +93,15 @@ public class SessionBenchmark extends ForkedBenchmark {
   public long command() {
     next = next + 1 == sessions ? 0 : next + 1;
     sequences[next]++;
+    commands++;
     return apply(sequences[next]);
   }
 
-  /** Applies a duplicate command, which is answered from the reply cache. */
+  /** Repeats the last command of the next session, which is answered from the reply cache. */
   @Benchmark
   public long repeatedCommand() {
-    sequences[next] = Math.max(1, sequences[next]);
+    next = next + 1 == sessions ? 0 : next + 1;
+    duplicates++;
     return apply(sequences[next]);
   }
 

@@ -15,6 +15,7 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
+import org.openjdk.jmh.annotations.TearDown;
 
 /**
  * Measures saving the exchange to memory and loading it again. Saving pauses a follower's state
@@ -43,6 +44,16 @@ public class SnapshotBenchmark extends ForkedBenchmark {
       machine.onCommand(context, command, 0, length);
     }
     save();
+  }
+
+  /** Checks that the snapshot holds every order, and restores the same state. */
+  @TearDown
+  public void check() {
+    WorkCheck.exactly(save(), load(), "loaded bytes");
+    WorkCheck.exactly(orders, other.exchange().account("").openOrders(), "loaded orders");
+    if (other.stateHash() != machine.stateHash()) {
+      throw new IllegalStateException("the loaded state differs from the saved one");
+    }
   }
 
   /** Saves the state. */

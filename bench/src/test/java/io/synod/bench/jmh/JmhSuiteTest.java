@@ -1,24 +1,25 @@
 package io.synod.bench.jmh;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static java.util.stream.Collectors.toSet;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.openjdk.jmh.runner.BenchmarkList;
+import org.openjdk.jmh.runner.BenchmarkListEntry;
 
-@Tag("slow")
 class JmhSuiteTest {
-  @TempDir private Path directory;
-
-  @ParameterizedTest
-  @EnumSource(JmhSuite.class)
-  void shouldRunEveryBenchmarkAsASmokeTest(final JmhSuite suite) throws Exception {
-    final Path result = directory.resolve("result.json");
-    assertTrue(JmhSuite.run(List.of(suite), JmhSuite.Length.SMOKE, result) > 0);
-    assertTrue(Files.readString(result).contains("primaryMetric"));
+  /** Otherwise {@code synod bench all} would skip it, and nothing would check its work. */
+  @Test
+  void shouldHaveASuiteForEveryBenchmark() throws IOException {
+    try (InputStream list = JmhSuite.class.getResourceAsStream(BenchmarkList.BENCHMARK_LIST)) {
+      assertEquals(
+          BenchmarkList.readBenchmarkList(list).stream()
+              .map(BenchmarkListEntry::getUserClassQName)
+              .collect(toSet()),
+          Stream.of(JmhSuite.values()).map(suite -> suite.benchmark().getName()).collect(toSet()));
+    }
   }
 }

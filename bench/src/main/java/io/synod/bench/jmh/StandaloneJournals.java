@@ -5,9 +5,11 @@ import io.synod.server.internal.journal.Journal;
 import io.synod.server.internal.journal.JournalSettings;
 import java.nio.file.Path;
 
-/** Creates a journal that is ready for votes, for benchmarks that run without a replica. */
-final class EmptyJournal {
-  private EmptyJournal() {}
+/** Does for the journals of benchmarks what a node does for its own. */
+final class StandaloneJournals {
+  private static final int VOTES_PER_SLOW_WORK = 1024;
+
+  private StandaloneJournals() {}
 
   /**
    * Bootstraps a journal at REPLICATED that has promised the given ballot. The caller must close
@@ -27,5 +29,22 @@ final class EmptyJournal {
         });
     journal.promise(ballot);
     return journal;
+  }
+
+  /**
+   * Waits until a journal has space for a vote, and occasionally runs its slow work.
+   *
+   * @param votes the number of votes so far.
+   */
+  static void prepareVote(final Journal journal, final long votes) {
+    if (votes % VOTES_PER_SLOW_WORK == 0) {
+      journal.doSlowWork(System.nanoTime());
+    }
+    while (!journal.hasCapacity()) {
+      if (!journal.outOfSpaceReason().isEmpty()) {
+        throw new IllegalStateException(journal.outOfSpaceReason());
+      }
+      Thread.yield();
+    }
   }
 }
