@@ -8,7 +8,7 @@
   </parent>
   <artifactId>synod-verification</artifactId>
   <name>Synod verification</name>
-  <description>Simulation campaigns, mutants, model checking, system tests and fault tests.</description>
+  <description>Simulation campaigns, mutants, TLA+, system tests and fault tests.</description>
 
   <properties>
     <module.name>io.synod.verification</module.name>

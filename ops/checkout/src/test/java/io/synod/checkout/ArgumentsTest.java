@@ -43,7 +43,6 @@ class ArgumentsTest {
         "simulate --seeds 0|--seeds=0 must be at least 1",
         "simulate --seeds 1 --threads 0|--threads=0 must be from 1 to 1024",
         "simulate --seed 1 --first 5|--first and --threads are for --seeds and --duration",
-        "simulate --model-check --shrink|--shrink is for --seed, --seeds and --duration",
         "simulate --seeds 5 --first 9223372036854775805|is too high for --seeds",
         "simulate --duration 0s|too short",
         "trace|synod: Missing required parameter: 'FLOW'",

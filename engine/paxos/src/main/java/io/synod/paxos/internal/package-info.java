@@ -4,8 +4,8 @@
  *
  * <p>Inputs are method calls, and time and randomness are arguments. Outputs are calls to {@link
  * io.synod.paxos.internal.PeerSender}, {@link io.synod.paxos.internal.VoteStore} and {@link
- * io.synod.paxos.internal.ReplicaListener}. The same code therefore runs in production, in the
- * simulator and in the model checker.
+ * io.synod.paxos.internal.ReplicaListener}. The same code therefore runs in production and in the
+ * simulator.
  *
  * <p>The comments cite Lamport's "Paxos Made Simple", Chandra, Griesemer and Redstone's "Paxos Made
  * Live", and Ongaro's thesis "Consensus: Bridging Theory and Practice". {@code

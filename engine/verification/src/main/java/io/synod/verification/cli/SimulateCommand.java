@@ -30,10 +30,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/**
- * The {@code synod simulate} command, which runs the deterministic simulator, the model checker or
- * the mutation tests.
- */
+/** The {@code synod simulate} command, which runs the deterministic simulator. */
 @Command(
     name = "simulate",
     description = {
@@ -47,11 +44,8 @@ import picocli.CommandLine.Spec;
       "  ./ops/synod simulate --seeds 1000",
       "  ./ops/synod simulate --duration 10m",
       "  ./ops/synod simulate --seed 42 --shrink",
-      "  ./ops/synod simulate --model-check",
       "  ./ops/synod simulate --journal --seeds 100",
-      "  ./ops/synod simulate --fault UPGRADE --seeds 100",
-      "  ./ops/synod simulate --coverage",
-      "  ./ops/synod simulate --mutants"
+      "  ./ops/synod simulate --fault UPGRADE --seeds 100"
     })
 public final class SimulateCommand implements Callable<Integer> {
   private static final String FIRST = "--first";
@@ -135,30 +129,6 @@ public final class SimulateCommand implements Callable<Integer> {
             "Start new seeds for this long, such as 30s, 10m or 1h. Runs in progress then"
                 + " finish, which can take up to a minute.")
     private Duration duration;
-
-    @Option(
-        names = "--model-check",
-        required = true,
-        description =
-            "Explore every interleaving of small models of the Paxos core, with 3 acceptors"
-                + " and 2 proposers. Takes several minutes.")
-    private boolean modelCheck;
-
-    @Option(
-        names = "--mutants",
-        required = true,
-        description =
-            "Break one rule at a time in a copy of the code, and check that the simulator"
-                + " catches each mutant. Needs a source checkout, Maven and up to an hour.")
-    private boolean mutants;
-
-    @Option(
-        names = "--coverage",
-        required = true,
-        description =
-            "List the rare branches of the protocol, and how many of a few hundred seeds reach"
-                + " each. Needs a source checkout and Maven.")
-    private boolean coverage;
   }
 
   private PrintWriter out;
@@ -171,15 +141,6 @@ public final class SimulateCommand implements Callable<Integer> {
       faults.add(Fault.RECONFIGURATION);
     }
     checkOptions();
-    if (extent.modelCheck) {
-      return Termination.finish(() -> ExplorationRun.run(out));
-    }
-    if (extent.mutants) {
-      return MavenRun.run(out, "MutantsTest");
-    }
-    if (extent.coverage) {
-      return MavenRun.run(out, "RareBranchesTest");
-    }
     runs = new SeededRuns(faults, journal);
     try {
       runs.plan(1);
@@ -190,19 +151,11 @@ public final class SimulateCommand implements Callable<Integer> {
   }
 
   private void checkOptions() {
-    final boolean isCampaign = extent.seeds != null || extent.duration != null;
-    final boolean hasSeeds = isCampaign || extent.seed != null;
     Arguments.check(
         spec,
-        isCampaign || (first == null && threads == null),
+        extent.seed == null || (first == null && threads == null),
         "--first and --threads are for --seeds and --duration");
-    Arguments.check(
-        spec, shrink == null || hasSeeds, "--shrink is for --seed, --seeds and --duration");
     Arguments.check(spec, changes == null || extent.seed != null, "--with is for --seed");
-    Arguments.check(
-        spec,
-        hasSeeds || (!journal && faults.isEmpty()),
-        "--journal, --fault and --reconfigure are for --seed, --seeds and --duration");
     Arguments.checkRange(spec, "--threads", threads == null ? 1 : threads, 1, MAX_THREADS);
     Arguments.checkPositive(spec, "--seeds", extent.seeds);
     Arguments.check(
@@ -212,7 +165,6 @@ public final class SimulateCommand implements Callable<Integer> {
   }
 
   private int runOne(final long seed) throws Exception {
-
     final SimulationPlan plan = changed(runs.plan(seed));
     say(
         "seed %d%s%s: %s",

@@ -48,6 +48,11 @@ final class PhaseTwoMutants {
           mutant("accept below the promise", "an Accept below the promise is rejected")
               .edit("Replica", "if (ballot < highest) {", "if (false) {")
               .edit("Log", VOTE_GUARD, "if (false) {"),
+          mutant("stale Accept voted in the current ballot", "a vote is for its own ballot's value")
+              .edit(
+                  "Replica",
+                  "if (ballot < highest) {",
+                  "if (ballot < highest) { if (follower.ballot() == highest) return true;"),
           mutant(
                   "tie of two nodes in one round",
                   "ballots are totally ordered, by node in one round")
@@ -99,6 +104,11 @@ final class PhaseTwoMutants {
               .edit("VoteRanges", " || ballots[i] != ballot", ""),
           mutant("stale Accepted counted", "Accepted counts for its exact ballot only")
               .edit("Leader", "!active || ballot != this.ballot || through", "!active || through"),
+          mutant("Accepted counted one instance too far", "Accepted covers no later instance")
+              .edit(
+                  "Leader",
+                  "Math.min(through, Math.max(tail(),",
+                  "Math.min(through + 1, Math.max(tail(),"),
           mutant("progress not reset", "chosen only by a quorum in one ballot, never a mix")
               .edit("Progress", "Arrays.fill(acceptedThrough, through);", ""),
           mutant("Accepted counted for two nodes", "Accepted counts once per node")

@@ -2,20 +2,14 @@ package io.synod.simulator.internal.cluster;
 
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.Configuration;
-import io.synod.paxos.internal.PeerHandler;
 import io.synod.paxos.internal.VoteRanges;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A decoded peer message, for checkers and traces. The simulated network carries the encoded bytes.
- * The model checker, which distinguishes messages by content, delivers these records directly.
  */
 public sealed interface Message {
-  /** Passes the message to a replica. Messages for the layers above the replica do nothing. */
-  default void deliver(final int from, final long incarnation, final PeerHandler handler) {}
-
   /** Returns a short description of a value. An empty value is a no-op. */
   static String valueText(final byte[] value) {
     if (value.length == 0) {
@@ -40,11 +34,6 @@ public sealed interface Message {
   /** See {@link io.synod.paxos.internal.PeerSender#preVote}. */
   public record PreVote(long ballot, long appliedThrough) implements Message {
     @Override
-    public void deliver(final int from, final long incarnation, final PeerHandler handler) {
-      handler.onPreVote(from, ballot, appliedThrough);
-    }
-
-    @Override
     public String toString() {
       return "PreVote(" + ballotText(ballot) + ", applied=" + appliedThrough + ")";
     }
@@ -53,11 +42,6 @@ public sealed interface Message {
   /** See {@link io.synod.paxos.internal.PeerSender#preVoteReply}. */
   public record PreVoteReply(long ballot, boolean granted) implements Message {
     @Override
-    public void deliver(final int from, final long incarnation, final PeerHandler handler) {
-      handler.onPreVoteReply(from, ballot, granted);
-    }
-
-    @Override
     public String toString() {
       return "PreVoteReply(" + ballotText(ballot) + ", " + (granted ? "yes" : "no") + ")";
     }
@@ -65,11 +49,6 @@ public sealed interface Message {
 
   /** See {@link io.synod.paxos.internal.PeerSender#prepare}. */
   public record Prepare(long ballot, long firstInstance, int attempt) implements Message {
-    @Override
-    public void deliver(final int from, final long incarnation, final PeerHandler handler) {
-      handler.onPrepare(from, ballot, firstInstance, attempt);
-    }
-
     @Override
     public String toString() {
       return "Prepare(" + ballotText(ballot) + ", from I=" + firstInstance + ")";
@@ -80,11 +59,6 @@ public sealed interface Message {
   public record Promise(
       long ballot, int attempt, long chosenThrough, int page, int pages, VoteRanges ranges)
       implements Message {
-
-    @Override
-    public void deliver(final int from, final long incarnation, final PeerHandler handler) {
-      handler.onPromise(from, incarnation, ballot, attempt, chosenThrough, page, pages, ranges);
-    }
 
     @Override
     public String toString() {
@@ -102,11 +76,6 @@ public sealed interface Message {
   /** See {@link io.synod.paxos.internal.PeerSender#reject}. */
   public record Reject(long ballot, long promised) implements Message {
     @Override
-    public void deliver(final int from, final long incarnation, final PeerHandler handler) {
-      handler.onReject(from, ballot, promised);
-    }
-
-    @Override
     public String toString() {
       return "Reject(" + ballotText(ballot) + ", promised=" + Ballot.format(promised) + ")";
     }
@@ -119,19 +88,6 @@ public sealed interface Message {
   public record Accept(
       long ballot, long firstInstanceOfBallot, long instance, long chosenThrough, byte[] value)
       implements Message {
-
-    @Override
-    public void deliver(final int from, final long incarnation, final PeerHandler handler) {
-      handler.onAccept(
-          from,
-          ballot,
-          firstInstanceOfBallot,
-          instance,
-          chosenThrough,
-          new UnsafeBuffer(value),
-          0,
-          value.length);
-    }
 
     @Override
     public String toString() {
@@ -151,11 +107,6 @@ public sealed interface Message {
   public record Accepted(long ballot, long acceptedThrough, long appliedThrough, long sequence)
       implements Message {
     @Override
-    public void deliver(final int from, final long incarnation, final PeerHandler handler) {
-      handler.onAccepted(from, incarnation, ballot, acceptedThrough, appliedThrough, sequence);
-    }
-
-    @Override
     public String toString() {
       return "Accepted(" + ballotText(ballot) + ", through I=" + acceptedThrough + ")";
     }
@@ -163,11 +114,6 @@ public sealed interface Message {
 
   /** See {@link io.synod.paxos.internal.PeerSender#resend}. */
   public record Resend(long ballot, long first, long last) implements Message {
-    @Override
-    public void deliver(final int from, final long incarnation, final PeerHandler handler) {
-      handler.onResend(from, ballot, first, last);
-    }
-
     @Override
     public String toString() {
       return "Resend(" + ballotText(ballot) + ", I=" + first + ".." + last + ")";
@@ -184,12 +130,6 @@ public sealed interface Message {
       List<Long> incarnations)
       implements Message {
 
-    @Override
-    public void deliver(final int from, final long incarnation, final PeerHandler handler) {
-      handler.onHeartbeat(
-          from, ballot, firstInstanceOfBallot, chosenThrough, tail, sequence, named());
-    }
-
     private long[] named() {
       return incarnations.stream().mapToLong(Long::longValue).toArray();
     }
@@ -203,11 +143,6 @@ public sealed interface Message {
   /** See {@link io.synod.paxos.internal.PeerSender#fetchChosen}. */
   public record FetchChosen(long first, long last) implements Message {
     @Override
-    public void deliver(final int from, final long incarnation, final PeerHandler handler) {
-      handler.onFetchChosen(from, first, last);
-    }
-
-    @Override
     public String toString() {
       return "FetchChosen(I=" + first + ".." + last + ")";
     }
@@ -215,11 +150,6 @@ public sealed interface Message {
 
   /** See {@link io.synod.paxos.internal.PeerSender#learn}. */
   public record Learn(long instance, long ballot, byte[] value) implements Message {
-
-    @Override
-    public void deliver(final int from, final long incarnation, final PeerHandler handler) {
-      handler.onLearn(from, instance, ballot, new UnsafeBuffer(value), 0, value.length);
-    }
 
     @Override
     public String toString() {
@@ -230,11 +160,6 @@ public sealed interface Message {
   /** See {@link io.synod.paxos.internal.PeerSender#fetchVotes}. */
   record FetchVotes(long ballot, long first, long last) implements Message {
     @Override
-    public void deliver(final int from, final long incarnation, final PeerHandler handler) {
-      handler.onFetchVotes(from, ballot, first, last);
-    }
-
-    @Override
     public String toString() {
       return "FetchVotes(" + ballotText(ballot) + ", I=" + first + ".." + last + ")";
     }
@@ -243,11 +168,6 @@ public sealed interface Message {
   /** See {@link io.synod.paxos.internal.PeerSender#votedValue}. */
   public record VotedValue(long ballot, long instance, long voted, byte[] value)
       implements Message {
-
-    @Override
-    public void deliver(final int from, final long incarnation, final PeerHandler handler) {
-      handler.onVotedValue(from, ballot, instance, voted, new UnsafeBuffer(value), 0, value.length);
-    }
 
     @Override
     public String toString() {
@@ -267,11 +187,6 @@ public sealed interface Message {
   public record Resign(long ballot, long base, long chosenThrough, int successor)
       implements Message {
     @Override
-    public void deliver(final int from, final long incarnation, final PeerHandler handler) {
-      handler.onResign(from, ballot, base, chosenThrough, successor);
-    }
-
-    @Override
     public String toString() {
       return "Resign("
           + ballotText(ballot)
@@ -286,11 +201,6 @@ public sealed interface Message {
   /** See {@link io.synod.paxos.internal.PeerSender#requestReadIndex}. */
   record ReadIndexRequest(long request) implements Message {
     @Override
-    public void deliver(final int from, final long incarnation, final PeerHandler handler) {
-      handler.onReadIndexRequest(from, incarnation, request);
-    }
-
-    @Override
     public String toString() {
       return "ReadIndexRequest(" + request + ")";
     }
@@ -298,11 +208,6 @@ public sealed interface Message {
 
   /** See {@link io.synod.paxos.internal.PeerSender#readIndex}. */
   public record ReadIndex(long asked, long request, long index) implements Message {
-    @Override
-    public void deliver(final int from, final long incarnation, final PeerHandler handler) {
-      handler.onReadIndex(from, asked, request, index);
-    }
-
     @Override
     public String toString() {
       return "ReadIndex(" + request + ", through I=" + index + ")";
@@ -370,11 +275,6 @@ public sealed interface Message {
 
   /** See {@link io.synod.paxos.internal.PeerSender#configuration}. */
   public record LatestConfiguration(Configuration configuration) implements Message {
-    @Override
-    public void deliver(final int from, final long incarnation, final PeerHandler handler) {
-      handler.onConfiguration(from, configuration);
-    }
-
     @Override
     public String toString() {
       return "LatestConfiguration("
