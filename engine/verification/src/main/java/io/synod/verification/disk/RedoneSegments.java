@@ -41,7 +41,8 @@ final class RedoneSegments {
    */
   private record Block(Path segment, int offset, int at, int length) {
     byte[] writeOver(final byte[] bytes, final byte[] log) {
-      final byte[] over = Arrays.copyOf(bytes, Math.max(bytes.length, offset + length));
+      final byte[] over =
+          offset + length <= bytes.length ? bytes : Arrays.copyOf(bytes, offset + length);
       final byte[] block = Arrays.copyOfRange(log, at, at + BLOCK_LENGTH);
       // The header holds the bytes that the stamp of each later sector has displaced.
       for (int sector = 1; sector < BLOCK_LENGTH / FileImage.SECTOR_LENGTH; sector++) {
@@ -117,6 +118,7 @@ final class RedoneSegments {
   /** Whether there is a non-empty redo log. */
   static boolean hasLog(final SimulatedFiles files) {
     return files.named().entrySet().stream()
+        .filter(file -> file.getKey().endsWith(REDO))
         .anyMatch(file -> !blocks(file.getKey(), file.getValue().content()).isEmpty());
   }
 
@@ -150,7 +152,8 @@ final class RedoneSegments {
                 redone.compute(
                     block.segment,
                     (each, before) ->
-                        block.writeOver(before == null ? bytes.apply(segment) : before, log));
+                        block.writeOver(
+                            before == null ? bytes.apply(segment).clone() : before, log));
               }
             }
           }
@@ -160,9 +163,7 @@ final class RedoneSegments {
 
   private static List<Block> blocks(final Path file, final byte[] log) {
     final List<Block> blocks = new ArrayList<>();
-    if (!file.endsWith(REDO)) {
-      return blocks;
-    }
+
     final ByteBuffer bytes = ByteBuffer.wrap(log);
     for (int at = 0; at <= log.length - BLOCK_LENGTH; at += BLOCK_LENGTH) {
       final int length = bytes.getInt(at + 4);

@@ -30,6 +30,9 @@ public final class KeyValueMachine implements StateMachine {
 
   private final TreeMap<String, String> values = new TreeMap<>();
 
+  /** The checkers ask for the hash far more often than the state changes. 0 means unknown. */
+  private long hash;
+
   @Override
   public void onCommand(
       final CommandContext context, final DirectBuffer buffer, final int offset, final int length) {
@@ -78,13 +81,16 @@ public final class KeyValueMachine implements StateMachine {
             });
     values.clear();
     values.putAll(loaded);
+    hash = 0;
   }
 
   @Override
   public long stateHash() {
-    long hash = 1;
-    for (final byte b : content()) {
-      hash = hash * 0x9E37_79B9_7F4A_7C15L + b;
+    if (hash == 0) {
+      hash = 1;
+      for (final byte b : content()) {
+        hash = hash * 0x9E37_79B9_7F4A_7C15L + b;
+      }
     }
     return hash;
   }
@@ -104,7 +110,7 @@ public final class KeyValueMachine implements StateMachine {
       }
       case "delete/1" -> {
         final String before = get(words[1]);
-        values.remove(words[1]);
+        put(words[1], Text.NIL);
         yield before;
       }
       case "cas/3" -> {
@@ -132,6 +138,7 @@ public final class KeyValueMachine implements StateMachine {
   }
 
   private void put(final String key, final String value) {
+    hash = 0;
     if (value.equals(Text.NIL)) {
       values.remove(key);
     } else {
