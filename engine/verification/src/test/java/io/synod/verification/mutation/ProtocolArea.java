@@ -123,6 +123,11 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
                       "ClockWarnings.reportStep: return;",
                       "simulated time does not pass between two readings of the clocks"))));
 
+  /** Returns true if some area has the class with this simple name. */
+  static boolean contains(final String type) {
+    return ALL.stream().anyMatch(area -> area.types.contains(type));
+  }
+
   /** Returns the reason why the campaign need not reach a branch, or null if it must. */
   String whyUnreachable(final String branch) {
     return unreachable.entrySet().stream()

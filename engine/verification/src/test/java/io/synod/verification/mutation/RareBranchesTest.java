@@ -28,6 +28,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -35,6 +36,7 @@ import org.jacoco.core.analysis.Analyzer;
 import org.jacoco.core.analysis.CoverageBuilder;
 import org.jacoco.core.analysis.ICounter;
 import org.jacoco.core.analysis.ISourceFileCoverage;
+import org.jacoco.core.data.ExecutionData;
 import org.jacoco.core.data.ExecutionDataStore;
 import org.jacoco.core.data.SessionInfoStore;
 import org.jacoco.core.instr.Instrumenter;
@@ -87,6 +89,7 @@ class RareBranchesTest {
   private final Map<String, Integer> seedsBySituation = new ConcurrentSkipListMap<>();
   private final Map<String, byte[]> classes = new HashMap<>();
   private final Map<Line, Integer> seedsByLine = new ConcurrentHashMap<>();
+  private final ExecutionDataStore campaign = new ExecutionDataStore();
   private final AtomicLong lastSeed = new AtomicLong();
   private final AtomicLong seedsDone = new AtomicLong();
   private volatile boolean isComplete;
@@ -147,8 +150,7 @@ class RareBranchesTest {
         if (violation != null) {
           fail("./ops/synod simulate --seed " + seed + ": " + violation);
         }
-        count(data);
-        data.reset();
+        count(take(data));
         if (seedsDone.incrementAndGet() % 50 == 0) {
           checkProgress();
         }
@@ -159,26 +161,48 @@ class RareBranchesTest {
     return null;
   }
 
-  private void count(final RuntimeData data) throws IOException {
+  /** Returns what has been executed since the last call. */
+  private static ExecutionDataStore take(final RuntimeData data) {
     final ExecutionDataStore executions = new ExecutionDataStore();
-    data.collect(executions, new SessionInfoStore(), false);
+    data.collect(
+        each ->
+            executions.put(
+                new ExecutionData(each.getId(), each.getName(), each.getProbes().clone())),
+        new SessionInfoStore(),
+        true);
+    return executions;
+  }
+
+  private void count(final ExecutionDataStore executions) throws IOException {
+    lines(executions, ProtocolArea::contains)
+        .forEach((line, isReached) -> seedsByLine.merge(line, isReached ? 1 : 0, Integer::sum));
+    synchronized (campaign) {
+      executions.accept(campaign);
+    }
+  }
+
+  /** Tells for each line whether it was executed. The analysis is slow, so it selects the files. */
+  private Map<Line, Boolean> lines(
+      final ExecutionDataStore executions, final Predicate<String> types) throws IOException {
     final CoverageBuilder coverage = new CoverageBuilder();
     final Analyzer analyzer = new Analyzer(executions, coverage);
     for (final Map.Entry<String, byte[]> type : classes.entrySet()) {
-      analyzer.analyzeClass(type.getValue(), type.getKey());
+      final String name = type.getKey();
+      if (types.test(name.substring(name.lastIndexOf('.') + 1).split("\\$", 2)[0])) {
+        analyzer.analyzeClass(type.getValue(), name);
+      }
     }
+    final Map<Line, Boolean> lines = new HashMap<>();
     for (final ISourceFileCoverage file : coverage.getSourceFiles()) {
       final String type = file.getName().replace(".java", "");
       for (int number = file.getFirstLine(); number <= file.getLastLine(); number++) {
         final int status = file.getLine(number).getStatus();
         if (status != ICounter.EMPTY) {
-          seedsByLine.merge(
-              new Line(file.getPackageName(), type, number),
-              status == ICounter.NOT_COVERED ? 0 : 1,
-              Integer::sum);
+          lines.put(new Line(file.getPackageName(), type, number), status != ICounter.NOT_COVERED);
         }
       }
     }
+    return lines;
   }
 
   private void checkProgress() {
@@ -247,14 +271,14 @@ class RareBranchesTest {
     return lines;
   }
 
-  private void reportPackages() {
+  private void reportPackages() throws IOException {
     report.add("");
-    seedsByLine.entrySet().stream()
+    lines(campaign, type -> true).entrySet().stream()
         .collect(
             Collectors.groupingBy(
                 line -> line.getKey().packageName().replace('/', '.'),
                 TreeMap::new,
-                Collectors.averagingInt(line -> Math.min(1, line.getValue()))))
+                Collectors.averagingInt(line -> line.getValue() ? 1 : 0)))
         .forEach(
             (name, share) -> {
               report.add(
