@@ -46,7 +46,7 @@ class MutantsTest {
   @AfterAll
   static void writeTable() throws IOException {
     EXECUTOR.shutdownNow();
-    FINDINGS.sort(Comparator.comparingLong(Finding::seed).reversed());
+    FINDINGS.sort(Comparator.comparingDouble(Finding::seconds).reversed());
     final List<String> lines = new ArrayList<>();
     lines.add(
         String.format(Locale.ROOT, "%-56s %5s %7s  %s", "mutant", "seeds", "seconds", "caught by"));
@@ -93,7 +93,7 @@ class MutantsTest {
         Locale.ROOT,
         "%-56s %5d %7.1f  %.100s",
         finding.mutant().name(),
-        finding.seed(),
+        finding.seeds(),
         finding.seconds(),
         finding.isCaught() ? finding.violation() : "NOT CAUGHT");
   }

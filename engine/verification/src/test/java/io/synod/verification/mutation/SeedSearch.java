@@ -1,20 +1,25 @@
 package io.synod.verification.mutation;
 
+import io.synod.simulator.internal.plan.Fault;
+import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /** Searches for a seed that catches a mutant. */
 final class SeedSearch {
   /**
    * The result of a search.
    *
-   * @param seed the seed that caught the mutant, or else the last seed that was tried. It is 0 for
-   *     a scripted test.
+   * @param seeds the number of seeds that were tried, which is 0 for a scripted test.
    * @param violation the first line of the failure, or null if the mutant was not caught.
    */
-  record Finding(Mutant mutant, long seed, double seconds, String violation) {
+  record Finding(Mutant mutant, long seeds, double seconds, String violation) {
     boolean isCaught() {
       return violation != null;
     }
@@ -23,12 +28,26 @@ final class SeedSearch {
   /** The violations of the unchanged code, by the arguments of {@code synod simulate}. */
   private static final Map<String, Optional<String>> CONTROLS = new ConcurrentHashMap<>();
 
+  /** The mutants of one class that are searched for among the same runs. */
+  private record Family(String type, Set<Fault> faults, boolean needsJournals) {
+    static Family of(final Mutant mutant) {
+      return new Family(mutant.edits().get(0).type(), mutant.faults(), mutant.needsJournals());
+    }
+  }
+
+  /**
+   * The seeds that have caught a mutant. A search tries those of its family first, because they are
+   * known to stress the class, and have passed their control runs.
+   */
+  private static final Map<Family, Deque<Long>> CATCHERS = new ConcurrentHashMap<>();
+
   private static final ThreadLocal<WarmClasses> CLASSES = ThreadLocal.withInitial(WarmClasses::new);
 
   private SeedSearch() {}
 
   /**
-   * Tries the seeds from 1 until a run fails as the mutant requires, or runs its scripted test.
+   * Tries the seeds from 1 to {@code seeds} until a run fails as the mutant requires, or runs its
+   * scripted test.
    *
    * @throws MutationException if that run also fails without the mutant.
    */
@@ -53,11 +72,18 @@ final class SeedSearch {
 
   private static Finding search(final Mutant mutant, final SeedRunner runner, final long seeds) {
     final long startNs = System.nanoTime();
-    for (long seed = 1; seed <= seeds; seed++) {
+    final Deque<Long> catchers =
+        CATCHERS.computeIfAbsent(Family.of(mutant), family -> new ConcurrentLinkedDeque<>());
+    final Set<Long> order = new LinkedHashSet<>(catchers);
+    LongStream.rangeClosed(1, seeds).forEach(order::add);
+    long tried = 0;
+    for (final long seed : order) {
+      tried++;
       final String violation = runner.violation(seed);
       if (violation != null && violation.contains(mutant.violation())) {
         checkControl(mutant, seed);
-        return new Finding(mutant, seed, (System.nanoTime() - startNs) / 1e9, violation);
+        catchers.addFirst(seed);
+        return new Finding(mutant, tried, (System.nanoTime() - startNs) / 1e9, violation);
       }
     }
     return new Finding(mutant, seeds, (System.nanoTime() - startNs) / 1e9, null);

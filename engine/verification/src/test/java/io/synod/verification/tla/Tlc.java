@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,6 +26,10 @@ final class Tlc {
       Pattern.compile("states generated, (\\d+) distinct states found");
   private static final Pattern REACHED = Pattern.compile("<<\"reached\", (\\d+)>>");
   private static final String COMPLETE = "Model checking completed. No error has been found.";
+
+  /** TLC looks up many absent classes, which would open every jar of the tests' class path. */
+  private static final Path JAR =
+      Path.of(URI.create(TLC.class.getProtectionDomain().getCodeSource().getLocation().toString()));
 
   private final Path directory;
   private final long deadlineSeconds;
@@ -98,7 +103,7 @@ final class Tlc {
             "-XX:TieredStopAtLevel=" + (isLong ? 4 : 1),
             "-Xmx1g",
             "-Djava.io.tmpdir=" + scratch));
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), TLC.class.getName()));
+    command.addAll(List.of("-cp", JAR.toString(), TLC.class.getName()));
     command.addAll(List.of("-workers", "2", "-metadir", scratch.toString()));
     command.addAll(List.of("-config", name + ".cfg", module));
     final Process process =

@@ -19,10 +19,11 @@ import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks that runs of the real replica are behaviours of the TLA+ specification, and that runs
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("slow")
 @Tag("models")
+@Execution(ExecutionMode.CONCURRENT)
 class TraceValidationTest {
   private static final long DEADLINE_SECONDS = 300;
 
@@ -151,10 +153,10 @@ class TraceValidationTest {
     assertTrue(outcome.reached() > 0, outcome::output);
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"steady", "takeover"})
-  void shouldAcceptTheSameRunsWithoutAMutant(final String run) throws Exception {
-    assertEquals("NotAccepted", validate(Behaviour.ofMutant("no bug", run)).violated());
+  @Test
+  void shouldRecordTheAcceptedRunsWithoutAMutant() throws Exception {
+    assertEquals(Behaviour.of(RecordedRun.steady()), Behaviour.ofMutant("no bug", "steady"));
+    assertEquals(Behaviour.of(RecordedRun.takeover()), Behaviour.ofMutant("no bug", "takeover"));
   }
 
   /**
