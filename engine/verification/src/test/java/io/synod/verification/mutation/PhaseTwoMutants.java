@@ -51,8 +51,8 @@ final class PhaseTwoMutants {
           mutant("stale Accept voted in the current ballot", "a vote is for its own ballot's value")
               .edit(
                   "Replica",
-                  "if (ballot < highest) {",
-                  "if (ballot < highest) { if (follower.ballot() == highest) return true;"),
+                  "hears(from, ballot, base) &&",
+                  "(hears(from, ballot, base) || ballot < ballot() && follower.ballot() == ballot()) &&"),
           mutant(
                   "tie of two nodes in one round",
                   "ballots are totally ordered, by node in one round")

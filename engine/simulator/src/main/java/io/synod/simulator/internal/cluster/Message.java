@@ -130,10 +130,6 @@ public sealed interface Message {
       List<Long> incarnations)
       implements Message {
 
-    private long[] named() {
-      return incarnations.stream().mapToLong(Long::longValue).toArray();
-    }
-
     @Override
     public String toString() {
       return "Heartbeat(" + ballotText(ballot) + ", chosen=" + chosenThrough + ")";
