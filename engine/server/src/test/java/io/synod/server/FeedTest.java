@@ -158,6 +158,7 @@ class FeedTest {
             }
             cluster.start(id, context, new Publisher());
           };
+      cluster.tap(1, 2, 3);
       IntStream.rangeClosed(1, 3).forEach(start);
       final SynodClient client = cluster.connect(secure.apply(cluster.clientContext(1, 2, 3)));
       final Runnable round =
@@ -180,9 +181,9 @@ class FeedTest {
                   0,
                   i % 5 == 0 ? 3 : Greeting.LENGTH);
         }
-        cluster.runner(id).isolate(true);
+        cluster.isolate(id, true);
         round.run();
-        cluster.runner(id).isolate(false);
+        cluster.isolate(id, false);
         cluster.awaitHashes(1, 2, 3);
         cluster.stop(id);
         round.run();

@@ -16,6 +16,7 @@ import io.synod.client.internal.protocol.Endpoint;
 import io.synod.client.internal.protocol.Service;
 import io.synod.client.internal.tls.Identity.Role;
 import io.synod.client.internal.tls.TlsContext;
+import io.synod.server.internal.config.NetworkTap;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.transport.DriverGuard;
 import io.synod.server.internal.transport.DriverTuning;
@@ -162,7 +163,8 @@ class HostResourcesTest {
             .publicationUnblockTimeoutNs(TimeUnit.HOURS.toNanos(2))
             .aeronDirectoryName(parent.resolve("aeron").toString());
     return DriverGuard.launch(
-        new DriverTuning(new DriverGuard(1 << 20, null), false).configure(context));
+        new DriverTuning(new DriverGuard(1 << 20, null, NetworkTap.NONE), false)
+            .configure(context));
   }
 
   private static Aeron connect(final MediaDriver driver) {

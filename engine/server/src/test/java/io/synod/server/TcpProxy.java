@@ -30,8 +30,12 @@ public final class TcpProxy implements AutoCloseable {
     final Endpoint own = Endpoint.parse(address);
     this.targets = Stream.of(targets).map(Endpoint::parse).toList();
     server.setReuseAddress(true);
-    server.bind(new InetSocketAddress(own.host(), own.port()));
+    server.bind(new InetSocketAddress(own.host(), own.port()), 1024);
     start(this::accept);
+  }
+
+  public String address() {
+    return server.getInetAddress().getHostAddress() + ":" + server.getLocalPort();
   }
 
   /** Returns true if this host has the address. Some have no IPv6, or only one loopback address. */
@@ -44,7 +48,7 @@ public final class TcpProxy implements AutoCloseable {
   }
 
   /** Drops the bytes of open connections without a reset, and closes new connections. */
-  void block(final boolean value) {
+  public void block(final boolean value) {
     isBlocked = value;
   }
 

@@ -4,6 +4,8 @@ import io.synod.api.StateMachine;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.server.common.Membership;
 import io.synod.server.common.StateHash;
+import io.synod.server.internal.config.NetworkTap;
+import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.host.InProcessCluster;
 import io.synod.server.internal.host.NodeInternals;
 import io.synod.server.internal.host.NodeRunner;
@@ -11,6 +13,9 @@ import io.synod.server.internal.journal.Journal;
 import io.synod.server.internal.journal.JournalSettings;
 import io.synod.server.internal.journal.RecoveryProgress;
 import io.synod.server.internal.metrics.Metric;
+import io.synod.server.internal.snapshot.SnapshotDirectory;
+import io.synod.server.internal.snapshot.SnapshotManager;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.agrona.CloseHelper;
 
 /**
  * The engine tests' settings and helpers for an {@link InProcessCluster}. By default the test's
@@ -37,6 +43,28 @@ public final class TestCluster extends InProcessCluster {
 
   private final Consumer<NodeContext> settings;
   private final Map<Integer, StateMachine> machines = new TreeMap<>();
+  private final Map<Integer, Tap> taps = new TreeMap<>();
+
+  /** The proxy outlives the restarts of its node. */
+  private static final class Tap implements NetworkTap {
+    private TcpProxy proxy;
+    private volatile boolean isIsolated;
+
+    @Override
+    public Endpoint listenAddress(final Endpoint configured) throws IOException {
+      final Endpoint hidden =
+          new Endpoint(configured.host(), configured.port() + PORTS_PER_NODE / 2);
+      if (proxy == null) {
+        proxy = new TcpProxy(configured.toString(), hidden.toString());
+      }
+      return hidden;
+    }
+
+    @Override
+    public boolean dropsDatagrams() {
+      return isIsolated;
+    }
+  }
 
   /** Configures one member for each role, with ids from 1, but starts none. */
   public TestCluster(final Path directory, final int basePort, final String... roles) {
@@ -100,7 +128,35 @@ public final class TestCluster extends InProcessCluster {
 
   public SynodNode start(final int id, final NodeContext context, final StateMachine machine) {
     machines.put(id, machine);
-    return NodeInternals.node(launch(id, NodeInternals.config(context), machine));
+    final NodeConfig config = NodeInternals.config(context);
+    return NodeInternals.node(
+        launch(id, taps.containsKey(id) ? config.withNetworkTap(taps.get(id)) : config, machine));
+  }
+
+  /** Prepares nodes that have not been started for {@link #isolate}. */
+  public void tap(final int... ids) {
+    Arrays.stream(ids).forEach(id -> taps.put(id, new Tap()));
+  }
+
+  /** Drops a node's datagrams and blocks its TCP port, or stops doing so. */
+  public void isolate(final int id, final boolean isIsolated) {
+    taps.get(id).isIsolated = isIsolated;
+    taps.get(id).proxy.block(isIsolated);
+  }
+
+  @Override
+  public void close() {
+    try {
+      super.close();
+    } finally {
+      taps.values().forEach(tap -> CloseHelper.close(tap.proxy));
+    }
+  }
+
+  /** Returns the path of a running node's snapshot. The file may not exist. */
+  public Path snapshotFile(final int id, final long instance) {
+    return SnapshotDirectory.file(
+        runner(id).config().dataDirectory().resolve(SnapshotManager.DIRECTORY), instance);
   }
 
   /** Returns the settings of a node that joins at {@link #endpoint} of {@code place}. */

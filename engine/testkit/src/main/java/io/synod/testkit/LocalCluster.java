@@ -2,10 +2,12 @@ package io.synod.testkit;
 
 import io.synod.api.StateMachine;
 import io.synod.client.ClientContext;
+import io.synod.client.internal.protocol.Endpoint;
 import io.synod.client.internal.tls.Identity;
 import io.synod.server.MembershipChange;
 import io.synod.server.NodeContext;
 import io.synod.server.SynodNode;
+import io.synod.server.common.DriverMode;
 import io.synod.server.common.IdleStrategyType;
 import io.synod.server.common.Membership;
 import io.synod.server.common.StateHash;
@@ -62,6 +64,7 @@ public final class LocalCluster implements AutoCloseable {
   private final Supplier<? extends StateMachine> machines;
   private final Consumer<NodeContext> settings;
   private final Map<Integer, StateMachine> lastMachines = new TreeMap<>();
+  private final Map<Integer, PartitionProxy> proxies = new TreeMap<>();
 
   /** For each member, the place of its ports. A new member reuses the place of a removed one. */
   private final Map<Integer, Integer> places = new TreeMap<>();
@@ -78,9 +81,10 @@ public final class LocalCluster implements AutoCloseable {
     this.machines = machines;
     this.settings = settings;
     final Path parent = Path.of(System.getProperty("java.io.tmpdir"));
+    // The second half of the places has the ports that the proxies hide.
     cluster =
         InProcessCluster.temporary(
-            Mode.OWN_THREADS, parent, "cluster", LOWEST_PORT, size, MAX_SIZE);
+            Mode.OWN_THREADS, parent, "cluster", LOWEST_PORT, size, 2 * MAX_SIZE);
     IntStream.rangeClosed(1, size).forEach(id -> places.put(id, id));
   }
 
@@ -277,7 +281,7 @@ public final class LocalCluster implements AutoCloseable {
    */
   public void stop(final int nodeId) {
     checkRunning(nodeId);
-    cluster.stop(nodeId);
+    CloseHelper.closeAll(() -> cluster.stop(nodeId), proxies.remove(nodeId));
   }
 
   /**
@@ -333,15 +337,18 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /**
-   * Partitions a node from its peers and clients. The node keeps running, but its media driver
-   * drops every datagram in both directions until {@link #reconnect}. The admin API and the event
-   * feed are not affected.
+   * Partitions a node from its peers, clients and subscribers until {@link #reconnect}. The node
+   * keeps running, but its datagrams are lost in both directions, and connections to its TCP port
+   * are silent. The admin API and the TCP connections that the node itself opens are not affected.
    *
    * @throws IllegalStateException if the node is stopped or uses an external media driver.
    */
   public void isolate(final int nodeId) {
     checkRunning(nodeId);
-    cluster.isolate(nodeId, true);
+    if (cluster.runner(nodeId).config().driverMode() == DriverMode.EXTERNAL) {
+      throw new IllegalStateException("a node with driver.mode=external cannot be isolated");
+    }
+    proxies.get(nodeId).isolate(true);
   }
 
   /**
@@ -351,14 +358,14 @@ public final class LocalCluster implements AutoCloseable {
    */
   public void reconnect(final int nodeId) {
     checkRunning(nodeId);
-    cluster.isolate(nodeId, false);
+    proxies.get(nodeId).isolate(false);
   }
 
   /** Stops all nodes and deletes the temporary directory. Further calls have no effect. */
   @Override
   public void close() {
     isClosed = true;
-    cluster.close();
+    CloseHelper.closeAll(cluster, () -> CloseHelper.closeAll(proxies.values()));
   }
 
   private void launch(final int nodeId, final boolean bootstrap) {
@@ -376,7 +383,11 @@ public final class LocalCluster implements AutoCloseable {
       cluster.settings(nodeId).forEach(context::set);
     }
     settings.accept(context);
-    cluster.launch(nodeId, NodeInternals.config(context), newMachine(nodeId));
+    final PartitionProxy proxy =
+        new PartitionProxy(Endpoint.parse(cluster.endpoint(MAX_SIZE + places.get(nodeId))));
+    // A start that has failed leaves its proxy behind.
+    CloseHelper.close(proxies.put(nodeId, proxy));
+    cluster.launch(nodeId, NodeInternals.config(context).withNetworkTap(proxy), newMachine(nodeId));
   }
 
   /** Adds an observer on unused ports, and starts it. */
@@ -411,7 +422,7 @@ public final class LocalCluster implements AutoCloseable {
       cluster.await("node " + nodeId + " to end", node(nodeId).terminationFuture()::isDone);
     }
     if (cluster.runner(nodeId) != null) {
-      cluster.stop(nodeId);
+      stop(nodeId);
     }
     places.remove(nodeId);
   }

@@ -93,8 +93,7 @@ class FixtureWriterTest {
     await(cluster, node.changeMembership(new MembershipChange().set("lease.ms", "50")));
     send(cluster, client, 3, 8);
     final long snapshot = await(cluster, node.takeSnapshot());
-    Files.copy(
-        NodeInternals.runner(node).snapshotFile(snapshot), written.resolve(Fixtures.SNAPSHOT));
+    Files.copy(cluster.snapshotFile(1, snapshot), written.resolve(Fixtures.SNAPSHOT));
     facts.put("snapshotTotal", machine.total());
     cluster.await("compaction", () -> cluster.metric(1, Metric.JOURNAL_COMPACTED_INSTANCE) > 0);
 

@@ -77,14 +77,6 @@ public final class BlockingStream implements AutoCloseable {
     }
   }
 
-  /** Fills a buffer up to its limit. After a timeout, another call continues. */
-  public void readFully(final ByteBuffer target, final long timeoutMs) throws IOException {
-    final long deadlineNs = deadline(timeoutMs);
-    while (target.hasRemaining()) {
-      readUntil(target, deadlineNs);
-    }
-  }
-
   /** Passes all remaining bytes of a buffer to the operating system. */
   public void write(final ByteBuffer source, final long timeoutMs) throws IOException {
     final long deadlineNs = deadline(timeoutMs);

@@ -31,18 +31,11 @@ public final class SocketStream implements ByteStream {
   public interface Owner {
     Owner NONE = new Owner() {};
 
-    /** Returns true while a simulated partition stops all reads and writes. */
-    default boolean isIsolated() {
-      return false;
-    }
-
     /** Reports that a peer's certificate has been banned for an attack. */
     default void onBanned(final Identity peer) {}
 
-    /** Closes the connected channel of a stream that has been closed. */
-    default void release(final SocketChannel channel) {
-      CloseHelper.quietClose(channel);
-    }
+    /** Reports that a connected stream is being closed. */
+    default void onClosed() {}
   }
 
   private enum State {
@@ -148,7 +141,7 @@ public final class SocketStream implements ByteStream {
 
   /** Advances the connection, the greeting and the handshake, and returns {@link #isOpen}. */
   public boolean advance() {
-    if (state.compareTo(State.OPEN) < 0 && !owner.isIsolated()) {
+    if (state.compareTo(State.OPEN) < 0) {
       try {
         if (state == State.CONNECTING && dialer.poll()) {
           sendHello();
@@ -175,11 +168,10 @@ public final class SocketStream implements ByteStream {
    *     The caller must then poll.
    */
   public boolean watch(final Selector selector, final int operations, final Object attachment) {
-    final boolean isIsolated = owner.isIsolated();
     try {
       if (channel() != null && state != State.CLOSED) {
-        channel().register(selector, isIsolated ? 0 : interest(operations), attachment);
-        return !isIsolated;
+        channel().register(selector, interest(operations), attachment);
+        return true;
       }
     } catch (final ClosedChannelException | CancelledKeyException e) {
       onFault(e);
@@ -233,7 +225,7 @@ public final class SocketStream implements ByteStream {
 
   @Override
   public boolean hasBufferedInput() {
-    return tls != null && failure == null && tls.hasBufferedInput() && !owner.isIsolated();
+    return tls != null && failure == null && tls.hasBufferedInput();
   }
 
   @Override
@@ -256,19 +248,20 @@ public final class SocketStream implements ByteStream {
     if (state == State.CLOSED) {
       return;
     }
-    if (state == State.OPEN && tls != null && !owner.isIsolated()) {
+    if (state == State.OPEN && tls != null) {
       tls.sendAlert();
     }
     end("the connection was closed by this side", false);
     state = State.CLOSED;
     tls = null;
     if (channel != null) {
-      owner.release(channel);
+      owner.onClosed();
+      CloseHelper.quietClose(channel);
     }
   }
 
   private boolean isReady() {
-    return (state == State.OPEN || advance()) && !owner.isIsolated();
+    return state == State.OPEN || advance();
   }
 
   private int interest(final int operations) {

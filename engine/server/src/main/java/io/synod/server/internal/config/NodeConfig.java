@@ -57,6 +57,7 @@ public final class NodeConfig {
   private final String readToken;
   private final Authoriser authoriser;
   private final EpochNanoClock wallClock;
+  private NetworkTap networkTap = NetworkTap.NONE;
   private final WarmUpWorkload warmUpWorkload;
 
   private long indexableJournalBytes;
@@ -240,6 +241,7 @@ public final class NodeConfig {
     readToken = other.readToken;
     authoriser = other.authoriser;
     wallClock = other.wallClock;
+    networkTap = other.networkTap;
     warmUpWorkload = other.warmUpWorkload;
   }
 
@@ -607,6 +609,16 @@ public final class NodeConfig {
   /** Returns the wall clock. The default one has state, so each call creates another. */
   public EpochNanoClock wallClock() {
     return wallClock == null ? new HostWallClock() : wallClock;
+  }
+
+  public NetworkTap networkTap() {
+    return networkTap;
+  }
+
+  public NodeConfig withNetworkTap(final NetworkTap tap) {
+    final NodeConfig copy = new NodeConfig(this);
+    copy.networkTap = tap;
+    return copy;
   }
 
   /** The local address of all listening sockets. The first call may look up host names. */

@@ -77,7 +77,7 @@ final class FeedServer extends SelectorLoop {
       final Supplier<FeedMembers> members,
       final ErrorLog log)
       throws IOException {
-    super("synod-feed-server", listener::isIsolated, log);
+    super("synod-feed-server", log);
     this.listener = listener;
     this.admission = admission;
     this.limit = limit;
@@ -144,7 +144,6 @@ final class FeedServer extends SelectorLoop {
       } else if (subscriber.state == State.DECIDING && subscriber.verdict == null) {
         decide(subscriber);
       } else if (subscriber.state != State.CLOSED) {
-        // A simulated partition suspends the registration.
         watch(subscriber);
       }
     }

@@ -68,7 +68,6 @@ public class InProcessCluster implements AutoCloseable {
   private final String members;
   private final Map<Integer, NodeRunner> nodes = new TreeMap<>();
   private final Set<Integer> paused = new HashSet<>();
-  private final Set<Integer> isolated = new HashSet<>();
   private final List<SynodClient> clients = new ArrayList<>();
   private final List<AutoCloseable> resources = new ArrayList<>();
 
@@ -223,7 +222,6 @@ public class InProcessCluster implements AutoCloseable {
   /** Stops a node. Only a leader with its own thread transfers leadership first. */
   public void stop(final int id) {
     final NodeRunner node = nodes.remove(id);
-    isolated.remove(id);
     resume(id);
     node.close();
   }
@@ -239,16 +237,6 @@ public class InProcessCluster implements AutoCloseable {
     updateRunning();
   }
 
-  /** Drops all datagrams of a node, or stops doing so. */
-  public void isolate(final int id, final boolean isIsolated) {
-    if (isIsolated) {
-      nodes.get(id).isolate(true);
-      isolated.add(id);
-    } else if (isolated.remove(id)) {
-      nodes.get(id).isolate(false);
-    }
-  }
-
   /** Closes a client, which ends its session. */
   public void disconnect(final SynodClient client) {
     clients.remove(client);
@@ -257,9 +245,7 @@ public class InProcessCluster implements AutoCloseable {
 
   /** Returns the nodes that are not stopped, paused or isolated. */
   public List<Integer> connectedIds() {
-    return nodes.keySet().stream()
-        .filter(id -> !paused.contains(id) && !isolated.contains(id))
-        .toList();
+    return nodes.keySet().stream().filter(id -> !paused.contains(id) && !isCutOff(id)).toList();
   }
 
   /** Runs one duty cycle of each node that has no thread, and polls each client. */
@@ -394,10 +380,14 @@ public class InProcessCluster implements AutoCloseable {
       return "failed: " + node.failure();
     }
     final String state = paused.contains(id) ? "paused" : "running";
-    return (isolated.contains(id) ? "isolated" : state)
+    return (isCutOff(id) ? "isolated" : state)
         + (" leader=" + metric(id, Metric.LEADER_ID))
         + (" applied=" + metric(id, Metric.APPLIED_INSTANCE))
         + (" warnings=" + node.warnings());
+  }
+
+  private boolean isCutOff(final int id) {
+    return nodes.get(id).config().networkTap().dropsDatagrams();
   }
 
   private void step() {

@@ -315,11 +315,6 @@ public final class NodeAgent implements Agent {
     return peers;
   }
 
-  /** See {@link NodeRunner#isolate}. Any thread may call this. */
-  void isolate(final boolean isolated) {
-    runtime.isolate(isolated);
-  }
-
   ProgressFile archiveProgress() {
     return archiveProgress;
   }

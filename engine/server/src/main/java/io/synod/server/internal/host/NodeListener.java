@@ -55,7 +55,8 @@ final class NodeListener {
     }
     final int adminPort = config.hasHttp() ? EndpointCheck.httpPort(config) : 0;
     try {
-      return new Listener(config.bindAddress(), config.tls(), limits, adminPort, log);
+      final Endpoint address = config.networkTap().listenAddress(config.bindAddress());
+      return new Listener(address, config.tls(), limits, adminPort, log);
     } catch (final IOException e) {
       throw EndpointCheck.cannotListen(config, "TCP", config.bindAddress(), e);
     }

@@ -3,7 +3,6 @@ package io.synod.server.internal.host;
 import io.synod.api.StateMachine;
 import io.synod.client.internal.protocol.Service;
 import io.synod.client.internal.tls.Identity;
-import io.synod.server.common.DriverMode;
 import io.synod.server.common.Membership;
 import io.synod.server.common.StateHash;
 import io.synod.server.internal.admin.AdminProvider;
@@ -35,7 +34,6 @@ import io.synod.server.internal.rsm.SupportedVersions;
 import io.synod.server.internal.runtime.NodeEvent;
 import io.synod.server.internal.runtime.NodeLogger;
 import io.synod.server.internal.runtime.ThreadWorker;
-import io.synod.server.internal.snapshot.SnapshotDirectory;
 import io.synod.server.internal.snapshot.SnapshotManager;
 import io.synod.server.internal.startup.ConfigurationSearch;
 import io.synod.server.internal.startup.EndpointCheck;
@@ -44,7 +42,6 @@ import io.synod.server.internal.startup.MemoryBudget;
 import io.synod.server.internal.startup.NodeEntry;
 import io.synod.server.internal.startup.PackageSettings;
 import io.synod.server.internal.transport.PeerTransport;
-import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -361,18 +358,6 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     return ended;
   }
 
-  /**
-   * Drops all datagrams and silences all TCP connections except those of the admin API, or stops
-   * doing so. The test kit simulates a network partition with this.
-   */
-  public void isolate(final boolean isolated) {
-    if (config.driverMode() == DriverMode.EXTERNAL) {
-      throw new IllegalStateException("a node with driver.mode=external cannot be isolated");
-    }
-    agent.isolate(isolated);
-    listener.isolate(isolated);
-  }
-
   public long metric(final String name, final long otherwise) {
     return agent.counters().value(name, otherwise);
   }
@@ -501,12 +486,6 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   @Override
   public CompletableFuture<Membership> changeMembership(final ChangeRequest request) {
     return unlessEnded(agent.group().changeMembership(request));
-  }
-
-  /** Returns the path of the snapshot of an instance. The file may not exist. */
-  public Path snapshotFile(final long instance) {
-    return SnapshotDirectory.file(
-        config.dataDirectory().resolve(SnapshotManager.DIRECTORY), instance);
   }
 
   @Override

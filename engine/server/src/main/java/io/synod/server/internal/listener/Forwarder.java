@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.agrona.CloseHelper;
 
 /**
  * Copies bytes both ways between a caller and another member, without reading them, so TLS ends at
@@ -67,7 +68,7 @@ final class Forwarder extends SelectorLoop {
   private volatile long count;
 
   Forwarder(final Port port) throws IOException {
-    super("synod-forwarder", () -> port.isIsolated, port.log);
+    super("synod-forwarder", port.log);
     this.port = port;
   }
 
@@ -170,7 +171,7 @@ final class Forwarder extends SelectorLoop {
   private void onReady(final SelectionKey key) {
     final Side side = (Side) key.attachment();
     final Pipe pipe = side.pipe;
-    if (port.isIsolated || !key.isValid()) {
+    if (!key.isValid()) {
       return;
     }
     if (pipe.dialer != null) {
@@ -222,11 +223,11 @@ final class Forwarder extends SelectorLoop {
   private void close(final Pipe pipe) {
     pipes.remove(pipe);
     resolving.remove(pipe);
-    port.close(pipe.caller.channel);
+    CloseHelper.quietClose(pipe.caller.channel);
     if (pipe.dialer != null) {
       pipe.dialer.abandon();
     } else if (pipe.member.channel != null) {
-      port.close(pipe.member.channel);
+      CloseHelper.quietClose(pipe.member.channel);
     }
   }
 }

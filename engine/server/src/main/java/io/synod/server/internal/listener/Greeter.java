@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.agrona.CloseHelper;
 
 /**
  * Accepts connections and takes them through the greeting and the TLS handshake.
@@ -76,7 +77,7 @@ final class Greeter extends SelectorLoop {
 
   Greeter(final Port port, final ServerSocketChannel server, final Forwarder forwarder)
       throws IOException {
-    super("synod-listener", () -> port.isIsolated, port.log);
+    super("synod-listener", port.log);
     this.port = port;
     this.server = server;
     this.forwarder = forwarder;
@@ -133,7 +134,7 @@ final class Greeter extends SelectorLoop {
   }
 
   private void onReady(final SelectionKey key) {
-    if (port.isIsolated || !key.isValid()) {
+    if (!key.isValid()) {
       return;
     }
     if (key.attachment() instanceof Caller caller) {
@@ -173,10 +174,7 @@ final class Greeter extends SelectorLoop {
       caller.channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
       caller.key = caller.channel.register(selector, SelectionKey.OP_READ, caller);
       join(caller, null);
-      // An isolation may have begun since the selector returned.
-      if (!port.isIsolated) {
-        serve(caller);
-      }
+      serve(caller);
     } catch (final IOException e) {
       drop(caller);
     }
@@ -371,7 +369,7 @@ final class Greeter extends SelectorLoop {
 
   private void drop(final Caller caller) {
     forget(caller);
-    port.close(caller.channel);
+    CloseHelper.quietClose(caller.channel);
   }
 
   private void forget(final Caller caller) {

@@ -88,22 +88,10 @@ public final class Listener implements AutoCloseable {
     port.declined.add(service);
   }
 
-  /** Begins to connect to another node, with this node's cluster id, TLS and {@link #isolate}. */
+  /** Begins to connect to another node, with this node's cluster id and TLS. */
   public SocketStream connect(final Endpoint node, final Service service) {
     final Greeting hello = Greeting.hello(service, Greeting.ANY_NODE, port.clusterId);
     return SocketStream.connect(node, hello, port.tls, port.uncounted);
-  }
-
-  /**
-   * Simulates a partition, or ends it. No connection of this node moves a byte meanwhile, and those
-   * that the node closes stay open until the end.
-   */
-  public void isolate(final boolean isolated) {
-    port.isolate(isolated);
-  }
-
-  public boolean isIsolated() {
-    return port.isIsolated;
   }
 
   public ListenerLimits limits() {
@@ -138,6 +126,5 @@ public final class Listener implements AutoCloseable {
   @Override
   public void close() {
     CloseHelper.quietCloseAll(greeter, forwarder, server);
-    port.isolate(false);
   }
 }

@@ -9,15 +9,12 @@ import io.synod.client.internal.tls.TlsContext;
 import io.synod.server.internal.runtime.ErrorLog;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import org.agrona.CloseHelper;
 
 /** The state that the threads of a {@link Listener} and its streams share. */
 final class Port {
@@ -41,9 +38,6 @@ final class Port {
 
   volatile int nodeId;
   volatile long clusterId = Greeting.ANY_CLUSTER;
-  volatile boolean isIsolated;
-
-  private final List<SocketChannel> closedInIsolation = new ArrayList<>();
 
   /** Ties one stream to the port, which counts it from {@link #count} until it is closed. */
   final class Ticket implements SocketStream.Owner {
@@ -55,11 +49,6 @@ final class Port {
     }
 
     @Override
-    public boolean isIsolated() {
-      return isIsolated;
-    }
-
-    @Override
     public void onBanned(final Identity peer) {
       log.onWarning(
           "refuses the certificate of "
@@ -68,11 +57,10 @@ final class Port {
     }
 
     @Override
-    public void release(final SocketChannel channel) {
+    public void onClosed() {
       if (counter != null) {
         counter.decrementAndGet();
       }
-      close(channel);
     }
   }
 
@@ -101,23 +89,5 @@ final class Port {
             + channel.socket().getInetAddress().getHostAddress()
             + ": "
             + detail);
-  }
-
-  synchronized void isolate(final boolean isolated) {
-    isIsolated = isolated;
-    if (!isolated) {
-      CloseHelper.quietCloseAll(closedInIsolation);
-      closedInIsolation.clear();
-    }
-  }
-
-  void close(final SocketChannel channel) {
-    if (!isIsolated || !defer(channel)) {
-      CloseHelper.quietClose(channel);
-    }
-  }
-
-  private synchronized boolean defer(final SocketChannel channel) {
-    return isIsolated && closedInIsolation.add(channel);
   }
 }

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.channels.Selector;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
 
 /**
@@ -21,15 +20,12 @@ public abstract class SelectorLoop implements AutoCloseable {
 
   protected final Selector selector = Selector.open();
 
-  private final BooleanSupplier isIsolated;
   private final ErrorLog log;
   private final ThreadWorker thread;
   private volatile boolean isRunning = true;
   private long tickNs = System.nanoTime();
 
-  protected SelectorLoop(final String name, final BooleanSupplier isIsolated, final ErrorLog log)
-      throws IOException {
-    this.isIsolated = isIsolated;
+  protected SelectorLoop(final String name, final ErrorLog log) throws IOException {
     this.log = log;
     thread = new ThreadWorker(name);
   }
@@ -58,14 +54,9 @@ public abstract class SelectorLoop implements AutoCloseable {
   private void run() {
     while (isRunning) {
       try {
-        if (isIsolated.getAsBoolean()) {
-          LockSupport.parkNanos(PAUSE_NS);
-          continue;
-        }
         doWork();
         final long nowNs = System.nanoTime();
-        if (TimeUnit.NANOSECONDS.toMillis(nowNs - tickNs) >= TICK_MS
-            && !isIsolated.getAsBoolean()) {
+        if (TimeUnit.NANOSECONDS.toMillis(nowNs - tickNs) >= TICK_MS) {
           tickNs = nowNs;
           onTick(nowNs);
         }

@@ -72,6 +72,7 @@ public final class PackageSettings {
         config.capabilities().durability(),
         bindAddress,
         HostNames.SYSTEM,
+        config.networkTap(),
         config.driverMode(),
         config.driverTuning(),
         config.aeronDirectory().isEmpty() ? null : Path.of(config.aeronDirectory()),

@@ -12,6 +12,7 @@ import io.aeron.exceptions.DriverTimeoutException;
 import io.synod.server.common.DriverMode;
 import io.synod.server.internal.cipher.AesGcm;
 import io.synod.server.internal.cipher.KeyRing;
+import io.synod.server.internal.config.NetworkTap;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.metrics.Metrics;
 import io.synod.server.internal.runtime.ErrorLog;
@@ -99,11 +100,19 @@ public final class AeronRuntime implements AutoCloseable {
               + " media driver or fill its directory; admit only trusted hosts to this node's UDP"
               + " ports");
       return new AeronRuntime(
-          settings, socketBufferBytes, null, new DriverGuard(0, null), null, null, aeron, errors);
+          settings,
+          socketBufferBytes,
+          null,
+          new DriverGuard(0, null, NetworkTap.NONE),
+          null,
+          null,
+          aeron,
+          errors);
     }
     checkVersion(listener);
     final DriverGuard guard =
-        new DriverGuard(PeerChannels.maxTermBytes(settings), keyRing(settings, listener));
+        new DriverGuard(
+            PeerChannels.maxTermBytes(settings), keyRing(settings, listener), settings.tap());
     final DriverTuning tuning = new DriverTuning(guard, settings.driverTuning());
     final OwnedDirectory directory = AeronDirectory.of(settings, listener);
     final EmbeddedDriverClock clock = new EmbeddedDriverClock();
@@ -184,11 +193,6 @@ public final class AeronRuntime implements AutoCloseable {
    */
   public int socketBufferBytes() {
     return socketBufferBytes;
-  }
-
-  /** See {@link DriverGuard#isolate}. It has no effect if the driver is external. */
-  public void isolate(final boolean isolated) {
-    guard.isolate(isolated);
   }
 
   /** Returns the number of datagrams that were dropped for a reason. */

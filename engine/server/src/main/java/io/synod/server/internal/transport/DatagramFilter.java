@@ -39,7 +39,7 @@ final class DatagramFilter {
    * @param datagram holds the bytes before its position, which are replaced by the plain text.
    */
   boolean admit(final ByteBuffer datagram) {
-    if (guard.isIsolated()) {
+    if (guard.tap().dropsDatagrams()) {
       return false;
     }
     final int sealer = cipher == null ? 0 : cipher.open(datagram);
@@ -58,7 +58,7 @@ final class DatagramFilter {
 
   /** Returns the bytes to send for a datagram of the driver, or null if it must count as lost. */
   ByteBuffer outgoing(final ByteBuffer datagram) {
-    if (guard.isIsolated()) {
+    if (guard.tap().dropsDatagrams()) {
       return null;
     }
     if (cipher == null) {

@@ -9,6 +9,7 @@ import io.aeron.driver.media.UdpChannel;
 import io.aeron.exceptions.AeronEvent;
 import io.aeron.exceptions.AeronException;
 import io.synod.server.internal.cipher.KeyRing;
+import io.synod.server.internal.config.NetworkTap;
 import io.synod.server.internal.runtime.HostLimits;
 import io.synod.server.internal.wire.PeerStream;
 import java.net.InetSocketAddress;
@@ -33,6 +34,7 @@ public final class DriverGuard {
 
   private final int maxTermLength;
   private final KeyRing keys;
+  private final NetworkTap tap;
   private final Map<StreamKey, InboundStream> expected = new ConcurrentHashMap<>();
 
   private final Map<DatagramDrop, AtomicLong> dropped = new EnumMap<>(DatagramDrop.class);
@@ -42,7 +44,6 @@ public final class DriverGuard {
   private MediaDriver.Context context;
   private ReservingLogFactory logs;
   private boolean hasReportedTermLength;
-  private volatile boolean isIsolated;
 
   /**
    * Creates the guard of a driver that has not been launched.
@@ -50,9 +51,10 @@ public final class DriverGuard {
    * @param maxTermLength the largest term length that a sender may ask for.
    * @param keys seal and open all datagrams, or null without TLS.
    */
-  public DriverGuard(final int maxTermLength, final KeyRing keys) {
+  public DriverGuard(final int maxTermLength, final KeyRing keys, final NetworkTap tap) {
     this.maxTermLength = maxTermLength;
     this.keys = keys;
+    this.tap = tap;
     for (final DatagramDrop reason : DatagramDrop.values()) {
       dropped.put(reason, new AtomicLong());
     }
@@ -129,16 +131,8 @@ public final class DriverGuard {
     return keys;
   }
 
-  /**
-   * Makes the driver's sockets drop every datagram in both directions, or stop doing so. The test
-   * kit simulates a network partition with this. It costs production one load per datagram.
-   */
-  public void isolate(final boolean isolated) {
-    isIsolated = isolated;
-  }
-
-  boolean isIsolated() {
-    return isIsolated;
+  NetworkTap tap() {
+    return tap;
   }
 
   void expectImage(final UdpChannel channel, final int streamId, final InboundStream stream) {

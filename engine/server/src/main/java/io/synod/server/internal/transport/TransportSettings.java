@@ -7,6 +7,7 @@ import io.synod.paxos.internal.Member;
 import io.synod.server.common.DriverMode;
 import io.synod.server.common.IdleStrategyType;
 import io.synod.server.internal.config.HostNames;
+import io.synod.server.internal.config.NetworkTap;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.wire.MessageKind;
 import io.synod.server.internal.wire.WireConfig;
@@ -32,6 +33,7 @@ public record TransportSettings(
     Durability durability,
     Endpoint bindAddress,
     HostNames hostNames,
+    NetworkTap tap,
     DriverMode driverMode,
     boolean driverTuning,
     Path aeronDirectory,

@@ -21,6 +21,8 @@ import io.synod.client.internal.tls.Identity.Role;
 import io.synod.client.internal.tls.TestAuthority;
 import io.synod.client.internal.tls.TlsContext;
 import io.synod.codec.internal.frame.FeedFrame;
+import io.synod.server.TcpProxy;
+import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.listener.TestPort;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -111,15 +113,19 @@ class FeedServerTest {
   @ValueSource(booleans = {false, true})
   void shouldLeaveANodeThatIsIsolatedOrBehindOrDead(final boolean hasTls) throws Exception {
     final List<Node> all = List.of(start(hasTls), start(hasTls), start(hasTls));
-    announce(
-        1, Map.of(all.get(0).endpoint(), 1, all.get(1).endpoint(), 2, all.get(2).endpoint(), 3));
+    final TcpProxy proxy =
+        all.get(0)
+            .port
+            .own(new TcpProxy("127.0.0.1:" + TestPorts.reserve(1), all.get(0).endpoint()));
+    announce(1, Map.of(proxy.address(), 1, all.get(1).endpoint(), 2, all.get(2).endpoint(), 3));
     all.forEach(node -> publish(node, 1, 10, 8));
     final Checker checker = new Checker();
-    final FeedSubscriber feed = subscribe(context("app", all.get(0)), checker);
+    final FeedSubscriber feed =
+        subscribe(context("app", all.get(0)).ingressEndpoints(proxy.address()), checker);
     poll(feed, () -> checker.last == 10);
-    assertEquals(List.of(all.get(0).endpoint()), feed.endpoints());
+    assertEquals(List.of(proxy.address()), feed.endpoints());
 
-    all.get(0).port.listener.isolate(true);
+    proxy.block(true);
     all.forEach(node -> publish(node, 11, 20, 8));
     poll(feed, () -> checker.last == 20);
     publish(all.get(2), 21, 30, 8);

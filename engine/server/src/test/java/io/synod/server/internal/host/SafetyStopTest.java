@@ -43,6 +43,7 @@ class SafetyStopTest {
             "server",
             "server",
             "server")) {
+      cluster.tap(1, 2, 3);
       cluster.startAll(3);
       final int wiped = cluster.awaitLeader() % 3 + 1;
       final int other = wiped % 3 + 1;

@@ -117,7 +117,7 @@ class UnusualHostTest {
         cluster.await("a session", () -> cluster.metric(1, Metric.SESSIONS) == 1);
         final CompletableFuture<Long> taken = cluster.node(1).takeSnapshot();
         cluster.await("a snapshot", taken::isDone);
-        snapshot = cluster.runner(1).snapshotFile(taken.join());
+        snapshot = cluster.snapshotFile(1, taken.join());
         restored = cluster.context(1).clusterId(2).dataDirectory(directory.resolve("volume"));
       }
       RestoredData.create(

@@ -79,7 +79,9 @@ class SocketStreamTest {
     served.close();
     served.close();
     assertEquals(0, port.listener.connections());
-    port.own(new BlockingStream(caller)).readFully(ByteBuffer.allocate(100), TIMEOUT_MS);
+    final ByteBuffer last = ByteBuffer.allocate(100);
+    await(() -> caller.read(last) < 0 || !last.hasRemaining());
+    assertFalse(last.hasRemaining());
     assertEquals("the connection was closed by the other side", awaitFailure(caller));
     assertFalse(caller.isRefused());
   }
@@ -230,7 +232,7 @@ class SocketStreamTest {
     final BlockingStream served = port.own(new BlockingStream(port.take()));
     socket.startHandshake();
     socket.getOutputStream().write(5);
-    served.readFully(ByteBuffer.allocate(1), TIMEOUT_MS);
+    served.read(ByteBuffer.allocate(1), TIMEOUT_MS);
     served.write(ByteBuffer.wrap(new byte[] {6}), TIMEOUT_MS);
     assertEquals(6, socket.getInputStream().read());
 
@@ -257,53 +259,6 @@ class SocketStreamTest {
     await(() -> port.listener.connections() == 1000);
     System.out.println(
         "1,000 TLS handshakes took " + (System.nanoTime() - startNs) / 1_000_000 + " ms");
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void shouldMoveNoByteAndCloseNothingWhileIsolated(final boolean hasTls) throws Exception {
-    listen(hasTls);
-    final SocketStream caller = port.open(SESSION, 0, client);
-    final SocketStream served = port.take();
-    final SocketStream doomed = port.open(SESSION, 0, client);
-    final SocketStream closed = port.take();
-    port.listener.isolate(true);
-    closed.close();
-    caller.write(ByteBuffer.allocate(1));
-    assertThrows(
-        SocketTimeoutException.class,
-        () -> port.own(new BlockingStream(port.connect(SESSION, 0, client))).awaitOpen(200));
-    assertEquals(0, served.read(ByteBuffer.allocate(1)));
-    assertEquals(0, served.write(ByteBuffer.allocate(1)));
-    assertEquals(0, doomed.read(ByteBuffer.allocate(1)));
-
-    port.listener.isolate(false);
-    await(() -> served.read(ByteBuffer.allocate(1)) == 1);
-    awaitFailure(doomed);
-  }
-
-  @Test
-  void shouldGreetNobodyAfterAnIsolationThatBeginsBetweenTwoAccepts() throws Exception {
-    listen(false);
-    port.listener.isolate(true);
-    port.listener.serve(
-        SESSION,
-        stream -> {
-          port.listener.isolate(true);
-          port.accepted.add(port.own(stream));
-        });
-    final byte[] hello = Greeting.hello(SESSION, 0, CLUSTER).encode().array();
-    port.socket(1).getOutputStream().write(hello);
-    final Socket second = port.socket(1);
-    second.getOutputStream().write(hello);
-
-    port.listener.isolate(false);
-    port.take();
-    second.setSoTimeout(200);
-    assertThrows(SocketTimeoutException.class, () -> second.getInputStream().read());
-
-    port.listener.isolate(false);
-    port.take();
   }
 
   private static void assertRefused(final SocketStream stream, final String reason) {

@@ -64,6 +64,7 @@ class LogSubscriberTest {
   private final List<String> messages = new ArrayList<>();
   private final List<byte[]> values = new ArrayList<>();
   private TestCluster cluster;
+  private boolean isolates;
   private SynodClient client;
   private int maxCommandLength = 65_536;
 
@@ -76,6 +77,7 @@ class LogSubscriberTest {
   @Test
   void shouldReadFromAFollowerAndMoveOnIfItIsCutOff() throws Exception {
     maxCommandLength = 600_000;
+    isolates = true;
     start(
         3,
         false,
@@ -291,6 +293,9 @@ class LogSubscriberTest {
             roles);
     if (hasTls) {
       cluster.useTls();
+    }
+    if (isolates) {
+      cluster.tap(1, 2, 3);
     }
     cluster.startAll(size);
     cluster.awaitLeader();

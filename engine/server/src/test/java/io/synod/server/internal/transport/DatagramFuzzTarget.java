@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.synod.server.internal.cipher.AesGcm;
 import io.synod.server.internal.cipher.DatagramCipher;
 import io.synod.server.internal.cipher.KeyRing;
+import io.synod.server.internal.config.NetworkTap;
 import io.synod.server.internal.wire.PeerStream;
 import io.synod.test.FuzzTarget;
 import java.nio.ByteBuffer;
@@ -30,7 +31,9 @@ public final class DatagramFuzzTarget implements FuzzTarget {
     final KeyRing second = new KeyRing(AesGcm.chooseProvider(warning -> {}));
     first.open(2, 1).accept(second.open(1, 0).offer(() -> true), () -> true);
     sender = new DatagramCipher(first);
-    receiver = new DatagramFilter(new DriverGuard(0, second), DatagramFilter.Side.RECEIVER);
+    receiver =
+        new DatagramFilter(
+            new DriverGuard(0, second, NetworkTap.NONE), DatagramFilter.Side.RECEIVER);
   }
 
   @Override

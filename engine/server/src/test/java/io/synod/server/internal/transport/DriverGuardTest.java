@@ -15,6 +15,7 @@ import io.aeron.Subscription;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.protocol.HeaderFlyweight;
+import io.synod.server.internal.config.NetworkTap;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -45,7 +46,7 @@ class DriverGuardTest {
   private static final int TERM = 64 * 1024;
   private static final RawFrames FRAMES = new RawFrames(5000, STREAM, TERM_ID);
 
-  private final DriverGuard guard = new DriverGuard(TERM, null);
+  private final DriverGuard guard = new DriverGuard(TERM, null, NetworkTap.NONE);
 
   /** The driver's clock is ahead of the system's by this much. */
   private final AtomicLong skippedNs = new AtomicLong();

@@ -8,6 +8,7 @@ import io.aeron.Publication;
 import io.aeron.Subscription;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.synod.server.internal.config.NetworkTap;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -45,7 +46,7 @@ class DriverTuningTest {
       final boolean property, final boolean setting, @TempDir final Path directory)
       throws Exception {
     System.setProperty(DriverTuning.PROPERTY, Boolean.toString(property));
-    final DriverGuard guard = new DriverGuard(1 << 20, null);
+    final DriverGuard guard = new DriverGuard(1 << 20, null, NetworkTap.NONE);
     final DriverTuning tuning = new DriverTuning(guard, setting);
     final MediaDriver.Context context =
         new MediaDriver.Context()

@@ -7,6 +7,7 @@ import io.synod.paxos.internal.Configuration;
 import io.synod.server.common.DriverMode;
 import io.synod.server.common.IdleStrategyType;
 import io.synod.server.internal.config.HostNames;
+import io.synod.server.internal.config.NetworkTap;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.transport.TransportSettings.Limits;
 import java.nio.file.Path;
@@ -138,6 +139,7 @@ final class TestSettings {
         Durability.REPLICATED,
         bindAddress == null ? address(nodeId) : bindAddress,
         hostNames,
+        NetworkTap.NONE,
         driverMode,
         true,
         aeronDirectory,

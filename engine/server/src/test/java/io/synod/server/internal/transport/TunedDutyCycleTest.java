@@ -10,6 +10,7 @@ import io.aeron.Subscription;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.driver.status.SystemCounterDescriptor;
+import io.synod.server.internal.config.NetworkTap;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -42,7 +43,7 @@ class TunedDutyCycleTest implements Agent {
   @BeforeEach
   void connect(@TempDir final Path directory) throws ReflectiveOperationException {
     // This bypasses DriverTuning, so that the test also runs if the tuning is switched off.
-    final DriverGuard guard = new DriverGuard(1 << 20, null);
+    final DriverGuard guard = new DriverGuard(1 << 20, null, NetworkTap.NONE);
     final TunedSockets sockets = new TunedSockets(guard);
     driver =
         MediaDriver.launch(
