@@ -10,6 +10,7 @@ import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
 import io.synod.client.ClientContext;
+import io.synod.client.internal.tls.Identity.Role;
 import io.synod.codec.internal.frame.DropReason;
 import io.synod.paxos.internal.Replica;
 import io.synod.server.ChildJvm;
@@ -62,6 +63,15 @@ class EmbeddingTest {
           "(aeron-(annotations|client|driver)|affinity|agrona|asm|chronicle|commons-cli|compiler"
               + "|gson|HdrHistogram|prometheus|jetty|jffi|jna|jnr|posix|slf4j)-.*[.]jar");
 
+  /** Jetty, JNA and Chronicle make these changes when they are loaded. The guide lists them. */
+  private static final List<String> CHANGED_BY_DEPENDENCIES =
+      List.of(
+          "jetty.git.hash",
+          "jna.loaded",
+          "jna.platform.library.path",
+          "jnidispatch.path",
+          "shutdown hook");
+
   @TempDir private Path directory;
 
   @Test
@@ -70,6 +80,43 @@ class EmbeddingTest {
     arguments.addAll(List.of("-cp", jars(), HostApplication.class.getName()));
 
     assertSucceeds(run(arguments), "null");
+  }
+
+  @Test
+  void shouldChangeNothingGlobalInItsJvm() throws Exception {
+    final List<String> arguments = new ArrayList<>(documentedFlags("Class path"));
+    Stream.of(
+            "java.base/java.lang",
+            "java.base/java.security",
+            "java.base/jdk.internal.misc",
+            "java.management/sun.management")
+        .forEach(inspected -> arguments.add("--add-opens=" + inspected + "=ALL-UNNAMED"));
+    arguments.addAll(List.of("-cp", jars(), BareApplication.class.getName()));
+    try (TestCluster cluster = new TestCluster(directory, TestPorts.reserve(), "server")) {
+      cluster.useTls();
+      final List<String> lines =
+          new ArrayList<>(List.of("bootstrap=true", "feed.max.bytes=16MiB", "profile=small"));
+      cluster.settings(1).forEach((name, value) -> lines.add(name + "=" + value));
+      arguments.add(Files.write(directory.resolve("node.properties"), lines).toString());
+      arguments.add(cluster.endpoint(1));
+      arguments.add(cluster.certificate(Role.CLIENT, "app").toString());
+      arguments.add(Long.toString(cluster.clusterId()));
+    }
+
+    final String output = run(arguments);
+
+    assertTrue(output.lines().anyMatch(BareApplication.DONE::equals), output);
+    assertEquals(
+        CHANGED_BY_DEPENDENCIES,
+        output
+            .lines()
+            .filter(line -> line.startsWith(BareApplication.CHANGED))
+            .map(line -> line.substring(BareApplication.CHANGED.length()))
+            .distinct()
+            .map(name -> name.replaceAll(" Thread-\\d+", ""))
+            .sorted()
+            .toList(),
+        output);
   }
 
   @Test

@@ -134,7 +134,7 @@ public final class HostApplication {
     }
   }
 
-  private static final class Counter implements StateMachine {
+  static final class Counter implements StateMachine {
     private final UnsafeBuffer count = new UnsafeBuffer(new byte[Long.BYTES]);
 
     @Override

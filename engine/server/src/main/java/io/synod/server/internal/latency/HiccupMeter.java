@@ -57,6 +57,8 @@ public final class HiccupMeter implements AutoCloseable {
   public void close() {
     isRunning = false;
     worker.wake();
+    // The thread removes its listeners from the JVM as it ends.
+    worker.join();
   }
 
   private void run() {
