@@ -6,6 +6,7 @@ import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Replica;
 import io.synod.paxos.internal.ReplicaListener;
 import io.synod.paxos.internal.ReplicaSettings;
+import io.synod.paxos.internal.ReplicaTracer;
 import io.synod.paxos.internal.SnapshotHandler;
 import io.synod.paxos.internal.StateHashHandler;
 import io.synod.paxos.internal.ValueView;
@@ -86,11 +87,12 @@ public class CommitBenchmark extends ForkedBenchmark {
               new PeerEncoder(wire, 1, links[id]),
               isOnDisk() ? journals[id] : new RingStore(),
               new NoOpListener(),
-              new SplittableRandom(id));
+              new SplittableRandom(id),
+              ReplicaTracer.IGNORED);
       decoders[id] =
           new PeerDecoder(
               wire,
-              replicas[id],
+              replicas[id].inbox(),
               SnapshotHandler.NONE,
               StateHashHandler.NONE,
               ClockHandler.NONE,
@@ -120,7 +122,7 @@ public class CommitBenchmark extends ForkedBenchmark {
     }
     commits++;
     final long instance = leader.propose(value, 0, VALUE_LENGTH);
-    for (int cycles = 1; leader.appliedThrough() < instance; cycles++) {
+    for (int cycles = 1; leader.status().appliedThrough() < instance; cycles++) {
       WorkCheck.atMost(MAX_CYCLES_PER_COMMIT, cycles, "duty cycles for a commit");
       doWork();
     }
@@ -138,7 +140,7 @@ public class CommitBenchmark extends ForkedBenchmark {
 
   private void elect() {
     for (int id = 1; id <= NODES; id++) {
-      replicas[id].start(nowNs);
+      replicas[id].start(nowNs, 0, null);
     }
     for (int ms = 0; ms < ELECTION_MS; ms++) {
       nowNs = TimeUnit.MILLISECONDS.toNanos(ms);
@@ -148,7 +150,7 @@ public class CommitBenchmark extends ForkedBenchmark {
     }
     for (int id = 1; id <= NODES; id++) {
       links[id].resetCounts();
-      if (replicas[id].isLeader()) {
+      if (replicas[id].status().isLeader()) {
         leader = replicas[id];
       }
     }

@@ -22,17 +22,17 @@ class DutyCycleTest {
     final Replica replica = replica(1);
     replica.campaign();
     replica.doWork(0);
-    final long ballot = replica.ballot();
-    replica.onPromise(2, 1, ballot, 0, 0, 0, 1, new VoteRanges());
+    final long ballot = replica.status().ballot();
+    replica.inbox().onPromise(2, 1, ballot, 0, 0, 0, 1, new VoteRanges());
     replica.doWork(0);
     checkAllocatesNothing(
         cycle -> {
           final long instance = replica.propose(value, 0, value.capacity());
-          replica.onAccepted(2, 1, ballot, instance, instance - 1, 0);
-          replica.onAccepted(3, 1, ballot, instance, instance - 1, 0);
+          replica.inbox().onAccepted(2, 1, ballot, instance, instance - 1, 0);
+          replica.inbox().onAccepted(3, 1, ballot, instance, instance - 1, 0);
           replica.doWork(cycle);
         });
-    assertEquals(replica.tail(), replica.appliedThrough());
+    assertEquals(replica.status().tail(), replica.status().appliedThrough());
   }
 
   @Test
@@ -41,10 +41,10 @@ class DutyCycleTest {
     final long ballot = Ballot.of(1, 2);
     checkAllocatesNothing(
         cycle -> {
-          replica.onAccept(2, ballot, 1, cycle, cycle - 1, value, 0, value.capacity());
+          replica.inbox().onAccept(2, ballot, 1, cycle, cycle - 1, value, 0, value.capacity());
           replica.doWork(cycle);
         });
-    assertEquals(replica.tail() - 1, replica.appliedThrough());
+    assertEquals(replica.status().tail() - 1, replica.status().appliedThrough());
   }
 
   @Test
@@ -52,7 +52,9 @@ class DutyCycleTest {
     final Replica replica = replica(1);
     checkAllocatesNothing(
         cycle -> {
-          replica.onHeartbeat(2, Ballot.of(1, 2), 1, 0, 0, cycle, PeerSender.NO_INCARNATIONS);
+          replica
+              .inbox()
+              .onHeartbeat(2, Ballot.of(1, 2), 1, 0, 0, cycle, PeerSender.NO_INCARNATIONS);
           replica.doWork(cycle);
         });
   }
@@ -62,8 +64,13 @@ class DutyCycleTest {
         new ReplicaSettings(id, CONFIGURATION, 1024, 1 << 20, 1 << 20, 1 << 30, 1 << 20, 64);
     final Replica replica =
         new Replica(
-            settings, new SilentSender(), new RingStore(), new Ignoring(), new SplittableRandom(1));
-    replica.start(0);
+            settings,
+            new SilentSender(),
+            new RingStore(),
+            new Ignoring(),
+            new SplittableRandom(1),
+            ReplicaTracer.IGNORED);
+    replica.start(0, 0, null);
     return replica;
   }
 

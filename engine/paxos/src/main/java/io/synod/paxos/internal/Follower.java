@@ -72,7 +72,7 @@ final class Follower {
     return ballot;
   }
 
-  /** See {@link Replica#storedThrough}. */
+  /** See {@link ReplicaStatus#storedThrough}. */
   long storedThrough() {
     final long held = log.heldThrough();
     return ballot != Ballot.NONE && held == log.chosenThrough() && held >= firstInstanceOfBallot - 1

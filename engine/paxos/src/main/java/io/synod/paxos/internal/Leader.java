@@ -153,7 +153,9 @@ final class Leader {
         && progress.appliedThrough(index) >= Math.max(0, chosenThrough - 2L * window);
   }
 
-  /** See {@link Replica#lagOf}. An acceptor that cannot lead reports only what it has stored. */
+  /**
+   * See {@link ReplicaStatus#lagOf}. An acceptor that cannot lead reports only what it has stored.
+   */
   long lag(final int index) {
     final long applied = progress.appliedThrough(index);
     final long through = applied == PeerSender.CANNOT_LEAD ? heldThrough(index) : applied;

@@ -125,7 +125,7 @@ final class Learner {
     return isFetchSuspended;
   }
 
-  /** See {@link Replica#suspendFetching}. */
+  /** See {@link ChosenPrefix#suspendFetching}. */
   void suspendFetching(final boolean isSuspended) {
     isFetchSuspended = isSuspended;
   }

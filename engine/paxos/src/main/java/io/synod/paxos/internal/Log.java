@@ -245,12 +245,12 @@ final class Log {
     exportableAfter = after;
   }
 
-  /** See {@link Replica#exportableAfter}. */
+  /** See {@link ChosenPrefix#exportableAfter}. */
   long exportableAfter() {
     return exportableAfter;
   }
 
-  /** See {@link Replica#export}. */
+  /** See {@link ChosenPrefix#export}. */
   boolean export(final long instance, final ValueView view) {
     if (instance > compactedThrough) {
       return read(instance, view) > VoteStore.NOT_HELD;

@@ -10,7 +10,7 @@ package io.synod.paxos.internal;
  * confirmed. Any other node asks the leader to do the same on its behalf. If the ballot changes,
  * the round starts again.
  */
-final class ReadBarrier {
+public final class ReadBarrier {
   private static final long UNKNOWN = -1;
   private static final long NOT_ASKED = 0;
 
@@ -60,7 +60,7 @@ final class ReadBarrier {
    * Registers a read and returns its round. The read may be served once {@link #readable} reaches
    * that round.
    */
-  long join() {
+  public long join() {
     isWanted = true;
     return next;
   }
@@ -72,8 +72,8 @@ final class ReadBarrier {
     return isWanted || inFlightRound != 0 || others.isAsked();
   }
 
-  /** Returns the last completed round. */
-  long readable() {
+  /** Returns the last completed round. It starts at 0 and never decreases. */
+  public long readable() {
     return readable;
   }
 

@@ -32,8 +32,9 @@ public interface ReplicaListener {
   default void onSnapshotNeeded(final int node) {}
 
   /**
-   * Called when {@link Replica#configuration} or {@link Replica#latestConfiguration} has changed.
-   * This may happen during a call to a message handler, and during {@link Replica#start}.
+   * Called when {@link ReplicaStatus#configuration} or {@link ReplicaStatus#latestConfiguration}
+   * has changed. This may happen during a call to a message handler, and during {@link
+   * Replica#start}.
    */
   default void onReconfigured() {}
 

@@ -15,9 +15,9 @@ class AcceptorTest {
     fixture.accept(B12, 1, 1, 0, "a");
     fixture.accept(B12, 1, 2, 0, "b");
     fixture.store.corrupt(1);
-    fixture.replica.onFetchVotes(3, Ballot.of(2, 3), 1, 2);
+    fixture.replica.inbox().onFetchVotes(3, Ballot.of(2, 3), 1, 2);
     fixture.run();
-    fixture.replica.onPrepare(3, Ballot.of(2, 3), 1, 0);
+    fixture.replica.inbox().onPrepare(3, Ballot.of(2, 3), 1, 0);
     assertEquals(List.of("promise 3 2.3 0 0 0 1 [1!1.2 2@1.2]"), fixture.run());
   }
 
@@ -29,7 +29,7 @@ class AcceptorTest {
     fixture.store.corrupt(2);
     fixture.heartbeat(B12, 1, 2, 2);
     fixture.run();
-    fixture.replica.onPrepare(3, Ballot.of(2, 3), 1, 0);
+    fixture.replica.inbox().onPrepare(3, Ballot.of(2, 3), 1, 0);
     assertEquals(List.of("promise 3 2.3 0 1 0 1 [2!1.2]"), fixture.run());
   }
 
@@ -41,11 +41,11 @@ class AcceptorTest {
     }
     fixture.run();
     fixture.peers.rangesPerPage(2);
-    fixture.replica.onPrepare(3, Ballot.of(2, 3), 1, 0);
+    fixture.replica.inbox().onPrepare(3, Ballot.of(2, 3), 1, 0);
     fixture.peers.remaining(1);
     assertEquals(List.of("promise 3 2.3 0 0 0 2 [1..2@1.2 4@1.2]"), fixture.run());
     fixture.store.corrupt(1);
-    fixture.replica.onFetchVotes(3, Ballot.of(2, 3), 1, 1);
+    fixture.replica.inbox().onFetchVotes(3, Ballot.of(2, 3), 1, 1);
     fixture.run();
     fixture.peers.remaining(100);
     assertEquals(List.of("promise 3 2.3 0 0 1 2 [6@1.2]"), fixture.run());
@@ -54,18 +54,18 @@ class AcceptorTest {
   @Test
   void shouldAnswerAnAttemptOnceWhenThePrepareComesTwice() {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    fixture.replica.onPrepare(3, Ballot.of(1, 3), 1, 0);
+    fixture.replica.inbox().onPrepare(3, Ballot.of(1, 3), 1, 0);
     fixture.run();
-    fixture.replica.onPrepare(3, Ballot.of(1, 3), 1, 0);
+    fixture.replica.inbox().onPrepare(3, Ballot.of(1, 3), 1, 0);
     assertEquals(List.of(), fixture.run());
-    fixture.replica.onPrepare(3, Ballot.of(1, 3), 1, 1);
+    fixture.replica.inbox().onPrepare(3, Ballot.of(1, 3), 1, 1);
     assertEquals(List.of("promise 3 1.3 1 0 0 1 []"), fixture.run());
   }
 
   @Test
   void shouldPromiseOnlyWhenThePromiseIsDurable() {
     final ReplicaFixture fixture = ReplicaFixture.ofThreeSyncedLate(1);
-    fixture.replica.onPrepare(3, Ballot.of(2, 3), 1, 0);
+    fixture.replica.inbox().onPrepare(3, Ballot.of(2, 3), 1, 0);
     assertEquals(List.of(), fixture.run());
     fixture.store.sync();
     assertEquals(List.of("promise 3 2.3 0 0 0 1 []"), fixture.run());
@@ -74,27 +74,27 @@ class AcceptorTest {
   @Test
   void shouldRejectAPrepareWhenItIsBelowThePromise() {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    fixture.replica.onPrepare(3, Ballot.of(2, 3), 1, 0);
+    fixture.replica.inbox().onPrepare(3, Ballot.of(2, 3), 1, 0);
     fixture.run();
-    fixture.replica.onPrepare(2, Ballot.of(2, 2), 1, 0);
+    fixture.replica.inbox().onPrepare(2, Ballot.of(2, 2), 1, 0);
     assertEquals(List.of("reject 2 2.2 2.3"), fixture.run());
   }
 
   @Test
   void shouldKeepItsPromiseWhenRestarted() {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    fixture.replica.onPrepare(3, Ballot.of(2, 3), 1, 0);
+    fixture.replica.inbox().onPrepare(3, Ballot.of(2, 3), 1, 0);
     fixture.store.crash();
     fixture.restart();
-    fixture.replica.onPrepare(2, Ballot.of(2, 2), 1, 0);
+    fixture.replica.inbox().onPrepare(2, Ballot.of(2, 2), 1, 0);
     assertEquals(List.of("reject 2 2.2 2.3"), fixture.run());
   }
 
   @Test
   void shouldPromiseOnlyTheHigherWhenItIsOvertakenBeforeItIsDurable() {
     final ReplicaFixture fixture = ReplicaFixture.ofThreeSyncedLate(1);
-    fixture.replica.onPrepare(2, Ballot.of(2, 2), 1, 0);
-    fixture.replica.onPrepare(3, Ballot.of(2, 3), 1, 0);
+    fixture.replica.inbox().onPrepare(2, Ballot.of(2, 2), 1, 0);
+    fixture.replica.inbox().onPrepare(3, Ballot.of(2, 3), 1, 0);
     fixture.store.sync();
     assertEquals(List.of("promise 3 2.3 0 0 0 1 []"), fixture.run());
   }
@@ -108,7 +108,7 @@ class AcceptorTest {
     fixture.accept(Ballot.of(2, 3), 5, 6, 0, "b");
     fixture.accept(Ballot.of(2, 3), 1, 2, 2, "a");
     fixture.run();
-    fixture.replica.onPrepare(2, Ballot.of(3, 2), 1, 0);
+    fixture.replica.inbox().onPrepare(2, Ballot.of(3, 2), 1, 0);
     assertEquals(List.of("promise 2 3.2 0 0 0 1 [1@1.2 2@2.3 3..4@1.2 6@2.3]"), fixture.run());
   }
 
@@ -116,7 +116,7 @@ class AcceptorTest {
   void shouldPromiseAgainWhenTheTransportRefused() {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     fixture.peers.refuse("promise");
-    fixture.replica.onPrepare(3, Ballot.of(2, 3), 1, 0);
+    fixture.replica.inbox().onPrepare(3, Ballot.of(2, 3), 1, 0);
     assertEquals(List.of(), fixture.run());
     fixture.peers.refuse();
     assertEquals(List.of("promise 3 2.3 0 0 0 1 []"), fixture.run());
@@ -125,9 +125,9 @@ class AcceptorTest {
   @Test
   void shouldIgnoreAPrepareWhenTheBallotIsNotItsSenders() {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    fixture.replica.onPrepare(2, Ballot.of(2, 3), 1, 0);
+    fixture.replica.inbox().onPrepare(2, Ballot.of(2, 3), 1, 0);
     assertEquals(List.of(), fixture.run());
-    assertEquals(Ballot.NONE, fixture.replica.ballot());
+    assertEquals(Ballot.NONE, fixture.replica.status().ballot());
   }
 
   @Test
@@ -136,7 +136,7 @@ class AcceptorTest {
         new Configuration(
             1, List.of(Member.server(2), new Member(1, Set.of(Role.LEARNER))), Quorums.majority(1));
     final ReplicaFixture fixture = ReplicaFixture.of(1, configuration);
-    fixture.replica.onPrepare(2, B12, 1, 0);
+    fixture.replica.inbox().onPrepare(2, B12, 1, 0);
     assertEquals(List.of(), fixture.run());
   }
 }

@@ -14,7 +14,7 @@ class CatchUpServerTest {
     fixture.accept(B12, 1, 1, 0, "a");
     fixture.heartbeat(B12, 1, 1, 1);
     fixture.run();
-    fixture.replica.onFetchChosen(3, 1, 1);
+    fixture.replica.inbox().onFetchChosen(3, 1, 1);
     assertEquals(List.of("learn 3 1 1.2 'a'"), fixture.run());
   }
 
@@ -23,7 +23,7 @@ class CatchUpServerTest {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     fixture.accept(B12, 1, 1, 0, "a");
     fixture.run();
-    fixture.replica.onFetchVotes(3, Ballot.of(2, 3), 1, Long.MAX_VALUE);
+    fixture.replica.inbox().onFetchVotes(3, Ballot.of(2, 3), 1, Long.MAX_VALUE);
     fixture.run();
     assertEquals(0, fixture.replica.doWork(fixture.nowNs));
   }
@@ -34,7 +34,7 @@ class CatchUpServerTest {
     fixture.accept(B12, 1, 1, 0, "a");
     fixture.accept(B12, 1, 2, 1, "b");
     fixture.run();
-    fixture.replica.onFetchChosen(3, 1, 9);
+    fixture.replica.inbox().onFetchChosen(3, 1, 9);
     assertEquals(List.of("learn 3 1 1.2 'a'"), fixture.run());
   }
 
@@ -42,7 +42,7 @@ class CatchUpServerTest {
   void shouldServeTheRestWhenTheTransportRefused() {
     final ReplicaFixture fixture = ofChosen(40);
     fixture.peers.remaining(3);
-    fixture.replica.onFetchChosen(3, 1, 40);
+    fixture.replica.inbox().onFetchChosen(3, 1, 40);
     assertEquals(3, fixture.run().size());
     fixture.peers.remaining(Integer.MAX_VALUE);
     final List<String> sent = fixture.run();
@@ -53,7 +53,7 @@ class CatchUpServerTest {
   @Test
   void shouldServeALittleInEachCycleWhenMuchIsAskedFor() {
     final ReplicaFixture fixture = ofChosen(100);
-    fixture.replica.onFetchChosen(3, 1, 100);
+    fixture.replica.inbox().onFetchChosen(3, 1, 100);
     fixture.replica.doWork(fixture.nowNs);
     assertEquals(32, fixture.peers.take().size());
   }
@@ -66,7 +66,7 @@ class CatchUpServerTest {
     }
     fixture.heartbeat(B12, 1, 10, 10);
     fixture.run();
-    fixture.replica.onFetchChosen(3, 1, 10);
+    fixture.replica.inbox().onFetchChosen(3, 1, 10);
     fixture.replica.doWork(fixture.nowNs);
     assertEquals(3, fixture.peers.take().size());
     assertEquals(7, fixture.run().size());
@@ -75,18 +75,18 @@ class CatchUpServerTest {
   @Test
   void shouldContinueWhenARequestProlongsTheLast() {
     final ReplicaFixture fixture = ofChosen(60);
-    fixture.replica.onFetchChosen(3, 1, 40);
+    fixture.replica.inbox().onFetchChosen(3, 1, 40);
     fixture.replica.doWork(fixture.nowNs);
-    fixture.replica.onFetchChosen(3, 41, 60);
+    fixture.replica.inbox().onFetchChosen(3, 41, 60);
     assertEquals(60, fixture.run().size());
   }
 
   @Test
   void shouldRestartWhenARequestGoesBack() {
     final ReplicaFixture fixture = ofChosen(40);
-    fixture.replica.onFetchChosen(3, 1, 40);
+    fixture.replica.inbox().onFetchChosen(3, 1, 40);
     fixture.run();
-    fixture.replica.onFetchChosen(3, 39, 40);
+    fixture.replica.inbox().onFetchChosen(3, 39, 40);
     assertEquals(List.of("learn 3 39 1.2 'v39'", "learn 3 40 1.2 'v40'"), fixture.run());
   }
 
@@ -96,7 +96,7 @@ class CatchUpServerTest {
     fixture.accept(B12, 1, 1, 0, "a");
     fixture.accept(B12, 1, 3, 0, "c");
     fixture.run();
-    fixture.replica.onFetchVotes(3, Ballot.of(2, 3), 1, 3);
+    fixture.replica.inbox().onFetchVotes(3, Ballot.of(2, 3), 1, 3);
     assertEquals(
         List.of("votedValue 3 2.3 1 1.2 'a'", "votedValue 3 2.3 3 1.2 'c'"), fixture.run());
   }
@@ -107,7 +107,7 @@ class CatchUpServerTest {
     fixture.lead();
     fixture.propose("a");
     fixture.run();
-    fixture.replica.onResend(3, Ballot.of(1, 1), 1, 2);
+    fixture.replica.inbox().onResend(3, Ballot.of(1, 1), 1, 2);
     assertEquals(
         List.of("retransmitAccept 3 1.1 1 1 0 ''", "retransmitAccept 3 1.1 1 2 0 'a'"),
         fixture.run());
@@ -117,10 +117,10 @@ class CatchUpServerTest {
   void shouldSendNoAcceptAgainWhenItDoesNotLeadThatBallot() {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     fixture.lead();
-    fixture.replica.onResend(3, Ballot.of(9, 1), 1, 1);
+    fixture.replica.inbox().onResend(3, Ballot.of(9, 1), 1, 1);
     assertEquals(List.of(), fixture.run());
-    fixture.replica.onResend(3, Ballot.of(1, 1), 1, 1);
-    fixture.replica.onReject(3, Ballot.of(1, 1), Ballot.of(5, 3));
+    fixture.replica.inbox().onResend(3, Ballot.of(1, 1), 1, 1);
+    fixture.replica.inbox().onReject(3, Ballot.of(1, 1), Ballot.of(5, 3));
     assertEquals(List.of(), fixture.run());
   }
 

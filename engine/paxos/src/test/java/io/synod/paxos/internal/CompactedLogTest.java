@@ -17,36 +17,36 @@ class CompactedLogTest {
   void shouldOfferOnlyTheSnapshotIfCompactedValuesAreRequested() {
     final ReplicaFixture fixture = followerOfTen();
 
-    assertTrue(fixture.replica.truncate(6));
+    assertTrue(fixture.replica.prefix().truncate(6));
     fixture.run();
     fixture.events.clear();
-    fixture.replica.onFetchChosen(3, 4, 9);
+    fixture.replica.inbox().onFetchChosen(3, 4, 9);
     final List<String> sent = fixture.run();
 
     assertEquals(List.of("snapshot needed 3"), fixture.events);
     assertEquals(List.of(), sent);
-    fixture.replica.onFetchChosen(3, 7, 8);
+    fixture.replica.inbox().onFetchChosen(3, 7, 8);
     assertEquals(2, fixture.run().stream().filter(line -> line.contains("learn")).count());
   }
 
   @Test
   void shouldReportTruncatedInstancesAsChosenInAPromise() {
     final ReplicaFixture fixture = followerOfTen();
-    fixture.replica.truncate(6);
+    fixture.replica.prefix().truncate(6);
 
-    fixture.replica.onPrepare(3, Ballot.of(9, 3), 1, 0);
+    fixture.replica.inbox().onPrepare(3, Ballot.of(9, 3), 1, 0);
     final String promise =
         fixture.run().stream().filter(line -> line.contains("promise")).findFirst().orElseThrow();
 
     assertTrue(promise.contains("10"), promise);
-    assertEquals(10, fixture.replica.chosenThrough());
+    assertEquals(10, fixture.replica.status().chosenThrough());
   }
 
   @Test
   void shouldRefuseToTruncatePastWhatIsApplied() {
     final ReplicaFixture fixture = followerOfTen();
 
-    assertThrows(SafetyViolationException.class, () -> fixture.replica.truncate(11));
+    assertThrows(SafetyViolationException.class, () -> fixture.replica.prefix().truncate(11));
   }
 
   @Test
@@ -54,8 +54,8 @@ class CompactedLogTest {
     final ReplicaFixture fixture = followerOfTen();
     fixture.replica.campaign();
 
-    assertFalse(fixture.replica.truncate(6));
-    assertEquals(0, fixture.replica.compactedThrough());
+    assertFalse(fixture.replica.prefix().truncate(6));
+    assertEquals(0, fixture.replica.prefix().compactedThrough());
   }
 
   @Test
@@ -70,23 +70,23 @@ class CompactedLogTest {
     assertEquals(
         List.of("chosen 9 'v9'", "chosen 10 'v10'"),
         fixture.events.stream().filter(line -> line.startsWith("chosen")).toList());
-    assertEquals(8, fixture.replica.compactedThrough());
-    assertEquals(10, fixture.replica.appliedThrough());
+    assertEquals(8, fixture.replica.prefix().compactedThrough());
+    assertEquals(10, fixture.replica.status().appliedThrough());
   }
 
   @Test
   void shouldContinueAfterTheSnapshotWhenOneIsInstalled() {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     fixture.heartbeat(BALLOT, 1, 20, 20);
-    assertTrue(fixture.replica.lacks(15));
+    assertTrue(fixture.replica.prefix().lacks(15));
 
-    fixture.replica.installed(15, null);
+    fixture.replica.prefix().installed(15, null);
     fixture.learn(2, 16, BALLOT, "v16");
     fixture.run();
 
     assertTrue(fixture.events.contains("chosen 16 'v16'"), fixture.events::toString);
-    assertEquals(16, fixture.replica.appliedThrough());
-    assertFalse(fixture.replica.lacks(16));
+    assertEquals(16, fixture.replica.status().appliedThrough());
+    assertFalse(fixture.replica.prefix().lacks(16));
   }
 
   /** Otherwise the node stores a fetched snapshot without installing it, and refuses it again. */
@@ -100,9 +100,9 @@ class CompactedLogTest {
     fixture.heartbeat(BALLOT, 1, 20, 20);
     fixture.run();
 
-    assertEquals(3, fixture.replica.chosenThrough());
-    assertTrue(fixture.replica.lacks(2));
-    assertFalse(fixture.replica.lacks(1));
+    assertEquals(3, fixture.replica.status().chosenThrough());
+    assertTrue(fixture.replica.prefix().lacks(2));
+    assertFalse(fixture.replica.prefix().lacks(1));
   }
 
   @Test
@@ -110,13 +110,13 @@ class CompactedLogTest {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     fixture.heartbeat(BALLOT, 1, 20, 20);
     fixture.learn(2, 1, BALLOT, "v1");
-    fixture.replica.installed(15, null);
+    fixture.replica.prefix().installed(15, null);
     fixture.learn(2, 16, BALLOT, "v16");
     fixture.run();
     fixture.events.clear();
 
     fixture.restart(0);
-    assertTrue(fixture.replica.chosenThrough() >= 15);
+    assertTrue(fixture.replica.status().chosenThrough() >= 15);
     final List<String> sent = fixture.pass(2 * ReplicaFixture.RETRY_NS);
     fixture.learn(2, 2, BALLOT, "v2");
     fixture.run();
@@ -149,21 +149,21 @@ class CompactedLogTest {
     }
     store.sync();
     fixture.run();
-    assertEquals(instance, fixture.replica.appliedThrough());
+    assertEquals(instance, fixture.replica.status().appliedThrough());
 
     fixture.restart(instance);
 
-    assertEquals(instance, fixture.replica.chosenThrough());
+    assertEquals(instance, fixture.replica.status().chosenThrough());
     assertEquals(List.of(), installed);
   }
 
   @Test
   void shouldNotPromiseToHoldWhatOnlyALostSnapshotCovered() {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    fixture.replica.installed(15, null);
+    fixture.replica.prefix().installed(15, null);
     fixture.restart(0);
 
-    fixture.replica.onPrepare(3, Ballot.of(9, 3), 1, 0);
+    fixture.replica.inbox().onPrepare(3, Ballot.of(9, 3), 1, 0);
     final String promise =
         fixture.run().stream().filter(line -> line.contains("promise")).findFirst().orElseThrow();
 
@@ -173,42 +173,42 @@ class CompactedLogTest {
   @Test
   void shouldTakeNothingBackWhenTheSnapshotIsOlderThanWhatIsApplied() {
     final ReplicaFixture fixture = followerOfTen();
-    final long promised = fixture.replica.ballot();
+    final long promised = fixture.replica.status().ballot();
 
-    fixture.replica.installed(4, null);
+    fixture.replica.prefix().installed(4, null);
     fixture.run();
 
-    assertEquals(10, fixture.replica.appliedThrough());
-    assertEquals(10, fixture.replica.chosenThrough());
-    assertEquals(promised, fixture.replica.ballot());
-    assertEquals(4, fixture.replica.compactedThrough());
+    assertEquals(10, fixture.replica.status().appliedThrough());
+    assertEquals(10, fixture.replica.status().chosenThrough());
+    assertEquals(promised, fixture.replica.status().ballot());
+    assertEquals(4, fixture.replica.prefix().compactedThrough());
   }
 
   @Test
   void shouldStepDownWhenASnapshotIsInstalledBelowALeader() {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     fixture.lead();
-    assertTrue(fixture.replica.isLeader());
+    assertTrue(fixture.replica.status().isLeader());
 
-    fixture.replica.installed(50, null);
+    fixture.replica.prefix().installed(50, null);
 
-    assertFalse(fixture.replica.isLeader());
-    assertEquals(50, fixture.replica.chosenThrough());
+    assertFalse(fixture.replica.status().isLeader());
+    assertEquals(50, fixture.replica.status().chosenThrough());
     assertEquals(Replica.NOT_LEADER, fixture.propose("late"));
   }
 
   @Test
   void shouldProposeAfterTheSnapshotWhenThePromisesKnowLessAsChosen() {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    fixture.replica.installed(50, null);
+    fixture.replica.prefix().installed(50, null);
     fixture.replica.campaign();
     fixture.run();
 
-    fixture.promise(2, fixture.replica.ballot(), 40, ReplicaFixture.votes(41, 50, BALLOT));
+    fixture.promise(2, fixture.replica.status().ballot(), 40, ReplicaFixture.votes(41, 50, BALLOT));
     fixture.run();
     fixture.run();
 
-    assertTrue(fixture.replica.isLeader());
+    assertTrue(fixture.replica.status().isLeader());
     assertEquals(52, fixture.propose("first"));
   }
 
@@ -224,12 +224,12 @@ class CompactedLogTest {
     fixture.learn(3, 1, ballot, "");
     fixture.learn(3, 2, ballot, "a");
     fixture.run();
-    assertEquals(2, fixture.replica.appliedThrough());
-    assertFalse(fixture.replica.truncate(2));
+    assertEquals(2, fixture.replica.status().appliedThrough());
+    assertFalse(fixture.replica.prefix().truncate(2));
 
     fixture.accepted(2, ballot, 2);
     fixture.run();
-    assertTrue(fixture.replica.truncate(2));
+    assertTrue(fixture.replica.prefix().truncate(2));
   }
 
   /**
@@ -245,16 +245,16 @@ class CompactedLogTest {
     fixture.peers.refuse("accept");
     final long instance = fixture.propose("a");
     fixture.run();
-    assertEquals(instance, fixture.replica.appliedThrough());
+    assertEquals(instance, fixture.replica.status().appliedThrough());
     // The transport may stay back-pressured for a long time, and the log must not grow meanwhile.
-    assertTrue(fixture.replica.truncate(instance));
+    assertTrue(fixture.replica.prefix().truncate(instance));
 
     fixture.run();
     fixture.peers.refuse();
     fixture.propose("b");
     final List<String> sent = fixture.run();
     assertEquals(1, sent.stream().filter(line -> line.contains("accept")).count(), sent.toString());
-    assertEquals(ballot, fixture.replica.ballot());
+    assertEquals(ballot, fixture.replica.status().ballot());
   }
 
   /** Returns node 1 after it has applied the values v1 to v10 from leader 2. */
@@ -265,7 +265,7 @@ class CompactedLogTest {
     }
     fixture.heartbeat(BALLOT, 1, 10, 10);
     fixture.run();
-    assertEquals(10, fixture.replica.appliedThrough());
+    assertEquals(10, fixture.replica.status().appliedThrough());
     return fixture;
   }
 }

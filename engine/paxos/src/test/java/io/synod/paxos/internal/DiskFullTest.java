@@ -23,20 +23,25 @@ class DiskFullTest {
   void setUp() {
     fixture.replica =
         new Replica(
-            fixture.settings, fixture.peers.peers(), store(), fixture, new SplittableRandom(1));
-    fixture.replica.start(fixture.nowNs);
+            fixture.settings,
+            fixture.peers.peers(),
+            store(),
+            fixture,
+            new SplittableRandom(1),
+            ReplicaTracer.IGNORED);
+    fixture.replica.start(fixture.nowNs, 0, null);
   }
 
   @Test
   void shouldPromiseNothingWhenThereIsNoCapacity() {
     isFull = true;
-    fixture.replica.onPreVote(3, B23, 0);
-    fixture.replica.onPrepare(3, B23, 1, 0);
+    fixture.replica.inbox().onPreVote(3, B23, 0);
+    fixture.replica.inbox().onPrepare(3, B23, 1, 0);
     assertEquals(List.of(), fixture.run());
     assertEquals(Ballot.NONE, fixture.store.promised());
 
     isFull = false;
-    fixture.replica.onPrepare(3, B23, 1, 0);
+    fixture.replica.inbox().onPrepare(3, B23, 1, 0);
     assertEquals(List.of("promise 3 2.3 0 0 0 1 []"), fixture.run());
   }
 
@@ -57,11 +62,11 @@ class DiskFullTest {
     lead(ballot, ReplicaFixture.TIMEOUT_NS / 2);
     isFull = false;
     lead(ballot, ReplicaFixture.TIMEOUT_NS);
-    assertTrue(fixture.replica.isLeader());
+    assertTrue(fixture.replica.status().isLeader());
 
     isFull = true;
     lead(ballot, 2 * ReplicaFixture.TIMEOUT_NS);
-    assertFalse(fixture.replica.isLeader());
+    assertFalse(fixture.replica.status().isLeader());
   }
 
   @Test

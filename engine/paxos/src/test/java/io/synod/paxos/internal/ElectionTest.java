@@ -17,14 +17,14 @@ class ElectionTest {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     fixture.lead();
     fixture.heartbeat(Ballot.of(2, 3), 1, 0, 0);
-    assertEquals(3, fixture.replica.leaderId());
+    assertEquals(3, fixture.replica.status().leaderId());
   }
 
   @Test
   void shouldGiveUpPhaseOneWhenAHigherBallotHasChosen() {
     final ReplicaFixture fixture = ReplicaFixture.of(1, Configuration.servers(1, 2, 3, 4, 5));
     fixture.replica.campaign();
-    final long ballot = fixture.replica.ballot();
+    final long ballot = fixture.replica.status().ballot();
     fixture.run();
     fixture.promise(2, ballot, 0, ReplicaFixture.none());
     fixture.run();
@@ -34,7 +34,7 @@ class ElectionTest {
     fixture.run();
     fixture.peers.refuse();
     assertEquals(List.of(), fixture.run());
-    assertFalse(fixture.replica.isLeader());
+    assertFalse(fixture.replica.status().isLeader());
   }
 
   @Test
@@ -44,7 +44,7 @@ class ElectionTest {
     fixture.learn(3, 1, Ballot.of(9, 3), "x");
     fixture.restart();
     fixture.replica.campaign();
-    assertEquals(Ballot.of(10, 1), fixture.replica.ballot());
+    assertEquals(Ballot.of(10, 1), fixture.replica.status().ballot());
   }
 
   @Test
@@ -64,7 +64,7 @@ class ElectionTest {
     assertEquals(List.of(), fixture.pass(ReplicaFixture.TIMEOUT_NS - 1));
     final List<String> sent = fixture.pass(ReplicaFixture.TIMEOUT_NS);
     assertTrue(sent.containsAll(List.of("preVote 2 1.1 0", "preVote 3 1.1 0")), sent::toString);
-    assertEquals(Ballot.NONE, fixture.replica.ballot());
+    assertEquals(Ballot.NONE, fixture.replica.status().ballot());
   }
 
   @Test
@@ -81,15 +81,15 @@ class ElectionTest {
   void shouldCampaignOnlyWhenAQuorumGrantsThePreVote() {
     final ReplicaFixture fixture = ReplicaFixture.of(1, Configuration.servers(1, 2, 3, 4, 5));
     fixture.pass(2 * ReplicaFixture.TIMEOUT_NS);
-    fixture.replica.onPreVoteReply(2, Ballot.of(1, 1), true);
-    fixture.replica.onPreVoteReply(2, Ballot.of(1, 1), true);
-    fixture.replica.onPreVoteReply(3, Ballot.of(1, 1), false);
-    fixture.replica.onPreVoteReply(4, Ballot.of(9, 1), true);
+    fixture.replica.inbox().onPreVoteReply(2, Ballot.of(1, 1), true);
+    fixture.replica.inbox().onPreVoteReply(2, Ballot.of(1, 1), true);
+    fixture.replica.inbox().onPreVoteReply(3, Ballot.of(1, 1), false);
+    fixture.replica.inbox().onPreVoteReply(4, Ballot.of(9, 1), true);
     fixture.run();
-    assertEquals(Ballot.NONE, fixture.replica.ballot());
-    fixture.replica.onPreVoteReply(5, Ballot.of(1, 1), true);
+    assertEquals(Ballot.NONE, fixture.replica.status().ballot());
+    fixture.replica.inbox().onPreVoteReply(5, Ballot.of(1, 1), true);
     fixture.run();
-    assertEquals(Ballot.of(1, 1), fixture.replica.ballot());
+    assertEquals(Ballot.of(1, 1), fixture.replica.status().ballot());
   }
 
   @Test
@@ -97,15 +97,15 @@ class ElectionTest {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     fixture.heartbeat(B12, 1, 0, 0);
     fixture.run();
-    fixture.replica.onPreVote(3, Ballot.of(5, 3), 0);
+    fixture.replica.inbox().onPreVote(3, Ballot.of(5, 3), 0);
     assertEquals(List.of("preVoteReply 3 5.3 false"), fixture.peers.take());
     fixture.nowNs += ReplicaFixture.TIMEOUT_NS;
     fixture.replica.doWork(fixture.nowNs);
     fixture.pass(ReplicaFixture.TIMEOUT_NS / 4);
-    fixture.replica.onPreVote(3, Ballot.of(5, 3), 0);
+    fixture.replica.inbox().onPreVote(3, Ballot.of(5, 3), 0);
     assertTrue(fixture.peers.take().contains("preVoteReply 3 5.3 false"));
     fixture.pass(ReplicaFixture.TIMEOUT_NS);
-    fixture.replica.onPreVote(3, Ballot.of(5, 3), 0);
+    fixture.replica.inbox().onPreVote(3, Ballot.of(5, 3), 0);
     assertTrue(fixture.peers.take().contains("preVoteReply 3 5.3 true"));
   }
 
@@ -113,9 +113,9 @@ class ElectionTest {
   void shouldRefuseAPreVoteWhenItLeads() {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     fixture.lead();
-    fixture.replica.onPreVote(3, Ballot.of(5, 3), 0);
+    fixture.replica.inbox().onPreVote(3, Ballot.of(5, 3), 0);
     assertEquals(List.of("preVoteReply 3 5.3 false"), fixture.peers.take());
-    assertTrue(fixture.replica.isLeader());
+    assertTrue(fixture.replica.status().isLeader());
   }
 
   @Test
@@ -127,9 +127,9 @@ class ElectionTest {
     fixture.heartbeat(B12, 1, 17, 17);
     fixture.run();
     fixture.pass(2 * ReplicaFixture.TIMEOUT_NS);
-    fixture.replica.onPreVote(3, Ballot.of(5, 3), 0);
+    fixture.replica.inbox().onPreVote(3, Ballot.of(5, 3), 0);
     assertTrue(fixture.peers.take().contains("preVoteReply 3 5.3 false"));
-    fixture.replica.onPreVote(3, Ballot.of(5, 3), 1);
+    fixture.replica.inbox().onPreVote(3, Ballot.of(5, 3), 1);
     assertTrue(fixture.peers.take().contains("preVoteReply 3 5.3 true"));
   }
 
@@ -141,7 +141,7 @@ class ElectionTest {
     }
     fixture.heartbeat(B12, 1, 17, 17);
     fixture.pass(3 * ReplicaFixture.TIMEOUT_NS);
-    fixture.replica.onPreVote(3, Ballot.of(5, 3), 0);
+    fixture.replica.inbox().onPreVote(3, Ballot.of(5, 3), 0);
     assertEquals(List.of("preVoteReply 3 5.3 true"), fixture.peers.take());
   }
 
@@ -151,13 +151,13 @@ class ElectionTest {
     final ReplicaFixture fixture =
         ReplicaFixture.of(1, new Configuration(1, members, new Quorums(5, 2, 4)));
     fixture.pass(2 * ReplicaFixture.TIMEOUT_NS);
-    fixture.replica.onPreVoteReply(2, Ballot.of(1, 1), true);
-    fixture.replica.onPreVoteReply(3, Ballot.of(1, 1), true);
+    fixture.replica.inbox().onPreVoteReply(2, Ballot.of(1, 1), true);
+    fixture.replica.inbox().onPreVoteReply(3, Ballot.of(1, 1), true);
     fixture.run();
-    assertEquals(Ballot.NONE, fixture.replica.ballot());
-    fixture.replica.onPreVoteReply(4, Ballot.of(1, 1), false);
+    assertEquals(Ballot.NONE, fixture.replica.status().ballot());
+    fixture.replica.inbox().onPreVoteReply(4, Ballot.of(1, 1), false);
     fixture.run();
-    assertEquals(Ballot.of(1, 1), fixture.replica.ballot());
+    assertEquals(Ballot.of(1, 1), fixture.replica.status().ballot());
   }
 
   @Test
@@ -167,9 +167,9 @@ class ElectionTest {
       fixture.accept(B12, 1, i, 0, "v");
     }
     fixture.heartbeat(B12, 1, 40, 40);
-    fixture.replica.pauseApplying();
+    fixture.replica.prefix().pauseApplying();
     fixture.pass(2 * ReplicaFixture.TIMEOUT_NS);
-    fixture.replica.resumeApplying();
+    fixture.replica.prefix().resumeApplying();
     final List<String> sent = fixture.run();
     assertTrue(sent.toString().matches(".*preVote 2 [0-9.]+ 0\\b.*"), sent::toString);
   }
@@ -177,9 +177,9 @@ class ElectionTest {
   @Test
   void shouldRejectAPreVoteWhenItsBallotIsNotAboveThePromise() {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    fixture.replica.onPrepare(2, Ballot.of(5, 2), 1, 0);
+    fixture.replica.inbox().onPrepare(2, Ballot.of(5, 2), 1, 0);
     fixture.run();
-    fixture.replica.onPreVote(3, Ballot.of(4, 3), 0);
+    fixture.replica.inbox().onPreVote(3, Ballot.of(4, 3), 0);
     assertEquals(List.of("reject 3 4.3 5.2"), fixture.peers.take());
   }
 
@@ -187,7 +187,7 @@ class ElectionTest {
   void shouldPreVoteAtOnceInAHigherBallotWhenItsPreVoteIsRejected() {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     fixture.pass(2 * ReplicaFixture.TIMEOUT_NS);
-    fixture.replica.onReject(3, Ballot.of(1, 1), Ballot.of(7, 2));
+    fixture.replica.inbox().onReject(3, Ballot.of(1, 1), Ballot.of(7, 2));
     assertEquals(List.of("preVote 2 8.1 0", "preVote 3 8.1 0"), fixture.run());
   }
 
@@ -196,9 +196,9 @@ class ElectionTest {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     fixture.pass(2 * ReplicaFixture.TIMEOUT_NS);
     fixture.heartbeat(B12, 1, 0, 0);
-    fixture.replica.onPreVoteReply(3, Ballot.of(1, 1), true);
+    fixture.replica.inbox().onPreVoteReply(3, Ballot.of(1, 1), true);
     fixture.run();
-    assertFalse(fixture.replica.isRecoveringLeader());
+    assertFalse(fixture.replica.status().isRecoveringLeader());
   }
 
   @Test
@@ -231,7 +231,7 @@ class ElectionTest {
     fixture.nowNs += 50 * ReplicaFixture.TIMEOUT_NS;
     fixture.replica.doWork(fixture.nowNs);
     assertTrue(fixture.peers.take().stream().noneMatch(line -> line.startsWith("preVote")));
-    assertEquals(1, fixture.replica.counts().of(ReplicaCounter.DUTY_CYCLE_STALLS));
+    assertEquals(1, fixture.replica.status().counts().of(ReplicaCounter.DUTY_CYCLE_STALLS));
   }
 
   @Test
@@ -239,12 +239,12 @@ class ElectionTest {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     fixture.replica.campaign();
     fixture.run();
-    fixture.replica.onPrepare(3, Ballot.of(1, 3), 1, 0);
+    fixture.replica.inbox().onPrepare(3, Ballot.of(1, 3), 1, 0);
     fixture.run();
     fixture.promise(2, Ballot.of(1, 1), 0, ReplicaFixture.none());
     fixture.run();
-    assertFalse(fixture.replica.isLeader());
-    assertEquals(Ballot.of(1, 3), fixture.replica.ballot());
+    assertFalse(fixture.replica.status().isLeader());
+    assertEquals(Ballot.of(1, 3), fixture.replica.status().ballot());
   }
 
   @Test
@@ -252,11 +252,11 @@ class ElectionTest {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(2);
     fixture.replica.campaign();
     fixture.run();
-    fixture.replica.onPrepare(1, Ballot.of(1, 1), 1, 0);
+    fixture.replica.inbox().onPrepare(1, Ballot.of(1, 1), 1, 0);
     assertEquals(List.of("reject 1 1.1 1.2"), fixture.run());
     fixture.promise(3, Ballot.of(1, 2), 0, ReplicaFixture.none());
     fixture.run();
-    assertTrue(fixture.replica.isLeader());
+    assertTrue(fixture.replica.status().isLeader());
   }
 
   @Test
@@ -264,8 +264,8 @@ class ElectionTest {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     fixture.lead();
     fixture.learn(3, 1, Ballot.of(1, 1), "");
-    assertTrue(fixture.replica.isLeader());
+    assertTrue(fixture.replica.status().isLeader());
     fixture.learn(3, 2, Ballot.of(5, 3), "x");
-    assertFalse(fixture.replica.isLeader());
+    assertFalse(fixture.replica.status().isLeader());
   }
 }

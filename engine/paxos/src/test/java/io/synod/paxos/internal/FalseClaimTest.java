@@ -31,29 +31,29 @@ class FalseClaimTest {
 
   @Test
   void shouldSurviveTheHighestRound() {
-    survive(to -> to.onPrepare(3, HIGHEST, 1, 0));
-    survive(to -> to.onReject(3, to.ballot(), HIGHEST));
-    survive(to -> to.onAccept(3, HIGHEST, 1, to.tail() + 1, 0, bytes("x"), 0, 1));
-    survive(to -> to.onHeartbeat(3, HIGHEST, 1, 0, 0, 1, PeerSender.NO_INCARNATIONS));
-    survive(to -> to.onLearn(3, 1, HIGHEST, bytes(""), 0, 0));
+    survive(to -> to.inbox().onPrepare(3, HIGHEST, 1, 0));
+    survive(to -> to.inbox().onReject(3, to.status().ballot(), HIGHEST));
+    survive(to -> to.inbox().onAccept(3, HIGHEST, 1, to.status().tail() + 1, 0, bytes("x"), 0, 1));
+    survive(to -> to.inbox().onHeartbeat(3, HIGHEST, 1, 0, 0, 1, PeerSender.NO_INCARNATIONS));
+    survive(to -> to.inbox().onLearn(3, 1, HIGHEST, bytes(""), 0, 0));
   }
 
   @Test
   void shouldCatchUpWithADistantRoundThatPeersKeepUsing() {
     final long distant = Ballot.of(2_000, 3);
     for (int i = 0; i < 10; i++) {
-      cluster.replica(2).onPrepare(3, distant, 1, i);
+      cluster.replica(2).inbox().onPrepare(3, distant, 1, i);
       cluster.pass(TIMEOUT_NS);
     }
 
-    assertTrue(cluster.replica(2).ballot() >= distant);
+    assertTrue(cluster.replica(2).status().ballot() >= distant);
   }
 
   @Test
   void shouldNotVoteInADistantInstance() {
-    cluster.replica(2).onAccept(3, NEXT, 2, FAR, 1, bytes("x"), 0, 1);
+    cluster.replica(2).inbox().onAccept(3, NEXT, 2, FAR, 1, bytes("x"), 0, 1);
 
-    assertEquals(1, cluster.replica(2).tail());
+    assertEquals(1, cluster.replica(2).status().tail());
   }
 
   @Test
@@ -70,26 +70,28 @@ class FalseClaimTest {
   void shouldNotCountAnAcknowledgementOfLaterProposals() {
     final Replica leader = cluster.replica(1);
     cluster.partition(1);
-    leader.onAccepted(3, cluster.store(3).incarnation(), leader.ballot(), FAR, 1, FAR);
+    leader
+        .inbox()
+        .onAccepted(3, cluster.store(3).incarnation(), leader.status().ballot(), FAR, 1, FAR);
 
     cluster.propose(1, "a");
-    final long round = leader.joinRead();
+    final long round = leader.reads().join();
     cluster.drain();
 
-    assertEquals(1, leader.chosenThrough());
-    assertTrue(leader.readableRound() < round);
+    assertEquals(1, leader.status().chosenThrough());
+    assertTrue(leader.reads().readable() < round);
   }
 
   @Test
   void shouldNotStopForOneHeartbeatThatNamesALaterIncarnation() {
-    survive(to -> to.onHeartbeat(3, NEXT, 2, 1, 1, 1, new long[] {FAR, FAR, FAR}));
+    survive(to -> to.inbox().onHeartbeat(3, NEXT, 2, 1, 1, 1, new long[] {FAR, FAR, FAR}));
   }
 
   @Test
   void shouldIgnoreAConfigurationWhileItHasALeader() {
-    cluster.replica(2).onConfiguration(3, WITHOUT_THEM);
+    cluster.replica(2).inbox().onConfiguration(3, WITHOUT_THEM);
 
-    assertEquals(1, cluster.replica(2).latestConfiguration().number());
+    assertEquals(1, cluster.replica(2).status().latestConfiguration().number());
   }
 
   @Test
@@ -97,13 +99,13 @@ class FalseClaimTest {
     cluster.kill(3);
     for (int id = 1; id <= 2; id++) {
       cluster.restart(id);
-      cluster.replica(id).onConfiguration(3, WITHOUT_THEM);
-      assertFalse(cluster.replica(id).isLatestCredible());
+      cluster.replica(id).inbox().onConfiguration(3, WITHOUT_THEM);
+      assertFalse(cluster.replica(id).status().isLatestCredible());
     }
 
     cluster.commit("a");
 
-    assertEquals(1, cluster.replica(1).latestConfiguration().number());
+    assertEquals(1, cluster.replica(1).status().latestConfiguration().number());
   }
 
   /** A leftover node repeats its claim, which is then heard in every election. */
@@ -112,43 +114,45 @@ class FalseClaimTest {
     cluster.kill(3);
     for (int id = 1; id <= 2; id++) {
       cluster.restart(id);
-      cluster.replica(id).onConfiguration(3, WITHOUT_THEM);
+      cluster.replica(id).inbox().onConfiguration(3, WITHOUT_THEM);
     }
     cluster.commit("a");
     cluster.partition(1);
     cluster.pass(20 * TIMEOUT_NS);
 
     for (int id = 1; id <= 2; id++) {
-      cluster.replica(id).onConfiguration(3, WITHOUT_THEM);
+      cluster.replica(id).inbox().onConfiguration(3, WITHOUT_THEM);
 
-      assertEquals(WITHOUT_THEM, cluster.replica(id).latestConfiguration());
-      assertFalse(cluster.replica(id).isLatestCredible());
+      assertEquals(WITHOUT_THEM, cluster.replica(id).status().latestConfiguration());
+      assertFalse(cluster.replica(id).status().isLatestCredible());
     }
   }
 
   @Test
   void shouldNotBelieveADistantChosenPrefixOfAnAccept() {
-    cluster.replica(2).onAccept(3, NEXT, 2, 2, FAR, bytes("x"), 0, 1);
+    cluster.replica(2).inbox().onAccept(3, NEXT, 2, 2, FAR, bytes("x"), 0, 1);
 
-    assertEquals(1, cluster.replica(2).knownChosen());
+    assertEquals(1, cluster.replica(2).status().knownChosen());
   }
 
   @Test
   void shouldForgetAHeartbeatThatTheLeadersNextOneRefutes() {
     final Replica follower = cluster.replica(2);
     cluster.kill(3);
-    follower.onHeartbeat(1, follower.ballot(), 1, FAR, FAR, FAR, PeerSender.NO_INCARNATIONS);
+    follower
+        .inbox()
+        .onHeartbeat(1, follower.status().ballot(), 1, FAR, FAR, FAR, PeerSender.NO_INCARNATIONS);
 
     cluster.pass(TIMEOUT_NS / 2);
 
-    assertEquals(1, follower.knownChosen());
+    assertEquals(1, follower.status().knownChosen());
   }
 
   @Test
   void shouldNotStopAFollowerForOneAcknowledgementOfADistantIncarnation() {
     final Replica leader = cluster.replica(1);
     cluster.kill(3);
-    leader.onAccepted(2, FAR, leader.ballot(), 1, 1, 1);
+    leader.inbox().onAccepted(2, FAR, leader.status().ballot(), 1, 1, 1);
 
     cluster.pass(TIMEOUT_NS);
 
@@ -159,14 +163,14 @@ class FalseClaimTest {
   void shouldAskAgainForADistantReadIndex() {
     final Replica follower = cluster.replica(2);
     cluster.lose(message -> message.from() == 2);
-    final long round = follower.joinRead();
+    final long round = follower.reads().join();
     cluster.drain();
-    follower.onReadIndex(1, cluster.store(2).incarnation(), round, FAR);
+    follower.inbox().onReadIndex(1, cluster.store(2).incarnation(), round, FAR);
     cluster.lose(message -> false);
 
     cluster.pass(TIMEOUT_NS / 2);
 
-    assertEquals(round, follower.readableRound());
+    assertEquals(round, follower.reads().readable());
   }
 
   @Test
@@ -178,32 +182,32 @@ class FalseClaimTest {
 
     cluster.pass(10 * TIMEOUT_NS);
 
-    assertTrue(cluster.replica(2).isOutOfRounds());
+    assertTrue(cluster.replica(2).status().isOutOfRounds());
   }
 
   /** The claimant supplies new values, which must not count as progress towards its claim. */
   @Test
   void shouldDropAConfigurationThatItsSenderNoLongerClaims() {
     cluster.restart(2);
-    cluster.replica(2).onConfiguration(3, WITHOUT_THEM);
-    cluster.replica(2).onConfiguration(3, cluster.replica(3).configuration());
+    cluster.replica(2).inbox().onConfiguration(3, WITHOUT_THEM);
+    cluster.replica(2).inbox().onConfiguration(3, cluster.replica(3).status().configuration());
 
     for (int i = 0; i < 15; i++) {
       cluster.propose(1, "v" + i);
       cluster.pass(TIMEOUT_NS);
     }
 
-    assertEquals(1, cluster.replica(2).latestConfiguration().number());
+    assertEquals(1, cluster.replica(2).status().latestConfiguration().number());
   }
 
   private void survivePromise(final long chosenThrough, final VoteRanges votes) {
     final Replica candidate = cluster.replica(1);
     cluster.partition(1);
     cluster.elect(1);
-    candidate.onPromise(3, 1, candidate.ballot(), 0, chosenThrough, 0, 1, votes);
+    candidate.inbox().onPromise(3, 1, candidate.status().ballot(), 0, chosenThrough, 0, 1, votes);
     cluster.drain();
 
-    assertEquals(1, candidate.tail());
+    assertEquals(1, candidate.status().tail());
     cluster.heal();
     survive(to -> {});
   }

@@ -37,7 +37,7 @@ class FollowerTest {
   @Test
   void shouldRejectAnAcceptWhenItIsBelowThePromise() {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    fixture.replica.onPrepare(3, Ballot.of(2, 3), 1, 0);
+    fixture.replica.inbox().onPrepare(3, Ballot.of(2, 3), 1, 0);
     fixture.run();
     fixture.accept(B12, 1, 1, 0, "a");
     assertEquals(List.of("reject 2 1.2 2.3"), fixture.run());
@@ -47,7 +47,7 @@ class FollowerTest {
   @Test
   void shouldVoteWhenTheAcceptIsOfThePromisedBallot() {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    fixture.replica.onPrepare(3, Ballot.of(2, 3), 1, 0);
+    fixture.replica.inbox().onPrepare(3, Ballot.of(2, 3), 1, 0);
     fixture.run();
     fixture.accept(Ballot.of(2, 3), 1, 1, 0, "a");
     assertEquals(List.of("accepted 3 2.3 1 0 0"), fixture.run());
@@ -56,11 +56,11 @@ class FollowerTest {
   @Test
   void shouldNameTheLeadersBallotWhenItHasPromisedALowerOne() {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    fixture.replica.onPrepare(3, Ballot.of(2, 3), 1, 0);
+    fixture.replica.inbox().onPrepare(3, Ballot.of(2, 3), 1, 0);
     fixture.run();
     fixture.heartbeat(Ballot.of(4, 2), 1, 0, 0);
-    assertEquals(2, fixture.replica.leaderId());
-    assertEquals(Ballot.of(4, 2), fixture.replica.ballot());
+    assertEquals(2, fixture.replica.status().leaderId());
+    assertEquals(Ballot.of(4, 2), fixture.replica.status().ballot());
   }
 
   @Test
@@ -71,7 +71,7 @@ class FollowerTest {
     assertEquals(before + 1, fixture.store.durablePosition());
     fixture.store.crash();
     fixture.restart();
-    fixture.replica.onPrepare(2, Ballot.of(1, 2), 1, 0);
+    fixture.replica.inbox().onPrepare(2, Ballot.of(1, 2), 1, 0);
     assertEquals(List.of("reject 2 1.2 2.3"), fixture.run());
   }
 
@@ -87,9 +87,9 @@ class FollowerTest {
   @Test
   void shouldIgnoreAnAcceptWhenTheBallotIsNotItsSenders() {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    fixture.replica.onAccept(3, B12, 1, 1, 0, ReplicaFixture.bytes("a"), 0, 1);
+    fixture.replica.inbox().onAccept(3, B12, 1, 1, 0, ReplicaFixture.bytes("a"), 0, 1);
     assertEquals(List.of(), fixture.run());
-    assertEquals(0, fixture.replica.tail());
+    assertEquals(0, fixture.replica.status().tail());
   }
 
   @Test
@@ -178,11 +178,11 @@ class FollowerTest {
   @Test
   void shouldAnswerAHeartbeatWhenItsSequenceIsNew() {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    fixture.replica.onHeartbeat(2, B12, 1, 0, 0, 7, PeerSender.NO_INCARNATIONS);
+    fixture.replica.inbox().onHeartbeat(2, B12, 1, 0, 0, 7, PeerSender.NO_INCARNATIONS);
     assertEquals(List.of("accepted 2 1.2 0 0 7"), fixture.run());
-    fixture.replica.onHeartbeat(2, B12, 1, 0, 0, 7, PeerSender.NO_INCARNATIONS);
+    fixture.replica.inbox().onHeartbeat(2, B12, 1, 0, 0, 7, PeerSender.NO_INCARNATIONS);
     assertEquals(List.of(), fixture.run());
-    fixture.replica.onHeartbeat(2, B12, 1, 0, 0, 8, PeerSender.NO_INCARNATIONS);
+    fixture.replica.inbox().onHeartbeat(2, B12, 1, 0, 0, 8, PeerSender.NO_INCARNATIONS);
     assertEquals(List.of("accepted 2 1.2 0 0 8"), fixture.run());
   }
 
@@ -198,13 +198,13 @@ class FollowerTest {
   void shouldStopIfTheClusterHasSeenALaterIncarnation() {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     final long own = fixture.store.incarnation();
-    fixture.replica.onHeartbeat(2, B12, 1, 0, 0, 7, new long[] {own, own, own});
+    fixture.replica.inbox().onHeartbeat(2, B12, 1, 0, 0, 7, new long[] {own, own, own});
     final long[] later = {own + 1, own + 1, own + 1};
-    fixture.replica.onHeartbeat(2, B12, 1, 0, 0, 8, later);
+    fixture.replica.inbox().onHeartbeat(2, B12, 1, 0, 0, 8, later);
     final SafetyViolationException error =
         assertThrows(
             SafetyViolationException.class,
-            () -> fixture.replica.onHeartbeat(2, B12, 1, 0, 0, 9, later));
+            () -> fixture.replica.inbox().onHeartbeat(2, B12, 1, 0, 0, 9, later));
     assertTrue(error.getMessage().contains("restored from an older copy"), error::getMessage);
   }
 

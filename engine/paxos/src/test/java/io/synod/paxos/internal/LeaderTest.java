@@ -20,16 +20,16 @@ class LeaderTest {
   void shouldStepDownWhenWhatIsChosenBelowItsBaseIsUnavailable() {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     fixture.replica.campaign();
-    final long ballot = fixture.replica.ballot();
+    final long ballot = fixture.replica.status().ballot();
     fixture.run();
     fixture.promise(2, ballot, 5, ReplicaFixture.none());
     fixture.run();
-    assertTrue(fixture.replica.isLeader());
+    assertTrue(fixture.replica.status().isLeader());
     for (int i = 0; i < 40; i++) {
       fixture.pass(ReplicaFixture.RETRY_NS);
-      fixture.accepted(3, ballot, fixture.replica.tail());
+      fixture.accepted(3, ballot, fixture.replica.status().tail());
     }
-    assertFalse(fixture.replica.isLeader());
+    assertFalse(fixture.replica.status().isLeader());
   }
 
   @Test
@@ -40,17 +40,17 @@ class LeaderTest {
             new MemoryVoteStore(false),
             0);
     final long ballot = fixture.lead();
-    final long tail = fixture.replica.tail();
-    fixture.replica.onResend(2, ballot - 1, tail + 1, tail + 1);
+    final long tail = fixture.replica.status().tail();
+    fixture.replica.inbox().onResend(2, ballot - 1, tail + 1, tail + 1);
     fixture.run();
-    assertEquals(tail, fixture.replica.tail());
-    fixture.replica.onResend(2, ballot, tail + 2, tail + 2);
+    assertEquals(tail, fixture.replica.status().tail());
+    fixture.replica.inbox().onResend(2, ballot, tail + 2, tail + 2);
     fixture.run();
-    assertEquals(tail + 2, fixture.replica.tail());
+    assertEquals(tail + 2, fixture.replica.status().tail());
     fixture.accepted(2, ballot, tail + 2);
-    fixture.replica.onResend(2, ballot, tail + 3, Long.MAX_VALUE);
+    fixture.replica.inbox().onResend(2, ballot, tail + 3, Long.MAX_VALUE);
     fixture.run();
-    assertEquals(tail + 6, fixture.replica.tail());
+    assertEquals(tail + 6, fixture.replica.status().tail());
   }
 
   @Test
@@ -64,13 +64,13 @@ class LeaderTest {
       fixture.accept(B12, 1, i, 0, "v");
     }
     fixture.replica.campaign();
-    final long ballot = fixture.replica.ballot();
+    final long ballot = fixture.replica.status().ballot();
     fixture.run();
     fixture.promise(2, ballot, 0, votes(1, 8, B12));
     fixture.run();
     fixture.accepted(3, ballot, 8);
     fixture.run();
-    assertEquals(8, fixture.replica.chosenThrough());
+    assertEquals(8, fixture.replica.status().chosenThrough());
   }
 
   @Test
@@ -101,14 +101,15 @@ class LeaderTest {
             peers.peers(),
             store,
             quiet,
-            new SplittableRandom(1));
-    replica.start(0);
+            new SplittableRandom(1),
+            ReplicaTracer.IGNORED);
+    replica.start(0, 0, null);
     replica.campaign();
     peers.refuse("accept");
     replica.doWork(0);
-    replica.onPromise(2, 1, replica.ballot(), 0, 0, 0, 1, ReplicaFixture.none());
+    replica.inbox().onPromise(2, 1, replica.status().ballot(), 0, 0, 0, 1, ReplicaFixture.none());
     replica.doWork(0);
-    assertTrue(replica.isLeader());
+    assertTrue(replica.status().isLeader());
     final DirectBuffer huge = ReplicaFixture.bytes("a header");
     assertTrue(replica.propose(huge, 0, Integer.MAX_VALUE - 10) > 0);
     assertFalse(replica.mayPropose(11));
@@ -118,9 +119,9 @@ class LeaderTest {
   @Test
   void shouldReproposeWhatWasLearnedMeanwhileInPlaceOfTheVote() {
     final ReplicaFixture fixture = ReplicaFixture.of(1, Configuration.servers(1, 2, 3, 4, 5));
-    fixture.replica.onReject(5, 1, Ballot.of(6, 5));
+    fixture.replica.inbox().onReject(5, 1, Ballot.of(6, 5));
     fixture.replica.campaign();
-    final long ballot = fixture.replica.ballot();
+    final long ballot = fixture.replica.status().ballot();
     fixture.run();
     fixture.promise(2, ballot, 0, votes(1, 1, B12));
     fixture.promise(3, ballot, 0, ReplicaFixture.none());
@@ -137,12 +138,12 @@ class LeaderTest {
     fixture.run();
     fixture.lead();
     fixture.store.corrupt(1);
-    fixture.replica.onFetchChosen(2, 1, 1);
+    fixture.replica.inbox().onFetchChosen(2, 1, 1);
     for (int i = 0; i < 40; i++) {
       fixture.pass(ReplicaFixture.RETRY_NS);
-      fixture.accepted(2, fixture.replica.ballot(), fixture.replica.tail());
+      fixture.accepted(2, fixture.replica.status().ballot(), fixture.replica.status().tail());
     }
-    assertFalse(fixture.replica.isLeader());
+    assertFalse(fixture.replica.status().isLeader());
   }
 
   @Test
@@ -158,7 +159,7 @@ class LeaderTest {
       fixture.pass(ReplicaFixture.RETRY_NS);
       fixture.accepted(2, ballot, 2);
     }
-    assertFalse(fixture.replica.isLeader());
+    assertFalse(fixture.replica.status().isLeader());
   }
 
   @Test
@@ -169,10 +170,10 @@ class LeaderTest {
     fixture.run();
     assertEquals(Replica.NOT_LEADER, fixture.propose("x"));
     assertFalse(fixture.replica.mayPropose(1));
-    fixture.promise(2, fixture.replica.ballot(), 0, votes(1, 1, B12));
+    fixture.promise(2, fixture.replica.status().ballot(), 0, votes(1, 1, B12));
     fixture.run();
     assertEquals(Replica.NOT_LEADER, fixture.propose("x"));
-    fixture.votedValue(2, fixture.replica.ballot(), 1, B12, "old");
+    fixture.votedValue(2, fixture.replica.status().ballot(), 1, B12, "old");
     fixture.run();
     assertTrue(fixture.propose("x") > 1);
   }
@@ -182,13 +183,13 @@ class LeaderTest {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     fixture.replica.campaign();
     fixture.run();
-    final long former = fixture.replica.ballot();
+    final long former = fixture.replica.status().ballot();
     fixture.replica.campaign();
     fixture.run();
     fixture.promise(2, former, 0, ReplicaFixture.none());
     fixture.promise(3, Ballot.of(9, 1), 0, ReplicaFixture.none());
     assertEquals(List.of(), fixture.run());
-    fixture.promise(2, fixture.replica.ballot(), 0, ReplicaFixture.none());
+    fixture.promise(2, fixture.replica.status().ballot(), 0, ReplicaFixture.none());
     assertEquals(List.of("accept 2.1 1 1 0 ''"), fixture.run());
   }
 
@@ -197,7 +198,10 @@ class LeaderTest {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     fixture.replica.campaign();
     fixture.run();
-    fixture.replica.onPromise(2, 1, fixture.replica.ballot(), 1, 0, 0, 1, ReplicaFixture.none());
+    fixture
+        .replica
+        .inbox()
+        .onPromise(2, 1, fixture.replica.status().ballot(), 1, 0, 0, 1, ReplicaFixture.none());
     assertEquals(List.of(), fixture.run());
   }
 
@@ -206,7 +210,7 @@ class LeaderTest {
     final ReplicaFixture fixture = ReplicaFixture.ofThreeSyncedLate(1);
     fixture.replica.campaign();
     assertEquals(List.of(), fixture.run());
-    fixture.promise(2, fixture.replica.ballot(), 0, ReplicaFixture.none());
+    fixture.promise(2, fixture.replica.status().ballot(), 0, ReplicaFixture.none());
     fixture.store.sync();
     assertEquals(List.of("prepare 2 1.1 1 0", "prepare 3 1.1 1 0"), fixture.run());
   }
@@ -227,7 +231,7 @@ class LeaderTest {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     fixture.replica.campaign();
     fixture.run();
-    fixture.promise(2, fixture.replica.ballot(), 0, ReplicaFixture.none());
+    fixture.promise(2, fixture.replica.status().ballot(), 0, ReplicaFixture.none());
     assertEquals(List.of("accept 1.1 1 1 0 ''"), fixture.run());
     assertEquals(List.of("leading 1.1"), fixture.events);
   }
@@ -238,7 +242,7 @@ class LeaderTest {
     fixture.accept(B12, 1, 1, 0, "a");
     fixture.replica.campaign();
     fixture.run();
-    final long ballot = fixture.replica.ballot();
+    final long ballot = fixture.replica.status().ballot();
     fixture.promise(2, ballot, 0, votes(3, 3, B12));
     assertEquals(
         List.of("accept 2.1 1 1 0 'a'", "accept 2.1 1 2 0 ''", "fetchVotes 2 2.1 3 3"),
@@ -252,7 +256,7 @@ class LeaderTest {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     fixture.replica.campaign();
     fixture.run();
-    final long ballot = fixture.replica.ballot();
+    final long ballot = fixture.replica.status().ballot();
     fixture.promise(2, ballot, 0, votes(1, 2, Ballot.of(5, 2)));
     fixture.run();
     fixture.votedValue(2, ballot, 2, Ballot.of(5, 2), "b");
@@ -274,20 +278,20 @@ class LeaderTest {
     fixture.accepted(2, former, 1);
     fixture.accepted(3, Ballot.of(9, 1), 1);
     fixture.run();
-    assertEquals(0, fixture.replica.chosenThrough());
+    assertEquals(0, fixture.replica.status().chosenThrough());
     fixture.accepted(2, ballot, 1);
     fixture.run();
-    assertEquals(1, fixture.replica.chosenThrough());
+    assertEquals(1, fixture.replica.status().chosenThrough());
   }
 
   @Test
   void shouldCountVotesOnlyWhenTheyAreOfTheNewestIncarnation() {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     final long ballot = fixture.lead();
-    fixture.replica.onAccepted(2, 2, ballot, 0, 0, 0);
-    fixture.replica.onAccepted(2, 1, ballot, 1, 0, 0);
+    fixture.replica.inbox().onAccepted(2, 2, ballot, 0, 0, 0);
+    fixture.replica.inbox().onAccepted(2, 1, ballot, 1, 0, 0);
     fixture.run();
-    assertEquals(0, fixture.replica.chosenThrough());
+    assertEquals(0, fixture.replica.status().chosenThrough());
   }
 
   @Test
@@ -296,15 +300,15 @@ class LeaderTest {
     final long ballot = fixture.lead();
     fixture.accepted(2, ballot, 1);
     fixture.run();
-    assertEquals(1, fixture.replica.appliedThrough());
+    assertEquals(1, fixture.replica.status().appliedThrough());
     fixture.propose("x");
     fixture.run();
     fixture.accepted(2, ballot, 2);
     fixture.run();
-    assertEquals(1, fixture.replica.appliedThrough());
+    assertEquals(1, fixture.replica.status().appliedThrough());
     fixture.store.sync();
     fixture.run();
-    assertEquals(2, fixture.replica.appliedThrough());
+    assertEquals(2, fixture.replica.status().appliedThrough());
   }
 
   @Test
@@ -316,7 +320,7 @@ class LeaderTest {
     fixture.accepted(2, ballot, 2);
     fixture.accepted(3, ballot, 2);
     fixture.run();
-    assertEquals(2, fixture.replica.appliedThrough());
+    assertEquals(2, fixture.replica.status().appliedThrough());
   }
 
   @Test
@@ -329,14 +333,14 @@ class LeaderTest {
     final ReplicaFixture fixture = ReplicaFixture.of(1, configuration);
     fixture.replica.campaign();
     fixture.run();
-    fixture.promise(3, fixture.replica.ballot(), 0, ReplicaFixture.none());
+    fixture.promise(3, fixture.replica.status().ballot(), 0, ReplicaFixture.none());
     fixture.run();
-    assertEquals(0, fixture.replica.inFlightInstances());
-    fixture.promise(2, fixture.replica.ballot(), 0, ReplicaFixture.none());
+    assertEquals(0, fixture.replica.status().inFlightInstances());
+    fixture.promise(2, fixture.replica.status().ballot(), 0, ReplicaFixture.none());
     fixture.run();
-    fixture.accepted(3, fixture.replica.ballot(), 1);
+    fixture.accepted(3, fixture.replica.status().ballot(), 1);
     fixture.run();
-    assertEquals(0, fixture.replica.chosenThrough());
+    assertEquals(0, fixture.replica.status().chosenThrough());
   }
 
   @Test
@@ -364,7 +368,7 @@ class LeaderTest {
     fixture.accepted(2, ballot, 1);
     fixture.run();
     assertEquals(5, fixture.propose("x"));
-    assertEquals(4, fixture.replica.inFlightInstances());
+    assertEquals(4, fixture.replica.status().inFlightInstances());
   }
 
   @Test
@@ -378,10 +382,10 @@ class LeaderTest {
     assertEquals(2, fixture.propose("123456"));
     assertEquals(Replica.WINDOW_FULL, fixture.propose("12345"));
     assertEquals(3, fixture.propose("1234"));
-    assertEquals(10, fixture.replica.inFlightBytes());
+    assertEquals(10, fixture.replica.status().inFlightBytes());
     fixture.accepted(2, ballot, 2);
     fixture.run();
-    assertEquals(4, fixture.replica.inFlightBytes());
+    assertEquals(4, fixture.replica.status().inFlightBytes());
   }
 
   @Test
@@ -427,9 +431,9 @@ class LeaderTest {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     fixture.lead();
     fixture.pass(ReplicaFixture.TIMEOUT_NS - 1);
-    assertTrue(fixture.replica.isLeader());
+    assertTrue(fixture.replica.status().isLeader());
     fixture.pass(2);
-    assertFalse(fixture.replica.isLeader());
+    assertFalse(fixture.replica.status().isLeader());
     assertEquals(List.of("leading 1.1", "following -1 1.1"), fixture.events);
   }
 
@@ -441,7 +445,7 @@ class LeaderTest {
       fixture.pass(ReplicaFixture.TIMEOUT_NS / 2);
       fixture.accepted(3, ballot, 1);
     }
-    assertTrue(fixture.replica.isLeader());
+    assertTrue(fixture.replica.status().isLeader());
   }
 
   @Test
@@ -463,11 +467,11 @@ class LeaderTest {
   void shouldStepDownWhenItsBallotIsRejected() {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     final long ballot = fixture.lead();
-    fixture.replica.onReject(3, ballot, Ballot.of(5, 3));
-    assertFalse(fixture.replica.isLeader());
+    fixture.replica.inbox().onReject(3, ballot, Ballot.of(5, 3));
+    assertFalse(fixture.replica.status().isLeader());
     assertEquals(Replica.NOT_LEADER, fixture.propose("x"));
     fixture.replica.campaign();
-    assertEquals(Ballot.of(6, 1), fixture.replica.ballot());
+    assertEquals(Ballot.of(6, 1), fixture.replica.status().ballot());
   }
 
   @Test
@@ -477,20 +481,20 @@ class LeaderTest {
     final long ballot = fixture.lead();
     fixture.votedValue(2, ballot, 1, former, "");
     fixture.run();
-    fixture.replica.onReject(3, former, ballot);
-    assertTrue(fixture.replica.isLeader());
+    fixture.replica.inbox().onReject(3, former, ballot);
+    assertTrue(fixture.replica.status().isLeader());
   }
 
   @Test
   void shouldStepDownWhenAHigherBallotIsPreparedOrHeard() {
     final ReplicaFixture prepared = ReplicaFixture.ofThree(1);
     prepared.lead();
-    prepared.replica.onPrepare(3, Ballot.of(5, 3), 1, 0);
-    assertFalse(prepared.replica.isLeader());
+    prepared.replica.inbox().onPrepare(3, Ballot.of(5, 3), 1, 0);
+    assertFalse(prepared.replica.status().isLeader());
     final ReplicaFixture heard = ReplicaFixture.ofThree(1);
     heard.lead();
     heard.heartbeat(Ballot.of(5, 3), 1, 0, 0);
-    assertFalse(heard.replica.isLeader());
+    assertFalse(heard.replica.status().isLeader());
     assertEquals(List.of("leading 1.1", "following -1 1.1", "following 3 5.3"), heard.events);
   }
 
@@ -499,15 +503,15 @@ class LeaderTest {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     fixture.replica.campaign();
     fixture.run();
-    final long ballot = fixture.replica.ballot();
+    final long ballot = fixture.replica.status().ballot();
     fixture.promise(2, ballot, 0, votes(1, 1, B12));
     fixture.run();
-    fixture.replica.onReject(3, ballot, Ballot.of(5, 3));
+    fixture.replica.inbox().onReject(3, ballot, Ballot.of(5, 3));
     fixture.votedValue(2, ballot, 1, B12, "a");
     fixture.promise(3, ballot, 0, ReplicaFixture.none());
     fixture.accepted(2, ballot, 1);
     fixture.run();
-    assertFalse(fixture.replica.isLeader());
+    assertFalse(fixture.replica.status().isLeader());
     assertEquals(List.of(), fixture.events);
   }
 
@@ -519,7 +523,7 @@ class LeaderTest {
     fixture.store.crash();
     fixture.restart();
     fixture.replica.campaign();
-    assertEquals(Ballot.of(2, 1), fixture.replica.ballot());
+    assertEquals(Ballot.of(2, 1), fixture.replica.status().ballot());
   }
 
   @Test
@@ -569,21 +573,21 @@ class LeaderTest {
     fixture.heartbeat(B12, 1, 0, 1);
     fixture.replica.campaign();
     fixture.run();
-    final long ballot = fixture.replica.ballot();
+    final long ballot = fixture.replica.status().ballot();
     fixture.promise(2, ballot, 0, votes(1, 1, B12));
     fixture.run();
     fixture.votedValue(2, ballot, 1, B12, "a");
     fixture.run();
     fixture.learn(3, 1, B12, "a");
     fixture.run();
-    assertEquals(1, fixture.replica.chosenThrough());
+    assertEquals(1, fixture.replica.status().chosenThrough());
     fixture.store.corrupt(1);
-    fixture.replica.onFetchChosen(3, 1, 1);
+    fixture.replica.inbox().onFetchChosen(3, 1, 1);
     fixture.pass(3 * ReplicaFixture.RETRY_NS);
     fixture.learn(3, 1, B12, "a");
     fixture.run();
 
-    fixture.replica.onResend(2, ballot, 1, 1);
+    fixture.replica.inbox().onResend(2, ballot, 1, 1);
     final List<String> sent = fixture.run();
     assertTrue(sent.stream().anyMatch(line -> line.contains("'a'")), sent.toString());
   }
@@ -600,16 +604,16 @@ class LeaderTest {
     }
     fixture.replica.campaign();
     fixture.run();
-    final long ballot = fixture.replica.ballot();
+    final long ballot = fixture.replica.status().ballot();
     fixture.promise(2, ballot, 0, ReplicaFixture.none());
     fixture.run();
     for (int i = 1; i <= 6; i++) {
-      assertTrue(fixture.replica.inFlightInstances() <= 2);
+      assertTrue(fixture.replica.status().inFlightInstances() <= 2);
       fixture.accepted(2, ballot, i);
       fixture.run();
     }
     assertTrue(fixture.events.contains("chosen 5 'v5'"), fixture.events::toString);
-    assertTrue(fixture.replica.isLeader());
+    assertTrue(fixture.replica.status().isLeader());
   }
 
   @Test
@@ -623,9 +627,9 @@ class LeaderTest {
     final long ballot = fixture.lead();
     fixture.accepted(2, ballot, 1);
     fixture.run();
-    assertEquals(1, fixture.replica.appliedThrough());
+    assertEquals(1, fixture.replica.status().appliedThrough());
     fixture.pass(2 * ReplicaFixture.TIMEOUT_NS);
-    assertFalse(fixture.replica.isLeader());
+    assertFalse(fixture.replica.status().isLeader());
   }
 
   @Test
@@ -634,7 +638,7 @@ class LeaderTest {
     final ReplicaFixture fixture = ReplicaFixture.of(1, Configuration.servers(ids));
     fixture.replica.campaign();
     fixture.run();
-    final long ballot = fixture.replica.ballot();
+    final long ballot = fixture.replica.status().ballot();
     for (int id = 17; id <= 32; id++) {
       fixture.promise(id, ballot, 0, id == 32 ? votes(1, 1, B12) : ReplicaFixture.none());
     }
@@ -648,16 +652,16 @@ class LeaderTest {
             ReplicaFixture.settings(1, Configuration.servers(1)), new MemoryVoteStore(true), 0);
     fixture.run();
     fixture.run();
-    assertFalse(fixture.replica.isLeader());
+    assertFalse(fixture.replica.status().isLeader());
     fixture.store.sync();
     fixture.run();
-    assertTrue(fixture.replica.isLeader());
+    assertTrue(fixture.replica.status().isLeader());
     final long instance = fixture.propose("x");
     fixture.run();
-    assertEquals(0, fixture.replica.appliedThrough());
+    assertEquals(0, fixture.replica.status().appliedThrough());
     fixture.store.sync();
     fixture.run();
-    assertEquals(instance, fixture.replica.appliedThrough());
+    assertEquals(instance, fixture.replica.status().appliedThrough());
   }
 
   @Test
@@ -665,7 +669,7 @@ class LeaderTest {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     fixture.replica.campaign();
     fixture.run();
-    final long ballot = fixture.replica.ballot();
+    final long ballot = fixture.replica.status().ballot();
     final VoteRanges ranges = votes(1, 1, B12);
     ranges.record(2, 4, Ballot.of(1, 3), VoteRanges.VOTE);
     fixture.promise(2, ballot, 0, ranges);
@@ -681,16 +685,16 @@ class LeaderTest {
     fixture.replica.campaign();
     fixture.store.sync();
     fixture.run();
-    final long ballot = fixture.replica.ballot();
+    final long ballot = fixture.replica.status().ballot();
     fixture.promise(2, ballot, 0, ReplicaFixture.none());
     fixture.run();
 
     fixture.accepted(2, ballot, 1);
     fixture.run();
-    assertEquals(0, fixture.replica.chosenThrough());
+    assertEquals(0, fixture.replica.status().chosenThrough());
     fixture.store.sync();
     fixture.run();
-    assertEquals(1, fixture.replica.chosenThrough());
+    assertEquals(1, fixture.replica.status().chosenThrough());
   }
 
   @Test
@@ -700,7 +704,7 @@ class LeaderTest {
     fixture.heartbeat(higher, 1, 0, 0);
     fixture.replica.campaign();
     fixture.run();
-    final long ballot = fixture.replica.ballot();
+    final long ballot = fixture.replica.status().ballot();
     final VoteRanges ranges = votes(1, 1, B12);
     ranges.record(2, 2, higher, VoteRanges.VOTE);
     fixture.promise(2, ballot, 0, ranges);
@@ -721,7 +725,7 @@ class LeaderTest {
     fixture.run();
     fixture.store.corrupt(3);
 
-    fixture.replica.onResend(2, ballot, 2, 3);
+    fixture.replica.inbox().onResend(2, ballot, 2, 3);
     assertEquals(List.of("retransmitAccept 2 1.1 1 2 0 'a'"), fixture.run());
   }
 
@@ -733,13 +737,13 @@ class LeaderTest {
     fixture.run();
     final VoteRanges corrupt = new VoteRanges();
     corrupt.record(1, B12, VoteRanges.FAULTY);
-    fixture.promise(2, fixture.replica.ballot(), 0, corrupt);
+    fixture.promise(2, fixture.replica.status().ballot(), 0, corrupt);
     fixture.run();
-    assertFalse(fixture.replica.isLeader());
+    assertFalse(fixture.replica.status().isLeader());
 
-    fixture.promise(3, fixture.replica.ballot(), 0, ReplicaFixture.none());
+    fixture.promise(3, fixture.replica.status().ballot(), 0, ReplicaFixture.none());
     fixture.run();
-    assertTrue(fixture.replica.isLeader());
+    assertTrue(fixture.replica.status().isLeader());
   }
 
   @Test
@@ -748,7 +752,7 @@ class LeaderTest {
     fixture.lead();
     fixture.nowNs += 10 * ReplicaFixture.TIMEOUT_NS;
     fixture.run();
-    assertTrue(fixture.replica.isLeader());
+    assertTrue(fixture.replica.status().isLeader());
   }
 
   @Test
@@ -758,10 +762,10 @@ class LeaderTest {
     fixture.pass(ReplicaFixture.HEARTBEAT_NS);
     fixture.accepted(2, ballot, 1);
 
-    assertEquals(1, fixture.replica.heldThrough(2));
-    assertEquals(0, fixture.replica.heldThrough(3));
-    assertTrue(fixture.replica.hasHeard(2, fixture.nowNs, ReplicaFixture.RETRY_NS));
-    assertFalse(fixture.replica.hasHeard(3, fixture.nowNs, ReplicaFixture.RETRY_NS));
+    assertEquals(1, fixture.replica.status().heldThrough(2));
+    assertEquals(0, fixture.replica.status().heldThrough(3));
+    assertTrue(fixture.replica.status().hasHeard(2, fixture.nowNs, ReplicaFixture.RETRY_NS));
+    assertFalse(fixture.replica.status().hasHeard(3, fixture.nowNs, ReplicaFixture.RETRY_NS));
   }
 
   private static List<String> sorted(final List<String> lines) {

@@ -29,13 +29,13 @@ class LeadershipTransferTest {
 
     fixture.accepted(2, ballot, 2);
     assertTrue(resigned(fixture.run()).isEmpty(), "the successor does not hold it");
-    assertTrue(fixture.replica.isLeader());
+    assertTrue(fixture.replica.status().isLeader());
 
     fixture.accepted(3, ballot, 2);
     assertEquals(List.of("resign " + Ballot.format(ballot) + " 1 2 3"), resigned(fixture.run()));
-    assertFalse(fixture.replica.isLeader());
+    assertFalse(fixture.replica.status().isLeader());
     assertTrue(fixture.events.get(fixture.events.size() - 1).startsWith("following -1"));
-    assertEquals(1, fixture.replica.counts().of(ReplicaCounter.LEADERSHIP_TRANSFERS));
+    assertEquals(1, fixture.replica.status().counts().of(ReplicaCounter.LEADERSHIP_TRANSFERS));
   }
 
   @Test
@@ -43,7 +43,7 @@ class LeadershipTransferTest {
     final ReplicaFixture five = ReplicaFixture.of(1, Configuration.servers(1, 2, 3, 4, 5));
     five.replica.campaign();
     five.run();
-    final long ballot = five.replica.ballot();
+    final long ballot = five.replica.status().ballot();
     five.promise(2, ballot, 0, ReplicaFixture.none());
     five.promise(3, ballot, 0, ReplicaFixture.none());
     five.run();
@@ -65,16 +65,16 @@ class LeadershipTransferTest {
     fixture.accepted(2, ballot, 1);
     fixture.accepted(3, ballot, 1);
     fixture.run();
-    assertTrue(fixture.replica.isCaughtUp(3));
+    assertTrue(fixture.replica.status().isCaughtUp(3));
     fixture.replica.transferLeadership(3);
     for (int i = 0; i <= ReplicaFixture.TIMEOUT_NS; i++) {
       fixture.accepted(2, ballot, 1);
-      fixture.replica.onAccepted(3, 1, ballot, 1, PeerSender.CANNOT_LEAD, 0);
+      fixture.replica.inbox().onAccepted(3, 1, ballot, 1, PeerSender.CANNOT_LEAD, 0);
       assertTrue(resigned(fixture.pass(1)).isEmpty());
     }
-    assertFalse(fixture.replica.isCaughtUp(3));
-    assertFalse(fixture.replica.isTransferringLeadership());
-    assertTrue(fixture.replica.isLeader());
+    assertFalse(fixture.replica.status().isCaughtUp(3));
+    assertFalse(fixture.replica.status().isTransferringLeadership());
+    assertTrue(fixture.replica.status().isLeader());
   }
 
   @Test
@@ -87,7 +87,7 @@ class LeadershipTransferTest {
       fixture.accepted(2, ballot, 1);
       assertTrue(resigned(fixture.pass(1)).isEmpty());
     }
-    assertFalse(fixture.replica.isTransferringLeadership());
+    assertFalse(fixture.replica.status().isTransferringLeadership());
     assertEquals(2, fixture.propose("b"));
   }
 
@@ -96,10 +96,11 @@ class LeadershipTransferTest {
     fixture.accept(B12, 1, 1, 0, "a");
     fixture.run();
 
-    fixture.replica.onResign(2, B12, 1, 1, 1);
+    fixture.replica.inbox().onResign(2, B12, 1, 1, 1);
 
-    assertEquals(1, fixture.replica.chosenThrough(), "what the old leader proposed is chosen");
-    assertTrue(fixture.replica.isRecoveringLeader());
+    assertEquals(
+        1, fixture.replica.status().chosenThrough(), "what the old leader proposed is chosen");
+    assertTrue(fixture.replica.status().isRecoveringLeader());
     assertEquals(2, fixture.run().stream().filter(line -> line.startsWith("prepare")).count());
   }
 
@@ -107,9 +108,9 @@ class LeadershipTransferTest {
   void shouldWaitForTheSuccessorWhenTheLeaderNamesAnother() {
     fixture.heartbeat(B12, 1, 0, 0);
     fixture.run();
-    fixture.replica.onResign(2, B12, 1, 0, 3);
-    assertEquals(Replica.NO_LEADER, fixture.replica.leaderId());
-    assertFalse(fixture.replica.isRecoveringLeader());
+    fixture.replica.inbox().onResign(2, B12, 1, 0, 3);
+    assertEquals(Replica.NO_LEADER, fixture.replica.status().leaderId());
+    assertFalse(fixture.replica.status().isRecoveringLeader());
     assertTrue(
         fixture.pass(ReplicaFixture.TIMEOUT_NS - 1).stream()
             .noneMatch(line -> line.startsWith("preVote")));
@@ -120,15 +121,15 @@ class LeadershipTransferTest {
   void shouldForgetNoLeaseWhenAnOlderLeaderResigns() {
     final ReplicaFixture leased = leased();
     leased.pass(LEASE_NS);
-    leased.replica.onHeartbeat(3, B23, 1, 0, 0, 1, PeerSender.NO_INCARNATIONS);
+    leased.replica.inbox().onHeartbeat(3, B23, 1, 0, 0, 1, PeerSender.NO_INCARNATIONS);
     leased.run();
 
-    leased.replica.onResign(2, B12, 1, 0, 1);
-    assertTrue(leased.replica.isLeaseGranted());
+    leased.replica.inbox().onResign(2, B12, 1, 0, 1);
+    assertTrue(leased.replica.status().isLeaseGranted());
 
-    leased.replica.onResign(3, B23, 1, 0, 1);
-    assertFalse(leased.replica.isLeaseGranted());
-    assertTrue(leased.replica.isRecoveringLeader());
+    leased.replica.inbox().onResign(3, B23, 1, 0, 1);
+    assertFalse(leased.replica.status().isLeaseGranted());
+    assertTrue(leased.replica.status().isRecoveringLeader());
   }
 
   /**
@@ -141,12 +142,12 @@ class LeadershipTransferTest {
     leased.heartbeat(B12, 1, 0, 0);
     leased.run();
 
-    leased.replica.onResign(2, B12, 1, 0, 1);
-    assertTrue(leased.replica.isLeaseGranted());
-    assertFalse(leased.replica.isRecoveringLeader());
+    leased.replica.inbox().onResign(2, B12, 1, 0, 1);
+    assertTrue(leased.replica.status().isLeaseGranted());
+    assertFalse(leased.replica.status().isRecoveringLeader());
 
     leased.pass(LEASE_NS + 1);
-    assertFalse(leased.replica.isLeaseGranted());
+    assertFalse(leased.replica.status().isLeaseGranted());
   }
 
   @Test

@@ -30,11 +30,11 @@ class LearnerTest {
     fixture.accept(B12, 1, 2, 1, "b");
     fixture.run();
     fixture.store.corrupt(1);
-    fixture.replica.onFetchChosen(3, 1, 1);
+    fixture.replica.inbox().onFetchChosen(3, 1, 1);
     assertTrue(fixture.pass(3 * ReplicaFixture.RETRY_NS).contains("fetchChosen 2 1 1"));
     fixture.learn(2, 1, B12, "a");
     fixture.run();
-    fixture.replica.onFetchChosen(3, 1, 1);
+    fixture.replica.inbox().onFetchChosen(3, 1, 1);
     assertEquals(List.of("learn 3 1 1.2 'a'"), fixture.run());
   }
 
@@ -57,9 +57,9 @@ class LearnerTest {
     fixture.accept(B12, 1, 2, 1, "b");
     fixture.run();
     assertEquals(List.of("following 2 1.2", "chosen 1 'a'"), fixture.events);
-    fixture.replica.onPrepare(3, Ballot.of(2, 3), 2, 0);
+    fixture.replica.inbox().onPrepare(3, Ballot.of(2, 3), 2, 0);
     fixture.pass(ReplicaFixture.TIMEOUT_NS);
-    assertEquals(1, fixture.replica.appliedThrough());
+    assertEquals(1, fixture.replica.status().appliedThrough());
   }
 
   @Test
@@ -68,7 +68,7 @@ class LearnerTest {
     fixture.accept(B12, 1, 1, 0, "old");
     fixture.heartbeat(Ballot.of(2, 3), 1, 1, 1);
     final List<String> sent = fixture.pass(2 * ReplicaFixture.RETRY_NS);
-    assertEquals(0, fixture.replica.appliedThrough());
+    assertEquals(0, fixture.replica.status().appliedThrough());
     assertTrue(sent.contains("fetchChosen 3 1 1"), sent::toString);
     fixture.learn(3, 1, Ballot.of(2, 3), "new");
     fixture.run();
@@ -80,7 +80,7 @@ class LearnerTest {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     fixture.learn(2, 2, B12, "b");
     fixture.run();
-    assertEquals(0, fixture.replica.chosenThrough());
+    assertEquals(0, fixture.replica.status().chosenThrough());
     fixture.learn(2, 1, B12, "a");
     fixture.learn(2, 1, B12, "a");
     fixture.learn(2, 2, B12, "b");
@@ -95,12 +95,12 @@ class LearnerTest {
     fixture.store.refuses(true);
     fixture.learn(2, 1, B12, "a");
     fixture.run();
-    assertEquals(0, fixture.replica.chosenThrough());
+    assertEquals(0, fixture.replica.status().chosenThrough());
     fixture.store.refuses(false);
     assertTrue(fixture.pass(3 * ReplicaFixture.RETRY_NS).contains("fetchChosen 2 1 2"));
     fixture.learn(2, 1, B12, "a");
     fixture.run();
-    assertEquals(1, fixture.replica.appliedThrough());
+    assertEquals(1, fixture.replica.status().appliedThrough());
   }
 
   @Test
@@ -150,9 +150,9 @@ class LearnerTest {
   void shouldNotFetchWhileASnapshotIsArriving() {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     fixture.heartbeat(B12, 3, 2, 2);
-    fixture.replica.suspendFetching(true);
+    fixture.replica.prefix().suspendFetching(true);
     assertFalse(fixture.pass(10 * ReplicaFixture.RETRY_NS).toString().contains("fetchChosen"));
-    fixture.replica.suspendFetching(false);
+    fixture.replica.prefix().suspendFetching(false);
     assertEquals(List.of("fetchChosen 2 1 2"), fixture.run());
   }
 
@@ -178,7 +178,7 @@ class LearnerTest {
     fixture.accept(Ballot.of(2, 3), 1, 1, 0, "a");
     fixture.learn(2, 1, B12, "a");
     fixture.run();
-    fixture.replica.onFetchVotes(2, Ballot.of(3, 2), 1, 1);
+    fixture.replica.inbox().onFetchVotes(2, Ballot.of(3, 2), 1, 1);
     assertTrue(fixture.run().contains("votedValue 2 3.2 1 2.3 'a'"));
   }
 
@@ -201,7 +201,8 @@ class LearnerTest {
     fixture.restart();
     fixture.run();
     assertEquals("chosen 1 'v1'", fixture.events.get(0));
-    assertEquals(fixture.events.size(), fixture.replica.appliedThrough());
-    assertTrue(fixture.replica.appliedThrough() <= fixture.replica.chosenThrough());
+    assertEquals(fixture.events.size(), fixture.replica.status().appliedThrough());
+    assertTrue(
+        fixture.replica.status().appliedThrough() <= fixture.replica.status().chosenThrough());
   }
 }

@@ -24,16 +24,16 @@ class LeaseTest {
     final long ballot = fixture.lead();
     fixture.accepted(2, ballot, 1);
     fixture.run();
-    assertFalse(fixture.replica.isReadByLease(fixture.nowNs));
+    assertFalse(fixture.replica.status().isReadByLease(fixture.nowNs));
 
     fixture.pass(ReplicaFixture.HEARTBEAT_NS);
     final long sentNs = fixture.nowNs;
     fixture.pass(10);
-    fixture.replica.onAccepted(2, 1, ballot, 1, 0, 1);
+    fixture.replica.inbox().onAccepted(2, 1, ballot, 1, 0, 1);
     fixture.run();
 
-    assertTrue(fixture.replica.isReadByLease(sentNs + LEADER_NS - 1));
-    assertFalse(fixture.replica.isReadByLease(sentNs + LEADER_NS));
+    assertTrue(fixture.replica.status().isReadByLease(sentNs + LEADER_NS - 1));
+    assertFalse(fixture.replica.status().isReadByLease(sentNs + LEADER_NS));
   }
 
   @Test
@@ -41,43 +41,43 @@ class LeaseTest {
     fixture.pass(LEASE_NS);
     final long earlier = fixture.lead();
     fixture.pass(ReplicaFixture.HEARTBEAT_NS);
-    fixture.replica.onAccepted(2, 1, earlier, 1, 0, 1);
+    fixture.replica.inbox().onAccepted(2, 1, earlier, 1, 0, 1);
     fixture.run();
-    assertTrue(fixture.replica.isReadByLease(fixture.nowNs));
+    assertTrue(fixture.replica.status().isReadByLease(fixture.nowNs));
 
     fixture.accepted(2, fixture.lead(), 2);
     // The first heartbeat of the new ballot has the sequence number that was acknowledged before.
     fixture.pass(ReplicaFixture.HEARTBEAT_NS + 1);
-    assertEquals(2, fixture.replica.appliedThrough());
-    assertFalse(fixture.replica.isReadByLease(fixture.nowNs));
+    assertEquals(2, fixture.replica.status().appliedThrough());
+    assertFalse(fixture.replica.status().isReadByLease(fixture.nowNs));
   }
 
   @Test
   void shouldElectNobodyWhenItHasAnsweredAHeartbeatLately() {
     fixture.pass(LEASE_NS);
-    fixture.replica.onHeartbeat(2, B12, 1, 0, 0, 1, PeerSender.NO_INCARNATIONS);
+    fixture.replica.inbox().onHeartbeat(2, B12, 1, 0, 0, 1, PeerSender.NO_INCARNATIONS);
     fixture.run();
     fixture.pass(LEASE_NS - 1);
-    assertTrue(fixture.replica.isLeaseGranted());
+    assertTrue(fixture.replica.status().isLeaseGranted());
 
-    fixture.replica.onPrepare(3, B23, 1, 0);
+    fixture.replica.inbox().onPrepare(3, B23, 1, 0);
     assertEquals(0, promises());
     assertThrows(IllegalStateException.class, fixture.replica::campaign);
 
     fixture.pass(2);
-    fixture.replica.onPrepare(3, B23, 1, 1);
+    fixture.replica.inbox().onPrepare(3, B23, 1, 1);
     assertEquals(1, promises());
   }
 
   @Test
   void shouldMeasureTheGrantFromTheNextClockReading() {
     fixture.pass(LEASE_NS);
-    fixture.replica.onHeartbeat(2, B12, 1, 0, 0, 1, PeerSender.NO_INCARNATIONS);
+    fixture.replica.inbox().onHeartbeat(2, B12, 1, 0, 0, 1, PeerSender.NO_INCARNATIONS);
     // The node read the clock, paused, and only now sends its acknowledgement.
     fixture.replica.doWork(fixture.nowNs);
     fixture.peers.take();
     fixture.nowNs += 10 * LEASE_NS;
-    fixture.replica.onPrepare(3, B23, 1, 0);
+    fixture.replica.inbox().onPrepare(3, B23, 1, 0);
     assertEquals(0, promises());
   }
 
@@ -89,11 +89,11 @@ class LeaseTest {
   void shouldHelpToElectAnotherWhenItsAnswerNeverLeaves() {
     fixture.pass(LEASE_NS);
     fixture.peers.refuse("accepted");
-    fixture.replica.onHeartbeat(2, B12, 1, 0, 0, 1, PeerSender.NO_INCARNATIONS);
+    fixture.replica.inbox().onHeartbeat(2, B12, 1, 0, 0, 1, PeerSender.NO_INCARNATIONS);
     fixture.pass(2 * LEASE_NS);
-    assertFalse(fixture.replica.isLeaseGranted());
+    assertFalse(fixture.replica.status().isLeaseGranted());
 
-    fixture.replica.onPrepare(3, B23, 1, 0);
+    fixture.replica.inbox().onPrepare(3, B23, 1, 0);
     assertEquals(1, promises());
   }
 
@@ -104,19 +104,19 @@ class LeaseTest {
   @Test
   void shouldNotRenewTheGrantIfItOnlyAcknowledgesVotes() {
     fixture.pass(LEASE_NS);
-    fixture.replica.onHeartbeat(2, B12, 1, 0, 0, 1, PeerSender.NO_INCARNATIONS);
+    fixture.replica.inbox().onHeartbeat(2, B12, 1, 0, 0, 1, PeerSender.NO_INCARNATIONS);
     fixture.pass(LEASE_NS / 2);
     fixture.accept(B12, 1, 1, 0, "a");
     fixture.pass(LEASE_NS / 2 + 3);
-    assertFalse(fixture.replica.isLeaseGranted());
+    assertFalse(fixture.replica.status().isLeaseGranted());
   }
 
   @Test
   void shouldElectNobodyWhenItHasJustStarted() {
-    fixture.replica.onPrepare(3, B23, 1, 0);
+    fixture.replica.inbox().onPrepare(3, B23, 1, 0);
     assertEquals(0, promises());
     fixture.pass(LEASE_NS);
-    fixture.replica.onPrepare(3, B23, 1, 1);
+    fixture.replica.inbox().onPrepare(3, B23, 1, 1);
     assertEquals(1, promises());
   }
 

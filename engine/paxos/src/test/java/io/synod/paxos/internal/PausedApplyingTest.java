@@ -22,27 +22,27 @@ class PausedApplyingTest {
     fixture.accept(B12, 1, 1, 0, "a");
     fixture.accept(B12, 1, 2, 1, "b");
     fixture.run();
-    fixture.replica.pauseApplying();
+    fixture.replica.prefix().pauseApplying();
     fixture.accept(B12, 1, 3, 2, "c");
     fixture.accept(B12, 1, 4, 3, "d");
 
     final List<String> sent = fixture.run();
 
     assertTrue(sent.toString().contains("accepted 2 1.2 4"), sent::toString);
-    assertEquals(3, fixture.replica.chosenThrough());
+    assertEquals(3, fixture.replica.status().chosenThrough());
     assertEquals(List.of("following 2 1.2", "chosen 1 'a'"), fixture.events);
   }
 
   @Test
   void shouldApplyAllThatWasChosenMeanwhileWhenItResumes() {
-    fixture.replica.pauseApplying();
+    fixture.replica.prefix().pauseApplying();
     fixture.accept(B12, 1, 1, 0, "a");
     fixture.accept(B12, 1, 2, 1, "b");
     fixture.heartbeat(B12, 1, 2, 2);
     fixture.run();
-    assertEquals(0, fixture.replica.appliedThrough());
+    assertEquals(0, fixture.replica.status().appliedThrough());
 
-    fixture.replica.resumeApplying();
+    fixture.replica.prefix().resumeApplying();
     fixture.run();
 
     assertEquals(List.of("following 2 1.2", "chosen 1 'a'", "chosen 2 'b'"), fixture.events);
@@ -50,15 +50,15 @@ class PausedApplyingTest {
 
   @Test
   void shouldCampaignOnlyWhenItResumes() {
-    fixture.replica.pauseApplying();
+    fixture.replica.prefix().pauseApplying();
     assertThrows(IllegalStateException.class, fixture.replica::campaign);
     assertFalse(fixture.pass(4 * ReplicaFixture.TIMEOUT_NS).toString().contains("preVote "));
-    fixture.replica.onPreVote(3, Ballot.of(1, 3), 0);
+    fixture.replica.inbox().onPreVote(3, Ballot.of(1, 3), 0);
     assertTrue(
         fixture.run().toString().contains("preVoteReply 3 1.3 true"),
         "it still helps to elect other nodes");
 
-    fixture.replica.resumeApplying();
+    fixture.replica.prefix().resumeApplying();
 
     assertTrue(fixture.pass(2 * ReplicaFixture.TIMEOUT_NS).toString().contains("preVote "));
   }
@@ -71,7 +71,7 @@ class PausedApplyingTest {
     beat(1);
     assertTrue(fixture.run().contains("accepted 2 1.2 1 1 1"));
 
-    fixture.replica.pauseApplying();
+    fixture.replica.prefix().pauseApplying();
     beat(2);
 
     assertTrue(fixture.run().contains("accepted 2 1.2 1 -1 2"));
@@ -80,16 +80,16 @@ class PausedApplyingTest {
   @Test
   void shouldRefuseToPauseDuringLeaderRecovery() {
     fixture.replica.campaign();
-    assertTrue(fixture.replica.isRecoveringLeader());
-    assertThrows(IllegalStateException.class, fixture.replica::pauseApplying);
+    assertTrue(fixture.replica.status().isRecoveringLeader());
+    assertThrows(IllegalStateException.class, fixture.replica.prefix()::pauseApplying);
 
     fixture.replica.stepDown();
 
-    assertFalse(fixture.replica.isRecoveringLeader());
-    fixture.replica.pauseApplying();
+    assertFalse(fixture.replica.status().isRecoveringLeader());
+    fixture.replica.prefix().pauseApplying();
   }
 
   private void beat(final long sequence) {
-    fixture.replica.onHeartbeat(2, B12, 1, 1, 1, sequence, PeerSender.NO_INCARNATIONS);
+    fixture.replica.inbox().onHeartbeat(2, B12, 1, 1, 1, sequence, PeerSender.NO_INCARNATIONS);
   }
 }

@@ -19,15 +19,16 @@ class ReadBarrierTest {
     fixture.accepted(2, ballot, 1);
     fixture.pass(ReplicaFixture.HEARTBEAT_NS);
 
-    final long round = fixture.replica.joinRead();
+    final long round = fixture.replica.reads().join();
     answer(2, ballot, 1, 1);
     fixture.run();
     assertTrue(
-        fixture.replica.readableRound() < round, "an earlier heartbeat must not confirm the read");
+        fixture.replica.reads().readable() < round,
+        "an earlier heartbeat must not confirm the read");
 
     answer(2, ballot, 1, 2);
     fixture.run();
-    assertEquals(round, fixture.replica.readableRound());
+    assertEquals(round, fixture.replica.reads().readable());
   }
 
   @Test
@@ -36,7 +37,7 @@ class ReadBarrierTest {
     fixture.accepted(2, ballot, 1);
     fixture.run();
 
-    fixture.replica.joinRead();
+    fixture.replica.reads().join();
     assertEquals(1, heartbeats(fixture.run()));
     assertEquals(0, heartbeats(fixture.pass(ReplicaFixture.RETRY_NS - 1)));
     assertEquals(1, heartbeats(fixture.pass(1)));
@@ -48,17 +49,17 @@ class ReadBarrierTest {
     fixture.accepted(2, ballot, 1);
     fixture.run();
 
-    final long first = fixture.replica.joinRead();
-    assertEquals(first, fixture.replica.joinRead());
+    final long first = fixture.replica.reads().join();
+    assertEquals(first, fixture.replica.reads().join());
     fixture.run();
-    final long second = fixture.replica.joinRead();
-    assertEquals(second, fixture.replica.joinRead());
+    final long second = fixture.replica.reads().join();
+    assertEquals(second, fixture.replica.reads().join());
     assertEquals(first + 1, second);
     assertEquals(0, heartbeats(fixture.run()));
 
     answer(3, ballot, 1, 1);
     assertEquals(1, heartbeats(fixture.run()));
-    assertEquals(first, fixture.replica.readableRound());
+    assertEquals(first, fixture.replica.reads().readable());
   }
 
   @Test
@@ -66,17 +67,17 @@ class ReadBarrierTest {
     fixture.accept(B12, 1, 1, 0, "old");
     fixture.run();
     final long ballot = fixture.lead();
-    assertTrue(fixture.replica.isLeader());
+    assertTrue(fixture.replica.status().isLeader());
 
-    final long round = fixture.replica.joinRead();
+    final long round = fixture.replica.reads().join();
     fixture.run();
     answer(2, ballot, 0, 1);
     fixture.run();
-    assertTrue(fixture.replica.readableRound() < round, "the re-proposed value is not applied");
+    assertTrue(fixture.replica.reads().readable() < round, "the re-proposed value is not applied");
 
     answer(2, ballot, 2, 1);
     fixture.run();
-    assertEquals(round, fixture.replica.readableRound());
+    assertEquals(round, fixture.replica.reads().readable());
   }
 
   @Test
@@ -87,20 +88,21 @@ class ReadBarrierTest {
         ReplicaFixture.of(1, new Configuration(1, five.members(), new Quorums(5, 2, 4)));
     leader.replica.campaign();
     leader.run();
-    final long ballot = leader.replica.ballot();
+    final long ballot = leader.replica.status().ballot();
     leader.promise(2, ballot, 0, ReplicaFixture.none());
     leader.run();
 
-    final long round = leader.replica.joinRead();
+    final long round = leader.replica.reads().join();
     leader.run();
-    leader.replica.onAccepted(2, 1, ballot, 0, 0, 1);
-    leader.replica.onAccepted(3, 1, ballot, 0, 0, 1);
+    leader.replica.inbox().onAccepted(2, 1, ballot, 0, 0, 1);
+    leader.replica.inbox().onAccepted(3, 1, ballot, 0, 0, 1);
     leader.run();
-    assertTrue(leader.replica.readableRound() < round, "the other two may have elected a leader");
+    assertTrue(
+        leader.replica.reads().readable() < round, "the other two may have elected a leader");
 
-    leader.replica.onAccepted(4, 1, ballot, 0, 0, 1);
+    leader.replica.inbox().onAccepted(4, 1, ballot, 0, 0, 1);
     leader.run();
-    assertEquals(round, leader.replica.readableRound());
+    assertEquals(round, leader.replica.reads().readable());
   }
 
   @Test
@@ -108,16 +110,16 @@ class ReadBarrierTest {
     fixture.accept(B12, 1, 1, 0, "a");
     fixture.run();
 
-    final long round = fixture.replica.joinRead();
+    final long round = fixture.replica.reads().join();
     assertTrue(fixture.run().contains("requestReadIndex 2 " + round));
-    fixture.replica.onReadIndex(2, fixture.store.incarnation(), round, 1);
+    fixture.replica.inbox().onReadIndex(2, fixture.store.incarnation(), round, 1);
     fixture.run();
-    assertTrue(fixture.replica.readableRound() < round, "the index is not applied");
+    assertTrue(fixture.replica.reads().readable() < round, "the index is not applied");
 
     fixture.heartbeat(B12, 1, 1, 1);
     fixture.run();
     fixture.run();
-    assertEquals(round, fixture.replica.readableRound());
+    assertEquals(round, fixture.replica.reads().readable());
   }
 
   /**
@@ -131,16 +133,16 @@ class ReadBarrierTest {
     five.accept(B12, 1, 2, 0, "old");
     five.replica.campaign();
     five.run();
-    final long ballot = five.replica.ballot();
+    final long ballot = five.replica.status().ballot();
     five.promise(3, ballot, 0, ReplicaFixture.none());
     five.promise(4, ballot, 0, ReplicaFixture.none());
     five.run();
-    final long round = five.replica.joinRead();
+    final long round = five.replica.reads().join();
     five.run();
-    five.replica.onAccepted(3, 1, ballot, 0, 0, 1);
-    five.replica.onAccepted(4, 1, ballot, 0, 0, 1);
+    five.replica.inbox().onAccepted(3, 1, ballot, 0, 0, 1);
+    five.replica.inbox().onAccepted(4, 1, ballot, 0, 0, 1);
     five.run();
-    assertTrue(five.replica.readableRound() < round, "the re-proposed values are not applied");
+    assertTrue(five.replica.reads().readable() < round, "the re-proposed values are not applied");
 
     // The new leader was elected by acceptors that saw none of those values.
     final long later = Ballot.of(9, 5);
@@ -148,32 +150,32 @@ class ReadBarrierTest {
     five.heartbeat(later, 1, 1, 1);
     final long request = round + 1;
     assertTrue(five.run().contains("requestReadIndex 5 " + request));
-    five.replica.onReadIndex(5, five.store.incarnation(), request, 1);
+    five.replica.inbox().onReadIndex(5, five.store.incarnation(), request, 1);
     five.run();
-    assertTrue(five.replica.readableRound() >= round);
+    assertTrue(five.replica.reads().readable() >= round);
   }
 
   @Test
   void shouldDropAnIndexThatAnEarlierIncarnationRequested() {
     fixture.restart();
     fixture.heartbeat(B12, 1, 0, 0);
-    final long round = fixture.replica.joinRead();
+    final long round = fixture.replica.reads().join();
     fixture.run();
 
-    fixture.replica.onReadIndex(2, fixture.store.incarnation() - 1, round, 0);
+    fixture.replica.inbox().onReadIndex(2, fixture.store.incarnation() - 1, round, 0);
     fixture.run();
-    assertTrue(fixture.replica.readableRound() < round);
+    assertTrue(fixture.replica.reads().readable() < round);
   }
 
   @Test
   void shouldDropTheIndexOfAnotherRequest() {
     fixture.heartbeat(B12, 1, 0, 0);
-    final long round = fixture.replica.joinRead();
+    final long round = fixture.replica.reads().join();
     fixture.run();
 
-    fixture.replica.onReadIndex(2, fixture.store.incarnation(), round - 1, 0);
+    fixture.replica.inbox().onReadIndex(2, fixture.store.incarnation(), round - 1, 0);
     fixture.run();
-    assertTrue(fixture.replica.readableRound() < round);
+    assertTrue(fixture.replica.reads().readable() < round);
   }
 
   @Test
@@ -182,14 +184,14 @@ class ReadBarrierTest {
     fixture.accepted(2, ballot, 1);
     fixture.run();
 
-    fixture.replica.onReadIndexRequest(3, 4, 7);
+    fixture.replica.inbox().onReadIndexRequest(3, 4, 7);
     assertFalse(fixture.run().stream().anyMatch(line -> line.startsWith("readIndex")));
     answer(2, ballot, 1, 1);
     assertTrue(fixture.run().contains("readIndex 3 4 7 1"));
   }
 
   private void answer(final int from, final long ballot, final long through, final long sequence) {
-    fixture.replica.onAccepted(from, 1, ballot, through, 0, sequence);
+    fixture.replica.inbox().onAccepted(from, 1, ballot, through, 0, sequence);
   }
 
   private static long heartbeats(final List<String> sent) {

@@ -33,8 +33,8 @@ class ReconfigurationTest {
     cluster.drain();
 
     assertEquals(4, cluster.leader());
-    assertEquals(Ballot.of(3, 1, 4), cluster.replica(4).ballot());
-    assertTrue(cluster.replica(4).isSettled());
+    assertEquals(Ballot.of(3, 1, 4), cluster.replica(4).status().ballot());
+    assertTrue(cluster.replica(4).status().isSettled());
     cluster.kill(1, 2, 3, 6);
     cluster.commit("b");
     assertEquals(List.of("", "C2", "", "a", "C3", "", "b"), cluster.log());
@@ -43,13 +43,13 @@ class ReconfigurationTest {
   @Test
   void shouldKeepAPrepareThatOvertakesTheResign() {
     final ScriptedCluster cluster = ScriptedCluster.of(1, 2, 3);
-    final long ballot = cluster.replica(1).ballot();
+    final long ballot = cluster.replica(1).status().ballot();
     cluster.lose(message -> message.is("resign", "configuration"));
     cluster.proposeSame(1);
     cluster.drain();
     assertEquals(Replica.NO_LEADER, cluster.leader());
 
-    cluster.replica(2).onResign(1, ballot, 1, 2, 1);
+    cluster.replica(2).inbox().onResign(1, ballot, 1, 2, 1);
     cluster.drain();
 
     assertEquals(1, cluster.leader());
@@ -59,7 +59,7 @@ class ReconfigurationTest {
   void shouldProposeAChangeOnlyWhenSettledAndDrainedAndNothingAfterIt() {
     final ScriptedCluster cluster = ScriptedCluster.of(1, 2, 3);
     final Replica leader = cluster.replica(1);
-    final Configuration first = leader.configuration();
+    final Configuration first = leader.status().configuration();
     final Configuration next = first.next(3, first.members(), first.quorums(), first.terms(), 1);
     assertFalse(cluster.replica(2).proposeChange(next, 2));
     assertThrows(IllegalArgumentException.class, () -> leader.proposeChange(next, 1));
@@ -77,10 +77,11 @@ class ReconfigurationTest {
 
     assertEquals(Replica.WINDOW_FULL, leader.propose(ReplicaFixture.bytes("b"), 0, 1));
     assertFalse(leader.mayProposeChange());
-    leader.onResend(2, leader.ballot(), 4, 6);
+    leader.inbox().onResend(2, leader.status().ballot(), 4, 6);
     leader.doWork(cluster.nowNs());
-    assertEquals(3, leader.tail());
-    cluster.until(() -> leader.isLeader() && leader.configuration().number() == 2);
+    assertEquals(3, leader.status().tail());
+    cluster.until(
+        () -> leader.status().isLeader() && leader.status().configuration().number() == 2);
     assertFalse(leader.mayProposeChange());
     cluster.settle();
     // A second operator's request was made for the same configuration.
@@ -120,7 +121,7 @@ class ReconfigurationTest {
 
       cluster.commit("b");
       final int[] servers =
-          cluster.replica(cluster.leader()).configuration().members().stream()
+          cluster.replica(cluster.leader()).status().configuration().members().stream()
               .filter(Member::isServer)
               .mapToInt(Member::id)
               .toArray();
@@ -164,18 +165,18 @@ class ReconfigurationTest {
     cluster.lose(message -> message.is("resign", "prepare", "heartbeat", "configuration"));
     cluster.proposeSame(2);
     cluster.drain();
-    assertEquals(2, cluster.replica(2).configuration().number());
+    assertEquals(2, cluster.replica(2).status().configuration().number());
     cluster.kill(2);
     cluster.heal();
     cluster.restart(1);
-    cluster.replica(1).onReject(3, Ballot.NONE, cluster.replica(3).ballot());
+    cluster.replica(1).inbox().onReject(3, Ballot.NONE, cluster.replica(3).status().ballot());
 
     cluster.elect(adopter);
     cluster.settle();
 
     assertEquals(List.of("", "", "C2", ""), cluster.log());
-    assertEquals(Ballot.of(2, 1, adopter), cluster.replica(adopter).ballot());
-    assertEquals(4, cluster.replica(1).tail());
+    assertEquals(Ballot.of(2, 1, adopter), cluster.replica(adopter).status().ballot());
+    assertEquals(4, cluster.replica(1).status().tail());
   }
 
   /** Node 1 must neither re-propose its old votes nor mistake them for the chosen values. */
@@ -187,7 +188,7 @@ class ReconfigurationTest {
     cluster.commit("a");
     cluster.restart(1);
     cluster.settle();
-    assertEquals(5, cluster.replica(1).tail());
+    assertEquals(5, cluster.replica(1).status().tail());
 
     cluster.kill(1, 2);
     if (isCorrupt) {
@@ -195,8 +196,8 @@ class ReconfigurationTest {
     }
     cluster.restart(1);
 
-    assertEquals(5, cluster.replica(1).tail());
-    assertEquals(Long.MAX_VALUE, cluster.replica(1).firstFaulty());
+    assertEquals(5, cluster.replica(1).status().tail());
+    assertEquals(Long.MAX_VALUE, cluster.replica(1).status().firstFaulty());
     cluster.commit("b");
     assertEquals(List.of("a", "b"), commands(cluster));
   }
@@ -221,13 +222,13 @@ class ReconfigurationTest {
     assertEquals(Replica.NO_LEADER, cluster.leader());
 
     cluster.partition(2, 6);
-    cluster.until(() -> cluster.replica(3).configuration().number() == 3);
+    cluster.until(() -> cluster.replica(3).status().configuration().number() == 3);
     cluster.heal();
     cluster.commit("a");
 
     assertEquals(
         Arrays.stream(ids(second)).boxed().toList(),
-        cluster.replica(cluster.leader()).configuration().members().stream()
+        cluster.replica(cluster.leader()).status().configuration().members().stream()
             .map(Member::id)
             .toList());
   }
@@ -241,12 +242,12 @@ class ReconfigurationTest {
     cluster.pass(4 * TIMEOUT_NS);
     cluster.propose(cluster.leader(), "a");
     cluster.drain();
-    assertFalse(cluster.replica(1).isLeader());
+    assertFalse(cluster.replica(1).status().isLeader());
 
     cluster.heal();
     cluster.settle();
 
-    assertEquals(1, cluster.replica(1).configuration().number());
+    assertEquals(1, cluster.replica(1).status().configuration().number());
     assertEquals(List.of("a"), commands(cluster));
   }
 
@@ -257,7 +258,7 @@ class ReconfigurationTest {
         List.of(Member.server(1), Member.server(2), new Member(3, WITNESS));
     final ScriptedCluster cluster =
         ScriptedCluster.led(new Configuration(1, members, Quorums.majority(3)));
-    cluster.replica(2).pauseApplying();
+    cluster.replica(2).prefix().pauseApplying();
     cluster.add(4);
     cluster.propose(
         1,
@@ -273,9 +274,9 @@ class ReconfigurationTest {
     cluster.commit("a");
 
     assertEquals(4, cluster.leader());
-    assertEquals(1, cluster.replica(2).appliedThrough());
-    assertEquals(cluster.replica(4).tail(), cluster.replica(4).heldThrough(2));
-    assertEquals(cluster.replica(4).tail(), cluster.replica(4).heldThrough(3));
+    assertEquals(1, cluster.replica(2).status().appliedThrough());
+    assertEquals(cluster.replica(4).status().tail(), cluster.replica(4).status().heldThrough(2));
+    assertEquals(cluster.replica(4).status().tail(), cluster.replica(4).status().heldThrough(3));
   }
 
   /**
@@ -288,8 +289,8 @@ class ReconfigurationTest {
     cluster.partition(2);
     cluster.proposeServers(1, 2);
     cluster.drain();
-    assertTrue(cluster.replica(1).configuration().hasRemoved(1));
-    assertFalse(cluster.replica(1).isSettled());
+    assertTrue(cluster.replica(1).status().configuration().hasRemoved(1));
+    assertFalse(cluster.replica(1).status().isSettled());
 
     cluster.heal();
     cluster.commit("a");
@@ -309,7 +310,7 @@ class ReconfigurationTest {
 
     cluster.commit("a");
 
-    assertTrue(cluster.replica(3).configuration().member(3).isServer());
+    assertTrue(cluster.replica(3).status().configuration().member(3).isServer());
   }
 
   /** All running nodes know of the change, but only a dead one holds it as chosen. */
@@ -322,8 +323,8 @@ class ReconfigurationTest {
     cluster.kill(1);
     cluster.discover(2, 1);
     cluster.discover(3, 1);
-    assertEquals(2, cluster.replica(2).knownChosen());
-    assertEquals(1, cluster.replica(2).configuration().number());
+    assertEquals(2, cluster.replica(2).status().knownChosen());
+    assertEquals(1, cluster.replica(2).status().configuration().number());
     cluster.heal();
 
     cluster.commit("a");
@@ -339,17 +340,17 @@ class ReconfigurationTest {
     cluster.proposeServers(1, 1, 2);
     cluster.settle();
     cluster.heal();
-    cluster.replica(3).onReject(2, Ballot.NONE, Ballot.of(Ballot.MAX_ROUND - 1, 2));
+    cluster.replica(3).inbox().onReject(2, Ballot.NONE, Ballot.of(Ballot.MAX_ROUND - 1, 2));
 
     cluster.elect(3);
     cluster.pass(3 * TIMEOUT_NS);
 
-    assertEquals(Ballot.of(2, 1, 1), cluster.replica(1).ballot());
+    assertEquals(Ballot.of(2, 1, 1), cluster.replica(1).status().ballot());
     assertEquals(1, cluster.leader());
-    assertTrue(cluster.replica(3).configuration().hasRemoved(3));
-    assertTrue(cluster.replica(3).isSettled());
+    assertTrue(cluster.replica(3).status().configuration().hasRemoved(3));
+    assertTrue(cluster.replica(3).status().isSettled());
     assertThrows(IllegalStateException.class, cluster.replica(3)::campaign);
-    assertFalse(cluster.replica(1).isCaughtUp(3));
+    assertFalse(cluster.replica(1).status().isCaughtUp(3));
   }
 
   /** Redis-Raft 2, Aeron 746 and RATIS-2283. */
@@ -359,7 +360,7 @@ class ReconfigurationTest {
     cluster.commit("a");
     cluster.add(2, 3);
     cluster.join(3, true, 1);
-    cluster.until(() -> cluster.replica(3).chosenThrough() == 1);
+    cluster.until(() -> cluster.replica(3).status().chosenThrough() == 1);
     cluster.partition(3);
     cluster.kill(1, 3);
     cluster.restart(3);
@@ -385,7 +386,7 @@ class ReconfigurationTest {
     cluster.add(3);
     cluster.proposeServers(1, 1, 2, 3);
     cluster.settle();
-    assertFalse(cluster.replica(3).hasForeignDisk());
+    assertFalse(cluster.replica(3).status().hasForeignDisk());
     cluster.partition(2);
     cluster.propose(1, "a");
     cluster.drain();
@@ -395,8 +396,8 @@ class ReconfigurationTest {
     cluster.join(3, true, 2);
     cluster.pass(5 * TIMEOUT_NS);
 
-    assertEquals(3, cluster.replica(3).configuration().number());
-    assertTrue(cluster.replica(3).hasForeignDisk());
+    assertEquals(3, cluster.replica(3).status().configuration().number());
+    assertTrue(cluster.replica(3).status().hasForeignDisk());
     assertEquals(Replica.NO_LEADER, cluster.leader());
     cluster.restart(1);
     cluster.commit("b");
@@ -415,9 +416,9 @@ class ReconfigurationTest {
     cluster.proposeServers(1, 1, 2, 4);
     cluster.commit("b");
 
-    assertEquals(2, cluster.replica(4).configuration().member(4).slot());
-    assertEquals(cluster.replica(1).tail(), cluster.replica(4).storedThrough());
-    assertEquals(cluster.replica(1).tail(), cluster.replica(1).heldThrough(4));
+    assertEquals(2, cluster.replica(4).status().configuration().member(4).slot());
+    assertEquals(cluster.replica(1).status().tail(), cluster.replica(4).status().storedThrough());
+    assertEquals(cluster.replica(1).status().tail(), cluster.replica(1).status().heldThrough(4));
   }
 
   @Test
@@ -465,7 +466,7 @@ class ReconfigurationTest {
     final ScriptedCluster cluster = ScriptedCluster.of(1, 2, 3);
     cluster.lose(message -> message.is("resign"));
     cluster.proposeServers(1, 1);
-    cluster.until(() -> cluster.replica(1).configuration().number() == 2);
+    cluster.until(() -> cluster.replica(1).status().configuration().number() == 2);
     cluster.lose(
         message ->
             message.from() == 1 || message.to() == 1 || message.is("accept", "retransmitAccept"));
@@ -474,29 +475,29 @@ class ReconfigurationTest {
     cluster.drain();
 
     cluster.elect(2);
-    cluster.replica(2).joinRead();
-    cluster.replica(3).joinRead();
+    cluster.replica(2).reads().join();
+    cluster.replica(3).reads().join();
 
     cluster.pass(TIMEOUT_NS / 2);
 
-    assertTrue(cluster.replica(2).isRecoveringLeader());
+    assertTrue(cluster.replica(2).status().isRecoveringLeader());
     assertEquals(0, cluster.leaderships(2));
-    assertEquals(0, cluster.replica(2).readableRound() + cluster.replica(3).readableRound());
+    assertEquals(0, cluster.replica(2).reads().readable() + cluster.replica(3).reads().readable());
   }
 
   @Test
   void shouldFinishInTheNewConfigurationAReadThatBeganInTheOld() {
     final ScriptedCluster cluster = ScriptedCluster.of(1, 2, 3);
     cluster.lose(message -> message.is("readIndex"));
-    final long round = cluster.replica(3).joinRead();
+    final long round = cluster.replica(3).reads().join();
     cluster.proposeServers(1, 2, 3);
     cluster.drain();
-    assertEquals(0, cluster.replica(3).readableRound());
+    assertEquals(0, cluster.replica(3).reads().readable());
     cluster.heal();
 
-    cluster.until(() -> cluster.replica(3).readableRound() >= round);
+    cluster.until(() -> cluster.replica(3).reads().readable() >= round);
 
-    assertEquals(2, cluster.replica(3).leaderId());
+    assertEquals(2, cluster.replica(3).status().leaderId());
   }
 
   @Test
@@ -505,21 +506,21 @@ class ReconfigurationTest {
     final Configuration first = Configuration.servers(1, 2, 3).withTerms(leased);
     final ScriptedCluster cluster = ScriptedCluster.led(first);
     final Replica leader = cluster.replica(1);
-    assertTrue(cluster.replica(2).isLeaseGranted());
+    assertTrue(cluster.replica(2).status().isLeaseGranted());
 
     cluster.proposeSame(1);
-    assertTrue(leader.isReadByLease(cluster.nowNs()));
+    assertTrue(leader.status().isReadByLease(cluster.nowNs()));
     cluster.drain();
 
-    assertEquals(Ballot.of(2, 1, 1), leader.ballot());
-    assertTrue(leader.isLeader());
-    assertFalse(leader.isReadByLease(cluster.nowNs()));
+    assertEquals(Ballot.of(2, 1, 1), leader.status().ballot());
+    assertTrue(leader.status().isLeader());
+    assertFalse(leader.status().isReadByLease(cluster.nowNs()));
     cluster.pass(TIMEOUT_NS / 2);
-    assertTrue(leader.isReadByLease(cluster.nowNs()));
+    assertTrue(leader.status().isReadByLease(cluster.nowNs()));
     cluster.propose(1, first.members(), first.quorums(), ClusterTerms.DEFAULT);
     cluster.pass(TIMEOUT_NS / 2);
-    assertFalse(leader.isReadByLease(cluster.nowNs()));
-    assertFalse(cluster.replica(2).isLeaseGranted());
+    assertFalse(leader.status().isReadByLease(cluster.nowNs()));
+    assertFalse(cluster.replica(2).status().isLeaseGranted());
   }
 
   /**
@@ -528,7 +529,7 @@ class ReconfigurationTest {
    */
   private static ScriptedCluster staleVotesOnNode1() {
     final ScriptedCluster cluster = new ScriptedCluster(Configuration.servers(1, 2, 3));
-    cluster.replica(1).onReject(2, Ballot.NONE, Ballot.of(1000, 2));
+    cluster.replica(1).inbox().onReject(2, Ballot.NONE, Ballot.of(1000, 2));
     cluster.elect(1);
     cluster.settle();
     for (int i = 2; i <= 7; i++) {

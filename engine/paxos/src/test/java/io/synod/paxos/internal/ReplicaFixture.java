@@ -73,7 +73,13 @@ final class ReplicaFixture implements ReplicaListener {
 
   void restart(final long restoredThrough) {
     replica =
-        new Replica(settings, peers.peers(), store, this, new SplittableRandom(settings.nodeId()));
+        new Replica(
+            settings,
+            peers.peers(),
+            store,
+            this,
+            new SplittableRandom(settings.nodeId()),
+            ReplicaTracer.IGNORED);
     replica.start(nowNs, restoredThrough, null);
   }
 
@@ -103,7 +109,7 @@ final class ReplicaFixture implements ReplicaListener {
     replica.campaign();
     store.sync();
     run();
-    final long ballot = replica.ballot();
+    final long ballot = replica.status().ballot();
     promise(2, ballot, 0, none());
     run();
     store.sync();
@@ -117,7 +123,7 @@ final class ReplicaFixture implements ReplicaListener {
 
   void promise(
       final int from, final long ballot, final long chosenThrough, final VoteRanges ranges) {
-    replica.onPromise(from, 1, ballot, 0, chosenThrough, 0, 1, ranges);
+    replica.inbox().onPromise(from, 1, ballot, 0, chosenThrough, 0, 1, ranges);
   }
 
   void accept(
@@ -126,28 +132,38 @@ final class ReplicaFixture implements ReplicaListener {
       final long instance,
       final long chosenThrough,
       final String value) {
-    replica.onAccept(
-        Ballot.nodeId(ballot),
-        ballot,
-        base,
-        instance,
-        chosenThrough,
-        bytes(value),
-        0,
-        value.length());
+    replica
+        .inbox()
+        .onAccept(
+            Ballot.nodeId(ballot),
+            ballot,
+            base,
+            instance,
+            chosenThrough,
+            bytes(value),
+            0,
+            value.length());
   }
 
   void accepted(final int from, final long ballot, final long through) {
-    replica.onAccepted(from, 1, ballot, through, 0, 0);
+    replica.inbox().onAccepted(from, 1, ballot, through, 0, 0);
   }
 
   void heartbeat(final long ballot, final long base, final long chosenThrough, final long tail) {
-    replica.onHeartbeat(
-        Ballot.nodeId(ballot), ballot, base, chosenThrough, tail, 0, PeerSender.NO_INCARNATIONS);
+    replica
+        .inbox()
+        .onHeartbeat(
+            Ballot.nodeId(ballot),
+            ballot,
+            base,
+            chosenThrough,
+            tail,
+            0,
+            PeerSender.NO_INCARNATIONS);
   }
 
   void learn(final int from, final long instance, final long ballot, final String value) {
-    replica.onLearn(from, instance, ballot, bytes(value), 0, value.length());
+    replica.inbox().onLearn(from, instance, ballot, bytes(value), 0, value.length());
   }
 
   void votedValue(
@@ -156,7 +172,7 @@ final class ReplicaFixture implements ReplicaListener {
       final long instance,
       final long voted,
       final String value) {
-    replica.onVotedValue(from, ballot, instance, voted, bytes(value), 0, value.length());
+    replica.inbox().onVotedValue(from, ballot, instance, voted, bytes(value), 0, value.length());
   }
 
   @Override

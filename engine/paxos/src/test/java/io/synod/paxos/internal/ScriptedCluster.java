@@ -157,7 +157,14 @@ final class ScriptedCluster {
             ReplicaFixture.RETRY_NS,
             64);
     node.store.opened();
-    node.replica = new Replica(settings, sender(node), node.store, node, new SplittableRandom(id));
+    node.replica =
+        new Replica(
+            settings,
+            sender(node),
+            node.store,
+            node,
+            new SplittableRandom(id),
+            ReplicaTracer.IGNORED);
     node.isUp = true;
     node.replica.start(nowNs, node.snapshot.through(), node.snapshot.configuration());
   }
@@ -171,13 +178,13 @@ final class ScriptedCluster {
 
   /** Tells a node the latest configuration of another one, as the host's discovery does. */
   void discover(final int id, final int seed) {
-    replica(id).onConfiguration(seed, replica(seed).latestConfiguration());
+    replica(id).inbox().onConfiguration(seed, replica(seed).status().latestConfiguration());
   }
 
   /** Adds observers with one change, and waits until they have caught up. */
   void add(final int... ids) {
     final int leader = leader();
-    final Configuration now = replica(leader).configuration();
+    final Configuration now = replica(leader).status().configuration();
     final List<Member> members = new ArrayList<>(now.members());
     for (final int id : ids) {
       final int slot =
@@ -188,7 +195,7 @@ final class ScriptedCluster {
       members.add(new Member(id, OBSERVER).withSlot(slot));
     }
     propose(leader, members, now.quorums(), now.terms());
-    until(() -> replica(leader).configuration().number() > now.number());
+    until(() -> replica(leader).status().configuration().number() > now.number());
     Arrays.stream(ids).forEach(id -> join(id, true, leader));
     settle();
   }
@@ -197,18 +204,22 @@ final class ScriptedCluster {
   void proposeServers(final int leader, final int... ids) {
     final List<Member> members =
         Arrays.stream(ids).mapToObj(id -> member(leader, id, SERVER)).toList();
-    propose(leader, members, Quorums.majority(ids.length), replica(leader).configuration().terms());
+    propose(
+        leader,
+        members,
+        Quorums.majority(ids.length),
+        replica(leader).status().configuration().terms());
   }
 
   /** Lets the leader propose a change that keeps the members. */
   void proposeSame(final int leader) {
-    final Configuration now = replica(leader).configuration();
+    final Configuration now = replica(leader).status().configuration();
     propose(leader, now.members(), now.quorums(), now.terms());
   }
 
   /** Returns a member of the leader's configuration with other roles and its present disk. */
   Member member(final int leader, final int id, final Set<Role> roles) {
-    final Member member = replica(leader).configuration().member(id).withRoles(roles);
+    final Member member = replica(leader).status().configuration().member(id).withRoles(roles);
     return nodes.get(id).store.isBootstrapped() ? member : member.withDiskId(store(id).diskId());
   }
 
@@ -222,7 +233,10 @@ final class ScriptedCluster {
     final List<Integer> proposers =
         members.stream().filter(Member::isProposer).map(Member::id).toList();
     final Configuration next =
-        replica.configuration().next(replica.appliedThrough() + 1, members, quorums, terms, nowNs);
+        replica
+            .status()
+            .configuration()
+            .next(replica.status().appliedThrough() + 1, members, quorums, terms, nowNs);
     assertTrue(replica.proposeChange(next, proposers.contains(leader) ? leader : proposers.get(0)));
   }
 
@@ -249,8 +263,8 @@ final class ScriptedCluster {
     int leader = Replica.NO_LEADER;
     for (final Node node : nodes.values()) {
       if (node.isUp
-          && node.replica.isLeader()
-          && (leader < 0 || node.replica.ballot() > replica(leader).ballot())) {
+          && node.replica.status().isLeader()
+          && (leader < 0 || node.replica.status().ballot() > replica(leader).status().ballot())) {
         leader = node.id;
       }
     }
@@ -264,24 +278,29 @@ final class ScriptedCluster {
           final Replica leader = leader() < 0 ? null : replica(leader());
           return leader != null
               && leader.mayProposeChange()
-              && leader.configuration().members().stream()
+              && leader.status().configuration().members().stream()
                   .map(member -> nodes.get(member.id()))
-                  .filter(node -> node != null && node.isUp && !node.replica.isApplyingPaused())
-                  .allMatch(node -> node.replica.appliedThrough() == leader.appliedThrough());
+                  .filter(
+                      node ->
+                          node != null && node.isUp && !node.replica.status().isApplyingPaused())
+                  .allMatch(
+                      node ->
+                          node.replica.status().appliedThrough()
+                              == leader.status().appliedThrough());
         });
   }
 
   /** Takes a snapshot of the chosen log on a node, and truncates its log. */
   void compact(final int id, final long through) {
     nodes.get(id).snapshot = snapshot(through);
-    assertTrue(replica(id).truncate(through));
+    assertTrue(replica(id).prefix().truncate(through));
   }
 
   /** Installs a snapshot of the chosen log on a node that lacks it. */
   void install(final int id, final long through) {
     final Node node = nodes.get(id);
     node.snapshot = snapshot(through);
-    node.replica.installed(through, node.snapshot.configuration());
+    node.replica.prefix().installed(through, node.snapshot.configuration());
   }
 
   void until(final BooleanSupplier condition) {
@@ -341,11 +360,11 @@ final class ScriptedCluster {
               .formatted(
                   node.id,
                   node.isUp,
-                  node.replica.configuration().number(),
-                  node.replica.latestConfiguration().number(),
-                  Ballot.format(node.replica.ballot()),
-                  node.replica.chosenThrough(),
-                  node.replica.tail()));
+                  node.replica.status().configuration().number(),
+                  node.replica.status().latestConfiguration().number(),
+                  Ballot.format(node.replica.status().ballot()),
+                  node.replica.status().chosenThrough(),
+                  node.replica.status().tail()));
     }
     return text.toString();
   }
@@ -362,7 +381,7 @@ final class ScriptedCluster {
 
   /** Like the transport, a node has links only to the peers of its latest configuration. */
   private static boolean isPeer(final Node node, final int id) {
-    final Configuration latest = node.replica.latestConfiguration();
+    final Configuration latest = node.replica.status().latestConfiguration();
     return latest.indexOf(id) >= 0 || Configuration.indexOf(latest.removed(), id) >= 0;
   }
 
@@ -382,7 +401,7 @@ final class ScriptedCluster {
   private boolean send(final Node node, final String name, final Object[] arguments) {
     if (BROADCASTS.contains(name)) {
       final Consumer<Replica> delivery = delivery(node, name, arguments);
-      node.replica.latestConfiguration().peers().stream()
+      node.replica.status().latestConfiguration().peers().stream()
           .filter(peer -> peer.id() != node.id)
           .forEach(peer -> network.add(new Message(node.id, peer.id(), name, delivery)));
       return true;
@@ -402,32 +421,32 @@ final class ScriptedCluster {
     final DirectBuffer value = value(f);
     final int length = value.capacity();
     return switch (name) {
-      case "preVote" -> to -> to.onPreVote(from, n[0], n[1]);
-      case "preVoteReply" -> to -> to.onPreVoteReply(from, n[0], (boolean) f[1]);
-      case "prepare" -> to -> to.onPrepare(from, n[0], n[1], (int) f[2]);
+      case "preVote" -> to -> to.inbox().onPreVote(from, n[0], n[1]);
+      case "preVoteReply" -> to -> to.inbox().onPreVoteReply(from, n[0], (boolean) f[1]);
+      case "prepare" -> to -> to.inbox().onPrepare(from, n[0], n[1], (int) f[2]);
       case "promise" -> {
         final VoteRanges ranges = copy((VoteRanges) f[5]);
-        yield to -> to.onPromise(from, incarnation, n[0], (int) f[1], n[1], 0, 1, ranges);
+        yield to -> to.inbox().onPromise(from, incarnation, n[0], (int) f[1], n[1], 0, 1, ranges);
       }
-      case "reject" -> to -> to.onReject(from, n[0], n[1]);
+      case "reject" -> to -> to.inbox().onReject(from, n[0], n[1]);
       case "accept", "retransmitAccept" ->
-          to -> to.onAccept(from, n[0], n[1], n[2], n[3], value, 0, length);
-      case "accepted" -> to -> to.onAccepted(from, incarnation, n[0], n[1], n[2], n[3]);
-      case "resend" -> to -> to.onResend(from, n[0], n[1], n[2]);
+          to -> to.inbox().onAccept(from, n[0], n[1], n[2], n[3], value, 0, length);
+      case "accepted" -> to -> to.inbox().onAccepted(from, incarnation, n[0], n[1], n[2], n[3]);
+      case "resend" -> to -> to.inbox().onResend(from, n[0], n[1], n[2]);
       case "heartbeat" -> {
         final long[] named = ((long[]) f[5]).clone();
-        yield to -> to.onHeartbeat(from, n[0], n[1], n[2], n[3], n[4], named);
+        yield to -> to.inbox().onHeartbeat(from, n[0], n[1], n[2], n[3], n[4], named);
       }
       case "announce" ->
-          to -> to.onHeartbeat(from, n[0], n[1], n[2], n[3], 0, PeerSender.NO_INCARNATIONS);
-      case "resign" -> to -> to.onResign(from, n[0], n[1], n[2], (int) f[3]);
-      case "requestReadIndex" -> to -> to.onReadIndexRequest(from, incarnation, n[0]);
-      case "readIndex" -> to -> to.onReadIndex(from, n[0], n[1], n[2]);
-      case "fetchChosen" -> to -> to.onFetchChosen(from, n[0], n[1]);
-      case "learn" -> to -> to.onLearn(from, n[0], n[1], value, 0, length);
-      case "fetchVotes" -> to -> to.onFetchVotes(from, n[0], n[1], n[2]);
-      case "votedValue" -> to -> to.onVotedValue(from, n[0], n[1], n[2], value, 0, length);
-      case "configuration" -> to -> to.onConfiguration(from, (Configuration) f[0]);
+          to -> to.inbox().onHeartbeat(from, n[0], n[1], n[2], n[3], 0, PeerSender.NO_INCARNATIONS);
+      case "resign" -> to -> to.inbox().onResign(from, n[0], n[1], n[2], (int) f[3]);
+      case "requestReadIndex" -> to -> to.inbox().onReadIndexRequest(from, incarnation, n[0]);
+      case "readIndex" -> to -> to.inbox().onReadIndex(from, n[0], n[1], n[2]);
+      case "fetchChosen" -> to -> to.inbox().onFetchChosen(from, n[0], n[1]);
+      case "learn" -> to -> to.inbox().onLearn(from, n[0], n[1], value, 0, length);
+      case "fetchVotes" -> to -> to.inbox().onFetchVotes(from, n[0], n[1], n[2]);
+      case "votedValue" -> to -> to.inbox().onVotedValue(from, n[0], n[1], n[2], value, 0, length);
+      case "configuration" -> to -> to.inbox().onConfiguration(from, (Configuration) f[0]);
       default -> throw new IllegalArgumentException("unknown message: " + name);
     };
   }
@@ -507,7 +526,7 @@ final class ScriptedCluster {
       final long through = snapshot.through();
       final Consumer<Replica> delivery =
           to -> {
-            if (to.lacks(through)) {
+            if (to.prefix().lacks(through)) {
               install(node, through);
             }
           };

@@ -22,22 +22,26 @@ class SealTest {
   @Test
   void shouldNotAnswerTheOldConfigurationAfterTheSeal() {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(2);
-    final Configuration first = fixture.replica.configuration();
+    final Configuration first = fixture.replica.status().configuration();
     final byte[] change =
         ConfigurationCodec.encode(
             first.next(1, first.members(), first.quorums(), first.terms(), 0));
     final long old = Ballot.of(9, 3);
-    fixture.replica.onPrepare(3, old, 1, 0);
+    fixture.replica.inbox().onPrepare(3, old, 1, 0);
 
-    fixture.replica.onLearn(1, 1, Ballot.of(1, 1), new UnsafeBuffer(change), 0, change.length);
-    fixture.replica.onPreVote(3, old, 0);
-    fixture.replica.onPrepare(3, old, 1, 1);
-    fixture.replica.onFetchVotes(3, old, 1, 1);
+    fixture
+        .replica
+        .inbox()
+        .onLearn(1, 1, Ballot.of(1, 1), new UnsafeBuffer(change), 0, change.length);
+    fixture.replica.inbox().onPreVote(3, old, 0);
+    fixture.replica.inbox().onPrepare(3, old, 1, 1);
+    fixture.replica.inbox().onFetchVotes(3, old, 1, 1);
     fixture.accept(old, 1, 2, 0, "a");
     fixture.heartbeat(old, 1, 0, 2);
 
-    assertEquals(List.of("configuration 3 " + fixture.replica.configuration()), fixture.run());
-    assertEquals(1, fixture.replica.tail());
+    assertEquals(
+        List.of("configuration 3 " + fixture.replica.status().configuration()), fixture.run());
+    assertEquals(1, fixture.replica.status().tail());
   }
 
   @Test
@@ -46,7 +50,7 @@ class SealTest {
 
     cluster.restart(2);
 
-    assertEquals(2, cluster.replica(2).configuration().number());
+    assertEquals(2, cluster.replica(2).status().configuration().number());
     assertEquals(2, cluster.store(2).sealed().number());
   }
 
@@ -57,11 +61,11 @@ class SealTest {
     cluster.proposeServers(1, 3);
 
     cluster.pass(4 * TIMEOUT_NS);
-    assertEquals(2, cluster.replica(3).firstFaulty());
-    assertFalse(cluster.replica(3).isSettled());
+    assertEquals(2, cluster.replica(3).status().firstFaulty());
+    assertFalse(cluster.replica(3).status().isSettled());
 
     cluster.heal();
-    cluster.until(() -> cluster.replica(3).isSettled());
+    cluster.until(() -> cluster.replica(3).status().isSettled());
     cluster.kill(1, 2);
     cluster.restart(3);
     cluster.commit("b");
@@ -89,15 +93,15 @@ class SealTest {
     cluster.commit("a");
     cluster.store(3).corrupt(2);
     cluster.lose(message -> message.is("learn"));
-    cluster.replica(3).onFetchChosen(1, 2, 2);
+    cluster.replica(3).inbox().onFetchChosen(1, 2, 2);
     cluster.proposeSame(1);
     cluster.pass(TIMEOUT_NS / 2);
-    assertEquals(3, cluster.replica(3).chosenThrough());
-    assertEquals(2, cluster.replica(3).appliedThrough());
+    assertEquals(3, cluster.replica(3).status().chosenThrough());
+    assertEquals(2, cluster.replica(3).status().appliedThrough());
 
     cluster.compact(3, 2);
 
-    assertEquals(2, cluster.replica(3).configuration().number());
+    assertEquals(2, cluster.replica(3).status().configuration().number());
   }
 
   /**
@@ -112,21 +116,21 @@ class SealTest {
         ScriptedCluster.led(new Configuration(1, members, Quorums.majority(3)));
     witnessed.commit("a");
     witnessed.store(3).corrupt(2);
-    witnessed.replica(3).onFetchChosen(1, 2, 2);
+    witnessed.replica(3).inbox().onFetchChosen(1, 2, 2);
     witnessed.lose(message -> message.to() == 2 || message.is("learn", "configuration"));
     witnessed.proposeServers(1, 1);
     witnessed.drain();
     witnessed.commit("b");
-    assertEquals(3, witnessed.replica(3).chosenThrough());
+    assertEquals(3, witnessed.replica(3).status().chosenThrough());
 
-    witnessed.replica(3).truncate(3);
+    witnessed.replica(3).prefix().truncate(3);
     witnessed.partition(1);
     witnessed.pass(4 * TIMEOUT_NS);
 
-    assertEquals(3, witnessed.replica(3).chosenThrough(), witnessed::toString);
+    assertEquals(3, witnessed.replica(3).status().chosenThrough(), witnessed::toString);
     witnessed.heal();
     witnessed.install(3, 3);
-    assertEquals(2, witnessed.replica(3).configuration().number());
+    assertEquals(2, witnessed.replica(3).status().configuration().number());
   }
 
   /**
@@ -137,7 +141,7 @@ class SealTest {
   void shouldNotApplyAnUnsealedChangeAfterAReadError() {
     cluster.commit("a");
     cluster.store(3).corrupt(2);
-    cluster.replica(3).onFetchChosen(1, 2, 2);
+    cluster.replica(3).inbox().onFetchChosen(1, 2, 2);
     cluster.lose(message -> message.to() == 2 || message.is("learn", "configuration"));
     cluster.proposeServers(1, 1);
     cluster.drain();
@@ -148,13 +152,13 @@ class SealTest {
     // The first snapshot replaces the corrupt record, which leaves only the change faulty.
     for (int i = 0; i < 2; i++) {
       cluster.step();
-      cluster.compact(3, cluster.replica(3).appliedThrough());
+      cluster.compact(3, cluster.replica(3).status().appliedThrough());
     }
     cluster.pass(4 * TIMEOUT_NS);
 
-    assertEquals(3, cluster.replica(3).chosenThrough(), cluster::toString);
+    assertEquals(3, cluster.replica(3).status().chosenThrough(), cluster::toString);
     cluster.heal();
-    cluster.until(() -> cluster.replica(3).configuration().number() == 2);
+    cluster.until(() -> cluster.replica(3).status().configuration().number() == 2);
   }
 
   /** Node 2 knows that the change is chosen, but only a new leader can repair its log. */
@@ -164,7 +168,7 @@ class SealTest {
     cluster.propose(1, "a");
     cluster.pass(ReplicaFixture.HEARTBEAT_NS + 1);
     cluster.store(2).corrupt(2);
-    cluster.replica(2).onFetchChosen(3, 2, 2);
+    cluster.replica(2).inbox().onFetchChosen(3, 2, 2);
     cluster.lose(message -> message.to() == 3);
     cluster.proposeSame(1);
     cluster.drain();
@@ -192,7 +196,7 @@ class SealTest {
     cluster.elect(2);
 
     assertEquals(2, cluster.leader());
-    assertEquals(1, cluster.replica(2).firstFaulty());
+    assertEquals(1, cluster.replica(2).status().firstFaulty());
   }
 
   @Test
@@ -203,12 +207,12 @@ class SealTest {
     cluster.store(2).corrupt(2);
     cluster.restart(2);
 
-    cluster.replica(2).onLearn(1, 3, Ballot.of(2, 1, 1), ReplicaFixture.bytes(""), 0, 0);
-    assertEquals(2, cluster.replica(2).chosenThrough());
-    assertEquals(1, cluster.replica(2).configuration().number());
+    cluster.replica(2).inbox().onLearn(1, 3, Ballot.of(2, 1, 1), ReplicaFixture.bytes(""), 0, 0);
+    assertEquals(2, cluster.replica(2).status().chosenThrough());
+    assertEquals(1, cluster.replica(2).status().configuration().number());
 
     cluster.settle();
-    assertEquals(2, cluster.replica(2).configuration().number());
+    assertEquals(2, cluster.replica(2).status().configuration().number());
   }
 
   /**
@@ -225,8 +229,8 @@ class SealTest {
 
     cluster.elect(2);
 
-    assertEquals(Long.MAX_VALUE, cluster.replica(2).firstFaulty());
-    assertEquals(2, cluster.replica(2).configuration().number());
+    assertEquals(Long.MAX_VALUE, cluster.replica(2).status().firstFaulty());
+    assertEquals(2, cluster.replica(2).status().configuration().number());
     cluster.heal();
     cluster.commit("a");
   }
@@ -234,14 +238,14 @@ class SealTest {
   @Test
   void shouldNotTakeACorruptVoteForAChangeAsChosen() {
     cluster.proposeSame(1);
-    cluster.until(() -> cluster.replica(3).tail() == 2);
+    cluster.until(() -> cluster.replica(3).status().tail() == 2);
     cluster.store(3).corrupt(2);
     cluster.drain();
-    assertEquals(1, cluster.replica(3).chosenThrough());
+    assertEquals(1, cluster.replica(3).status().chosenThrough());
 
     cluster.commit("a");
 
-    assertEquals(2, cluster.replica(3).configuration().number());
+    assertEquals(2, cluster.replica(3).status().configuration().number());
   }
 
   @ParameterizedTest
@@ -266,7 +270,7 @@ class SealTest {
       assertThrows(IllegalStateException.class, cluster.replica(2)::campaign);
       cluster.settle();
     }
-    assertEquals(3, cluster.replica(2).configuration().number());
+    assertEquals(3, cluster.replica(2).status().configuration().number());
     cluster.kill(1);
     cluster.commit("c");
   }
@@ -279,7 +283,7 @@ class SealTest {
     cluster.commit("a");
     cluster.kill(1);
     cluster.restart(3);
-    assertTrue(cluster.replica(3).isRecoveringVotes());
+    assertTrue(cluster.replica(3).status().isRecoveringVotes());
 
     cluster.commit("b");
 
@@ -297,7 +301,7 @@ class SealTest {
 
     cluster.pass(4 * TIMEOUT_NS);
 
-    assertTrue(cluster.replica(3).isRecoveringVotes());
+    assertTrue(cluster.replica(3).status().isRecoveringVotes());
     assertEquals(Replica.NO_LEADER, cluster.leader());
   }
 
@@ -308,7 +312,7 @@ class SealTest {
     final ScriptedCluster pair =
         ScriptedCluster.led(new Configuration(1, members, new Quorums(2, 1, 2)));
     pair.kill(2);
-    pair.store(2).vote(3, pair.replica(2).ballot(), ReplicaFixture.bytes("x"), 0, 1);
+    pair.store(2).vote(3, pair.replica(2).status().ballot(), ReplicaFixture.bytes("x"), 0, 1);
     pair.store(2).corrupt(3);
     pair.store(2).crashHost();
     pair.proposeSame(1);
@@ -335,12 +339,12 @@ class SealTest {
     final int number = through < 2 ? 1 : through < 5 ? 2 : 3;
 
     cluster.install(3, through);
-    assertEquals(number, cluster.replica(3).configuration().number());
+    assertEquals(number, cluster.replica(3).status().configuration().number());
     cluster.store(3).loseSeal();
     cluster.restart(3);
-    assertEquals(number, cluster.replica(3).configuration().number());
+    assertEquals(number, cluster.replica(3).status().configuration().number());
     cluster.restart(2);
-    assertEquals(3, cluster.replica(2).configuration().number());
+    assertEquals(3, cluster.replica(2).status().configuration().number());
 
     cluster.kill(1);
     cluster.commit("c");
@@ -357,8 +361,8 @@ class SealTest {
     cluster.join(4, true, 1);
     cluster.commit("b");
 
-    assertEquals(4, cluster.replica(4).compactedThrough());
-    assertEquals(2, cluster.replica(4).configuration().number());
+    assertEquals(4, cluster.replica(4).prefix().compactedThrough());
+    assertEquals(2, cluster.replica(4).status().configuration().number());
   }
 
   /** Node 3 knows that instance 2 is chosen, but its record is corrupt. */

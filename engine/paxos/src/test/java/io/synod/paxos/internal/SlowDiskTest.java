@@ -55,7 +55,9 @@ class SlowDiskTest {
     cluster.kill(2, 3);
     cluster.elect(1);
     cluster.pass(100 * TIMEOUT_NS);
-    candidate.onPromise(2, 1, candidate.ballot(), 0, 1, 0, 1, ReplicaFixture.none());
+    candidate
+        .inbox()
+        .onPromise(2, 1, candidate.status().ballot(), 0, 1, 0, 1, ReplicaFixture.none());
     cluster.restart(2);
     cluster.restart(3);
     cluster.lose(message -> message.to() == 1);
@@ -71,11 +73,11 @@ class SlowDiskTest {
     final ScriptedCluster cluster =
         new ScriptedCluster(Configuration.servers(1, 2, 3), id -> 20 * TIMEOUT_NS);
     cluster.kill(3);
-    cluster.replica(2).onPrepare(3, RIVAL, 1, 0);
+    cluster.replica(2).inbox().onPrepare(3, RIVAL, 1, 0);
 
     cluster.pass(10 * TIMEOUT_NS);
 
-    assertEquals(RIVAL, cluster.replica(2).ballot());
+    assertEquals(RIVAL, cluster.replica(2).status().ballot());
   }
 
   @Test
@@ -87,11 +89,11 @@ class SlowDiskTest {
     cluster.lose(message -> message.name().equals(message.from() == 1 ? "prepare" : "preVote"));
     cluster.elect(1);
     cluster.pass(6 * TIMEOUT_NS);
-    final long ballot = candidate.ballot();
+    final long ballot = candidate.status().ballot();
 
-    candidate.onReject(2, ballot, RIVAL);
+    candidate.inbox().onReject(2, ballot, RIVAL);
     cluster.pass(4 * TIMEOUT_NS);
 
-    assertEquals(ballot, candidate.ballot());
+    assertEquals(ballot, candidate.status().ballot());
   }
 }

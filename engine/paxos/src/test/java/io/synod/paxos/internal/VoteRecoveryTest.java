@@ -19,8 +19,8 @@ class VoteRecoveryTest {
   @Test
   void shouldGrantNeitherPrepareNorPreVoteWhenVotesMayBeLost() {
     final ReplicaFixture fixture = recovering();
-    fixture.replica.onPreVote(3, B23, 0);
-    fixture.replica.onPrepare(3, B23, 1, 0);
+    fixture.replica.inbox().onPreVote(3, B23, 0);
+    fixture.replica.inbox().onPrepare(3, B23, 1, 0);
     assertEquals(List.of("preVoteReply 3 2.3 false"), fixture.run());
     assertEquals(B12, fixture.store.promised());
   }
@@ -46,17 +46,17 @@ class VoteRecoveryTest {
     final ReplicaFixture fixture = recovering();
     heartbeat(fixture, B12, 1, 2, PRESENT);
     fixture.run();
-    assertTrue(fixture.replica.isRecoveringVotes());
+    assertTrue(fixture.replica.status().isRecoveringVotes());
     fixture.learn(2, 1, B12, "a");
     fixture.run();
-    assertTrue(fixture.replica.isRecoveringVotes());
+    assertTrue(fixture.replica.status().isRecoveringVotes());
     // Recovery does not wait for instances that are proposed later.
     heartbeat(fixture, B12, 1, 9, PRESENT);
     fixture.accept(B12, 1, 2, 1, "b");
     assertEquals(List.of("accepted 2 1.2 2 1 0"), fixture.run());
-    assertFalse(fixture.replica.isRecoveringVotes());
+    assertFalse(fixture.replica.status().isRecoveringVotes());
     assertFalse(fixture.store.mayHaveLostVotes());
-    fixture.replica.onPrepare(3, B23, 1, 0);
+    fixture.replica.inbox().onPrepare(3, B23, 1, 0);
     assertEquals(List.of("promise 3 2.3 0 1 0 1 [1..2@1.2]"), fixture.run());
   }
 
@@ -67,23 +67,23 @@ class VoteRecoveryTest {
       fixture.accept(B12, 1, 1, 0, "a");
       heartbeat(fixture, B12, 1, 1, named);
       fixture.run();
-      assertEquals(1, fixture.replica.chosenThrough());
-      assertTrue(fixture.replica.isRecoveringVotes());
+      assertEquals(1, fixture.replica.status().chosenThrough());
+      assertTrue(fixture.replica.status().isRecoveringVotes());
     }
   }
 
   @Test
   void shouldKeepRecoveringWhenTheLeaderIsBelowItsPromise() {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    fixture.replica.onPrepare(3, B23, 1, 0);
+    fixture.replica.inbox().onPrepare(3, B23, 1, 0);
     fixture.run();
     crashHost(fixture);
     heartbeat(fixture, B12, 0, 0, PRESENT);
     assertEquals(List.of("reject 2 1.2 2.3"), fixture.run());
-    assertTrue(fixture.replica.isRecoveringVotes());
+    assertTrue(fixture.replica.status().isRecoveringVotes());
     heartbeat(fixture, B23, 0, 0, PRESENT);
     fixture.run();
-    assertFalse(fixture.replica.isRecoveringVotes());
+    assertFalse(fixture.replica.status().isRecoveringVotes());
   }
 
   /**
@@ -102,10 +102,10 @@ class VoteRecoveryTest {
     fixture.accept(B23, 1, 1, 0, "a");
     heartbeat(fixture, B23, 0, 1, PRESENT);
     assertTrue(fixture.pass(2 * ReplicaFixture.RETRY_NS).contains("resend 3 2.3 2 2"));
-    assertTrue(fixture.replica.isRecoveringVotes());
+    assertTrue(fixture.replica.status().isRecoveringVotes());
     fixture.accept(B23, 1, 2, 0, "");
     fixture.run();
-    assertFalse(fixture.replica.isRecoveringVotes());
+    assertFalse(fixture.replica.status().isRecoveringVotes());
   }
 
   /**
@@ -122,7 +122,7 @@ class VoteRecoveryTest {
     fixture.store.sync();
     fixture.store.corrupt(1);
     crashHost(fixture);
-    assertEquals(8, fixture.replica.chosenThrough());
+    assertEquals(8, fixture.replica.status().chosenThrough());
     for (int instance = 1; instance <= 9; instance++) {
       fixture.accept(B23, 1, instance, 0, "a");
     }
@@ -130,11 +130,11 @@ class VoteRecoveryTest {
     final List<String> sent = fixture.run();
     assertTrue(
         sent.stream().anyMatch(each -> each.startsWith("accepted 3 2.3 8 ")), sent::toString);
-    assertTrue(fixture.replica.isRecoveringVotes());
+    assertTrue(fixture.replica.status().isRecoveringVotes());
 
     fixture.learn(3, 1, B23, "a");
     fixture.run();
-    assertFalse(fixture.replica.isRecoveringVotes());
+    assertFalse(fixture.replica.status().isRecoveringVotes());
   }
 
   @Test
@@ -145,10 +145,10 @@ class VoteRecoveryTest {
     fixture.accept(B23, 1, 1, 0, "a");
     fixture.accept(B23, 1, 2, 0, "b");
     fixture.run();
-    assertTrue(fixture.replica.isRecoveringVotes());
+    assertTrue(fixture.replica.status().isRecoveringVotes());
     heartbeat(fixture, B23, 0, 2, PRESENT);
     fixture.run();
-    assertFalse(fixture.replica.isRecoveringVotes());
+    assertFalse(fixture.replica.status().isRecoveringVotes());
   }
 
   @Test
@@ -158,10 +158,10 @@ class VoteRecoveryTest {
     heartbeat(fixture, B12, 0, 1, PRESENT);
     fixture.accept(B12, 1, 1, 0, "a");
     fixture.run();
-    assertTrue(fixture.replica.isRecoveringVotes());
+    assertTrue(fixture.replica.status().isRecoveringVotes());
     fixture.store.sync();
     fixture.run();
-    assertFalse(fixture.replica.isRecoveringVotes());
+    assertFalse(fixture.replica.status().isRecoveringVotes());
   }
 
   @Test
@@ -171,10 +171,10 @@ class VoteRecoveryTest {
     fixture.restart();
     heartbeat(fixture, B12, 0, 0, PRESENT);
     fixture.run();
-    assertTrue(fixture.replica.isRecoveringVotes());
+    assertTrue(fixture.replica.status().isRecoveringVotes());
     heartbeat(fixture, B12, 0, 0, new long[] {3, 1, 1});
     fixture.run();
-    assertFalse(fixture.replica.isRecoveringVotes());
+    assertFalse(fixture.replica.status().isRecoveringVotes());
   }
 
   @Test
@@ -186,7 +186,7 @@ class VoteRecoveryTest {
             Quorums.majority(1));
     final ReplicaFixture fixture = ReplicaFixture.of(2, configuration);
     crashHost(fixture);
-    assertFalse(fixture.replica.isRecoveringVotes());
+    assertFalse(fixture.replica.status().isRecoveringVotes());
   }
 
   @Test
@@ -194,10 +194,10 @@ class VoteRecoveryTest {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     fixture.replica.campaign();
     fixture.run();
-    final long ballot = fixture.replica.ballot();
+    final long ballot = fixture.replica.status().ballot();
     fixture.promise(2, ballot, 0, ReplicaFixture.votes(1, 2, Ballot.of(1, 0)));
     fixture.run();
-    fixture.replica.onAccepted(3, 7, ballot, 0, 0, 0);
+    fixture.replica.inbox().onAccepted(3, 7, ballot, 0, 0, 0);
     assertEquals(
         List.of("heartbeat 1.1 1 0 0 1 []"),
         heartbeats(fixture.pass(ReplicaFixture.HEARTBEAT_NS)).toList());
@@ -214,7 +214,7 @@ class VoteRecoveryTest {
     fixture.lead();
     int beats = 0;
     for (int i = 0; i < 2 * ReplicaFixture.HEARTBEAT_NS; i++) {
-      fixture.accepted(2, fixture.replica.ballot(), fixture.replica.tail());
+      fixture.accepted(2, fixture.replica.status().ballot(), fixture.replica.status().tail());
       assertTrue(fixture.propose("a") > 0);
       beats += (int) heartbeats(fixture.pass(1)).count();
     }
@@ -224,10 +224,10 @@ class VoteRecoveryTest {
   /** Returns node 1 of three, which has promised node 2's ballot and may have lost its votes. */
   private static ReplicaFixture recovering() {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    fixture.replica.onPrepare(2, B12, 1, 0);
+    fixture.replica.inbox().onPrepare(2, B12, 1, 0);
     fixture.run();
     crashHost(fixture);
-    assertTrue(fixture.replica.isRecoveringVotes());
+    assertTrue(fixture.replica.status().isRecoveringVotes());
     return fixture;
   }
 
@@ -247,7 +247,10 @@ class VoteRecoveryTest {
       final long chosenThrough,
       final long tail,
       final long[] named) {
-    fixture.replica.onHeartbeat(Ballot.nodeId(ballot), ballot, 1, chosenThrough, tail, 0, named);
+    fixture
+        .replica
+        .inbox()
+        .onHeartbeat(Ballot.nodeId(ballot), ballot, 1, chosenThrough, tail, 0, named);
   }
 
   private static Stream<String> heartbeats(final List<String> sent) {

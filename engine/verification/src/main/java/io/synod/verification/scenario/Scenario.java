@@ -157,7 +157,8 @@ public enum Scenario {
     run.cluster.settle();
     run.diagram.note(
         "instance 4 is the new leader's own no-op; once it is chosen, so are all earlier ones");
-    run.cluster.runUntil(() -> run.cluster.node(3).replica().appliedThrough() == 4, LONG_NS);
+    run.cluster.runUntil(
+        () -> run.cluster.node(3).replica().status().appliedThrough() == 4, LONG_NS);
     run.diagram.note("x=2 was lost with server 1; the client has no reply and resends it");
     run.request(3, "x=2");
     run.cluster.settle();
@@ -176,7 +177,8 @@ public enum Scenario {
     run.cluster.settle();
     run.request(2, "x=3");
     run.cluster.settle();
-    run.cluster.runUntil(() -> run.cluster.node(1).replica().chosenThrough() == 3, LONG_NS);
+    run.cluster.runUntil(
+        () -> run.cluster.node(1).replica().status().chosenThrough() == 3, LONG_NS);
     run.cluster.settle();
   }
 
@@ -201,7 +203,8 @@ public enum Scenario {
     run.cluster.network().filter((from, to, message) -> true);
     run.request(1, "x=4");
     run.cluster.settle();
-    run.cluster.runUntil(() -> run.cluster.node(3).replica().chosenThrough() == 4, LONG_NS);
+    run.cluster.runUntil(
+        () -> run.cluster.node(3).replica().status().chosenThrough() == 4, LONG_NS);
     run.cluster.settle();
   }
 
@@ -301,7 +304,7 @@ public enum Scenario {
       final boolean replies =
           hasSeparateRoles
               ? configuration.member(node.id()).isLearner()
-              : node.replica().isLeader();
+              : node.replica().status().isLeader();
       if (replies && value.length > 0) {
         message(
             name(node.id()),

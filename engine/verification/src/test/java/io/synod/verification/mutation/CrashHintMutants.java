@@ -24,7 +24,10 @@ final class CrashHintMutants {
               .edit("CrashDetector", "2 * clocks.roundTripNs(suspect) / PINGS", "0")
               .caughtBy("a distant leader"),
           mutant("hint outweighs a heartbeat", "a leader that is heard has not crashed")
-              .edit("CrashDetector", "replica.leaderSilenceNs() < PINGS * intervalNs", "false")
+              .edit(
+                  "CrashDetector",
+                  "replica.status().leaderSilenceNs() < PINGS * intervalNs",
+                  "false")
               .caughtBy("had just heard"),
           mutant("crashed leader stays crashed", "a message of the leader reverses the verdict")
               .edit("Election", "hasLeaderCrashed = false;", "")

@@ -107,15 +107,18 @@ final class GroupMutants {
           mutant(
                   "snapshot request answered with an old one",
                   "a requested snapshot covers the applied log")
-              .edit("SnapshotManager", "replica.appliedThrough() <= newest", "newest > 0"),
+              .edit("SnapshotManager", "replica.status().appliedThrough() <= newest", "newest > 0"),
           mutant(
                   "fetched snapshot installed without loading",
                   "an installed snapshot replaces the state")
-              .edit("SnapshotManager", "isLearner && instance > replica.appliedThrough()", "false"),
+              .edit(
+                  "SnapshotManager",
+                  "isLearner && instance > replica.status().appliedThrough()",
+                  "false"),
           mutant(
                   "applying not paused for a snapshot",
                   "the state does not change during a snapshot")
-              .edit("SnapshotTask", "replica.pauseApplying();", ""));
+              .edit("SnapshotTask", "prefix.pauseApplying();", ""));
 
   private GroupMutants() {}
 }

@@ -13,29 +13,29 @@ final class LeadershipMutants {
   static final List<Mutant> ALL =
       List.of(
           mutant("Reject ignored by the leader", "a leader steps down for a higher ballot")
-              .edit("Replica", "promised > ballot && transitions.isOwn(ballot)", "false")
+              .edit("ReplicaInbox", "promised > ballot && state.transitions.isOwn(ballot)", "false")
               .caughtBy("did not step down"),
           mutant("superseded leader not rejected", "a superseded leader is told so")
-              .edit("Replica", "acceptor.reject(from, ballot, highest);", "")
+              .edit("ReplicaInbox", "state.acceptor.reject(from, ballot, highest);", "")
               .caughtBy("did not reject"),
           mutant("new leader not reported", "the listener is told of each new leader")
-              .edit("Replica", "listener.onFollowing(from, ballot);", "")
+              .edit("ReplicaInbox", "state.listener.onFollowing(from, ballot);", "")
               .caughtBy("does not follow"),
           mutant("ballot of a Reject forgotten", "a pre-vote uses a ballot above all known ones")
-              .edit("Replica", "election.onSeen(promised);", "")
+              .edit("ReplicaInbox", "state.election.onSeen(promised);", "")
               .caughtBy("below a known ballot"),
           mutant("pre-vote granted by a leader", "a node that has a leader refuses pre-votes")
               .edit("Election", "!leads && !hearsLeader(nowNs)", "!hearsLeader(nowNs)")
               .caughtBy("granted a pre-vote"),
           mutant("transferee waits for a timeout", "the transferee campaigns at once")
               .edit(
-                  "Replica",
-                  "successor == settings.nodeId() && blockingReason().isEmpty()",
+                  "ReplicaInbox",
+                  "successor == nodeId && state.blockingReason().isEmpty()",
                   "false")
               .caughtBy("did not campaign"),
           mutant("grant kept after a transfer", "a resignation ends the lease grant")
               .needs(Fault.LEADERSHIP_TRANSFER)
-              .edit("Replica", "leaseGrant.release();", "")
+              .edit("ReplicaInbox", "state.leaseGrant.release();", "")
               .caughtBy("keeps its lease grant"),
           mutant("transfer to a lagging node", "the transferee holds every proposal")
               .edit("LeadershipTransfer", "|| leader.heldThrough(index) < leader.tail()", "")

@@ -193,7 +193,7 @@ final class PhaseOneMutants {
           mutant(
                   "live leader ignored by the election timer",
                   "a node with a leader does not campaign")
-              .edit("Replica", "election.onLeaderHeard(nowNs);", ""),
+              .edit("ReplicaInbox", "state.election.onLeaderHeard(state.nowNs);", ""),
           mutant("votes forgotten at a restart", "a vote is durable")
               .edit(
                   "Log",

@@ -46,7 +46,7 @@ final class PhaseTwoMutants {
                   "if (!append(value, offset, length)) {\n      return Replica.REFUSED;\n    }",
                   "append(value, offset, length);"),
           mutant("accept below the promise", "an Accept below the promise is rejected")
-              .edit("Replica", "if (ballot < highest) {", "if (false) {")
+              .edit("ReplicaInbox", "if (ballot < highest) {", "if (false) {")
               .edit("Log", VOTE_GUARD, "if (false) {"),
           mutant("stale Accept voted in the current ballot", "a vote is for its own ballot's value")
               .edit(
@@ -57,7 +57,7 @@ final class PhaseTwoMutants {
                   "tie of two nodes in one round",
                   "ballots are totally ordered, by node in one round")
               .edit(
-                  "Replica",
+                  "ReplicaInbox",
                   "if (ballot < highest) {",
                   "if (Ballot.round(ballot) < Ballot.round(highest)) {")
               .edit(
@@ -91,7 +91,10 @@ final class PhaseTwoMutants {
                   "Log",
                   "records.ballot(held) >= ballot) {\n      if (",
                   "records.ballot(held) == ballot) {\n      if (")
-              .edit("Replica", "Math.max(log.promised(), follower.ballot())", "log.promised()"),
+              .edit(
+                  "ReplicaStatus",
+                  "Math.max(log.promised(), state.follower.ballot())",
+                  "log.promised()"),
           mutant("hole counted as voted", "Accepted means every instance up to there")
               .caughtBy("voted before it was durable")
               .edit("VoteRanges", "firsts[i] > through + 1 || ", ""),
@@ -120,7 +123,7 @@ final class PhaseTwoMutants {
           mutant("an observer's vote counted", "only acceptors' votes count")
               .edit("Follower", "this.votes = votes;", "this.votes = true;")
               .edit(
-                  "Replica",
+                  "ReplicaState",
                   "&& settings.configuration().members().get(index).isAcceptor()",
                   "&& index >= 0")
               .edit("Progress", "configuration.members().get(i).isAcceptor();", "true;")
@@ -138,15 +141,15 @@ final class PhaseTwoMutants {
               .edit("Promises", "incarnation == incarnations[index]", "true"),
           mutant("deposed leader keeps proposing", "a leader steps down after a higher promise")
               .edit(
-                  "Replica",
+                  "ReplicaState",
                   "if (acceptor.onPrepare(from, ballot, attempt)) {\n      transitions.stepDownIfBelow(ballot);",
                   "if (acceptor.onPrepare(from, ballot, attempt)) {")
               .edit("Log", VOTE_GUARD, "if (false) {"),
           mutant("leader ignores a higher ballot", "a leader steps down for a higher ballot")
               .needs(Fault.PARTITIONED_LEADER)
               .edit(
-                  "Replica",
-                  "if (ballot != follower.ballot()) {\n      transitions.stepDownIfBelow(ballot);\n    }",
+                  "ReplicaInbox",
+                  "if (ballot != state.follower.ballot()) {\n      state.transitions.stepDownIfBelow(ballot);\n    }",
                   "")
               .edit("Log", VOTE_GUARD, "if (false) {"),
           mutant("instance window exceeded", "in-flight proposals fit the window")

@@ -17,6 +17,10 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
               "consensus",
               List.of(
                   "Replica",
+                  "ReplicaState",
+                  "ReplicaInbox",
+                  "ReplicaStatus",
+                  "ChosenPrefix",
                   "RoleTransitions",
                   "Election",
                   "Candidate",
@@ -29,24 +33,20 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
                   "Log",
                   "CatchUpServer"),
               Map.ofEntries(
-                  Map.entry("Replica.Replica: this(", "only the bare core uses it"),
-                  Map.entry("Replica.start: start(nowNs, 0", "only the bare core uses it"),
                   Map.entry("Replica.propose: return", "the group asks before it proposes"),
                   Map.entry(
                       "Replica.proposeChange: return false", "the group asks before it proposes"),
                   Map.entry(
-                      "Replica.onPrepare: return; <- if (Ballot.nodeId", "needs a defective peer"),
-                  Map.entry(
-                      "Replica.blockingReason: return \"has promised",
+                      "ReplicaState.blockingReason: return \"has promised",
                       "a journal without its seal does not start"),
                   Map.entry(
-                      "Replica.truncate: return false; <- if (!applies()",
+                      "ChosenPrefix.truncate: return false; <- if (!status.applies()",
                       "needs a witness with a hole before a change, as in SealTest"),
                   Map.entry(
                       "Log.export: exportableAfter =",
                       "needs a record that decays after a restart, as in LogTest"),
-                  Map.entry("Replica.onReject: return;", "needs a defective peer"),
-                  Map.entry("Replica.onLearn: return;", "needs a defective peer"),
+                  Map.entry("ReplicaInbox.onReject: return;", "needs a defective peer"),
+                  Map.entry("ReplicaInbox.onLearn: return;", "needs a defective peer"),
                   Map.entry(
                       "Election.isBelievable:", "needs a defective peer, or hundreds of elections"),
                   Map.entry(

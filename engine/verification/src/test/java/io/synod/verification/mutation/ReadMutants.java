@@ -72,7 +72,7 @@ final class ReadMutants {
                   "lease read ignores reproposed values",
                   "a read sees the replies of former leaders")
               .needs(Fault.PARTITIONED_LEADER)
-              .edit("Replica", "appliedThrough() >= leader.readIndex() && ", ""),
+              .edit("ReplicaStatus", "appliedThrough() >= state.leader.readIndex() && ", ""),
           mutant("lease forgotten at a restart", "a restarted node honours a possible lease")
               .needs(Fault.PARTITIONED_LEADER)
               .edit("LeaseGrant", "isGranted = terms.isOn();\n    fromNs", "fromNs"),
@@ -88,8 +88,8 @@ final class ReadMutants {
           mutant("late resignation obeyed", "only the current leader can release a lease grant")
               .needs(Fault.LEADERSHIP_TRANSFER)
               .edit(
-                  "Replica",
-                  "Ballot.nodeId(ballot) != from || ballot != follower.ballot()",
+                  "ReplicaInbox",
+                  "Ballot.nodeId(ballot) != from || ballot != state.follower.ballot()",
                   "Ballot.nodeId(ballot) != from"),
           mutant("former leader still answered", "a promise ends answers to lower ballots")
               .edit(

@@ -84,13 +84,13 @@ final class ReconfigurationMutants {
                   ""),
           mutant("disk id ignored", "only the disk that a change names may vote")
               .needs(Fault.WIPED_DISK, Fault.MIGRATION)
-              .edit("Replica", "&& log.isDiskOf(members.get(index))", "")
+              .edit("ReplicaState", "&& log.isDiskOf(members.get(index))", "")
               .caughtBy("took a role"),
           mutant(
                   "next configuration served early",
                   "a node takes part only in the configuration of its seal")
               .edit(
-                  "Replica",
+                  "ReplicaState",
                   "return number == configuration().number()",
                   "return (number >= configuration().number())"),
           mutant(
@@ -113,7 +113,7 @@ final class ReconfigurationMutants {
                   "chosen(instance); } noteIfChange(instance, value, offset, length);",
                   "chosen(instance); }"),
           mutant("successor of a change waits for a timeout", "the successor campaigns at once")
-              .edit("Replica", "successorAfter == configuration().instance() &&", "false &&")
+              .edit("ReplicaState", "successorAfter == configuration().instance() &&", "false &&")
               .caughtBy("did not campaign"),
           mutant(
                   "lease terms of the old configuration kept",
@@ -125,8 +125,8 @@ final class ReconfigurationMutants {
               .needs(Fault.ABSENT_MEMBER)
               .edit(
                   "SnapshotManager",
-                  "replica.installed(head.instance(), head.change());",
-                  "replica.installed(head.instance(), null);"),
+                  "replica.prefix().installed(head.instance(), head.change());",
+                  "replica.prefix().installed(head.instance(), null);"),
           mutant(
                   "configuration of a restored snapshot ignored",
                   "a restart enters the snapshot's configuration")
@@ -142,7 +142,7 @@ final class ReconfigurationMutants {
               .edit(
                   "SnapshotManager",
                   "final Configuration applied = applier.configuration();",
-                  "final Configuration applied = replica.configuration();"),
+                  "final Configuration applied = replica.status().configuration();"),
           mutant("links not changed", "the network follows the latest configuration")
               .edit("PeerSelection", "!latest.equals(connected)", "connected == null"),
           mutant(
@@ -212,15 +212,15 @@ final class ReconfigurationMutants {
               .needs(Fault.INTERRUPTED_REQUEST)
               .edit(
                   "ChangeCoordinator",
-                  "isSettled = replica.chosenThrough() > next.instance();",
+                  "isSettled = replica.status().chosenThrough() > next.instance();",
                   "isSettled = true;")
               .caughtBy("reported as settled"),
           mutant("proposed change reported as rejected", "a proposed change may still take effect")
               .needs(Fault.INTERRUPTED_REQUEST)
               .edit(
                   "ChangeCoordinator",
-                  "|| replica.appliedThrough() >= next.instance()",
-                  "|| !replica.isLeader()")
+                  "|| replica.status().appliedThrough() >= next.instance()",
+                  "|| !replica.status().isLeader()")
               .caughtBy("rejected change has taken effect"),
           mutant(
                   "version activated without support",

@@ -21,7 +21,7 @@ final class ScriptedMutants {
           mutant(
                   "witness truncates an unsealed change",
                   "a change is sealed before it is discarded")
-              .edit("Replica", "!applies() && through > log.heldThrough()", "false")
+              .edit("ChosenPrefix", "!status.applies() && through > log.heldThrough()", "false")
               .failsTest(SEAL, "shouldNotLetAWitnessTruncateAChangeThatItHasNotSealed"),
           mutant("change applied after a read error", "a change is sealed before it is applied")
               .edit("Log", "firstFaulty <= instance", "firstFaulty < instance")
@@ -56,7 +56,7 @@ final class ScriptedMutants {
               .edit("SessionAdmission", "<= inheritedThrough", "< inheritedThrough")
               .failsTest(ADMISSION, "shouldNotAdmitAClientByItsEntryFromAnEarlierLeadership"),
           mutant("inherited entries end with the log", "a leader need not be an acceptor")
-              .edit("Replica", "return leader.tail();", "return tail();")
+              .edit("ReplicaStatus", "return state.leader.tail();", "return tail();")
               .failsTest(ADMISSION, "shouldAdmitAClientIfTheLeaderIsNotAnAcceptor"),
           mutant("election during an fsync", "no campaign starts while a promise is synced")
               .edit("Log", "return store.durablePosition() < promisePosition;", "return false;")
@@ -86,7 +86,7 @@ final class ScriptedMutants {
               .edit("ConfigurationGossip", "isCatchingUp && !isWithdrawn", "isCatchingUp")
               .failsTest(FALSE_CLAIM, "shouldDropAConfigurationThatItsSenderNoLongerClaims"),
           mutant("false heartbeat remembered", "the leader's next heartbeat refutes a false one")
-              .edit("Replica", "follower.isRefutedBy(tail, sequence)", "false")
+              .edit("ReplicaInbox", "state.follower.isRefutedBy(tail, sequence)", "false")
               .failsTest(FALSE_CLAIM, "shouldForgetAHeartbeatThatTheLeadersNextOneRefutes"),
           mutant("distant incarnation believed", "a second message confirms a distant incarnation")
               .edit("Progress", "incarnation != claimedIncarnations[index]", "false")
@@ -112,7 +112,7 @@ final class ScriptedMutants {
               .edit("Follower", "accusingSequence != 0 && ofSequence != accusingSequence", "true")
               .failsTest(FALSE_CLAIM, "shouldNotStopForOneHeartbeatThatNamesALaterIncarnation"),
           mutant("claim believed despite a leader", "a leader refutes a later configuration")
-              .edit("Replica", "isPlausible(latest) &&", "")
+              .edit("ReplicaInbox", "isPlausible(latest) &&", "")
               .failsTest(FALSE_CLAIM, "shouldIgnoreAConfigurationWhileItHasALeader"),
           mutant("claim never expires", "an unconfirmed configuration expires")
               .edit("Replica", "expireClaim(); if (log", "if (log")
@@ -121,7 +121,7 @@ final class ScriptedMutants {
               .edit("Replica", "gossip.onLeaderKnown();", "")
               .failsTest(FALSE_CLAIM, "shouldDoubtAConfigurationAgainAfterALeaderHasRefutedIt"),
           mutant("rejects ignored in the next ballot", "the next ballot exceeds a rejected one")
-              .edit("Replica", "election.onSeen(promised);", "")
+              .edit("ReplicaInbox", "state.election.onSeen(promised);", "")
               .failsTest(
                   "verification.scenario.RejectedCandidateTest",
                   "shouldOvertakeTheBallotOfARejection"),

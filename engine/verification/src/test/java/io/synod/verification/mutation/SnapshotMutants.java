@@ -12,8 +12,8 @@ final class SnapshotMutants {
           mutant("reader gets accepted values", "a reader of the log gets only applied values")
               .edit(
                   "LogReaders",
-                  "position >= replica.appliedThrough()",
-                  "position >= replica.tail()")
+                  "position >= replica.status().appliedThrough()",
+                  "position >= replica.status().tail()")
               .caughtBy("a reader got a value that is not chosen"),
           mutant("reader's position ignored", "compaction waits for a reader of the log")
               .edit(
@@ -23,11 +23,11 @@ final class SnapshotMutants {
               .caughtBy("compacted the log that a reader needs"),
           mutant("applied twice after a snapshot", "applying resumes after the snapshot")
               .edit(
-                  "Replica",
+                  "ReplicaState",
                   "log.startAfter(restoredThrough);",
                   "log.startAfter(restoredThrough - 1);")
               .edit(
-                  "Replica",
+                  "ReplicaState",
                   "learner.restored(restoredThrough);",
                   "learner.restored(Math.max(0, restoredThrough - 1));"),
           mutant("one skipped after a snapshot", "applying resumes right after the snapshot")
@@ -47,7 +47,10 @@ final class SnapshotMutants {
               .failsTest(
                   "paxos.internal.CompactedLogTest",
                   "shouldKeepWhatItProposedWhenItIsKnownAsChosenBeforeAQuorumHasAnswered")
-              .edit("Replica", "|| (leader.isActive() && through > leader.chosenThrough())", ""),
+              .edit(
+                  "ChosenPrefix",
+                  "|| (state.leader.isActive() && through > state.leader.chosenThrough())",
+                  ""),
           mutant("truncated proposal is sent", "compacted instances are sent as a snapshot")
               .failsTest(
                   "paxos.internal.CompactedLogTest",
@@ -60,9 +63,9 @@ final class SnapshotMutants {
                   "log compacted beyond the snapshot",
                   "the log is truncated only below a durable snapshot")
               .edit(
-                  "Replica",
-                  "    log.raiseCompactedThrough(through); enterIfSealed();",
-                  "    log.raiseCompactedThrough(log.chosenThrough()); enterIfSealed();"),
+                  "ChosenPrefix",
+                  "    log.raiseCompactedThrough(through); state.enterIfSealed();",
+                  "    log.raiseCompactedThrough(log.chosenThrough()); state.enterIfSealed();"),
           mutant(
                   "snapshot left out of a promise",
                   "a promise reports compacted instances as chosen")
@@ -98,14 +101,17 @@ final class SnapshotMutants {
                   "installing a snapshot never lowers the applied instance")
               .needs(Fault.LATENT_SECTOR_ERROR)
               .edit(
-                  "Replica",
+                  "ChosenPrefix",
                   "learner.restored(Math.max(through, learner.appliedThrough()));",
                   "learner.restored(through);"),
           mutant(
                   "leader keeps leading after installing a snapshot",
                   "a snapshot may cover a leader's reproposals")
               .needs(Fault.LAGGING_SUCCESSOR)
-              .edit("Replica", "stepDown(); if (restored != null) {", "if (restored != null) {")
+              .edit(
+                  "ChosenPrefix",
+                  "state.transitions.abandonLeadership(TransitionCause.SNAPSHOT, state.nowNs); if (restored != null) {",
+                  "if (restored != null) {")
               .edit("SnapshotManager", "replica.stepDown();", ""),
           mutant("failed deletion forgotten", "the deletion of compacted segments is retried")
               .edit(

@@ -24,12 +24,12 @@ class RejectedCandidateTest {
 
     cluster.startAll();
     cluster.crash(3);
-    cluster.node(2).replica().onPrepare(3, Ballot.of(1000, 3), 1, 1);
+    cluster.node(2).replica().inbox().onPrepare(3, Ballot.of(1000, 3), 1, 1);
     final Replica candidate = cluster.node(1).replica();
     for (int attempt = 0; attempt < 2; attempt++) {
       candidate.campaign();
       cluster.settle();
     }
-    assertTrue(candidate.isLeader());
+    assertTrue(candidate.status().isLeader());
   }
 }

@@ -72,12 +72,12 @@ final class BehaviourRecorder {
 
   private Turn turn(final SimulatedNode node) {
     final SimulatedStore store = node.store();
-    final Configuration sealed = node.replica().configuration();
+    final Configuration sealed = node.replica().status().configuration();
     final List<Turn.Held> records = new ArrayList<>();
     for (int i = 1; i <= instances; i++) {
       records.add(held(store, i, sealed));
     }
-    if (node.replica().tail() > instances) {
+    if (node.replica().status().tail() > instances) {
       throw new IllegalStateException("the run exceeded its instance limit: " + instances);
     }
     final Set<Message> messages = sending.remove(node.id());
@@ -87,7 +87,7 @@ final class BehaviourRecorder {
         store.promised(),
         store.durablePromise(),
         records,
-        node.replica().chosenThrough(),
+        node.replica().status().chosenThrough(),
         sealed,
         messages == null ? List.of() : List.copyOf(messages));
   }

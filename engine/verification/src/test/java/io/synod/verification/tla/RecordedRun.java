@@ -58,9 +58,9 @@ final class RecordedRun {
     run.cluster.crash(1);
     run.cluster.network().filter((from, to, message) -> true);
     run.cluster.node(3).replica().campaign();
-    run.until(() -> run.cluster.node(3).replica().isLeader());
+    run.until(() -> run.cluster.node(3).replica().status().isLeader());
     run.request(3, "c");
-    run.until(() -> run.cluster.node(2).replica().chosenThrough() >= 4);
+    run.until(() -> run.cluster.node(2).replica().status().chosenThrough() >= 4);
     return run.recorder.turns();
   }
 
@@ -68,23 +68,24 @@ final class RecordedRun {
   static List<Turn> crashes() {
     final RecordedRun run = new RecordedRun(true, 1);
     run.cluster.node(1).replica().campaign();
-    run.untilSyncing(() -> run.cluster.node(1).replica().isLeader());
+    run.untilSyncing(() -> run.cluster.node(1).replica().status().isLeader());
     run.request(1, "a");
     run.settle();
     run.crash(2);
-    run.untilSyncing(() -> run.cluster.node(1).replica().chosenThrough() >= 1);
+    run.untilSyncing(() -> run.cluster.node(1).replica().status().chosenThrough() >= 1);
     run.recorder.restart(2);
     run.request(1, "b");
     run.settle();
     run.crash(1);
     run.recorder.restart(1);
     run.cluster.node(2).replica().campaign();
-    run.untilSyncing(() -> run.cluster.node(2).replica().isLeader());
+    run.untilSyncing(() -> run.cluster.node(2).replica().status().isLeader());
     run.request(2, "c");
-    final long tail = run.cluster.node(2).replica().tail() + 1;
+    final long tail = run.cluster.node(2).replica().status().tail() + 1;
     run.untilSyncing(
         () ->
-            run.cluster.nodes().stream().allMatch(node -> node.replica().chosenThrough() >= tail));
+            run.cluster.nodes().stream()
+                .allMatch(node -> node.replica().status().chosenThrough() >= tail));
     return run.recorder.turns();
   }
 
@@ -136,19 +137,19 @@ final class RecordedRun {
     final RecordedRun run = new RecordedRun(false, 1);
     run.lead(1);
     final Replica first = run.replica(1);
-    final Member two = first.configuration().member(2);
-    final Member three = first.configuration().member(3);
+    final Member two = first.status().configuration().member(2);
+    final Member three = first.status().configuration().member(3);
     final Member observer = new Member(4, Set.of(Role.LEARNER)).withSlot(3);
-    run.change(1, 1, List.of(first.configuration().member(1), two, three, observer));
-    run.until(() -> first.configuration().number() == 2);
-    final SimulatedNode joiner = run.cluster.join(4, first.configuration());
+    run.change(1, 1, List.of(first.status().configuration().member(1), two, three, observer));
+    run.until(() -> first.status().configuration().number() == 2);
+    final SimulatedNode joiner = run.cluster.join(4, first.status().configuration());
     run.cluster.start(4);
     run.untilAllKnow(3);
     run.change(
         1,
         4,
         List.of(two, three, observer.withRoles(two.roles()).withDiskId(joiner.disk().diskId())));
-    run.until(() -> run.replica(4).isLeader());
+    run.until(() -> run.replica(4).status().isLeader());
     run.request(4, "a");
     run.untilAllKnow(6);
     return run.recorder.turns();
@@ -172,7 +173,7 @@ final class RecordedRun {
         .filter(
             (from, to, message) ->
                 from == 3 ? to == 2 : to == 3 && message instanceof Message.Accept);
-    run.until(() -> run.replica(2).configuration().number() == 2);
+    run.until(() -> run.replica(2).status().configuration().number() == 2);
     run.crash(2);
     run.cluster.network().filter((from, to, message) -> true);
     run.replica(3).campaign();
@@ -222,7 +223,8 @@ final class RecordedRun {
         run.change(id, other, run.demoted(id, other % 3 + 1));
       } else if (random.nextInt(20) == 0) {
         run.crash(id);
-      } else if (random.nextInt(15) == 0 && run.replica(id).configuration().member(id).isServer()) {
+      } else if (random.nextInt(15) == 0
+          && run.replica(id).status().configuration().member(id).isServer()) {
         run.replica(id).campaign();
       } else {
         run.sync();
@@ -234,7 +236,7 @@ final class RecordedRun {
 
   /** Returns the leader's members, with one as an observer and the others as servers. */
   private List<Member> demoted(final int leader, final int observer) {
-    return replica(leader).configuration().members().stream()
+    return replica(leader).status().configuration().members().stream()
         .map(
             member ->
                 member.withRoles(
@@ -245,11 +247,16 @@ final class RecordedRun {
   private void change(final int leader, final int successor, final List<Member> members) {
     final Replica replica = replica(leader);
     until(replica::mayProposeChange);
-    final Configuration now = replica.configuration();
+    final Configuration now = replica.status().configuration();
     final Quorums quorums =
         Quorums.majority((int) members.stream().filter(Member::isServer).count());
     replica.proposeChange(
-        now.next(replica.appliedThrough() + 1, members, quorums, now.terms(), replica.ballot()),
+        now.next(
+            replica.status().appliedThrough() + 1,
+            members,
+            quorums,
+            now.terms(),
+            replica.status().ballot()),
         successor);
     recorder.observe();
   }
@@ -259,12 +266,13 @@ final class RecordedRun {
   }
 
   private boolean hasCapacity() {
-    return cluster.nodes().stream().allMatch(node -> node.replica().tail() < INSTANCES - 1);
+    return cluster.nodes().stream()
+        .allMatch(node -> node.replica().status().tail() < INSTANCES - 1);
   }
 
   private void lead(final int id) {
     cluster.node(id).replica().campaign();
-    until(() -> cluster.node(id).replica().isLeader());
+    until(() -> cluster.node(id).replica().status().isLeader());
   }
 
   private void request(final int id, final String... values) {
@@ -287,7 +295,8 @@ final class RecordedRun {
   private void untilAllKnow(final long instance) {
     until(
         () ->
-            cluster.nodes().stream().allMatch(node -> node.replica().chosenThrough() >= instance));
+            cluster.nodes().stream()
+                .allMatch(node -> node.replica().status().chosenThrough() >= instance));
   }
 
   private void until(final BooleanSupplier condition) {

@@ -54,7 +54,9 @@ final class CrashDetector {
 
   void doSlowWork(final long nowNs) {
     final int hinted = peers.takeCrashHint();
-    if (hinted != PeerNetwork.NO_HINT && hinted == replica.leaderId() && hinted != suspect) {
+    if (hinted != PeerNetwork.NO_HINT
+        && hinted == replica.status().leaderId()
+        && hinted != suspect) {
       hints++;
       suspect = hinted;
       suspectedNs = nowNs;
@@ -82,12 +84,12 @@ final class CrashDetector {
   }
 
   private void verify(final long nowNs) {
-    if (replica.leaderId() != suspect) {
+    if (replica.status().leaderId() != suspect) {
       suspect = Replica.NO_LEADER;
     } else if (pings < PINGS
-        || replica.leaderSilenceNs() < PINGS * intervalNs
+        || replica.status().leaderSilenceNs() < PINGS * intervalNs
         // The replica would wait for the lease anyway, and then all candidates would start at once.
-        || replica.isLeaseGranted()) {
+        || replica.status().isLeaseGranted()) {
       pings++;
       // Small delays of the duty cycle must not add up.
       nextPingNs = nowNs + Math.max(intervalNs / 2, intervalNs - (nowNs - nextPingNs));

@@ -128,9 +128,9 @@ public final class LogReaders {
   }
 
   void doSlowWork() {
-    appliedThrough = replica.appliedThrough();
-    chosenThrough = replica.chosenThrough();
-    compactedThrough = replica.exportableAfter();
+    appliedThrough = replica.status().appliedThrough();
+    chosenThrough = replica.status().chosenThrough();
+    compactedThrough = replica.prefix().exportableAfter();
   }
 
   /**
@@ -140,7 +140,7 @@ public final class LogReaders {
   long neededAfter(final long archivedThrough) {
     // An archiver that is uploading a snapshot reports the instance before it.
     final boolean isUploading =
-        archivedThrough >= 0 && archivedThrough + 1 == replica.exportableAfter();
+        archivedThrough >= 0 && archivedThrough + 1 == replica.prefix().exportableAfter();
     long lowest = retained(isUploading ? archivedThrough + 1 : archivedThrough);
     for (final Cursor cursor : cursors) {
       lowest = Math.min(lowest, retained(cursor.position));
@@ -149,7 +149,7 @@ public final class LogReaders {
   }
 
   private long retained(final long position) {
-    return position < replica.exportableAfter() ? Long.MAX_VALUE : position;
+    return position < replica.prefix().exportableAfter() ? Long.MAX_VALUE : position;
   }
 
   private int fill(final Cursor cursor) {
@@ -158,7 +158,7 @@ public final class LogReaders {
     int count = 0;
     boolean isDone = false;
     while (!isDone && count < VALUES_PER_CYCLE && cursor.length < limit) {
-      isDone = position >= replica.appliedThrough() || !copy(position + 1, cursor);
+      isDone = position >= replica.status().appliedThrough() || !copy(position + 1, cursor);
       position += isDone ? 0 : 1;
       count += isDone ? 0 : 1;
     }
@@ -168,7 +168,7 @@ public final class LogReaders {
   }
 
   private boolean copy(final long instance, final Cursor cursor) {
-    if (!replica.export(instance, view)) {
+    if (!replica.prefix().export(instance, view)) {
       cursor.isUnreadable = true;
       return false;
     }

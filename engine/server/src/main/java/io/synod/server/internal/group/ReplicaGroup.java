@@ -147,14 +147,19 @@ public final class ReplicaGroup implements AutoCloseable {
     divergence = createDivergenceDetector(members, encoder, listener);
     health =
         new NodeHealth(
-            config.replica(), replica, store, snapshots::isLoading, snapshots::progress, log);
-    roles = new RoleLog(replica, config.replica().electionTimeoutNs(), log);
+            config.replica(),
+            replica.status(),
+            store,
+            snapshots::isLoading,
+            snapshots::progress,
+            log);
+    roles = new RoleLog(replica.status(), config.replica().electionTimeoutNs(), log);
     crashes =
         new CrashDetector(replica, peers, peerClocks, config.replica().electionTimeoutNs(), log);
     decoder =
         new PeerDecoder(
             config.wire(),
-            replica,
+            replica.inbox(),
             snapshots,
             divergence,
             this::onClockProbe,
@@ -169,11 +174,11 @@ public final class ReplicaGroup implements AutoCloseable {
     transfer =
         new TransferCoordinator(
             config.replica(), config.preferredLeaders(), replica, survey, peers::isConnected, log);
-    peerSelection = new PeerSelection(nodeId, config.locator(), replica, peers);
+    peerSelection = new PeerSelection(nodeId, config.locator(), replica.status(), peers);
     membership = new MembershipWatch(nodeId, replica, metrics, log);
     frontend.start(applier, proposer, queries, clusterClock);
-    replicaMetrics = new ReplicaMetrics(metrics, replica);
-    peerMetrics = new PeerMetrics(health.contact(), metrics, replica);
+    replicaMetrics = new ReplicaMetrics(metrics, replica.status());
+    peerMetrics = new PeerMetrics(health.contact(), metrics, replica.status());
     registerMetrics();
   }
 
@@ -188,7 +193,7 @@ public final class ReplicaGroup implements AutoCloseable {
     peerSelection.doWork(nowNs);
     queries.start();
     frontend.isCatchingUp(membership.isCatchingUp());
-    final int version = replica.confirmedConfiguration().terms().applicationVersion();
+    final int version = replica.status().confirmedConfiguration().terms().applicationVersion();
     if (isLearner && version > applier.supportedVersions().max()) {
       // The node would otherwise stop only after it has replayed the log up to the activation.
       applier.supportedVersions().check(version, "the log");
@@ -204,7 +209,7 @@ public final class ReplicaGroup implements AutoCloseable {
    * @return the amount of work done; 0 if the host may idle.
    */
   public int doWork(final long nowNs) {
-    frontend.tick(nowNs, replica.leaderId());
+    frontend.tick(nowNs, replica.status().leaderId());
     tracer.onPoll(nowNs, proposer.isEmpty());
     int work = peers.poll(decoder);
     work += frontend.poll();
@@ -245,7 +250,7 @@ public final class ReplicaGroup implements AutoCloseable {
       answerStateHash();
       compareStates(nowNs);
     }
-    archive.doSlowWork(replica.chosenThrough());
+    archive.doSlowWork(replica.status().chosenThrough());
     snapshots.retainAfter(logReaders.neededAfter(archive.archivedThrough()));
     snapshots.doSlowWork(nowNs);
     logReaders.doSlowWork();
@@ -342,7 +347,7 @@ public final class ReplicaGroup implements AutoCloseable {
 
   /** Returns a number that changes if the node stores or applies a value, or answers a query. */
   public long progress() {
-    return replica.tail() + replica.appliedThrough() + queries.answered();
+    return replica.status().tail() + replica.status().appliedThrough() + queries.answered();
   }
 
   /** Whether a worker is saving or loading the state machine. */
@@ -371,15 +376,15 @@ public final class ReplicaGroup implements AutoCloseable {
   }
 
   private void onReconfigured() {
-    final Configuration latest = replica.latestConfiguration();
-    termsCheck.checkFormat(replica.confirmedConfiguration());
-    termsCheck.checkEffective(replica.configuration());
-    decoder.agreedDurability(replica.configuration().terms().durability());
-    frontend.onTerms(replica.configuration().terms());
+    final Configuration latest = replica.status().latestConfiguration();
+    termsCheck.checkFormat(replica.status().confirmedConfiguration());
+    termsCheck.checkEffective(replica.status().configuration());
+    decoder.agreedDurability(replica.status().configuration().terms().durability());
+    frontend.onTerms(replica.status().configuration().terms());
     encoder.reconfigure(latest);
     decoder.reconfigure(latest);
     // Clients never return to an earlier configuration, so they must not hear a false one.
-    frontend.reconfigure(replica.confirmedConfiguration());
+    frontend.reconfigure(replica.status().confirmedConfiguration());
     clusterClock.reconfigure(latest);
     clusterClock.isConfirmed(isLatestConfirmed());
     applicationCheck.reconfigure(latest);
@@ -403,7 +408,8 @@ public final class ReplicaGroup implements AutoCloseable {
   }
 
   private boolean isLatestConfirmed() {
-    return replica.latestConfiguration().number() == replica.confirmedConfiguration().number();
+    return replica.status().latestConfiguration().number()
+        == replica.status().confirmedConfiguration().number();
   }
 
   private int answerQueries() {
@@ -415,9 +421,9 @@ public final class ReplicaGroup implements AutoCloseable {
   }
 
   private void compareStates(final long nowNs) {
-    hashIfDue(replica.appliedThrough());
-    final boolean hasLeader = replica.leaderId() != Replica.NO_LEADER;
-    divergence.requestComparison(hasLeader ? replica.knownChosen() : 0, nowNs);
+    hashIfDue(replica.status().appliedThrough());
+    final boolean hasLeader = replica.status().leaderId() != Replica.NO_LEADER;
+    divergence.requestComparison(hasLeader ? replica.status().knownChosen() : 0, nowNs);
     divergence.doWork(nowNs);
   }
 
@@ -436,7 +442,9 @@ public final class ReplicaGroup implements AutoCloseable {
     if (isLearner) {
       request.complete(
           new StateHash(
-              replica.appliedThrough(), applier.stateHash(), applier.supportedVersions().max()));
+              replica.status().appliedThrough(),
+              applier.stateHash(),
+              applier.supportedVersions().max()));
     } else {
       request.completeExceptionally(
           new IllegalStateException("node " + nodeId + " is a witness and has no state machine"));
@@ -500,13 +508,15 @@ public final class ReplicaGroup implements AutoCloseable {
         () ->
             new MemberReport(
                 store.diskId(),
-                replica.configuration().number(),
-                replica.storedThrough(),
-                replica.appliedThrough(),
-                isObserver() ? events.isIncomplete(publishedEvents()) : replica.isRecoveringVotes(),
+                replica.status().configuration().number(),
+                replica.status().storedThrough(),
+                replica.status().appliedThrough(),
+                isObserver()
+                    ? events.isIncomplete(publishedEvents())
+                    : replica.status().isRecoveringVotes(),
                 health.fitness(),
-                replica.hasForeignDisk(),
-                isLearner && !replica.isApplyingPaused(),
+                replica.status().hasForeignDisk(),
+                isLearner && !replica.status().isApplyingPaused(),
                 minVersion,
                 maxVersion,
                 capabilities.formatVersion(),
@@ -516,13 +526,13 @@ public final class ReplicaGroup implements AutoCloseable {
                 settings.electionTimeoutNs(),
                 peerSelection.disconnectedSlots());
     final MemberSurvey survey =
-        new MemberSurvey(settings, store.incarnation(), replica, encoder, report);
+        new MemberSurvey(settings, store.incarnation(), replica.status(), encoder, report);
     decoder.memberHandler(survey);
     return survey;
   }
 
   private boolean isObserver() {
-    final Configuration current = replica.configuration();
+    final Configuration current = replica.status().configuration();
     return current.indexOf(nodeId) >= 0 && current.member(nodeId).isObserver();
   }
 

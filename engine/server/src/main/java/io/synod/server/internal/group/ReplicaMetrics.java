@@ -1,8 +1,8 @@
 package io.synod.server.internal.group;
 
 import io.synod.paxos.internal.ElectionTimes;
-import io.synod.paxos.internal.Replica;
 import io.synod.paxos.internal.ReplicaCounter;
+import io.synod.paxos.internal.ReplicaStatus;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.metrics.Metrics;
 import java.util.concurrent.TimeUnit;
@@ -12,13 +12,13 @@ public final class ReplicaMetrics {
   private static final long STEADY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private final Metrics metrics;
-  private final Replica replica;
+  private final ReplicaStatus replica;
   private long appliedThrough;
   private int leaderId;
   private boolean isLeader;
   private long publishedNs;
 
-  public ReplicaMetrics(final Metrics metrics, final Replica replica) {
+  public ReplicaMetrics(final Metrics metrics, final ReplicaStatus replica) {
     this.metrics = metrics;
     this.replica = replica;
     metrics.register(Metric.IS_LEADER, () -> replica.isLeader() ? 1 : 0);

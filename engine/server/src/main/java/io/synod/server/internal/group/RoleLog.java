@@ -2,6 +2,7 @@ package io.synod.server.internal.group;
 
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.Replica;
+import io.synod.paxos.internal.ReplicaStatus;
 import io.synod.paxos.internal.TransitionCause;
 import io.synod.server.internal.runtime.ErrorLog;
 import io.synod.server.internal.runtime.NodeEvent.Kind;
@@ -18,7 +19,7 @@ final class RoleLog {
     }
   }
 
-  private final Replica replica;
+  private final ReplicaStatus replica;
   private final long timeoutNs;
   private final ErrorLog log;
 
@@ -28,7 +29,7 @@ final class RoleLog {
   private boolean isFollowing;
   private boolean wasOutOfRounds;
 
-  RoleLog(final Replica replica, final long electionTimeoutNs, final ErrorLog log) {
+  RoleLog(final ReplicaStatus replica, final long electionTimeoutNs, final ErrorLog log) {
     this.replica = replica;
     this.log = log;
     timeoutNs = electionTimeoutNs;

@@ -94,7 +94,7 @@ public final class TransferCoordinator {
   /** Considers the servers of the effective configuration from now on. */
   void onReconfigured() {
     peers =
-        replica.configuration().members().stream()
+        replica.status().configuration().members().stream()
             .filter(Member::isServer)
             .mapToInt(Member::id)
             .filter(id -> id != nodeId)
@@ -142,9 +142,9 @@ public final class TransferCoordinator {
 
   private void startProbe(final Request request) {
     final int successor = successor(request, id -> true);
-    if (replica.isLeader() && Arrays.stream(peers).anyMatch(id -> id == successor)) {
+    if (replica.status().isLeader() && Arrays.stream(peers).anyMatch(id -> id == successor)) {
       probing = request;
-      probe = new HealthProbe(survey, replica.configuration(), heartbeatIntervalNs, nowNs);
+      probe = new HealthProbe(survey, replica.status().configuration(), heartbeatIntervalNs, nowNs);
     } else {
       // This rejects the request with the reason.
       begin(request, successor);
@@ -157,11 +157,13 @@ public final class TransferCoordinator {
     final List<Integer> candidates = health.candidates();
     final int successor = successor(request, candidates::contains);
     final boolean isFound = candidates.contains(successor);
-    if (replica.isLeader() && !probe.isComplete() && (!isFound || mayFindBetter(request))) {
+    if (replica.status().isLeader()
+        && !probe.isComplete()
+        && (!isFound || mayFindBetter(request))) {
       return;
     }
     probing = null;
-    if (isFound || !replica.isLeader()) {
+    if (isFound || !replica.status().isLeader()) {
       begin(request, successor);
     } else {
       final String subject = successor == ANY ? "no peer can" : "node " + successor + " cannot";
@@ -177,8 +179,8 @@ public final class TransferCoordinator {
   }
 
   private void begin(final Request request, final int successor) {
-    if (!replica.isLeader()) {
-      final int leader = replica.leaderId();
+    if (!replica.status().isLeader()) {
+      final int leader = replica.status().leaderId();
       reject(
           request,
           "does not lead; " + (leader == ANY ? "nobody does" : "node " + leader + " does"));
@@ -205,8 +207,8 @@ public final class TransferCoordinator {
   }
 
   private void pollTransfer(final long nowNs) {
-    final int leader = replica.leaderId();
-    if (replica.isTransferringLeadership() || (leader == ANY && nowNs - deadlineNs < 0)) {
+    final int leader = replica.status().leaderId();
+    if (replica.status().isTransferringLeadership() || (leader == ANY && nowNs - deadlineNs < 0)) {
       return;
     }
     final Request request = running;
@@ -244,7 +246,7 @@ public final class TransferCoordinator {
   }
 
   private void checkPreferred() {
-    if (replica.isLeader() && betterPreferred(id -> true) != ANY) {
+    if (replica.status().isLeader() && betterPreferred(id -> true) != ANY) {
       startProbe(new Request(ANY, true, new CompletableFuture<>()));
     }
   }
@@ -294,7 +296,8 @@ public final class TransferCoordinator {
       return isAlive(id);
     }
     final int more = checks.get(id) - checks.get(other);
-    return more > 0 || (more == 0 && replica.heldThrough(id) > replica.heldThrough(other));
+    return more > 0
+        || (more == 0 && replica.status().heldThrough(id) > replica.status().heldThrough(other));
   }
 
   /**
@@ -302,13 +305,13 @@ public final class TransferCoordinator {
    * up.
    */
   private boolean isAlive(final int id) {
-    return replica.hasHeard(id, nowNs, aliveNs);
+    return replica.status().hasHeard(id, nowNs, aliveNs);
   }
 
   private boolean isCaughtUp(final int id) {
     return id != nodeId
-        && replica.isCaughtUp(id)
-        && replica.configuration().member(id).isServer()
+        && replica.status().isCaughtUp(id)
+        && replica.status().configuration().member(id).isServer()
         && isConnected.test(id);
   }
 }

@@ -5,6 +5,7 @@ import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.Replica;
 import io.synod.paxos.internal.ReplicaSettings;
+import io.synod.paxos.internal.ReplicaStatus;
 import io.synod.server.internal.journal.LogStore;
 import io.synod.server.internal.rsm.PeerClocks;
 import io.synod.server.internal.runtime.ErrorLog;
@@ -19,7 +20,7 @@ import java.util.function.LongSupplier;
  * {@link #outOfSpaceReason}.
  */
 public final class NodeHealth {
-  private final Replica replica;
+  private final ReplicaStatus replica;
   private final LogStore journal;
   private final int nodeId;
   private final BooleanSupplier isLoading;
@@ -46,7 +47,7 @@ public final class NodeHealth {
    */
   public NodeHealth(
       final ReplicaSettings settings,
-      final Replica replica,
+      final ReplicaStatus replica,
       final LogStore journal,
       final BooleanSupplier isLoading,
       final LongSupplier snapshotProgress,

@@ -1,6 +1,6 @@
 package io.synod.server.internal.health;
 
-import io.synod.paxos.internal.Replica;
+import io.synod.paxos.internal.ReplicaStatus;
 import io.synod.server.internal.health.PeerContact.Peer;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.metrics.Metrics;
@@ -16,10 +16,11 @@ public final class PeerMetrics {
 
   private final PeerContact contact;
   private final Metrics metrics;
-  private final Replica replica;
+  private final ReplicaStatus replica;
   private List<Peer> peers = List.of();
 
-  public PeerMetrics(final PeerContact contact, final Metrics metrics, final Replica replica) {
+  public PeerMetrics(
+      final PeerContact contact, final Metrics metrics, final ReplicaStatus replica) {
     this.contact = contact;
     this.metrics = metrics;
     this.replica = replica;

@@ -185,7 +185,7 @@ public final class NodeAgent implements Agent {
       journal.prepareSeal();
       startStorageCheck();
       registerMetrics();
-      latency.start(group.replica(), journal, group::isSnapshotInProgress);
+      latency.start(group.replica().status(), journal, group::isSnapshotInProgress);
       nowNs = System.nanoTime();
       slowWorkNs = nowNs;
       progressNs = nowNs;
@@ -227,7 +227,7 @@ public final class NodeAgent implements Agent {
    * election. Does nothing on a follower, and takes no longer than an election would.
    */
   public void resign() {
-    if (isFailed || !group.replica().isLeader()) {
+    if (isFailed || !group.replica().status().isLeader()) {
       return;
     }
     final boolean hasClients = group.frontend().admittedCount() > 0;
@@ -361,12 +361,12 @@ public final class NodeAgent implements Agent {
     // A removal that only a peer has reported may be false, so the next start asks again.
     if (!isRemoved
         && group.membership().isReleased()
-        && group.replica().configuration().hasRemoved(config.nodeId())) {
+        && group.replica().status().configuration().hasRemoved(config.nodeId())) {
       isRemoved = true;
       journal.markRemoved();
     }
-    feed.reconfigure(group.replica().confirmedConfiguration());
-    feed.doWork(group.publishedEvents(), group.replica().configuration());
+    feed.reconfigure(group.replica().status().confirmedConfiguration());
+    feed.doWork(group.publishedEvents(), group.replica().status().configuration());
     followConfigurations();
     latency.doSlowWork(nowNs);
   }
@@ -374,9 +374,9 @@ public final class NodeAgent implements Agent {
   /** The effective configuration lists the members, and the latest one the revoked certificates. */
   @SuppressWarnings("ReferenceEquality") // Comparing the contents would allocate.
   private void followConfigurations() {
-    if (effective != group.replica().configuration()
+    if (effective != group.replica().status().configuration()
         || latest != group.membership().view().latest()) {
-      effective = group.replica().configuration();
+      effective = group.replica().status().configuration();
       latest = group.membership().view().latest();
       listener.forwardTo(NodeListener.members(config, effective));
       tcpClients.checkCertificates();
@@ -415,10 +415,10 @@ public final class NodeAgent implements Agent {
         "started in {} ms: the recovered log is chosen through instance {} and ends"
             + " at {}; configuration {}: {}",
         TimeUnit.NANOSECONDS.toMillis(nowNs - startNs),
-        group.replica().chosenThrough(),
-        group.replica().tail(),
-        group.replica().configuration().number(),
-        new ConfigurationDiff(null, group.replica().configuration()));
+        group.replica().status().chosenThrough(),
+        group.replica().status().tail(),
+        group.replica().status().configuration().number(),
+        new ConfigurationDiff(null, group.replica().status().configuration()));
   }
 
   /** Serves Aeron while a long journal is read, because Aeron closes an inactive client. */
@@ -466,7 +466,7 @@ public final class NodeAgent implements Agent {
         """,
         cause.getMessage(),
         config.nodeId(),
-        group.replica().appliedThrough(),
+        group.replica().status().appliedThrough(),
         cause.agreedThrough(),
         cause.instance());
   }

@@ -2,6 +2,7 @@ package io.synod.server.internal.host;
 
 import io.synod.api.Durability;
 import io.synod.paxos.internal.Replica;
+import io.synod.paxos.internal.ReplicaStatus;
 import io.synod.server.common.IdleStrategyType;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.journal.Journal;
@@ -37,7 +38,7 @@ final class NodeLatency implements AutoCloseable {
   private final long hiccupSleepNs;
   private final LatencyEventLog latencyEvents;
   private final CommitTimes times;
-  private Replica replica;
+  private ReplicaStatus replica;
   private Journal journal;
   private BooleanSupplier isSnapshotInProgress;
   private HiccupMeter hiccups;
@@ -76,7 +77,9 @@ final class NodeLatency implements AutoCloseable {
   }
 
   void start(
-      final Replica replica, final Journal journal, final BooleanSupplier isSnapshotInProgress) {
+      final ReplicaStatus replica,
+      final Journal journal,
+      final BooleanSupplier isSnapshotInProgress) {
     this.replica = replica;
     this.journal = journal;
     this.isSnapshotInProgress = isSnapshotInProgress;

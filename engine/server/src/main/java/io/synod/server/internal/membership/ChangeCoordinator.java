@@ -185,11 +185,11 @@ public final class ChangeCoordinator {
   }
 
   private void pollListing(final long nowNs) {
-    final Configuration latest = replica.latestConfiguration();
+    final Configuration latest = replica.status().latestConfiguration();
     final Reports reports = survey.reports(listingRound, listingSinceNs, nowNs);
     if (reports.isComplete()
         || latest.members().stream().allMatch(member -> reports.of(member.id()) != null)) {
-      listing.complete(Memberships.of(latest, replica.leaderId(), reports));
+      listing.complete(Memberships.of(latest, replica.status().leaderId(), reports));
       listing = null;
     }
   }
@@ -203,11 +203,11 @@ public final class ChangeCoordinator {
 
   /** Returns true if the request has been answered or has begun to drain. */
   private boolean pollWaiting(final Pending pending, final long nowNs) {
-    final Configuration current = replica.configuration();
+    final Configuration current = replica.status().configuration();
     final long id = pending.request.id();
     try {
       if (id != 0 && id == current.requestId()) {
-        if (replica.chosenThrough() <= current.instance()) {
+        if (replica.status().chosenThrough() <= current.instance()) {
           throw unknown("the change is chosen, but no leader has been elected after it yet");
         }
         return succeed(pending);
@@ -234,11 +234,11 @@ public final class ChangeCoordinator {
 
   /** Plans the request's next step, and throws if it cannot be taken now. */
   private ChangeCheck check(final Pending pending, final Reports reports, final boolean isDrained) {
-    if (!replica.isLeader()) {
+    if (!replica.status().isLeader()) {
       throw notLeader();
     }
-    final Configuration current = replica.configuration();
-    if (!replica.isSettled() || replica.isTransferringLeadership()) {
+    final Configuration current = replica.status().configuration();
+    if (!replica.status().isSettled() || replica.status().isTransferringLeadership()) {
       throw notReady("the leader is busy with an earlier change or a transfer: try again");
     }
     // A repeated replacement may find the configuration that its own first step has created.
@@ -250,7 +250,8 @@ public final class ChangeCoordinator {
           current.number(), pending.expectedNumber);
     }
     final ChangePlanner.Plan plan =
-        ChangePlanner.plan(current, pending.request, reports, replica.appliedThrough() + 1);
+        ChangePlanner.plan(
+            current, pending.request, reports, replica.status().appliedThrough() + 1);
     final ChangeCheck check = new ChangeCheck(current, plan, reports, locator, isDrained);
     check.check();
     return check;
@@ -258,7 +259,7 @@ public final class ChangeCoordinator {
 
   private void pollDrain(final long nowNs, final boolean hasNews) {
     replica.drain(true);
-    if (!replica.isLeader() || nowNs - stageSinceNs > electionTimeoutNs) {
+    if (!replica.status().isLeader() || nowNs - stageSinceNs > electionTimeoutNs) {
       abortDrain(nowNs);
     } else if (replica.mayProposeChange()) {
       if (drainProbeIntervalNs == 0) {
@@ -307,7 +308,8 @@ public final class ChangeCoordinator {
     replica.drain(false);
     isBackingOff = true;
     backOffEndNs = nowNs + BACK_OFF_TIMEOUTS * electionTimeoutNs;
-    if (!rejectIfFinal(pending, replica.isLeader() ? pending.obstacle : notLeader(), nowNs)) {
+    if (!rejectIfFinal(
+        pending, replica.status().isLeader() ? pending.obstacle : notLeader(), nowNs)) {
       waiting.add(pending);
     }
   }
@@ -315,8 +317,8 @@ public final class ChangeCoordinator {
   private void pollProposed(final long nowNs) {
     final Pending pending = running;
     final Configuration next = proposed.next();
-    final Configuration effective = replica.configuration();
-    final boolean isSettled = replica.chosenThrough() > next.instance();
+    final Configuration effective = replica.status().configuration();
+    final boolean isSettled = replica.status().chosenThrough() > next.instance();
     if (effective.number() == next.number() && effective.equals(next)) {
       if (isSettled && proposed.isLastStep()) {
         succeed(pending);
@@ -328,7 +330,8 @@ public final class ChangeCoordinator {
       }
     } else if (effective.number() > next.number()) {
       pending.answer.completeExceptionally(unknown("another change has followed"));
-    } else if (effective.number() == next.number() || replica.appliedThrough() >= next.instance()) {
+    } else if (effective.number() == next.number()
+        || replica.status().appliedThrough() >= next.instance()) {
       // Another value was chosen instead. A change is never applied before its seal, but it can be
       // in the chosen prefix.
       beginStep(pending, nowNs);
@@ -349,7 +352,8 @@ public final class ChangeCoordinator {
   }
 
   private boolean succeed(final Pending pending) {
-    pending.answer.complete(Memberships.of(replica.configuration(), replica.leaderId()));
+    pending.answer.complete(
+        Memberships.of(replica.status().configuration(), replica.status().leaderId()));
     return true;
   }
 
@@ -375,7 +379,7 @@ public final class ChangeCoordinator {
   }
 
   private MembershipChangeException notLeader() {
-    final int leader = replica.leaderId();
+    final int leader = replica.status().leaderId();
     return new MembershipChangeException(
         Reason.NOT_LEADER,
         leader,

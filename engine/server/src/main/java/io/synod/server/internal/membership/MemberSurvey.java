@@ -1,8 +1,8 @@
 package io.synod.server.internal.membership;
 
 import io.synod.paxos.internal.Member;
-import io.synod.paxos.internal.Replica;
 import io.synod.paxos.internal.ReplicaSettings;
+import io.synod.paxos.internal.ReplicaStatus;
 import io.synod.server.internal.wire.MemberHandler;
 import io.synod.server.internal.wire.MemberReport;
 import io.synod.server.internal.wire.PeerEncoder;
@@ -22,7 +22,7 @@ public final class MemberSurvey implements MemberHandler {
   private final int nodeId;
   private final long timeoutNs;
   private final long maxLag;
-  private final Replica replica;
+  private final ReplicaStatus replica;
   private final PeerEncoder encoder;
   private final Supplier<MemberReport> ownReport;
   private final Round[] rounds = new Round[ROUNDS];
@@ -37,7 +37,7 @@ public final class MemberSurvey implements MemberHandler {
   public MemberSurvey(
       final ReplicaSettings settings,
       final long incarnation,
-      final Replica replica,
+      final ReplicaStatus replica,
       final PeerEncoder encoder,
       final Supplier<MemberReport> ownReport) {
     nodeId = settings.nodeId();

@@ -3,6 +3,7 @@ package io.synod.server.internal.membership;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.Replica;
+import io.synod.paxos.internal.ReplicaStatus;
 import io.synod.server.internal.config.Remedies;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.metrics.Metrics;
@@ -45,7 +46,7 @@ public final class MembershipWatch {
    * @param latest the newest configuration that it believes to be chosen, which a peer may have
    *     claimed falsely.
    * @param isSettled whether the latest configuration is known to have chosen a value.
-   * @param hasForeignDisk see {@link Replica#hasForeignDisk}.
+   * @param hasForeignDisk see {@link ReplicaStatus#hasForeignDisk}.
    */
   public record View(
       Configuration effective,
@@ -121,10 +122,11 @@ public final class MembershipWatch {
     this.log = log;
     this.nodeId = nodeId;
     this.replica = replica;
-    metrics.register(Metric.CONFIGURATION, () -> replica.configuration().number());
-    metrics.register(Metric.MEMBERS, () -> replica.configuration().members().size());
-    metrics.register(Metric.VOTERS, () -> replica.configuration().quorums().acceptors());
-    metrics.register(Metric.PHASE2_QUORUM, () -> replica.configuration().quorums().phase2());
+    metrics.register(Metric.CONFIGURATION, () -> replica.status().configuration().number());
+    metrics.register(Metric.MEMBERS, () -> replica.status().configuration().members().size());
+    metrics.register(Metric.VOTERS, () -> replica.status().configuration().quorums().acceptors());
+    metrics.register(
+        Metric.PHASE2_QUORUM, () -> replica.status().configuration().quorums().phase2());
   }
 
   /** Tells an operator that a node has a foreign disk. The text follows the node's name. */
@@ -209,13 +211,13 @@ public final class MembershipWatch {
   public void start(final Configuration latest, final long nowNs) {
     replica.enrolled(latest);
     neededNs = nowNs;
-    catchUpTarget = replica.configuration().indexOf(nodeId) < 0 ? -1 : 0;
+    catchUpTarget = replica.status().configuration().indexOf(nodeId) < 0 ? -1 : 0;
     update();
   }
 
   /** Returns true if this node has joined and has not yet applied what was chosen by then. */
   public boolean isCatchingUp() {
-    return catchUpTarget < 0 || replica.appliedThrough() < catchUpTarget;
+    return catchUpTarget < 0 || replica.status().appliedThrough() < catchUpTarget;
   }
 
   public void onHeard(final int from) {
@@ -227,16 +229,17 @@ public final class MembershipWatch {
   public void doSlowWork(final long nowNs) {
     if (discovered.get() != null) {
       final Discovered found = discovered.getAndSet(null);
-      replica.onConfiguration(NO_PEER, found.configuration());
+      replica.inbox().onConfiguration(NO_PEER, found.configuration());
       settledNumber =
-          found.isSettled() && found.configuration().equals(replica.latestConfiguration())
+          found.isSettled() && found.configuration().equals(replica.status().latestConfiguration())
               ? found.configuration().number()
               : settledNumber;
     }
     update();
     updateCatchUpTarget();
     isLost =
-        replica.leaderId() == Replica.NO_LEADER && replica.leaderSilenceNs() >= ASK_INTERVAL_NS;
+        replica.status().leaderId() == Replica.NO_LEADER
+            && replica.status().leaderSilenceNs() >= ASK_INTERVAL_NS;
     neededNs = isReleased ? neededNs : nowNs;
     mayEnd = nowNs - neededNs >= REDIRECT_NS;
   }
@@ -246,16 +249,16 @@ public final class MembershipWatch {
    * if a later message refutes the instance that a peer has reported as chosen.
    */
   private void updateCatchUpTarget() {
-    if (catchUpTarget < 0 && replica.configuration().indexOf(nodeId) >= 0) {
+    if (catchUpTarget < 0 && replica.status().configuration().indexOf(nodeId) >= 0) {
       catchUpTarget = Long.MAX_VALUE;
     }
-    catchUpTarget = Math.min(catchUpTarget, replica.knownChosen());
+    catchUpTarget = Math.min(catchUpTarget, replica.status().knownChosen());
   }
 
   private void update() {
-    final Configuration effective = replica.configuration();
-    final Configuration latest = replica.latestConfiguration();
-    if (replica.isSettled() || replica.knownChosen() > latest.instance()) {
+    final Configuration effective = replica.status().configuration();
+    final Configuration latest = replica.status().latestConfiguration();
+    if (replica.status().isSettled() || replica.status().knownChosen() > latest.instance()) {
       settledNumber = latest.number();
     }
     final boolean isSettled = settledNumber == latest.number();
@@ -270,25 +273,25 @@ public final class MembershipWatch {
     }
     if (view == null
         || hasChanged
-        || !view.confirmed().equals(replica.confirmedConfiguration())
+        || !view.confirmed().equals(replica.status().confirmedConfiguration())
         || !view.latest().equals(latest)
         || view.isSettled() != isSettled) {
-      if (replica.hasForeignDisk() && (view == null || !view.hasForeignDisk())) {
+      if (replica.status().hasForeignDisk() && (view == null || !view.hasForeignDisk())) {
         log.onWarning(describeForeignDisk(nodeId));
       }
       view =
           new View(
               effective,
-              replica.confirmedConfiguration(),
+              replica.status().confirmedConfiguration(),
               latest,
               isSettled,
-              replica.hasForeignDisk());
+              replica.status().hasForeignDisk());
     }
     // If an earlier change removed this node, that change was settled before the next was made.
     isReleased =
         isToldReleased
             || (latest.hasRemoved(nodeId)
-                && (effective.hasRemoved(nodeId) || replica.isLatestCredible())
+                && (effective.hasRemoved(nodeId) || replica.status().isLatestCredible())
                 && (isSettled || Configuration.indexOf(latest.removed(), nodeId) < 0));
   }
 }

@@ -2,7 +2,7 @@ package io.synod.server.internal.membership;
 
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
-import io.synod.paxos.internal.Replica;
+import io.synod.paxos.internal.ReplicaStatus;
 import io.synod.server.internal.wire.PeerNetwork;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +19,7 @@ public final class PeerSelection {
 
   private final UnaryOperator<Member> locator;
   private final int nodeId;
-  private final Replica replica;
+  private final ReplicaStatus replica;
   private final PeerNetwork network;
   private Configuration connected;
   private boolean isLingering;
@@ -28,7 +28,7 @@ public final class PeerSelection {
   public PeerSelection(
       final int nodeId,
       final UnaryOperator<Member> locator,
-      final Replica replica,
+      final ReplicaStatus replica,
       final PeerNetwork network) {
     this.locator = locator;
     this.nodeId = nodeId;

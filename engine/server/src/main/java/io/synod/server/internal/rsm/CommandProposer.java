@@ -115,7 +115,7 @@ public final class CommandProposer {
    */
   public boolean mayBeProposed(final long sessionId) {
     final long instance = SessionTable.instanceOf(sessionId);
-    return instance > replica.appliedThrough() && instance <= replica.tail();
+    return instance > replica.status().appliedThrough() && instance <= replica.status().tail();
   }
 
   /**
@@ -123,7 +123,7 @@ public final class CommandProposer {
    * which this node has not yet heard, may have opened that session.
    */
   public boolean isBeyondLog(final long sessionId) {
-    return SessionTable.instanceOf(sessionId) > replica.tail();
+    return SessionTable.instanceOf(sessionId) > replica.status().tail();
   }
 
   /**
@@ -132,7 +132,7 @@ public final class CommandProposer {
    * @return the read round to pass to {@link #isConfirmed}, at least 1.
    */
   public long confirmLeadership() {
-    return replica.joinRead();
+    return replica.reads().join();
   }
 
   /**
@@ -140,7 +140,7 @@ public final class CommandProposer {
    * call of {@link #confirmLeadership} that returned the round.
    */
   public boolean isConfirmed(final long round) {
-    return replica.readableRound() >= round;
+    return replica.reads().readable() >= round;
   }
 
   /**
@@ -177,12 +177,12 @@ public final class CommandProposer {
    * dueNs}: no entry is waiting, and no batch of this leadership has a timestamp that late.
    */
   boolean mayProposeTime(final long dueNs) {
-    return batch.count() == 0 && lastTimestampNs < dueNs && replica.isLeader();
+    return batch.count() == 0 && lastTimestampNs < dueNs && replica.status().isLeader();
   }
 
   /** Returns the highest instance that has been proposed. */
   public long lastInstance() {
-    return replica.proposedThrough();
+    return replica.status().proposedThrough();
   }
 
   /** Adds an entry that only advances cluster time, and returns the work count. */
@@ -207,7 +207,7 @@ public final class CommandProposer {
     if (isEmpty()) {
       return 0;
     }
-    if (!replica.isLeader()) {
+    if (!replica.status().isLeader()) {
       batch.clear();
       return 0;
     }

@@ -136,7 +136,7 @@ public final class QueryApplier {
    * were known to be chosen at this point have been replayed.
    */
   public void start() {
-    replayedThrough = replica.chosenThrough();
+    replayedThrough = replica.status().chosenThrough();
   }
 
   /** Returns the number of queries answered. */
@@ -202,10 +202,10 @@ public final class QueryApplier {
         send(clientId, number);
         return true;
       }
-      if (replica.isLeader()) {
+      if (replica.status().isLeader()) {
         execute(principal, buffer, offset, length);
         // Read the clock after the state, because the thread may have been paused in between.
-        if (replica.isReadByLease(clock.nanoTime())) {
+        if (replica.status().isReadByLease(clock.nanoTime())) {
           answeredByLease++;
           send(clientId, number);
           return true;
@@ -240,7 +240,8 @@ public final class QueryApplier {
   }
 
   private boolean isReadable() {
-    return !isSnapshotInProgress.getAsBoolean() && replica.appliedThrough() >= replayedThrough;
+    return !isSnapshotInProgress.getAsBoolean()
+        && replica.status().appliedThrough() >= replayedThrough;
   }
 
   private boolean enqueue(
@@ -260,7 +261,7 @@ public final class QueryApplier {
     final var entry = ring.buffer();
     entry.putLong(index + CLIENT_ID_OFFSET, clientId);
     entry.putLong(index + NUMBER_OFFSET, number);
-    entry.putLong(index + ROUND_OFFSET, isStale ? NO_ROUND : replica.joinRead());
+    entry.putLong(index + ROUND_OFFSET, isStale ? NO_ROUND : replica.reads().join());
     entry.putBytes(index + PAYLOAD_OFFSET, buffer, offset, length);
     ring.commit(index);
     (isStale ? stalePrincipals : principals).addLast(principal);
@@ -279,7 +280,7 @@ public final class QueryApplier {
 
   private ControlledMessageHandler.Action onWaiting(
       final int type, final MutableDirectBuffer buffer, final int index, final int length) {
-    if (buffer.getLong(index + ROUND_OFFSET) > replica.readableRound() || isSliceOver()) {
+    if (buffer.getLong(index + ROUND_OFFSET) > replica.reads().readable() || isSliceOver()) {
       return ControlledMessageHandler.Action.ABORT;
     }
     final long clientId = buffer.getLong(index + CLIENT_ID_OFFSET);
@@ -304,7 +305,7 @@ public final class QueryApplier {
 
   private void execute(
       final String principal, final DirectBuffer buffer, final int offset, final int length) {
-    invoker.invoke(principal, replica.appliedThrough(), buffer, offset, length);
+    invoker.invoke(principal, replica.status().appliedThrough(), buffer, offset, length);
   }
 
   private void send(final long clientId, final long number) {
@@ -317,7 +318,7 @@ public final class QueryApplier {
         clientId,
         number,
         !invoker.isRejected(),
-        replica.appliedThrough(),
+        replica.status().appliedThrough(),
         invoker.buffer(),
         invoker.length());
   }

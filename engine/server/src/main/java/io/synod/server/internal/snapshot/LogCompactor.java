@@ -88,7 +88,7 @@ final class LogCompactor {
    * are then useless as a fallback, so a segment that is merely late does not justify this.
    */
   void freeSpace(final long newest) {
-    if (!replica.hasCapacity() && !outOfSpaceReason.get().isEmpty()) {
+    if (!replica.status().hasCapacity() && !outOfSpaceReason.get().isEmpty()) {
       coveredThrough = newest;
     }
   }
@@ -113,7 +113,7 @@ final class LogCompactor {
    * @param neededAfter the instance after which a peer needs the log, or {@link LogRetention#NONE}.
    */
   void doSlowWork(final long neededAfter, final long nowNs) {
-    if (replica.hasCapacity()) {
+    if (replica.status().hasCapacity()) {
       spaceCheckNs = nowNs;
       snapshotsWhileOutOfSpace = 0;
     }
@@ -153,8 +153,8 @@ final class LogCompactor {
    */
   private boolean truncate(final long through) {
     if (through <= truncatedThrough
-        || through > replica.appliedThrough()
-        || !replica.truncate(through)) {
+        || through > replica.status().appliedThrough()
+        || !replica.prefix().truncate(through)) {
       return false;
     }
     final long before = journalBytes.getAsLong();

@@ -129,8 +129,9 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     this.replica = replica;
     this.journalBytes = journalBytes;
     task =
-        new SnapshotTask(stateMachine, replica, workers.create("synod-state-" + settings.nodeId()));
-    isLearner = replica.applies();
+        new SnapshotTask(
+            stateMachine, replica.prefix(), workers.create("synod-state-" + settings.nodeId()));
+    isLearner = replica.status().applies();
     schedule = new SnapshotSchedule(settings.intervalBytes(), settings.intervalNs(), 1, 0);
     applier.restore(settings.configuration());
     reschedule(0);
@@ -241,7 +242,9 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     this.nowNs = nowNs;
     final int work = task.doWork() + worker.doWork() + server.doWork(nowNs) + fetcher.doWork(nowNs);
     final long incoming = fetcher.advancingInstance();
-    replica.suspendFetching(toInstall != null || (incoming != 0 && replica.lacks(incoming)));
+    replica
+        .prefix()
+        .suspendFetching(toInstall != null || (incoming != 0 && replica.prefix().lacks(incoming)));
     return work;
   }
 
@@ -253,12 +256,11 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   public void doSlowWork(final long nowNs) {
     this.nowNs = nowNs;
     // An operator needs a snapshot most after the quorum is lost, when no election can succeed.
-    final boolean mustFinish =
-        waiting != null && !(replica.isProposer() && replica.reachesQuorum());
+    final boolean mustFinish = waiting != null && !replica.status().canWinElection();
     if (isSaving
         && !mustFinish
-        && replica.leaderId() == Replica.NO_LEADER
-        && replica.hasCapacity()) {
+        && replica.status().leaderId() == Replica.NO_LEADER
+        && replica.status().hasCapacity()) {
       // This node may have to become the leader, so the snapshot must not delay the election.
       task.abandon();
     }
@@ -293,7 +295,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
    */
   public void saveTo(final SnapshotDirectory target) {
     target.save(
-        metadata(stateMachine, replica.appliedThrough(), applier.clusterTimeNs(), 0),
+        metadata(stateMachine, replica.status().appliedThrough(), applier.clusterTimeNs(), 0),
         stateMachine::saveSnapshot,
         applier.systemState()::save);
   }
@@ -337,14 +339,14 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
    * Asks the peers for the log after a snapshot, from its transfer until this node has caught up.
    */
   private void requestRetention() {
-    isCatchingUp &= replica.chosenThrough() < replica.knownChosen();
+    isCatchingUp &= replica.status().chosenThrough() < replica.status().knownChosen();
     final long incoming = fetcher.instance();
     if (toInstall != null) {
       retention.request(toInstall.instance(), nowNs);
-    } else if (incoming != 0 && replica.lacks(incoming)) {
+    } else if (incoming != 0 && replica.prefix().lacks(incoming)) {
       retention.request(incoming, nowNs);
     } else if (isCatchingUp) {
-      retention.request(replica.chosenThrough(), nowNs);
+      retention.request(replica.status().chosenThrough(), nowNs);
     }
   }
 
@@ -352,8 +354,8 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     if (isSaving || task.isInProgress() || instance <= newest) {
       return;
     }
-    final boolean leavesItToFollowers = replica.isLeader() && !isAlone && !wantsCopy;
-    if (leavesItToFollowers || replica.isRecoveringLeader()) {
+    final boolean leavesItToFollowers = replica.status().isLeader() && !isAlone && !wantsCopy;
+    if (leavesItToFollowers || replica.status().isRecoveringLeader()) {
       wantsCopy = true;
     } else {
       // This includes a leader that could not fetch a snapshot since its last turn.
@@ -487,7 +489,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     }
     final long instance = toInstall.instance();
     replica.stepDown();
-    if (isLearner && instance > replica.appliedThrough()) {
+    if (isLearner && instance > replica.status().appliedThrough()) {
       load(
           toInstall,
           head -> {
@@ -503,7 +505,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     toInstall = null;
     installed++;
     isCatchingUp = true;
-    replica.installed(head.instance(), head.change());
+    replica.prefix().installed(head.instance(), head.change());
   }
 
   /**
@@ -513,10 +515,10 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
    * the snapshot, but not while it fetches a newer one, whose arrival could delete the file.
    */
   private void replaceCorruptRecords() {
-    if (replica.firstFaulty() <= newest
-        && replica.leaderId() == Replica.NO_LEADER
+    if (replica.status().firstFaulty() <= newest
+        && replica.status().leaderId() == Replica.NO_LEADER
         && !task.isInProgress()
-        && (newest <= replica.appliedThrough() || fetcher.isIdle())) {
+        && (newest <= replica.status().appliedThrough() || fetcher.isIdle())) {
       toInstall = newestHead;
       installWaiting();
     }
@@ -632,16 +634,16 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     }
     if (!isLearner) {
       refuse(request, "is a witness and has no state machine; ask a follower that has one");
-    } else if (replica.isLeader() && !isAlone) {
+    } else if (replica.status().isLeader() && !isAlone) {
       refuse(request, "is the leader and must not pause; ask a follower");
-    } else if (replica.isRecoveringLeader()) {
+    } else if (replica.status().isRecoveringLeader()) {
       refuse(request, "is taking over as leader; try again");
-    } else if (replica.appliedThrough() <= newest) {
+    } else if (replica.status().appliedThrough() <= newest) {
       compactor.freeSpace(newest);
       request.complete(newest);
     } else {
       waiting = request;
-      take(replica.appliedThrough(), "on request");
+      take(replica.status().appliedThrough(), "on request");
     }
   }
 
@@ -677,12 +679,12 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     public boolean wants(final long instance) {
       return instance > newest
           && toInstall == null
-          && (wantsCopy || compactor.needsSnapshot() || replica.lacks(instance));
+          && (wantsCopy || compactor.needsSnapshot() || replica.prefix().lacks(instance));
     }
 
     @Override
     public int leaderId() {
-      return replica.leaderId();
+      return replica.status().leaderId();
     }
 
     @Override
@@ -708,12 +710,12 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
           Kind.SNAPSHOT,
           "fetched the snapshot of instance {} from a peer: {}",
           instance,
-          replica.lacks(instance)
+          replica.prefix().lacks(instance)
               ? "it lacks log entries that the snapshot covers"
               : "it needs one to compact its journal");
       fetchProblem = "";
       wantsCopy = false;
-      if (replica.lacks(instance)) {
+      if (replica.prefix().lacks(instance)) {
         toInstall = lastFetched;
         if (task.isInProgress()) {
           // The state that is being saved or loaded is older than the fetched snapshot.

@@ -2,7 +2,7 @@ package io.synod.server.internal.snapshot;
 
 import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
-import io.synod.paxos.internal.Replica;
+import io.synod.paxos.internal.ChosenPrefix;
 import io.synod.server.internal.runtime.Worker;
 import java.nio.ByteOrder;
 import java.util.concurrent.atomic.AtomicLong;
@@ -18,13 +18,13 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class SnapshotTask implements AutoCloseable {
   private final StateMachine stateMachine;
   private final Worker worker;
-  private final Replica replica;
+  private final ChosenPrefix prefix;
   private boolean isInProgress;
   private volatile boolean isAbandoned;
   private final AtomicLong writes = new AtomicLong();
 
-  SnapshotTask(final StateMachine stateMachine, final Replica replica, final Worker worker) {
-    this.replica = replica;
+  SnapshotTask(final StateMachine stateMachine, final ChosenPrefix prefix, final Worker worker) {
+    this.prefix = prefix;
     this.stateMachine = stateMachine;
     this.worker = worker;
   }
@@ -47,7 +47,7 @@ final class SnapshotTask implements AutoCloseable {
     if (isInProgress) {
       throw new IllegalStateException("a snapshot is already being saved or loaded");
     }
-    replica.pauseApplying();
+    prefix.pauseApplying();
     isInProgress = true;
     isAbandoned = false;
     worker.execute(
@@ -100,7 +100,7 @@ final class SnapshotTask implements AutoCloseable {
     isInProgress = false;
     returned.accept(thrown);
     if (!isInProgress) {
-      replica.resumeApplying();
+      prefix.resumeApplying();
     }
   }
 

@@ -15,6 +15,7 @@ import io.synod.paxos.internal.Quorums;
 import io.synod.paxos.internal.Replica;
 import io.synod.paxos.internal.ReplicaListener;
 import io.synod.paxos.internal.ReplicaSettings;
+import io.synod.paxos.internal.ReplicaTracer;
 import io.synod.paxos.internal.SnapshotHandler;
 import io.synod.paxos.internal.StateHashHandler;
 import io.synod.paxos.internal.ValueView;
@@ -77,7 +78,7 @@ class ChangeCoordinatorTest {
     IntStream.rangeClosed(1, 3).forEach(id -> nodes.put(id, new Node(id)));
     replica(1).campaign();
     run(50);
-    assertTrue(replica(1).isLeader());
+    assertTrue(replica(1).status().isLeader());
     assertEquals(0, probes);
     pausedSteps = 0;
   }
@@ -87,7 +88,7 @@ class ChangeCoordinatorTest {
     final Membership result = await(submit(1, ChangeRequest.of(7, new Edit.Remove(1))));
     assertEquals(2, result.number());
     assertTrue(result.member(1).isEmpty());
-    assertTrue(replica(2).isLeader() && replica(2).isSettled());
+    assertTrue(replica(2).status().isLeader() && replica(2).status().isSettled());
     assertTrue(pausedSteps < 10, "pausedSteps=" + pausedSteps);
 
     probes = 0;
@@ -113,7 +114,7 @@ class ChangeCoordinatorTest {
     final ChangeRequest request = new ChangeRequest(7, 1, 0, edits);
     // Node 4 is never started, so every attempt ends after the first step.
     assertEquals(Reason.NOT_READY, failure(submit(1, request)).reason());
-    assertEquals(2, replica(1).configuration().number());
+    assertEquals(2, replica(1).status().configuration().number());
 
     final MembershipChangeException repeated = failure(submit(1, request));
     assertTrue(repeated.getMessage().contains("node 4 does not answer"), repeated.getMessage());
@@ -153,7 +154,7 @@ class ChangeCoordinatorTest {
     assertTrue(e.getMessage().contains("node 3 does not answer"), e.getMessage());
     assertTrue(replica(1).mayPropose(1));
     assertTrue(pausedSteps <= ELECTION_TIMEOUT_STEPS + 2, "pausedSteps=" + pausedSteps);
-    assertEquals(1, replica(1).configuration().number());
+    assertEquals(1, replica(1).status().configuration().number());
   }
 
   @Test
@@ -176,9 +177,9 @@ class ChangeCoordinatorTest {
   @Test
   void shouldReportAnUnknownOutcomeThatARepetitionResolves() {
     final ChangeRequest request = new ChangeRequest(7, 1, 0, List.of(new Edit.Demote(1)));
-    final long tail = replica(1).tail();
+    final long tail = replica(1).status().tail();
     final CompletableFuture<Membership> result = submit(1, request);
-    runUntil(() -> replica(2).tail() > tail);
+    runUntil(() -> replica(2).status().tail() > tail);
     isLost = packet -> packet.from() == 1 || packet.to() == 1;
     assertEquals(Reason.OUTCOME_UNKNOWN, failure(result).reason());
     assertEquals(2, await(submit(2, request)).number());
@@ -186,14 +187,14 @@ class ChangeCoordinatorTest {
 
   @Test
   void shouldNotReportAChangeAsSettledIfAnotherValueWasChosen() {
-    final long tail = replica(1).tail();
+    final long tail = replica(1).status().tail();
     final CompletableFuture<Membership> result = submit(1, ChangeRequest.of(7, new Edit.Demote(3)));
-    runUntil(() -> replica(1).tail() > tail);
+    runUntil(() -> replica(1).status().tail() > tail);
     isLost = packet -> packet.from() == 1 || packet.to() == 1;
-    runUntil(() -> replica(2).isLeader() || replica(3).isLeader());
+    runUntil(() -> replica(2).status().isLeader() || replica(3).status().isLeader());
     await(
         submit(
-            replica(2).isLeader() ? 2 : 3,
+            replica(2).status().isLeader() ? 2 : 3,
             ChangeRequest.of(8, new Edit.QuorumSizes(2, 2), new Edit.Add("d:1", false))));
     isLost = packet -> false;
     assertEquals(Reason.NOT_LEADER, failure(result).reason());
@@ -201,15 +202,15 @@ class ChangeCoordinatorTest {
 
   @Test
   void shouldNotRejectAChosenChangeWhoseSealWaitsForARepair() {
-    final long tail = replica(1).tail();
+    final long tail = replica(1).status().tail();
     final CompletableFuture<Membership> result = submit(1, ChangeRequest.of(7, new Edit.Remove(1)));
-    runUntil(() -> replica(1).tail() > tail);
+    runUntil(() -> replica(1).status().tail() > tail);
     isLost = packet -> packet.kind() == MessageKind.LEARN;
     nodes.get(1).store.corrupt(tail);
-    replica(1).onFetchChosen(2, tail, tail);
+    replica(1).inbox().onFetchChosen(2, tail, tail);
 
     run(4 * ELECTION_TIMEOUT_STEPS);
-    assertEquals(1, replica(1).configuration().number());
+    assertEquals(1, replica(1).status().configuration().number());
     isLost = packet -> false;
 
     assertEquals(2, await(result).number());
@@ -217,10 +218,10 @@ class ChangeCoordinatorTest {
 
   @Test
   void shouldAnswerEveryRequestWhenItIsClosed() {
-    final long tail = replica(1).tail();
+    final long tail = replica(1).status().tail();
     final CompletableFuture<Membership> proposed =
         submit(1, ChangeRequest.of(7, new Edit.Demote(3)));
-    runUntil(() -> replica(1).tail() > tail);
+    runUntil(() -> replica(1).status().tail() > tail);
     final CompletableFuture<Membership> queued = submit(1, ChangeRequest.of(8, new Edit.Demote(2)));
     nodes.get(1).coordinator.close();
     assertEquals(Reason.OUTCOME_UNKNOWN, failure(proposed).reason());
@@ -270,7 +271,7 @@ class ChangeCoordinatorTest {
         node.coordinator.doWork(nowNs);
         node.coordinator.doSlowWork(nowNs);
       }
-      pausedSteps += replica(1).isLeader() && !replica(1).mayPropose(1) ? 1 : 0;
+      pausedSteps += replica(1).status().isLeader() && !replica(1).mayPropose(1) ? 1 : 0;
     }
   }
 
@@ -289,27 +290,28 @@ class ChangeCoordinatorTest {
       final ReplicaSettings settings = ReplicaSettings.defaults(id, ORIGIN);
       final WireConfig wire = new WireConfig(1, ORIGIN, id, Durability.REPLICATED, MAX_LENGTH);
       encoder = new PeerEncoder(wire, 0, this);
-      replica = new Replica(settings, encoder, store, this, new Random(id));
+      replica = new Replica(settings, encoder, store, this, new Random(id), ReplicaTracer.IGNORED);
       decoder =
           new PeerDecoder(
               wire,
-              replica,
+              replica.inbox(),
               SnapshotHandler.NONE,
               StateHashHandler.NONE,
               ClockHandler.NONE,
               new CountingListener());
-      final MemberSurvey survey = new MemberSurvey(settings, 1, replica, encoder, this::report);
+      final MemberSurvey survey =
+          new MemberSurvey(settings, 1, replica.status(), encoder, this::report);
       decoder.memberHandler(survey);
       coordinator = new ChangeCoordinator(settings, List.of(), member -> member, replica, survey);
-      replica.start(nowNs);
+      replica.start(nowNs, 0, null);
     }
 
     private MemberReport report() {
       return new MemberReport(
           id,
-          replica.configuration().number(),
-          replica.storedThrough(),
-          replica.appliedThrough(),
+          replica.status().configuration().number(),
+          replica.status().storedThrough(),
+          replica.status().appliedThrough(),
           false,
           Fitness.READY,
           false,
@@ -354,8 +356,8 @@ class ChangeCoordinatorTest {
 
     @Override
     public void onReconfigured() {
-      encoder.reconfigure(replica.latestConfiguration());
-      decoder.reconfigure(replica.latestConfiguration());
+      encoder.reconfigure(replica.status().latestConfiguration());
+      decoder.reconfigure(replica.status().latestConfiguration());
     }
 
     @Override

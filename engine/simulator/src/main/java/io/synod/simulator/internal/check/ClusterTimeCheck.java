@@ -170,7 +170,7 @@ public final class ClusterTimeCheck {
     public void onProposing(final long instance) {
       final boolean hearsCorrectMajority =
           isMajority(
-              node.replica().latestConfiguration(),
+              node.replica().status().latestConfiguration(),
               id -> isCorrect(id) && (id == node.id() || isSampled(id)));
       // The monotonic clock that ages a sample may run at half speed.
       final long behindNs = MAX_ERROR_NS + SimulationPlan.MAX_CLOCK_SKEW_NS + 2 * SAMPLE_AGE_NS;

@@ -161,14 +161,14 @@ public final class ConfigurationCheck {
   /** Checks that a node has entered the newest configuration that its intact log holds. */
   public void onCycleEnd(final SimulatedNode node) {
     final Replica replica = node.replica();
-    final Configuration newest = history.governing(replica.chosenThrough() + 1);
+    final Configuration newest = history.governing(replica.status().chosenThrough() + 1);
     history.note(
         ChangeFeature.SEAL_DELAYED,
-        replica.configuration().number() < newest.number()
-            && replica.firstFaulty() < newest.instance());
+        replica.status().configuration().number() < newest.number()
+            && replica.status().firstFaulty() < newest.instance());
     require(
-        replica.configuration().number() >= newest.number()
-            || replica.firstFaulty() <= newest.instance(),
+        replica.status().configuration().number() >= newest.number()
+            || replica.status().firstFaulty() <= newest.instance(),
         () ->
             "has not entered a configuration that it knows to be chosen: node="
                 + node.id()
@@ -192,7 +192,7 @@ public final class ConfigurationCheck {
     history.note(
         ChangeFeature.APPLYING_TWO_CHANGES_BEHIND,
         node.sealedNumber() > applied.number() + 1
-            && node.memberOf(node.replica().configuration()).isAcceptor());
+            && node.memberOf(node.replica().status().configuration()).isAcceptor());
   }
 
   private void noteFeatures(final Configuration last, final Configuration next, final int leader) {

@@ -36,7 +36,7 @@ final class DurabilityCheck {
 
   void onSealed(final SimulatedNode node, final Configuration sealed) {
     if (node.id() == fragile && sealed.number() > node.sealedNumber()) {
-      final long faulty = node.replica().firstFaulty();
+      final long faulty = node.replica().status().firstFaulty();
       if (faulty <= sealed.instance() && faulty > node.disk().snapshotThrough()) {
         enteredDamaged = sealed.number();
       }

@@ -77,7 +77,7 @@ public final class LeaderCheck implements PeerEndpoint.Observer {
 
   public void onCycleStart(final long nowNs) {
     this.nowNs = nowNs;
-    compactedBefore = replica.compactedThrough();
+    compactedBefore = replica.prefix().compactedThrough();
     hasTriedAccept = false;
     wasHeartbeatRefused = false;
   }
@@ -86,7 +86,8 @@ public final class LeaderCheck implements PeerEndpoint.Observer {
     enterBallot();
     lastProposed = instance;
     hasAdoptedChange |=
-        !replica.isLeader() && ConfigurationHistory.parse(node.disk().value(instance)) != null;
+        !replica.status().isLeader()
+            && ConfigurationHistory.parse(node.disk().value(instance)) != null;
     cluster.history().note(ChangeFeature.CHANGE_ADOPTED, hasAdoptedChange);
     lengths[slot(instance)] = UNKNOWN;
   }
@@ -111,7 +112,7 @@ public final class LeaderCheck implements PeerEndpoint.Observer {
         && !cluster.history().isChange(resign.chosenThrough())) {
       final long held = acknowledgedInstances[configuration.indexOf(resign.successor())];
       require(
-          replica.inFlightInstances() == 0
+          replica.status().inFlightInstances() == 0
               && resign.chosenThrough() <= Math.max(held, resign.base() - 1),
           "resigned before the transferee had acknowledged every proposal");
     }
@@ -128,27 +129,28 @@ public final class LeaderCheck implements PeerEndpoint.Observer {
   }
 
   public void onCycleEnd() {
-    if (!replica.isLeader()) {
+    if (!replica.status().isLeader()) {
       return;
     }
     enterBallot();
     require(!hasAdoptedChange, "serves reads after re-proposing a change");
     require(ballot != resignedBallot, "still leads after resigning");
     require(
-        !replica.isReadByLease(nowNs) || !isSealedAnywhere(),
+        !replica.status().isReadByLease(nowNs) || !isSealedAnywhere(),
         "relies on a lease after its configuration has ended");
     // A node sends no proposals if it has no peers.
-    if (replica.latestConfiguration().peers().stream().allMatch(peer -> peer.id() == nodeId)) {
+    if (replica.status().latestConfiguration().peers().stream()
+        .allMatch(peer -> peer.id() == nodeId)) {
       return;
     }
-    require(replica.leaderId() == nodeId, "a leader names another node as the leader");
+    require(replica.status().leaderId() == nodeId, "a leader names another node as the leader");
     require(
         uninformedObservers.isEmpty() || wasHeartbeatRefused,
         "an observer was not told what is chosen");
     require(hasTriedAccept || !hasSendableProposal(), "a proposal was not sent");
     checkInFlightBytes();
     require(
-        !replica.isReadByLease(nowNs) || isLeaseGranted(),
+        !replica.status().isReadByLease(nowNs) || isLeaseGranted(),
         "relies on a lease that no quorum has granted");
   }
 
@@ -156,7 +158,8 @@ public final class LeaderCheck implements PeerEndpoint.Observer {
     final long instance = accept.instance();
     final long previous = Math.max(lastBroadcast, accept.firstInstanceOfBallot() - 1);
     require(
-        instance > previous && instance <= Math.max(previous, replica.compactedThrough()) + 1,
+        instance > previous
+            && instance <= Math.max(previous, replica.prefix().compactedThrough()) + 1,
         "proposals were broadcast out of order");
     hasTriedAccept = true;
     if (instance > lastProposed - lengths.length) {
@@ -183,22 +186,22 @@ public final class LeaderCheck implements PeerEndpoint.Observer {
 
   /** A corrupt record blocks the proposals after it, until it is repaired or compacted. */
   private boolean hasSendableProposal() {
-    return replica.inFlightInstances() > 0
+    return replica.status().inFlightInstances() > 0
         && lastProposed > Math.max(lastBroadcast, compactedBefore)
-        && replica.firstFaulty() > lastProposed
-        && replica.compactedThrough() == compactedBefore;
+        && replica.status().firstFaulty() > lastProposed
+        && replica.prefix().compactedThrough() == compactedBefore;
   }
 
   private void checkInFlightBytes() {
     long bytes = 0;
-    for (int i = 0; i < replica.inFlightInstances(); i++) {
+    for (int i = 0; i < replica.status().inFlightInstances(); i++) {
       final int length = lengths[slot(lastProposed - i)];
       if (length == UNKNOWN) {
         return;
       }
       bytes += length;
     }
-    require(replica.inFlightBytes() == bytes, "the count of in-flight bytes is wrong");
+    require(replica.status().inFlightBytes() == bytes, "the count of in-flight bytes is wrong");
   }
 
   private boolean isLeaseGranted() {
@@ -213,8 +216,8 @@ public final class LeaderCheck implements PeerEndpoint.Observer {
 
   /** Discards the state of an earlier ballot. Call it only while the node acts as a leader. */
   private void enterBallot() {
-    if (ballot != replica.ballot()) {
-      ballot = replica.ballot();
+    if (ballot != replica.status().ballot()) {
+      ballot = replica.status().ballot();
       enterConfiguration();
       hasAdoptedChange = false;
       lastBroadcast = 0;

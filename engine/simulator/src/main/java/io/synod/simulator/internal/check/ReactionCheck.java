@@ -64,18 +64,18 @@ public final class ReactionCheck implements PeerEndpoint.Observer {
 
   @Override
   public void beforeReceive(final Message message) {
-    configuration = replica.configuration();
-    ballotBefore = replica.ballot();
+    configuration = replica.status().configuration();
+    ballotBefore = replica.status().ballot();
     mustRefusePreVote =
-        replica.leaderId() != Replica.NO_LEADER
-            || replica.isLeaseGranted()
-            || replica.isRecoveringVotes();
+        replica.status().leaderId() != Replica.NO_LEADER
+            || replica.status().isLeaseGranted()
+            || replica.status().isRecoveringVotes();
     hasRejected = false;
   }
 
   @Override
   public void afterReceive(final int from, final Message message) {
-    if (replica.configuration().number() != configuration.number()) {
+    if (replica.status().configuration().number() != configuration.number()) {
       onEntered(message);
     } else if (message instanceof Message.Accept accept) {
       onLeaderMessage(from, accept.ballot(), message);
@@ -89,7 +89,7 @@ public final class ReactionCheck implements PeerEndpoint.Observer {
       onBallotSeen(reject.promised(), isSuperseded, message);
     } else if (message instanceof Message.Prepare prepare
         && node.memberOf(configuration).isAcceptor()) {
-      onBallotSeen(prepare.ballot(), replica.ballot() > ballotBefore, message);
+      onBallotSeen(prepare.ballot(), replica.status().ballot() > ballotBefore, message);
     } else if (message instanceof Message.Resign resign
         && resign.ballot() == followedBallot
         && resign.ballot() == ballotBefore) {
@@ -99,10 +99,13 @@ public final class ReactionCheck implements PeerEndpoint.Observer {
 
   /** The successor that a resigning leader names must not wait for a timeout after a change. */
   private void onEntered(final Message message) {
-    require(!replica.isLeader(), "still leads after entering another configuration", message);
+    require(
+        !replica.status().isLeader(), "still leads after entering another configuration", message);
     if (message instanceof Message.Resign resign && resign.successor() == node.id()) {
       require(
-          replica.isRecoveringLeader() || !node.mayCampaign() || Ballot.round(replica.ballot()) > 0,
+          replica.status().isRecoveringLeader()
+              || !node.mayCampaign()
+              || Ballot.round(replica.status().ballot()) > 0,
           "the successor did not campaign at once after a change",
           message);
     }
@@ -118,7 +121,7 @@ public final class ReactionCheck implements PeerEndpoint.Observer {
       require(hasRejected, "did not reject a superseded leader", message);
     } else {
       require(
-          replica.leaderId() == from && followedBallot == ballot,
+          replica.status().leaderId() == from && followedBallot == ballot,
           "does not follow the leader with the highest ballot",
           message);
     }
@@ -129,26 +132,27 @@ public final class ReactionCheck implements PeerEndpoint.Observer {
       highestBallotSeen = Math.max(highestBallotSeen, ballot);
     }
     require(
-        !isSuperseded || !(replica.isLeader() || replica.isRecoveringLeader()),
+        !isSuperseded || !(replica.status().isLeader() || replica.status().isRecoveringLeader()),
         "did not step down for a higher ballot",
         message);
   }
 
   private void onLeaderResigned(final Message.Resign resign) {
-    require(replica.leaderId() == Replica.NO_LEADER, "follows a leader that resigned", resign);
+    require(
+        replica.status().leaderId() == Replica.NO_LEADER, "follows a leader that resigned", resign);
     // A grant from before the last restart may belong to another leader, so it stays in force.
     require(
-        !replica.isLeaseGranted()
+        !replica.status().isLeaseGranted()
             || lastCycleNs - startedNs < configuration.terms().lease().durationNs(),
         "keeps its lease grant for a leader that resigned",
         resign);
     if (resign.successor() == node.id()) {
       require(
-          replica.isRecoveringLeader() || !node.mayCampaign(),
+          replica.status().isRecoveringLeader() || !node.mayCampaign(),
           "the transferee did not campaign at once",
           resign);
     } else {
-      require(!replica.isRecoveringLeader(), "campaigns against the transferee", resign);
+      require(!replica.status().isRecoveringLeader(), "campaigns against the transferee", resign);
     }
   }
 

@@ -351,7 +351,7 @@ public final class SafetyChecker {
     } else if (envelope.message() instanceof Message.Heartbeat heartbeat
         && !heartbeat.incarnations().isEmpty()) {
       final SimulatedNode node = cluster.node(envelope.to());
-      if (node.replica().isRecoveringVotes()
+      if (node.replica().status().isRecoveringVotes()
           && Ballot.configuration(heartbeat.ballot()) == node.sealedNumber()
           && heartbeat.incarnations().get(history.ofBallot(heartbeat.ballot()).indexOf(node.id()))
               == node.incarnation()) {

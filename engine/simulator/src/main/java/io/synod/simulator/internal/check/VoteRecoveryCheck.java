@@ -130,7 +130,7 @@ final class VoteRecoveryCheck {
       return 0;
     }
     // The seal has synced the instances of earlier configurations.
-    final long sealed = node.replica().configuration().instance();
+    final long sealed = node.replica().status().configuration().instance();
     final Set<Long> ownLearned = learned.getOrDefault(node, Set.of());
     for (long instance = node.disk().snapshotThrough() + 1;
         instance <= goal.lastInstance;

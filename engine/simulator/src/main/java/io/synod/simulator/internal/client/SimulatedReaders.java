@@ -105,7 +105,8 @@ public final class SimulatedReaders {
     if (random.nextBoolean()) {
       final List<Integer> leaders =
           nodes.stream()
-              .filter(id -> cluster.node(id).isUp() && cluster.node(id).replica().isLeader())
+              .filter(
+                  id -> cluster.node(id).isUp() && cluster.node(id).replica().status().isLeader())
               .toList();
       if (!leaders.isEmpty()) {
         return environment.any(leaders);

@@ -4,6 +4,7 @@ import io.synod.paxos.internal.ClockHandler;
 import io.synod.paxos.internal.Replica;
 import io.synod.paxos.internal.ReplicaListener;
 import io.synod.paxos.internal.ReplicaSettings;
+import io.synod.paxos.internal.ReplicaTracer;
 import io.synod.paxos.internal.SnapshotHandler;
 import io.synod.paxos.internal.StateHashHandler;
 import io.synod.paxos.internal.ValueView;
@@ -30,11 +31,11 @@ final class CoreProcess implements NodeProcess, ReplicaListener {
     this.node = node;
     final PeerEndpoint peers = node.peers();
     encoder = peers.newEncoder();
-    replica = new Replica(settings, encoder, node.disk(), this, random);
+    replica = new Replica(settings, encoder, node.disk(), this, random, ReplicaTracer.IGNORED);
     decoder =
         new PeerDecoder(
             peers.config(),
-            replica,
+            replica.inbox(),
             SnapshotHandler.NONE,
             StateHashHandler.NONE,
             ClockHandler.NONE,
@@ -53,7 +54,7 @@ final class CoreProcess implements NodeProcess, ReplicaListener {
   @Override
   public void start(final long nowNs) {
     replica.start(nowNs, 0, null);
-    replica.onConfiguration(node.id(), node.stored());
+    replica.inbox().onConfiguration(node.id(), node.stored());
     onReconfigured();
     connect();
   }
@@ -90,8 +91,8 @@ final class CoreProcess implements NodeProcess, ReplicaListener {
 
   @Override
   public void onReconfigured() {
-    encoder.reconfigure(replica.latestConfiguration());
-    decoder.reconfigure(replica.latestConfiguration());
+    encoder.reconfigure(replica.status().latestConfiguration());
+    decoder.reconfigure(replica.status().latestConfiguration());
     isReconfigured = true;
   }
 
@@ -100,7 +101,7 @@ final class CoreProcess implements NodeProcess, ReplicaListener {
       isReconfigured = false;
       node.peers()
           .connect(
-              replica.latestConfiguration().peers().stream()
+              replica.status().latestConfiguration().peers().stream()
                   .filter(peer -> peer.id() != node.id())
                   .toList());
     }

@@ -289,7 +289,7 @@ public final class PeerEndpoint extends MessageOutput
 
   /** The links follow a new configuration only after the poll in which the node has learned it. */
   private boolean isPeer(final int id) {
-    final Configuration latest = node.replica().latestConfiguration();
+    final Configuration latest = node.replica().status().latestConfiguration();
     return latest.indexOf(id) >= 0 || Configuration.indexOf(latest.removed(), id) >= 0;
   }
 }

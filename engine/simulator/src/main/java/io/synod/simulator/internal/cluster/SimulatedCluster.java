@@ -325,8 +325,9 @@ public final class SimulatedCluster {
     SimulatedNode leader = null;
     for (final SimulatedNode node : listed) {
       if (node.isUp()
-          && node.replica().isLeader()
-          && (leader == null || node.replica().ballot() > leader.replica().ballot())) {
+          && node.replica().status().isLeader()
+          && (leader == null
+              || node.replica().status().ballot() > leader.replica().status().ballot())) {
         leader = node;
       }
     }
@@ -401,10 +402,10 @@ public final class SimulatedCluster {
    * doing so.
    */
   public boolean leadsOrStands(final SimulatedNode node) {
-    if (node.isUp() && node.replica().isLeader() && node == leader()) {
+    if (node.isUp() && node.replica().status().isLeader() && node == leader()) {
       return true;
     }
-    if (node.runs() && !node.replica().isRecoveringLeader() && node.mayCampaign()) {
+    if (node.runs() && !node.replica().status().isRecoveringLeader() && node.mayCampaign()) {
       act(node, () -> node.replica().campaign());
     }
     return false;
@@ -522,10 +523,10 @@ public final class SimulatedCluster {
         SeededRandom.mix(
             fingerprint * 31
                 + nowNs
-                + replica.ballot() * 7
-                + replica.tail() * 131
-                + replica.chosenThrough() * 17
-                + replica.appliedThrough() * 1009
+                + replica.status().ballot() * 7
+                + replica.status().tail() * 131
+                + replica.status().chosenThrough() * 17
+                + replica.status().appliedThrough() * 1009
                 + node.id()
                 + (node.isUp() ? 0 : 1));
   }

@@ -265,11 +265,12 @@ public final class SimulatedNode {
   /** Returns true if the node may start an election now, even if it already leads. */
   public boolean mayCampaign() {
     return up
-        && memberOf(replica.configuration()).isProposer()
-        && Ballot.configuration(replica.ballot()) == replica.configuration().number()
-        && !replica.isRecoveringVotes()
-        && !replica.isLeaseGranted()
-        && !replica.isApplyingPaused()
+        && memberOf(replica.status().configuration()).isProposer()
+        && Ballot.configuration(replica.status().ballot())
+            == replica.status().configuration().number()
+        && !replica.status().isRecoveringVotes()
+        && !replica.status().isLeaseGranted()
+        && !replica.status().isApplyingPaused()
         && disk.hasCapacity();
   }
 

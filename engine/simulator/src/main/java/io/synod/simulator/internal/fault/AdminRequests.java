@@ -130,7 +130,7 @@ public final class AdminRequests {
         node,
         "a leadership transfer",
         group(node).transferLeadership(successor),
-        leader -> leader != node.id() && node.replica().leaderId() == leader);
+        leader -> leader != node.id() && node.replica().status().leaderId() == leader);
   }
 
   private void requestSnapshot(final SimulatedNode node) {

@@ -2,7 +2,6 @@ package io.synod.simulator.internal.fault;
 
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
-import io.synod.paxos.internal.Replica;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.cluster.Message;
 import io.synod.simulator.internal.cluster.PeerEndpoint;
@@ -104,7 +103,10 @@ final class AvailabilityCheck {
                 && areAnswered()
                 && cluster.members().stream()
                     .filter(SimulatedNode::isUp)
-                    .allMatch(node -> node.replica().storedThrough() == leader.replica().tail()),
+                    .allMatch(
+                        node ->
+                            node.replica().status().storedThrough()
+                                == leader.replica().status().tail()),
         SETUP_TIMEOUTS * plan.electionNs());
   }
 
@@ -150,7 +152,8 @@ final class AvailabilityCheck {
         cluster.network().filter((from, to, message) -> !ids.contains(to) || !hasValues(message));
         operator.proposeFiller(leader);
         cluster.runFor(plan.heartbeatNs());
-        return nodes.stream().allMatch(node -> node.replica().tail() < leader.replica().tail());
+        return nodes.stream()
+            .allMatch(node -> node.replica().status().tail() < leader.replica().status().tail());
       }
     }
     return true;
@@ -227,7 +230,7 @@ final class AvailabilityCheck {
         || cluster.nodes().stream()
             .filter(SimulatedNode::isUp)
             .map(SimulatedNode::replica)
-            .mapToLong(Replica::firstFaulty)
+            .mapToLong(replica -> replica.status().firstFaulty())
             .anyMatch(instance -> instance != Long.MAX_VALUE);
   }
 

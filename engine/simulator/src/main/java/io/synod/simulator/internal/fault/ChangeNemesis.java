@@ -126,7 +126,7 @@ final class ChangeNemesis {
    * bare quorum without its predecessor, so the last one finds votes of several ballots.
    */
   private void compete(final SimulatedNode first) {
-    final Configuration base = first.replica().configuration();
+    final Configuration base = first.replica().status().configuration();
     SimulatedNode leader = first;
     Set<Integer> side = ids(cluster.members());
     long lostThrough = 0;
@@ -135,7 +135,7 @@ final class ChangeNemesis {
       leaveVotes(leader, turns.get(i), side, lostThrough);
       final boolean leavesGap =
           i + 1 < turns.size() && turns.get(i + 1) == Turn.LATER_COMMANDS_TO_ALL;
-      lostThrough = leavesGap ? leader.replica().tail() : 0;
+      lostThrough = leavesGap ? leader.replica().status().tail() : 0;
       final SimulatedNode previous = leader;
       final List<SimulatedNode> others =
           shuffled(
@@ -221,14 +221,14 @@ final class ChangeNemesis {
     if (!operator.propose(leader, operator.draw(leader), arm) || !victim.runs()) {
       return;
     }
-    final long instance = leader.replica().tail();
+    final long instance = leader.replica().status().tail();
     if (kind > 1) {
       final boolean isBefore = random.nextBoolean();
       cluster.runUntil(
           () ->
               !victim.isUp()
                   || victim.sealedNumber() > number
-                  || (isBefore && victim.replica().tail() >= instance),
+                  || (isBefore && victim.replica().status().tail() >= instance),
           plan.electionNs());
       crash(victim, victim.sealedNumber() > number);
     }
@@ -252,7 +252,7 @@ final class ChangeNemesis {
     if (!leader.runs() || !operator.propose(leader, operator.draw(leader), () -> {})) {
       return;
     }
-    final long instance = leader.replica().tail();
+    final long instance = leader.replica().status().tail();
     if (cluster.runUntil(
         () -> fragile.isUp() && fragile.disk().value(instance) != null, plan.retryNs())) {
       cluster.runFor(random.nextInt(4) == 0 ? plan.retryNs() : 0);
@@ -272,7 +272,7 @@ final class ChangeNemesis {
    * quorum has received the values.
    */
   private void changeWithHoles(final SimulatedNode leader) {
-    final Configuration base = leader.replica().configuration();
+    final Configuration base = leader.replica().status().configuration();
     final SimulatedNode victim =
         base.indexOf(plan.fragile()) >= 0
             ? cluster.node(plan.fragile())
@@ -287,7 +287,7 @@ final class ChangeNemesis {
             !(to == victim.id()
                 && message instanceof Message.Learn learn
                 && victim.isUp()
-                && learn.instance() <= victim.replica().chosenThrough());
+                && learn.instance() <= victim.replica().status().chosenThrough());
     partition(side, withoutRepairs);
     if (!plan.isDurable()) {
       victim.disk().syncDelayNs(plan.electionNs(), 2 * plan.electionNs());
@@ -316,7 +316,7 @@ final class ChangeNemesis {
   private void sendNextValue(final SimulatedNode node) {
     final SimulatedNode leader = awaitLeader();
     if (leader != null && leader != node && node.runs()) {
-      final long next = node.replica().chosenThrough() + 1;
+      final long next = node.replica().status().chosenThrough() + 1;
       cluster.act(node, () -> node.peers().newEncoder().fetchChosen(leader.id(), next, next));
       cluster.runFor(plan.retryNs());
     }
@@ -324,7 +324,7 @@ final class ChangeNemesis {
 
   /** Corrupts a record that a node no longer reads, and lets another node's fetch reveal it. */
   private void corruptApplied(final SimulatedNode victim, final SimulatedNode asking) {
-    final long instance = victim.isUp() ? victim.replica().appliedThrough() : 0;
+    final long instance = victim.isUp() ? victim.replica().status().appliedThrough() : 0;
     if (victim.disk().value(instance) != null && asking != victim && asking.runs()) {
       victim.disk().corrupt(instance);
       cluster.act(
@@ -373,7 +373,7 @@ final class ChangeNemesis {
             ? awaitChange(draft.base())
             : null;
     for (int i = random.nextInt(3); i > 0 && next != null; i--) {
-      final Configuration base = next.replica().configuration();
+      final Configuration base = next.replica().status().configuration();
       next =
           operator.propose(next, operator.draw(next), this::takeSnapshots)
               ? awaitChange(base)
@@ -388,7 +388,7 @@ final class ChangeNemesis {
 
   /** Replaces all that a member knows while it is partitioned. Only the new members can find it. */
   private void replacePeersInAbsence(final SimulatedNode leader) {
-    final Configuration old = leader.replica().configuration();
+    final Configuration old = leader.replica().status().configuration();
     final SimulatedNode absent =
         cluster.node(operator.drawMember(old, member -> member.id() != leader.id()));
     partition(Set.of(absent.id()), (from, to, message) -> true);
@@ -432,7 +432,7 @@ final class ChangeNemesis {
 
   /** Adds up to three nodes, and then promotes them and removes old ones in a single change. */
   private void migrate(final SimulatedNode leader) {
-    final Configuration old = leader.replica().configuration();
+    final Configuration old = leader.replica().status().configuration();
     final Draft addition = operator.draft(leader).add(true);
     for (int i = random.nextInt(3); i > 0; i--) {
       addition.add(random.nextInt(4) > 0);
@@ -563,7 +563,7 @@ final class ChangeNemesis {
           final SimulatedNode leader = cluster.leader();
           return leader != null
               && leader.runs()
-              && leader.replica().isSettled()
+              && leader.replica().status().isSettled()
               && leader.sealedNumber() == cluster.configuration().number();
         };
     return cluster.runUntil(isReady, TIMEOUTS * plan.electionNs()) ? cluster.leader() : null;

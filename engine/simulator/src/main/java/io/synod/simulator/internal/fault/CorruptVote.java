@@ -92,7 +92,7 @@ final class CorruptVote {
   private long propose(final SimulatedNode leader) {
     operator.proposeFiller(leader);
     cluster.runFor(plan.retryNs());
-    return leader.isUp() ? leader.replica().tail() : 0;
+    return leader.isUp() ? leader.replica().status().tail() : 0;
   }
 
   private static boolean corrupt(final SimulatedNode node, final long instance) {

@@ -51,7 +51,7 @@ public final class CrashHints {
     final boolean isForged = random.nextInt(3) == 0;
     final boolean isUnverified = random.nextInt(6) == 0;
     for (final SimulatedNode node : cluster.nodes()) {
-      final int leader = node.isUp() ? node.replica().leaderId() : Replica.NO_LEADER;
+      final int leader = node.isUp() ? node.replica().status().leaderId() : Replica.NO_LEADER;
       if (leader == Replica.NO_LEADER || random.nextInt(8) == 0) {
         continue;
       }
@@ -123,8 +123,8 @@ public final class CrashHints {
     hintAll(leader);
     cluster.runUntil(() -> !followersOf(leader).equals(followers), plan.electionNs());
     for (final SimulatedNode node : followers) {
-      if (node.replica().leaderId() == Replica.NO_LEADER
-          && node.replica().leaderSilenceNs() < PINGS * (plan.electionNs() / 50)) {
+      if (node.replica().status().leaderId() == Replica.NO_LEADER
+          && node.replica().status().leaderSilenceNs() < PINGS * (plan.electionNs() / 50)) {
         throw new SimulationFailure("gave up a leader that it had just heard: node=" + node.id());
       }
     }
@@ -184,7 +184,7 @@ public final class CrashHints {
 
   private boolean isReady(final Member first, final List<SimulatedNode> followers) {
     final SimulatedNode node = cluster.node(first.id());
-    return followers.contains(node) && !node.replica().isApplyingPaused();
+    return followers.contains(node) && !node.replica().status().isApplyingPaused();
   }
 
   /** Waits for a stable leader, and then for a random moment between its heartbeats. */
@@ -201,7 +201,7 @@ public final class CrashHints {
 
   private List<SimulatedNode> followersOf(final SimulatedNode leader) {
     return live().stream()
-        .filter(node -> node != leader && node.replica().leaderId() == leader.id())
+        .filter(node -> node != leader && node.replica().status().leaderId() == leader.id())
         .toList();
   }
 
@@ -213,7 +213,7 @@ public final class CrashHints {
 
   private static long elections(final List<SimulatedNode> nodes) {
     return nodes.stream()
-        .mapToLong(node -> node.replica().counts().of(ReplicaCounter.ELECTIONS))
+        .mapToLong(node -> node.replica().status().counts().of(ReplicaCounter.ELECTIONS))
         .sum();
   }
 }

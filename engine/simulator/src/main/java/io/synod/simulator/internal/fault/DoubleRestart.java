@@ -76,7 +76,7 @@ final class DoubleRestart {
     }
     cluster.start(node.id());
     cluster.runUntil(
-        () -> node.isUp() && node.replica().leaderId() != Replica.NO_LEADER,
+        () -> node.isUp() && node.replica().status().leaderId() != Replica.NO_LEADER,
         plan.heartbeatNs() + plan.retryNs());
     clients.readers().ask(node.id());
     cluster.runFor(Math.max(0, endNs - cluster.nowNs()));

@@ -83,8 +83,10 @@ public final class ElectionFaults {
         live().stream().filter(node -> node.id() != sender).toList();
     for (final SimulatedNode node : deceived) {
       cluster.act(
-          node, () -> node.replica().onPrepare(sender, Ballot.of(Ballot.MAX_ROUND, sender), 1, 0));
-      cluster.act(node, () -> node.replica().onConfiguration(sender, claim));
+          node,
+          () ->
+              node.replica().inbox().onPrepare(sender, Ballot.of(Ballot.MAX_ROUND, sender), 1, 0));
+      cluster.act(node, () -> node.replica().inbox().onConfiguration(sender, claim));
     }
     cluster.runFor(plan.electionNs());
     if (deceived.stream()

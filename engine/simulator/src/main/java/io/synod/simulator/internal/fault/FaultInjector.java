@@ -271,7 +271,7 @@ public final class FaultInjector {
    * up, or they restart and forget that the instances before the gap are chosen.
    */
   private void leaveGap(final SimulatedNode leader) {
-    final long gap = leader.replica().tail() + 1;
+    final long gap = leader.replica().status().tail() + 1;
     cluster
         .network()
         .filter(
@@ -299,7 +299,8 @@ public final class FaultInjector {
     if (fragile != leader && fragile.runs()) {
       cluster.network().filter((from, to, message) -> from != fragile.id() && to != fragile.id());
       operator.fillUntil(
-          leader, () -> leader.replica().compactedThrough() > fragile.replica().tail());
+          leader,
+          () -> leader.replica().prefix().compactedThrough() > fragile.replica().status().tail());
       cluster.network().calm();
       fragile.disk().losesInstalled(true);
       cluster.runFor(2 * plan.electionNs());
@@ -427,7 +428,7 @@ public final class FaultInjector {
 
   /** Corrupts the newest record, which is the hard case because no later record refers to it. */
   private static void corruptNewest(final SimulatedNode node) {
-    final long newest = node.replica().tail();
+    final long newest = node.replica().status().tail();
     if (node.disk().value(newest) != null) {
       node.disk().corrupt(newest);
     }

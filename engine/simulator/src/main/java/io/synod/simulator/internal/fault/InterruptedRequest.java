@@ -105,7 +105,7 @@ final class InterruptedRequest {
         () ->
             cluster.leader() != null
                 && cluster.leader() != leader
-                && cluster.leader().replica().isSettled(),
+                && cluster.leader().replica().status().isSettled(),
         TIMEOUTS * plan.electionNs());
   }
 }

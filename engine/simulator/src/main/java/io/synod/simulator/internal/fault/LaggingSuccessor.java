@@ -94,7 +94,7 @@ final class LaggingSuccessor {
     final long lagNs = random.nextLong(MAX_LAG_TIMEOUTS * plan.electionNs());
     cluster.runUntil(
         () ->
-            old.replica().compactedThrough() > next.replica().chosenThrough()
+            old.replica().prefix().compactedThrough() > next.replica().status().chosenThrough()
                 && random.nextInt(64) == 0,
         lagNs);
   }
@@ -130,7 +130,7 @@ final class LaggingSuccessor {
    * nodes.
    */
   private void takeOver() {
-    final long adoptedNs = next.replica().electionTimes().reproposeNs();
+    final long adoptedNs = next.replica().status().electionTimes().reproposeNs();
     final long proposedNs = cluster.nowNs() + random.nextLong(2 * plan.electionNs());
     cluster
         .network()
@@ -143,7 +143,7 @@ final class LaggingSuccessor {
     cluster.runUntil(
         () ->
             cluster.leadsOrStands(next)
-                || next.replica().electionTimes().reproposeNs() != adoptedNs,
+                || next.replica().status().electionTimes().reproposeNs() != adoptedNs,
         2 * plan.electionNs());
     cluster.network().clog((from, to, message) -> 0).release(next.id());
     if (random.nextBoolean()) {

@@ -35,9 +35,13 @@ final class LatentSectorError {
       return;
     }
     final long cut =
-        others.stream().mapToLong(each -> each.replica().compactedThrough()).max().orElse(0);
+        others.stream()
+            .mapToLong(each -> each.replica().prefix().compactedThrough())
+            .max()
+            .orElse(0);
     final long instance = Math.min(cut, node.appliedThrough());
-    if (instance > node.replica().compactedThrough() && node.disk().value(instance) != null) {
+    if (instance > node.replica().prefix().compactedThrough()
+        && node.disk().value(instance) != null) {
       node.disk().corrupt(instance);
       final SimulatedNode asking = others.get(random.nextInt(others.size()));
       // Run inside act(), because the process may crash at this send, as at any other.

@@ -134,7 +134,7 @@ public final class Operator {
 
   /** Begins to compose a change of a node's effective configuration. */
   Draft draft(final SimulatedNode leader) {
-    return new Draft(leader.replica().configuration(), cluster, clients.contexts());
+    return new Draft(leader.replica().status().configuration(), cluster, clients.contexts());
   }
 
   /** Draws a change that the budget allows, or returns null if it finds none. */
@@ -201,15 +201,15 @@ public final class Operator {
         () ->
             leader.runs()
                 && leader.replica() == replica
-                && replica.isLeader()
-                && replica.configuration().number() == draft.base().number();
+                && replica.status().isLeader()
+                && replica.status().configuration().number() == draft.base().number();
     replica.drain(true);
     cluster.runUntil(() -> !leads.getAsBoolean() || replica.mayProposeChange(), plan.electionNs());
     replica.drain(false);
     if (!leads.getAsBoolean() || !replica.mayProposeChange() || !allows(draft)) {
       return false;
     }
-    final Configuration next = draft.build(replica.appliedThrough() + 1, ++lastRequestId);
+    final Configuration next = draft.build(replica.status().appliedThrough() + 1, ++lastRequestId);
     final int successor = SimulationPlan.draw(next, Member::isProposer, random);
     budget.onRequested(next);
     clients.supply(COMMANDS_PER_CHANGE);
@@ -221,7 +221,7 @@ public final class Operator {
 
   /** Lets a node that leads propose an entry that has no effect, because no session has its id. */
   void proposeFiller(final SimulatedNode leader) {
-    if (leader.runs() && leader.replica().isLeader()) {
+    if (leader.runs() && leader.replica().status().isLeader()) {
       cluster.act(leader, () -> GroupProcess.of(leader).group().proposer().expireSession(1));
     }
   }
@@ -370,7 +370,7 @@ public final class Operator {
    * the budget must allow that. A lost node's replacement may take its address.
    */
   private void replace(final SimulatedNode leader) {
-    final Configuration base = leader.replica().configuration();
+    final Configuration base = leader.replica().status().configuration();
     final boolean isLost = budget.lost().stream().anyMatch(id -> base.indexOf(id) >= 0);
     final int id = isLost ? plan.fragile() : drawMember(base, member -> true);
     final boolean hasMajorities =

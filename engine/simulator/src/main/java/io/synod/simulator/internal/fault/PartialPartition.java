@@ -96,7 +96,8 @@ public final class PartialPartition {
       commands.commit(MISSED_COMMANDS, "node " + hub.id() + " was partitioned");
     } while (++rounds < MAX_MISSED_ROUNDS
         && leader != null
-        && leader.replica().chosenThrough() <= hub.replica().chosenThrough() + plan.window());
+        && leader.replica().status().chosenThrough()
+            <= hub.replica().status().chosenThrough() + plan.window());
   }
 
   /** Asks the leader to transfer leadership to a node without a quorum, which it must not do. */
@@ -108,7 +109,7 @@ public final class PartialPartition {
           && isConnected(leader, node.id())) {
         cluster.runFor(PeerClocks.MAX_SAMPLE_AGE_NS);
         final SimulatedNode current = cluster.node(leader);
-        if (current.replica().isLeader()) {
+        if (current.replica().status().isLeader()) {
           cluster.act(current, () -> current.replica().transferLeadership(node.id()));
           cluster.runFor(2 * plan.electionNs());
         }
@@ -172,7 +173,7 @@ public final class PartialPartition {
   private static long elections(final List<SimulatedNode> nodes) {
     return nodes.stream()
         .filter(SimulatedNode::isUp)
-        .mapToLong(node -> node.replica().counts().of(ReplicaCounter.ELECTIONS))
+        .mapToLong(node -> node.replica().status().counts().of(ReplicaCounter.ELECTIONS))
         .sum();
   }
 }

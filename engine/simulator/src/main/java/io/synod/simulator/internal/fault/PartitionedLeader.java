@@ -102,8 +102,8 @@ final class PartitionedLeader {
 
   /** The first news of the new leader is a value that the old one has fetched. */
   private void answerLateFetch() {
-    if (old.runs() && old.replica().isLeader() && next.isUp() && random.nextBoolean()) {
-      final long instance = next.replica().chosenThrough();
+    if (old.runs() && old.replica().status().isLeader() && next.isUp() && random.nextBoolean()) {
+      final long instance = next.replica().status().chosenThrough();
       cluster
           .network()
           .clog((from, to, message) -> 0)

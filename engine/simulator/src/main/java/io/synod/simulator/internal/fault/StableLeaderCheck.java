@@ -87,7 +87,7 @@ public final class StableLeaderCheck {
 
   private long leadingBallot() {
     final SimulatedNode leader = cluster.leader();
-    return leader == null ? Ballot.NONE : leader.replica().ballot();
+    return leader == null ? Ballot.NONE : leader.replica().status().ballot();
   }
 
   /**

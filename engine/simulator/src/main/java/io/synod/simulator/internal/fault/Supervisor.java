@@ -109,7 +109,7 @@ public final class Supervisor {
               ? !node.isInService()
               : node.isUp()
                   && node.address().equals(latest.members().get(index).address())
-                  && node.replica().configuration().number() == latest.number();
+                  && node.replica().status().configuration().number() == latest.number();
       if (!isRight && !isDead(node)) {
         return false;
       }
@@ -260,7 +260,9 @@ public final class Supervisor {
         number =
             Math.max(
                 number,
-                node.isUp() ? node.replica().latestConfiguration().number() : node.sealedNumber());
+                node.isUp()
+                    ? node.replica().status().latestConfiguration().number()
+                    : node.sealedNumber());
       }
     }
     return cluster.history().from(number).get(0);

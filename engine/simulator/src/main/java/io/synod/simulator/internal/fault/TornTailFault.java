@@ -64,9 +64,9 @@ final class TornTailFault {
     }
     clients.extend(COMMANDS);
     final SimulatedNode torn = acceptors.get(random.nextInt(acceptors.size()));
-    final long known = torn.replica().tail();
+    final long known = torn.replica().status().tail();
     proposeTo(old, torn);
-    final long newest = torn.replica().tail();
+    final long newest = torn.replica().status().tail();
     cluster.crashHost(torn.id());
     for (long i = known + 1; i <= newest; i++) {
       if (torn.disk().value(i) != null && random.nextBoolean()) {
@@ -96,8 +96,8 @@ final class TornTailFault {
             (from, to, message) ->
                 from != old.id() || to == torn.id() || !(message instanceof Message.Accept));
     clients.hasten(old.id(), plan.clientDelayNs(), 2 * plan.clientDelayNs());
-    final long through = torn.replica().tail() + TORN_INSTANCES;
-    cluster.runUntil(() -> torn.replica().tail() >= through, plan.electionNs() / 2);
+    final long through = torn.replica().status().tail() + TORN_INSTANCES;
+    cluster.runUntil(() -> torn.replica().status().tail() >= through, plan.electionNs() / 2);
   }
 
   private boolean isReplaced(final SimulatedNode old) {
@@ -106,6 +106,6 @@ final class TornTailFault {
 
   private boolean areAllVoting() {
     return cluster.nodes().stream()
-        .allMatch(node -> !node.isUp() || !node.replica().isRecoveringVotes());
+        .allMatch(node -> !node.isUp() || !node.replica().status().isRecoveringVotes());
   }
 }

@@ -61,7 +61,8 @@ public final class UnreachableLeader {
         switch (random.nextInt(4)) {
           case 0 -> node -> false;
           case 1 -> node -> leader != null && node == leader.id();
-          default -> node -> cluster.node(node).isUp() && cluster.node(node).replica().isLeader();
+          default ->
+              node -> cluster.node(node).isUp() && cluster.node(node).replica().status().isLeader();
         };
     block((client, node) -> (affected >>> client & 1) != 0 && isUnreachable.test(node));
   }
@@ -112,7 +113,7 @@ public final class UnreachableLeader {
 
   /** Every client knows the servers, but not necessarily the other members. */
   private boolean hasRelay(final SimulatedNode leader, final Set<Integer> dead) {
-    return leader.replica().configuration().members().stream()
+    return leader.replica().status().configuration().members().stream()
         .filter(member -> SimulationPlan.serves(member) && member.id() != leader.id())
         .anyMatch(member -> !dead.contains(member.id()) && cluster.node(member.id()).isUp());
   }

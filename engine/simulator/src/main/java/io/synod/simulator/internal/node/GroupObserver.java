@@ -74,12 +74,13 @@ final class GroupObserver implements Interceptor {
     replyCache = new ReplyCacheCheck(node.id(), group.applier().sessions(), checker.executions());
     reactions = new ReactionCheck(node, group.replica());
     leadership = new LeaderCheck(node, group.replica(), plan, checker.cluster());
-    counters = new CounterCheck(node.id(), group.replica().counts(), checker.cluster().history());
+    counters =
+        new CounterCheck(node.id(), group.replica().status().counts(), checker.cluster().history());
     node.peers().observers(reactions, leadership, counters, clusterTime);
   }
 
   void onStarted(final long nowNs) {
-    chosenAtStart = group.replica().chosenThrough();
+    chosenAtStart = group.replica().status().chosenThrough();
     reactions.onStarted(nowNs);
   }
 
@@ -128,7 +129,7 @@ final class GroupObserver implements Interceptor {
   /** Checks the state if the group has finished loading a snapshot. */
   private void checkRestored() {
     if (!group.isSnapshotInProgress() && machine.takeLoaded()) {
-      final long instance = group.replica().appliedThrough();
+      final long instance = group.replica().status().appliedThrough();
       node.restored(instance);
       checker.changes().onApplied(node, instance, group.applier().configuration());
       checker.onRestored(node, instance, state, state.save());
@@ -266,7 +267,7 @@ final class GroupObserver implements Interceptor {
         checker.executions().onLoaded(node.id(), instance);
       }
     }
-    if (group.replica().isLeader() && plan.expiresEarly(instance)) {
+    if (group.replica().status().isLeader() && plan.expiresEarly(instance)) {
       // These entries must not end a session that is still active when they are applied.
       group.applier().sessions().forEach(session -> group.proposer().expireSession(session.id()));
     }

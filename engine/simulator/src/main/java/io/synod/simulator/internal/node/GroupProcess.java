@@ -278,15 +278,16 @@ public final class GroupProcess implements NodeProcess, ErrorLog, CommitTracer {
 
   private void doSlowWork(final long nowNs) {
     final boolean wasInProgress = group.isSnapshotInProgress();
-    final long compacted = replica().compactedThrough();
+    final long compacted = replica().prefix().compactedThrough();
     final Runnable slowWork = () -> observer.runDetector(() -> group.doSlowWork(nowNs));
     if (archiver == null) {
       slowWork.run();
     } else {
       archiver.around(slowWork, nowNs);
     }
-    if (replica().isLeader() && replica().compactedThrough() > compacted) {
-      checker.onLeaderTruncated(node.id(), replica().ballot(), replica().compactedThrough());
+    if (replica().status().isLeader() && replica().prefix().compactedThrough() > compacted) {
+      checker.onLeaderTruncated(
+          node.id(), replica().status().ballot(), replica().prefix().compactedThrough());
     }
     if (!wasInProgress && group.isSnapshotInProgress()) {
       observer.onSaving();

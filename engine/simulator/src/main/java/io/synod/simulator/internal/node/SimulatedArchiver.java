@@ -40,10 +40,11 @@ final class SimulatedArchiver {
   /** Runs the group's slow work, which includes compaction, and then takes the reader's turn. */
   void around(final Runnable slowWork, final long nowNs) {
     final Replica replica = group.replica();
-    final long before = replica.exportableAfter();
+    final long before = replica.prefix().exportableAfter();
     // A snapshot may also replace corrupt records, and a full disk overrules every reader.
     final boolean mustRetain =
-        replica.firstFaulty() == Long.MAX_VALUE && node.disk().outOfSpaceReason().isEmpty();
+        replica.status().firstFaulty() == Long.MAX_VALUE
+            && node.disk().outOfSpaceReason().isEmpty();
     slowWork.run();
     if (mustRetain && cursor != null) {
       checkRetained(before, cursor.position());
@@ -56,7 +57,8 @@ final class SimulatedArchiver {
   }
 
   private void checkRetained(final long compactedBefore, final long neededAfter) {
-    if (compactedBefore <= neededAfter && neededAfter < group.replica().exportableAfter()) {
+    if (compactedBefore <= neededAfter
+        && neededAfter < group.replica().prefix().exportableAfter()) {
       throw new SimulationFailure(
           "compacted the log that a reader needs: node=" + node.id() + " after=" + neededAfter);
     }
@@ -73,7 +75,7 @@ final class SimulatedArchiver {
       if (cursor != null) {
         cursor.close();
       }
-      position = Math.max(position, group.replica().exportableAfter());
+      position = Math.max(position, group.replica().prefix().exportableAfter());
       cursor = group.logReaders().open(position, random.nextInt(1, 4096));
     }
     if (random.chance(0.05)) {

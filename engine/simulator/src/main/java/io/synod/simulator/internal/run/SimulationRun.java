@@ -445,12 +445,12 @@ public final class SimulationRun {
     await(
         () ->
             isCaughtUp()
-                && cluster.leader().replica().isSettled()
+                && cluster.leader().replica().status().isSettled()
                 && operator.supervisor().hasConverged()
                 && operator.requests().areAnswered(dead),
         "the faults and changes stopped");
     for (final SimulatedNode node : cluster.nodes()) {
-      if (!node.isInService() || (node.isUp() && node.replica().hasForeignDisk())) {
+      if (!node.isInService() || (node.isUp() && node.replica().status().hasForeignDisk())) {
         dead.add(node.id());
         if (node.isUp()) {
           cluster.crash(node.id());
@@ -526,16 +526,16 @@ public final class SimulationRun {
 
   private boolean isCaughtUp() {
     final SimulatedNode leader = cluster.leader();
-    if (leader == null || leader.replica().inFlightInstances() > 0) {
+    if (leader == null || leader.replica().status().inFlightInstances() > 0) {
       return false;
     }
-    final long through = leader.replica().chosenThrough();
+    final long through = leader.replica().status().chosenThrough();
     for (final SimulatedNode node : cluster.nodes()) {
       if (node.isUp()
           && !dead.contains(node.id())
-          && (node.replica().isRecoveringVotes()
-              || node.replica().chosenThrough() != through
-              || node.replica().appliedThrough() != through)) {
+          && (node.replica().status().isRecoveringVotes()
+              || node.replica().status().chosenThrough() != through
+              || node.replica().status().appliedThrough() != through)) {
         return false;
       }
     }
@@ -585,24 +585,24 @@ public final class SimulationRun {
     for (final SimulatedNode node : cluster.nodes()) {
       text.append("\n  node ").append(node.id());
       if (node.isUp()) {
-        text.append(node.replica().isRecoveringVotes() ? " recovering" : "")
+        text.append(node.replica().status().isRecoveringVotes() ? " recovering" : "")
             .append(dead.contains(node.id()) ? " unreachable" : "")
             .append(" ")
             .append(new TreeSet<>(cluster.member(node.id()).roles()))
             .append(" configuration=")
-            .append(node.replica().configuration().number())
+            .append(node.replica().status().configuration().number())
             .append(" of ")
-            .append(node.replica().latestConfiguration().number())
+            .append(node.replica().status().latestConfiguration().number())
             .append(" leads=")
-            .append(node.replica().isLeader())
+            .append(node.replica().status().isLeader())
             .append(" ballot=")
-            .append(Ballot.format(node.replica().ballot()))
+            .append(Ballot.format(node.replica().status().ballot()))
             .append(" chosen=")
-            .append(node.replica().chosenThrough())
+            .append(node.replica().status().chosenThrough())
             .append(" applied=")
-            .append(node.replica().appliedThrough())
+            .append(node.replica().status().appliedThrough())
             .append(" tail=")
-            .append(node.replica().tail());
+            .append(node.replica().status().tail());
       } else {
         text.append(node.isInService() ? " is down" : " is not in service");
       }

@@ -85,7 +85,8 @@ public final class CatchUpRun {
     final long through = createGap();
     final Replica follower = cluster.node(FOLLOWER).replica();
     final long startNs = cluster.nowNs();
-    final boolean isDone = cluster.runUntil(() -> follower.chosenThrough() >= through, DEADLINE_NS);
+    final boolean isDone =
+        cluster.runUntil(() -> follower.status().chosenThrough() >= through, DEADLINE_NS);
     final long tookNs = cluster.nowNs() - startNs;
     // Requests that are still pending count too.
     cluster.runFor(3 * INTERRUPTION_NS);
@@ -129,7 +130,7 @@ public final class CatchUpRun {
       cluster.network().filter((from, to, message) -> from != FOLLOWER);
       propose();
     }
-    final long through = cluster.node(1).replica().tail();
+    final long through = cluster.node(1).replica().status().tail();
     cluster.network().filter(this::passes).clog(this::arrivalNs);
     if (gap == Gap.NOT_CHOSEN) {
       cluster.crash(2);

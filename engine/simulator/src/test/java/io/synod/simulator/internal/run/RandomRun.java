@@ -210,7 +210,7 @@ final class RandomRun {
 
   private void request() {
     for (final SimulatedNode node : cluster.nodes()) {
-      if (node.isUp() && node.replica().isLeader()) {
+      if (node.isUp() && node.replica().status().isLeader()) {
         for (int i = random.nextInt(6); i > 0; i--) {
           node.request(("v" + requested++).getBytes(StandardCharsets.US_ASCII));
         }
@@ -275,14 +275,14 @@ final class RandomRun {
     if (leader == null) {
       return false;
     }
-    final long through = leader.replica().chosenThrough();
-    return leader.replica().inFlightInstances() == 0
+    final long through = leader.replica().status().chosenThrough();
+    return leader.replica().status().inFlightInstances() == 0
         && cluster.nodes().stream()
             .filter(SimulatedNode::isUp)
             .allMatch(
                 node ->
-                    node.replica().chosenThrough() == through
-                        && node.replica().appliedThrough() == through);
+                    node.replica().status().chosenThrough() == through
+                        && node.replica().status().appliedThrough() == through);
   }
 
   private String state() {
@@ -291,15 +291,15 @@ final class RandomRun {
       text.append("\n  node ")
           .append(node.id())
           .append(" leads=")
-          .append(node.replica().isLeader())
+          .append(node.replica().status().isLeader())
           .append(" ballot=")
-          .append(io.synod.paxos.internal.Ballot.format(node.replica().ballot()))
+          .append(io.synod.paxos.internal.Ballot.format(node.replica().status().ballot()))
           .append(" chosen=")
-          .append(node.replica().chosenThrough())
+          .append(node.replica().status().chosenThrough())
           .append(" applied=")
-          .append(node.replica().appliedThrough())
+          .append(node.replica().status().appliedThrough())
           .append(" tail=")
-          .append(node.replica().tail());
+          .append(node.replica().status().tail());
     }
     return text.toString();
   }
@@ -310,7 +310,7 @@ final class RandomRun {
     if (before != null && !Arrays.equals(before, value)) {
       throw new AssertionError("two values chosen: instance=" + instance);
     }
-    if (instance > node.replica().chosenThrough()) {
+    if (instance > node.replica().status().chosenThrough()) {
       throw new AssertionError("applied past chosen: instance=" + instance);
     }
     highestApplied.merge(node.id(), instance, Math::max);
@@ -332,7 +332,7 @@ final class RandomRun {
     }
     if (message instanceof Message.Accepted accepted) {
       final long through = accepted.acceptedThrough();
-      if (through > node.replica().chosenThrough()
+      if (through > node.replica().status().chosenThrough()
           && through >= bases.get(accepted.ballot())
           && node.store().durableBallot(through) != accepted.ballot()) {
         throw new AssertionError("voted before it was durable: node=" + from + " " + message);

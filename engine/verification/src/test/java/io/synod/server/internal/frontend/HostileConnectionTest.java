@@ -233,10 +233,10 @@ class HostileConnectionTest {
                     .set(NodeSettings.REPLY_BUFFER_LENGTH, 4096));
     final Client earlier = node.admitted(null, 1).commit(1, 1000);
     final Client client = node.client(null).connect(1, earlier.sessionId(), 1);
-    final long admission = node.replica.tail();
+    final long admission = node.replica.status().tail();
     earlier.wire.commands(2, 0, Collections.nCopies(7, new byte[1000]));
     node.run();
-    node.replica.onAccepted(2, 1, node.replica.ballot(), admission, 0, 0);
+    node.replica.inbox().onAccepted(2, 1, node.replica.status().ballot(), admission, 0, 0);
     node.run();
     client.wire.commands(1, 0, Collections.nCopies(8, new byte[1000]));
     node.run();

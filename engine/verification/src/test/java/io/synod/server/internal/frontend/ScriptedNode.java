@@ -15,6 +15,7 @@ import io.synod.paxos.internal.MemoryVoteStore;
 import io.synod.paxos.internal.PeerSender;
 import io.synod.paxos.internal.Replica;
 import io.synod.paxos.internal.ReplicaListener;
+import io.synod.paxos.internal.ReplicaTracer;
 import io.synod.paxos.internal.ValueView;
 import io.synod.paxos.internal.VoteRanges;
 import io.synod.server.internal.config.NodeConfig;
@@ -80,7 +81,12 @@ final class ScriptedNode implements ReplicaListener {
     final StateMachine machine = new EchoMachine();
     replica =
         new Replica(
-            config.replicaSettings(), acceptAll, new MemoryVoteStore(false), this, new Random(1));
+            config.replicaSettings(),
+            acceptAll,
+            new MemoryVoteStore(false),
+            this,
+            new Random(1),
+            ReplicaTracer.IGNORED);
     frontend =
         new ClientFrontend(
             PackageSettings.frontend(config), this::poll, CommitTracer.UNTIMED, warnings::add);
@@ -97,7 +103,7 @@ final class ScriptedNode implements ReplicaListener {
             LENGTH,
             LENGTH);
     frontend.start(applier, proposer, queries, () -> nowNs);
-    replica.start(0);
+    replica.start(0, 0, null);
     lead();
     choose();
   }
@@ -125,25 +131,27 @@ final class ScriptedNode implements ReplicaListener {
   }
 
   long successor() {
-    return Ballot.of(Ballot.round(replica.ballot()) + 1, 2);
+    return Ballot.of(Ballot.round(replica.status().ballot()) + 1, 2);
   }
 
   void lead() {
     replica.campaign();
     run();
-    replica.onPromise(2, 1, replica.ballot(), 0, 0, 0, 1, new VoteRanges());
+    replica.inbox().onPromise(2, 1, replica.status().ballot(), 0, 0, 0, 1, new VoteRanges());
     run();
   }
 
   /** Has node 2 accept all proposals. */
   void choose() {
-    replica.onAccepted(2, 1, replica.ballot(), replica.tail(), 0, 0);
+    replica.inbox().onAccepted(2, 1, replica.status().ballot(), replica.status().tail(), 0, 0);
     run();
   }
 
   /** Has node 2 confirm the leadership. */
   void confirm() {
-    replica.onAccepted(2, 1, replica.ballot(), replica.tail(), 0, heartbeatSequence);
+    replica
+        .inbox()
+        .onAccepted(2, 1, replica.status().ballot(), replica.status().tail(), 0, heartbeatSequence);
     run();
   }
 
@@ -158,7 +166,7 @@ final class ScriptedNode implements ReplicaListener {
 
   void run() {
     for (int i = 0; i < 4 + clients.size() / 16; i++) {
-      frontend.tick(nowNs, replica.leaderId());
+      frontend.tick(nowNs, replica.status().leaderId());
       frontend.poll();
       proposer.propose();
       replica.doWork(0);

@@ -40,9 +40,9 @@ class SessionAdmissionTest {
   void shouldNotAdmitAResumingClientByALateSessionOpen() {
     final long session = node.admitted(null, CLIENT).sessionId();
     node.client(null).connect(CLIENT, 0, 1);
-    final long open = node.replica.tail();
+    final long open = node.replica.status().tail();
     final Client resuming = node.client(null).connect(CLIENT, session, 2);
-    node.replica.onAccepted(2, 1, node.replica.ballot(), open, 0, 0);
+    node.replica.inbox().onAccepted(2, 1, node.replica.status().ballot(), open, 0, 0);
     node.run();
     assertEquals(List.of(), resuming.take());
   }
@@ -52,15 +52,15 @@ class SessionAdmissionTest {
   void shouldNotAdmitAClientByItsEntryFromAnEarlierLeadership() {
     final Client client = node.admitted(null, CLIENT);
     node.client(null).connect(CLIENT, client.sessionId(), 1);
-    final long inherited = node.replica.tail();
+    final long inherited = node.replica.status().tail();
     node.replica.stepDown();
     node.run();
     node.lead();
     client.take();
     client.connect(CLIENT, client.sessionId(), 1);
-    node.replica.onAccepted(2, 1, node.replica.ballot(), inherited, 0, 0);
+    node.replica.inbox().onAccepted(2, 1, node.replica.status().ballot(), inherited, 0, 0);
     node.run();
-    assertEquals(inherited, node.replica.appliedThrough());
+    assertEquals(inherited, node.replica.status().appliedThrough());
     assertEquals(List.of(), client.take());
     node.choose();
     assertEquals(List.of("connected"), client.take());
@@ -82,12 +82,30 @@ class SessionAdmissionTest {
     final Replica replica = proposer.replica;
     replica.campaign();
     proposer.run();
-    replica.onPromise(2, 1, replica.ballot(), 0, replica.chosenThrough(), 0, 1, new VoteRanges());
+    replica
+        .inbox()
+        .onPromise(
+            2,
+            1,
+            replica.status().ballot(),
+            0,
+            replica.status().chosenThrough(),
+            0,
+            1,
+            new VoteRanges());
     proposer.run();
     client.take();
     client.connect(CLIENT, client.sessionId(), 1);
-    proposer.replica.onAccepted(
-        2, 1, proposer.replica.ballot(), proposer.replica.proposedThrough(), 0, 0);
+    proposer
+        .replica
+        .inbox()
+        .onAccepted(
+            2,
+            1,
+            proposer.replica.status().ballot(),
+            proposer.replica.status().proposedThrough(),
+            0,
+            0);
     proposer.run();
     assertEquals(List.of("connected"), client.take());
   }
@@ -139,10 +157,10 @@ class SessionAdmissionTest {
   /** Session ids can be guessed, and another client may be about to open this session. */
   @Test
   void shouldNeitherProposeNorEndASessionThatItsSuccessorMayHaveOpened() {
-    final long lastInstance = node.replica.tail();
+    final long lastInstance = node.replica.status().tail();
     final Client client = node.client(null).connect(CLIENT, FAR_SESSION, 1);
-    assertEquals(lastInstance, node.replica.tail());
-    node.replica.onReject(2, node.replica.ballot(), node.successor());
+    assertEquals(lastInstance, node.replica.status().tail());
+    node.replica.inbox().onReject(2, node.replica.status().ballot(), node.successor());
     node.run();
     assertEquals(List.of("leader 0"), client.take());
   }
@@ -211,7 +229,7 @@ class SessionAdmissionTest {
   @Test
   void shouldPassOnTheMembersAndStopServingIfItIsRemovedWhileItStillLeads() {
     final Client client = node.admitted(null, CLIENT);
-    final Configuration first = node.replica.configuration();
+    final Configuration first = node.replica.status().configuration();
     node.frontend.reconfigure(
         first.next(
             9,

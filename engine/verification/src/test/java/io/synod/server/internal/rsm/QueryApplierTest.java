@@ -49,7 +49,7 @@ class QueryApplierTest {
         cluster.runUntil(
             () ->
                 cluster.leader() != null
-                    && cluster.leader().replica().isReadByLease(cluster.nowNs()),
+                    && cluster.leader().replica().status().isReadByLease(cluster.nowNs()),
             5_000 * MS));
     leader = cluster.leader().replica();
     final Machine machine = new Machine();

@@ -90,7 +90,7 @@ class CompactionTest {
       follow(i);
       pass(RETRY_NS);
       if (isAsked) {
-        give(replica.chosenThrough());
+        give(replica.status().chosenThrough());
       }
       most = Math.max(most, journal.maxBytes());
     }
@@ -105,7 +105,7 @@ class CompactionTest {
     start(SERVERS, 0, 2, 6);
     final long last = fill();
     pass(LONG_NS);
-    assertEquals(Replica.NO_LEADER, replica.leaderId());
+    assertEquals(Replica.NO_LEADER, replica.status().leaderId());
 
     assertEquals(last, take());
     pass(RETRY_NS);
@@ -125,7 +125,7 @@ class CompactionTest {
     pass(RETRY_NS);
     work(ofFiles);
 
-    assertTrue(replica.compactedThrough() < last);
+    assertTrue(replica.prefix().compactedThrough() < last);
     assertEquals(before, files());
   }
 
@@ -142,7 +142,7 @@ class CompactionTest {
 
     give(newer);
     work(ofState);
-    assertEquals(newer, replica.appliedThrough());
+    assertEquals(newer, replica.status().appliedThrough());
     pass(RETRY_NS);
     work(ofFiles);
     awaitSpace();
@@ -193,10 +193,10 @@ class CompactionTest {
     take();
     pass(RETRY_NS);
     work(ofFiles);
-    assertEquals(40, replica.compactedThrough());
+    assertEquals(40, replica.prefix().compactedThrough());
 
     pass(20 * RETRY_NS);
-    assertEquals(100, replica.compactedThrough());
+    assertEquals(100, replica.prefix().compactedThrough());
   }
 
   @Test
@@ -207,7 +207,7 @@ class CompactionTest {
     take();
     pass(RETRY_NS);
 
-    assertEquals(last, replica.compactedThrough());
+    assertEquals(last, replica.prefix().compactedThrough());
   }
 
   @Test
@@ -222,7 +222,7 @@ class CompactionTest {
     extraJournalBytes = 2 * LogCompactor.MIN_RETAINED_BYTES;
     pass(RETRY_NS);
 
-    assertEquals(100, replica.compactedThrough());
+    assertEquals(100, replica.prefix().compactedThrough());
   }
 
   @Test
@@ -233,12 +233,12 @@ class CompactionTest {
     take();
     pass(RETRY_NS);
     work(ofFiles);
-    assertEquals(40, replica.compactedThrough());
+    assertEquals(40, replica.prefix().compactedThrough());
 
     extraJournalBytes = 2 * LogCompactor.MIN_RETAINED_BYTES;
     pass(RETRY_NS);
 
-    assertEquals(100, replica.compactedThrough());
+    assertEquals(100, replica.prefix().compactedThrough());
   }
 
   @Test
@@ -249,13 +249,13 @@ class CompactionTest {
     take();
     pass(RETRY_NS);
 
-    assertEquals(last, replica.compactedThrough());
+    assertEquals(last, replica.prefix().compactedThrough());
   }
 
   @Test
   void shouldAskForTheLogAfterASnapshotUntilItHasCaughtUp() throws IOException {
     start(SERVERS, 0, 1, 0);
-    replica.onHeartbeat(2, BALLOT, 1, 101, 101, 1, new long[0]);
+    replica.inbox().onHeartbeat(2, BALLOT, 1, 101, 101, 1, new long[0]);
     give(100);
     pass(RETRY_NS);
     assertEquals(Map.of(2, 100L, 3, 100L), retained);
@@ -265,7 +265,7 @@ class CompactionTest {
     pass(RETRY_NS);
     assertEquals(Map.of(2, 100L, 3, 100L), retained);
 
-    replica.onLearn(2, 101, BALLOT, value, 0, VALUE_LENGTH);
+    replica.inbox().onLearn(2, 101, BALLOT, value, 0, VALUE_LENGTH);
     retained.clear();
     pass(LONG_NS);
     assertEquals(Map.of(), retained);
@@ -313,8 +313,8 @@ class CompactionTest {
 
   /** Votes for a proposal of node 2, which is chosen immediately. */
   private void follow(final long instance) {
-    replica.onAccept(2, BALLOT, 1, instance, instance - 1, value, 0, VALUE_LENGTH);
-    replica.onHeartbeat(2, BALLOT, 1, instance, instance, instance, new long[0]);
+    replica.inbox().onAccept(2, BALLOT, 1, instance, instance - 1, value, 0, VALUE_LENGTH);
+    replica.inbox().onHeartbeat(2, BALLOT, 1, instance, instance, instance, new long[0]);
     replica.doWork(nowNs);
     await(() -> journal.hasCapacity() || !journal.outOfSpaceReason().isEmpty(), "the next segment");
   }
@@ -323,7 +323,7 @@ class CompactionTest {
     for (long instance = 1; instance <= last; instance++) {
       follow(instance);
     }
-    assertEquals(last, replica.appliedThrough());
+    assertEquals(last, replica.status().appliedThrough());
   }
 
   /** Votes until the journal reaches its size limit. */
@@ -332,7 +332,7 @@ class CompactionTest {
     while (journal.hasCapacity()) {
       follow(++instance);
     }
-    assertEquals(instance, replica.appliedThrough());
+    assertEquals(instance, replica.status().appliedThrough());
     return instance;
   }
 

@@ -18,6 +18,7 @@ import io.synod.paxos.internal.Quorums;
 import io.synod.paxos.internal.Replica;
 import io.synod.paxos.internal.ReplicaListener;
 import io.synod.paxos.internal.ReplicaSettings;
+import io.synod.paxos.internal.ReplicaTracer;
 import io.synod.paxos.internal.Role;
 import io.synod.paxos.internal.ValueView;
 import io.synod.paxos.internal.VoteStore;
@@ -100,11 +101,11 @@ class SnapshotManagerTest {
       snapshots.onSnapshotChunk(2, 20, 0, newer.length, new UnsafeBuffer(newer), 0, newer.length);
       work(snapshots, ofFiles);
       assertTrue(snapshots.isSnapshotInProgress());
-      assertEquals(10, replica.appliedThrough());
+      assertEquals(10, replica.status().appliedThrough());
       work(snapshots, ofState);
 
       assertFalse(snapshots.isSnapshotInProgress());
-      assertEquals(20, replica.appliedThrough());
+      assertEquals(20, replica.status().appliedThrough());
       assertEquals(20, machine.value);
     }
   }
@@ -127,15 +128,15 @@ class SnapshotManagerTest {
       work(snapshots, ofFiles);
       snapshots.onSnapshotChunk(2, 20, 0, file.capacity(), file, 0, file.capacity());
       work(snapshots, ofFiles);
-      assertEquals(isWitness ? third : origin, replica.configuration());
+      assertEquals(isWitness ? third : origin, replica.status().configuration());
       work(snapshots, ofState);
-      assertEquals(third, replica.configuration());
+      assertEquals(third, replica.status().configuration());
       assertEquals(isWitness ? origin : third, applier.configuration());
     }
 
     final Replica restarted = replica(origin, new SimulatedStore(false));
     started(origin, 0, new CommandApplier(machine, new NoReplies(), 1), restarted).close();
-    assertEquals(third, restarted.configuration());
+    assertEquals(third, restarted.status().configuration());
   }
 
   /**
@@ -169,7 +170,7 @@ class SnapshotManagerTest {
     try (SnapshotManager snapshots =
         started(origin, 0, new CommandApplier(machine, new NoReplies(), 1), replica)) {
       for (long instance = 1; instance <= 10; instance++) {
-        replica.onAccept(2, ballot, 1, instance, instance, change, 0, 0);
+        replica.inbox().onAccept(2, ballot, 1, instance, instance, change, 0, 0);
       }
       if (hasApplied) {
         replica.doWork(nowNs);
@@ -184,10 +185,10 @@ class SnapshotManagerTest {
       work(snapshots, ofFiles);
       isFull[0] = false;
       store.corrupt(10);
-      replica.onAccept(2, ballot, 1, 11, 10, change, 0, change.capacity());
-      replica.onResign(2, ballot, 1, 11, 2);
-      assertEquals(10, replica.firstFaulty());
-      assertEquals(origin, replica.configuration());
+      replica.inbox().onAccept(2, ballot, 1, 11, 10, change, 0, change.capacity());
+      replica.inbox().onResign(2, ballot, 1, 11, 2);
+      assertEquals(10, replica.status().firstFaulty());
+      assertEquals(origin, replica.status().configuration());
 
       snapshots.onSnapshotChunk(2, 10, 0, file.capacity(), file, 0, 0);
       work(snapshots, ofFiles);
@@ -195,7 +196,7 @@ class SnapshotManagerTest {
       snapshots.doSlowWork(nowNs);
       work(snapshots, ofState);
 
-      assertEquals(next, replica.configuration());
+      assertEquals(next, replica.status().configuration());
       assertEquals(hasApplied ? 0 : 10, machine.value);
     }
   }
@@ -301,10 +302,10 @@ class SnapshotManagerTest {
       work(snapshots, ofState);
       final long ballot = Ballot.of(1, 2);
       for (long instance = 11; !snapshots.isSnapshotInProgress(); instance++) {
-        replica.onAccept(2, ballot, 11, instance, instance - 1, newer, 0, 1);
-        replica.onHeartbeat(2, ballot, 11, instance, instance, instance, new long[0]);
+        replica.inbox().onAccept(2, ballot, 11, instance, instance - 1, newer, 0, 1);
+        replica.inbox().onHeartbeat(2, ballot, 11, instance, instance, instance, new long[0]);
         replica.doWork(nowNs);
-        assertEquals(instance, replica.appliedThrough());
+        assertEquals(instance, replica.status().appliedThrough());
         snapshots.onApplied(instance, 1);
       }
 
@@ -361,8 +362,8 @@ class SnapshotManagerTest {
       snapshots.start();
       work(snapshots, ofState);
       final long ballot = Ballot.of(1, 2);
-      replica.onAccept(2, ballot, 11, 11, 10, new UnsafeBuffer(new byte[1]), 0, 1);
-      replica.onHeartbeat(2, ballot, 11, 11, 11, 11, new long[0]);
+      replica.inbox().onAccept(2, ballot, 11, 11, 10, new UnsafeBuffer(new byte[1]), 0, 1);
+      replica.inbox().onHeartbeat(2, ballot, 11, 11, 11, 11, new long[0]);
       replica.doWork(nowNs);
 
       isBroken[0] = true;
@@ -459,7 +460,8 @@ class SnapshotManagerTest {
           @Override
           public void onFollowing(final int leader, final long ballot) {}
         },
-        new Random(1));
+        new Random(1),
+        ReplicaTracer.IGNORED);
   }
 
   /** Runs its tasks on the test's thread, when the test says so. */

@@ -64,7 +64,8 @@ class SuccessorTest {
     await(group(preferred).transferLeadership(TransferCoordinator.ANY));
     group(preferred).health().onStorageFault(HUNG);
 
-    assertFalse(cluster.runUntil(() -> cluster.node(preferred).replica().isLeader(), 20 * SECOND));
+    assertFalse(
+        cluster.runUntil(() -> cluster.node(preferred).replica().status().isLeader(), 20 * SECOND));
     group(preferred).health().onStorageFault("");
     until(() -> cluster.leader() == cluster.node(preferred));
   }

@@ -137,7 +137,7 @@ class TailLossTest {
   }
 
   private long leaderProbes() {
-    return cluster.leader().replica().counts().of(ReplicaCounter.TAIL_LOSS_PROBES);
+    return cluster.leader().replica().status().counts().of(ReplicaCounter.TAIL_LOSS_PROBES);
   }
 
   private static void repeat(final Runnable request, final int count) {
