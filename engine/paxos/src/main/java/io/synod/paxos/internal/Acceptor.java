@@ -1,5 +1,7 @@
 package io.synod.paxos.internal;
 
+import static io.synod.paxos.internal.Invariant.VOTES_RECOVERED;
+
 /**
  * Phase 1b of Paxos: answers a Prepare with a Promise. The acceptor persists the promise before it
  * sends it, and reports the votes that it holds (Lamport, "Paxos Made Simple", 2.2 and 2.5). The
@@ -89,6 +91,8 @@ final class Acceptor {
   }
 
   private boolean sendPages() {
+    log.checkPromised(ballot);
+    VOTES_RECOVERED.check(!voteRecovery.isActive(), ballot, log.incarnation());
     if (pagesSent == 0) {
       prepareAnswer();
     }

@@ -1,5 +1,7 @@
 package io.synod.paxos.internal;
 
+import static io.synod.paxos.internal.Invariant.BALLOT_OWNED;
+
 /**
  * Phase 1a of Paxos: persists a new ballot, sends Prepare to the acceptors and collects their
  * promises. One Prepare covers all instances after the chosen prefix, so phase 1 runs once per
@@ -66,6 +68,7 @@ final class Candidate {
   }
 
   void start(final long ballot, final long nowNs) {
+    BALLOT_OWNED.check(Ballot.nodeId(ballot) == settings.nodeId(), ballot, settings.nodeId());
     this.ballot = ballot;
     position = log.promise(ballot);
     active = true;
@@ -147,6 +150,7 @@ final class Candidate {
   }
 
   private void prepare(final long nowNs) {
+    log.checkPromised(ballot);
     requestedNs = nowNs;
     final var members = settings.configuration().members();
     for (int i = 0; i < members.size(); i++) {

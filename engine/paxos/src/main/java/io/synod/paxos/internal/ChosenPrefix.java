@@ -1,5 +1,7 @@
 package io.synod.paxos.internal;
 
+import static io.synod.paxos.internal.Invariant.COMPACTED_APPLIED;
+
 /**
  * The chosen values of a {@link Replica}, for the code that exports them or replaces them with
  * snapshots. Only the replica's thread may use it.
@@ -50,13 +52,7 @@ public final class ChosenPrefix {
    *     or install the snapshot, or it could discard a change that it has not sealed.
    */
   public boolean truncate(final long through) {
-    if (through > status.appliedThrough()) {
-      throw new SafetyViolationException(
-          "cannot truncate the log beyond the applied instance: through="
-              + through
-              + " applied="
-              + status.appliedThrough());
-    }
+    COMPACTED_APPLIED.check(through <= status.appliedThrough(), through, status.appliedThrough());
     if (status.isRecoveringLeader()
         || (state.leader.isActive() && through > state.leader.chosenThrough())) {
       return false;

@@ -1,5 +1,8 @@
 package io.synod.paxos.internal;
 
+import static io.synod.paxos.internal.Invariant.LEADER_CURRENT;
+import static io.synod.paxos.internal.Invariant.VOTES_HELD;
+
 import org.agrona.DirectBuffer;
 
 /**
@@ -81,6 +84,7 @@ final class Follower {
   }
 
   void follow(final long ballot, final long firstInstanceOfBallot) {
+    LEADER_CURRENT.check(ballot >= log.promised(), ballot, log.promised());
     this.ballot = ballot;
     this.firstInstanceOfBallot = firstInstanceOfBallot;
     leader = Ballot.nodeId(ballot);
@@ -186,6 +190,9 @@ final class Follower {
     if (accepted == answered && sequence == answeredSequence) {
       return 0;
     }
+    LEADER_CURRENT.check(ballot >= log.promised(), ballot, log.promised());
+    final long last = log.lastInstance();
+    VOTES_HELD.check(accepted <= last || accepted < firstInstanceOfBallot, accepted, last);
     tracer.onDurable(accepted);
     if (!peers.accepted(leader, ballot, accepted, learner.readyThrough(), sequence)) {
       counts.increment(ReplicaCounter.REPLICA_BACK_PRESSURE);

@@ -1,5 +1,13 @@
 package io.synod.paxos.internal;
 
+import static io.synod.paxos.internal.Invariant.BALLOT_PROMISED;
+import static io.synod.paxos.internal.Invariant.BYTES_RELEASED;
+import static io.synod.paxos.internal.Invariant.CHANGE_IS_LAST;
+import static io.synod.paxos.internal.Invariant.ELECTED;
+import static io.synod.paxos.internal.Invariant.PROPOSAL_HELD;
+import static io.synod.paxos.internal.Invariant.SENT_IN_ORDER;
+import static io.synod.paxos.internal.Invariant.WITHIN_WINDOW;
+
 import io.synod.codec.internal.loss.ProbeTimer;
 import java.util.List;
 import org.agrona.DirectBuffer;
@@ -192,6 +200,9 @@ final class Leader {
    * @return false if corrupt records make more promises necessary.
    */
   boolean start(final long ballot, final Promises promises, final long nowNs) {
+    final int quorum = settings.configuration().quorums().phase1();
+    ELECTED.check(promises.completeCount() >= quorum, promises.completeCount(), quorum);
+    log.checkPromised(ballot);
     // Instances covered by the local snapshot are chosen, even if the acceptors that promised do
     // not know it yet. So are the instances of earlier configurations.
     final long chosen =
@@ -324,6 +335,8 @@ final class Leader {
 
   private boolean append(final DirectBuffer value, final int offset, final int length) {
     final long instance = next;
+    WITHIN_WINDOW.check(inFlightInstances() < lengths.length, inFlightInstances(), lengths.length);
+    CHANGE_IS_LAST.check(changeInstance == 0, instance, changeInstance);
     if (!log.vote(instance, ballot, value, offset, length)) {
       counts.increment(ReplicaCounter.JOURNAL_BACK_PRESSURE);
       return false;
@@ -416,6 +429,7 @@ final class Leader {
   }
 
   int doWork(final long nowNs) {
+    BALLOT_PROMISED.check(ballot == log.promised(), ballot, log.promised());
     int work = 0;
     recordProgress(nowNs);
     if (isReproposing) {
@@ -557,6 +571,7 @@ final class Leader {
 
   private boolean send(
       final long instance, final DirectBuffer value, final int offset, final int length) {
+    SENT_IN_ORDER.check(instance == sentThrough + 1, instance, sentThrough);
     if (!peers.accept(
         ballot, firstInstanceOfBallot, instance, chosenThrough, value, offset, length)) {
       counts.increment(ReplicaCounter.REPLICA_BACK_PRESSURE);
@@ -579,15 +594,7 @@ final class Leader {
       if (held == VoteStore.FAULTY) {
         break;
       }
-      if (!isProposed(instance, held)) {
-        throw new SafetyViolationException(
-            "the leader's log lacks its own proposal: instance="
-                + instance
-                + " ballot="
-                + Ballot.format(ballot)
-                + " held="
-                + held);
-      }
+      PROPOSAL_HELD.check(isProposed(instance, held), instance, ballot, held);
       if (!send(instance, view.buffer(), view.offset(), view.length())) {
         break;
       }
@@ -611,6 +618,7 @@ final class Leader {
       inFlightBytes -= lengths[(int) (i & settings.windowInstances() - 1)];
     }
     chosenThrough = through;
+    BYTES_RELEASED.check(through < tail() || inFlightBytes == 0, through, inFlightBytes);
     unannounced = (1 << observers.length) - 1;
     tracer.onQuorum(through);
     if (through == changeInstance) {

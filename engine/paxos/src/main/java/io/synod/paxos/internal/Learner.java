@@ -1,5 +1,9 @@
 package io.synod.paxos.internal;
 
+import static io.synod.paxos.internal.Invariant.APPLIED_CHOSEN;
+import static io.synod.paxos.internal.Invariant.APPLIED_GROWS;
+import static io.synod.paxos.internal.Invariant.COMPACTED_APPLIED;
+
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
@@ -212,10 +216,8 @@ final class Learner {
    * Continues delivery after the state machine has been restored to the state at {@code through}.
    */
   void restored(final long through) {
-    if (through < applied) {
-      throw new SafetyViolationException(
-          "the applied instance must not decrease: applied=" + applied + " through=" + through);
-    }
+    APPLIED_GROWS.check(through >= applied, through, applied);
+    APPLIED_CHOSEN.check(through <= log.chosenThrough(), through, log.chosenThrough());
     applied = through;
     stopFetching();
     trustOwnRecords();
@@ -365,6 +367,7 @@ final class Learner {
     if (!applies) {
       return 0;
     }
+    COMPACTED_APPLIED.check(log.compactedThrough() <= applied, log.compactedThrough(), applied);
     int count = 0;
     while (!isPaused && applied < log.chosenThrough() && count < settings.applyLimit()) {
       final long held = log.read(applied + 1, view);
@@ -373,6 +376,7 @@ final class Learner {
       }
       applied++;
       count++;
+      APPLIED_CHOSEN.check(applied <= log.chosenThrough(), applied, log.chosenThrough());
       listener.onChosen(applied, held, view);
     }
     return count;

@@ -1,12 +1,24 @@
 package io.synod.paxos.internal;
 
+import static io.synod.paxos.internal.Invariant.BALLOT_PROMISED;
+import static io.synod.paxos.internal.Invariant.CHOSEN_GROWS;
+import static io.synod.paxos.internal.Invariant.CHOSEN_HELD;
+import static io.synod.paxos.internal.Invariant.LEARNED_IN_ORDER;
+import static io.synod.paxos.internal.Invariant.NOT_COMPACTED;
+import static io.synod.paxos.internal.Invariant.ONE_VALUE;
+import static io.synod.paxos.internal.Invariant.PROMISE_DURABLE;
+import static io.synod.paxos.internal.Invariant.PROMISE_INCREASES;
+import static io.synod.paxos.internal.Invariant.PROMISE_KEPT;
+import static io.synod.paxos.internal.Invariant.VOTE_EFFECTIVE;
+import static io.synod.paxos.internal.Invariant.VOTE_PROMISES;
+
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 
 /**
  * The replica's view of its promises, its votes and the chosen prefix. It wraps the {@link
- * VoteStore} and keeps the ballot and state of every record in memory. It also checks the
- * acceptor's invariants, and throws {@link SafetyViolationException} before a caller can break one.
+ * VoteStore} and keeps the ballot and state of every record in memory. It checks each {@link
+ * Invariant} of the log before a caller can break it.
  *
  * <p>A corrupt record is tracked as faulty and is never treated as absent, because it may have been
  * a vote (Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage").
@@ -371,16 +383,16 @@ final class Log {
   }
 
   long promise(final long ballot) {
-    if (ballot <= promised()) {
-      throw new SafetyViolationException(
-          "the promised ballot must increase: promised="
-              + Ballot.format(promised())
-              + " ballot="
-              + Ballot.format(ballot));
-    }
+    PROMISE_INCREASES.check(ballot > promised(), ballot, promised());
     lastPosition = store.promise(ballot);
     promisePosition = lastPosition;
     return lastPosition;
+  }
+
+  /** Checks that a message may rely on the promise of a ballot. */
+  void checkPromised(final long ballot) {
+    BALLOT_PROMISED.check(ballot == promised(), ballot, promised());
+    PROMISE_DURABLE.check(!isPromising(), promisePosition, durablePosition());
   }
 
   /** Returns true while the newest promise waits for its fsync. */
@@ -400,22 +412,10 @@ final class Log {
       final DirectBuffer value,
       final int offset,
       final int length) {
-    if (instance <= compactedThrough) {
-      throw new SafetyViolationException(
-          "cannot vote in a compacted instance: instance="
-              + instance
-              + " compactedThrough="
-              + compactedThrough);
-    }
-    if (ballot < promised()) {
-      throw new SafetyViolationException(
-          "a vote would break a promise: promised="
-              + Ballot.format(promised())
-              + " ballot="
-              + Ballot.format(ballot)
-              + " instance="
-              + instance);
-    }
+    NOT_COMPACTED.check(instance > compactedThrough, instance, compactedThrough);
+    PROMISE_KEPT.check(ballot >= promised(), instance, ballot, promised());
+    final int effective = configuration.number();
+    VOTE_EFFECTIVE.check(Ballot.configuration(ballot) == effective, ballot, effective);
     final int held = records.indexOf(instance);
     if (held >= 0 && records.state(held) == VoteRanges.VOTE && records.ballot(held) >= ballot) {
       if (records.ballot(held) == ballot) {
@@ -430,6 +430,7 @@ final class Log {
     lastPosition = position;
     record(instance, ballot, VoteRanges.VOTE);
     noteIfChange(instance, value, offset, length);
+    VOTE_PROMISES.check(ballot == promised(), ballot, promised());
     return true;
   }
 
@@ -445,6 +446,8 @@ final class Log {
       final DirectBuffer value,
       final int offset,
       final int length) {
+    NOT_COMPACTED.check(instance > compactedThrough, instance, compactedThrough);
+    LEARNED_IN_ORDER.check(instance <= chosenThrough + 1, instance, chosenThrough);
     final int held = records.indexOf(instance);
     if (held >= 0 && records.state(held) == VoteRanges.VOTE && records.ballot(held) >= ballot) {
       // Once a value is chosen in a ballot, every vote in that or a higher ballot is for the same
@@ -477,15 +480,8 @@ final class Log {
    * the chosen value.
    */
   void chosen(final long through) {
-    if (through < chosenThrough || through > records.tail()) {
-      throw new SafetyViolationException(
-          "the chosen prefix must not shrink or pass the last record: chosenThrough="
-              + chosenThrough
-              + " through="
-              + through
-              + " tail="
-              + records.tail());
-    }
+    CHOSEN_GROWS.check(through >= chosenThrough, through, chosenThrough);
+    CHOSEN_HELD.check(through <= records.tail(), through, records.tail());
     chosenThrough = through;
     store.chosenThrough(through);
   }
@@ -533,19 +529,8 @@ final class Log {
       final DirectBuffer value,
       final int offset,
       final int length) {
-    final long held = read(instance, duplicate);
-    if (held == ballot
-        && !ValueView.sameBytes(
-            duplicate.buffer(), duplicate.offset(), duplicate.length(), value, offset, length)) {
-      throw new SafetyViolationException(
-          "two values in one ballot: instance="
-              + instance
-              + " ballot="
-              + Ballot.format(ballot)
-              + " lengths="
-              + duplicate.length()
-              + ","
-              + length);
+    if (read(instance, duplicate) == ballot) {
+      ONE_VALUE.check(duplicate.hasBytes(value, offset, length), instance, ballot);
     }
   }
 }

@@ -194,7 +194,7 @@ final class ReplicaInbox implements PeerHandler {
       final DirectBuffer value,
       final int offset,
       final int length) {
-    if (!state.election.isBelievable(ballot, state.nowNs)) {
+    if (!state.election.isBelievable(ballot, state.nowNs) || isUnproposed(instance, ballot)) {
       return;
     }
     state.election.onSeen(ballot);
@@ -267,6 +267,12 @@ final class ReplicaInbox implements PeerHandler {
       state.listener.onFollowing(from, ballot);
     }
     return true;
+  }
+
+  /** No value can be chosen in this node's current ballot before this node has proposed it. */
+  private boolean isUnproposed(final long instance, final long ballot) {
+    return state.transitions.isOwn(ballot)
+        && !(state.leader.isActive() && instance <= state.leader.tail());
   }
 
   /**

@@ -1,5 +1,7 @@
 package io.synod.paxos.internal;
 
+import static io.synod.paxos.internal.Invariant.PLAN_CONTIGUOUS;
+
 import java.util.Arrays;
 
 /**
@@ -20,10 +22,7 @@ final class ReproposalPlan {
   }
 
   void add(final long first, final long last, final long ballot, final int holderMask) {
-    if (size > 0 && first != lasts[size - 1] + 1) {
-      throw new SafetyViolationException(
-          "the re-proposal plan has a gap: first=" + first + " after=" + lasts[size - 1]);
-    }
+    PLAN_CONTIGUOUS.check(size == 0 || first == through() + 1, first, through());
     if (size == lasts.length) {
       lasts = Arrays.copyOf(lasts, size * 2);
       ballots = Arrays.copyOf(ballots, size * 2);

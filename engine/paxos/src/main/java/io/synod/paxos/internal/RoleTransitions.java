@@ -1,5 +1,7 @@
 package io.synod.paxos.internal;
 
+import static io.synod.paxos.internal.Invariant.ONE_ROLE;
+
 /**
  * Moves a replica through the stages of leadership: pre-vote ({@link Election}), phase 1 ({@link
  * Candidate}), leader recovery and steady leadership ({@link Leader}), and finally a {@link
@@ -185,6 +187,7 @@ final class RoleTransitions {
   }
 
   private int lead(final long nowNs) {
+    ONE_ROLE.check(follower.ballot() == Ballot.NONE, leader.ballot(), follower.ballot());
     election.onLeading(nowNs);
     final int work = leader.doWork(nowNs);
     if (leader.hasResigned() || leader.isOverdue(nowNs) || transfer.doWork(nowNs)) {

@@ -42,18 +42,12 @@ public final class ValueView {
     return length;
   }
 
-  static boolean sameBytes(
-      final DirectBuffer left,
-      final int leftOffset,
-      final int leftLength,
-      final DirectBuffer right,
-      final int rightOffset,
-      final int rightLength) {
-    if (leftLength != rightLength) {
+  boolean hasBytes(final DirectBuffer other, final int otherOffset, final int otherLength) {
+    if (length != otherLength) {
       return false;
     }
-    for (int i = 0; i < leftLength; i++) {
-      if (left.getByte(leftOffset + i) != right.getByte(rightOffset + i)) {
+    for (int i = 0; i < length; i++) {
+      if (buffer.getByte(offset + i) != other.getByte(otherOffset + i)) {
         return false;
       }
     }

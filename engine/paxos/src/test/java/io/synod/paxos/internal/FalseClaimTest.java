@@ -30,6 +30,19 @@ class FalseClaimTest {
   private final ScriptedCluster cluster = ScriptedCluster.of(1, 2, 3);
 
   @Test
+  void shouldNotLearnAValueOfItsOwnBallotThatItHasNotProposed() {
+    final ReplicaFixture leader = ReplicaFixture.ofThree(1);
+    final long ballot = leader.lead();
+    leader.accepted(2, ballot, 1);
+    leader.run();
+
+    leader.learn(3, 2, ballot, "false");
+
+    assertEquals(2, leader.propose("true"));
+    assertEquals(1, leader.replica.status().chosenThrough());
+  }
+
+  @Test
   void shouldSurviveTheHighestRound() {
     survive(to -> to.inbox().onPrepare(3, HIGHEST, 1, 0));
     survive(to -> to.inbox().onReject(3, to.status().ballot(), HIGHEST));

@@ -53,7 +53,7 @@ public class MemoryVoteStore implements VoteStore {
   }
 
   /** Starts the next incarnation. */
-  void opened() {
+  public void opened() {
     incarnation++;
   }
 
@@ -61,7 +61,7 @@ public class MemoryVoteStore implements VoteStore {
     return durablePosition() == entries.size();
   }
 
-  void sync() {
+  public void sync() {
     synced = entries.size();
   }
 
@@ -72,7 +72,7 @@ public class MemoryVoteStore implements VoteStore {
   }
 
   /** Like {@link #crash}, and marks the store as one that may have lost votes. */
-  void crashHost() {
+  public void crashHost() {
     crash();
     mayHaveLostVotes = true;
   }

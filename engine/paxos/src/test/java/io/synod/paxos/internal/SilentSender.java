@@ -3,7 +3,7 @@ package io.synod.paxos.internal;
 import org.agrona.DirectBuffer;
 
 /** Accepts and discards every message. */
-final class SilentSender implements PeerSender {
+public final class SilentSender implements PeerSender {
   @Override
   public boolean preVote(final int to, final long ballot, final long chosenThrough) {
     return true;

@@ -44,17 +44,25 @@ final class LeadershipMutants {
               .edit("Leader", "work += sendUnsent();", "")
               .caughtBy("a proposal was not sent"),
           mutant("Accept overtakes a refused one", "proposals are broadcast in order")
+              .without("SENT_IN_ORDER")
               .edit("Leader", "sentThrough == instance - 1", "true")
               .caughtBy("broadcast out of order"),
           mutant("observers wait for a heartbeat", "observers are told at once what is chosen")
               .edit("Leader", "unannounced != 0 ? announce() : 0", "0")
               .caughtBy("an observer was not told"),
           mutant("in-flight bytes never released", "chosen values leave the window")
+              .without("BYTES_RELEASED")
               .edit("Leader", "i <= through; i++", "i < through; i++")
               .caughtBy("in-flight bytes"),
           mutant("lease held without a quorum", "a lease needs acknowledgements from a quorum")
               .edit("Lease", "measured != 0 && progress.isConfirmed(measured)", "measured != 0")
               .caughtBy("relies on a lease"),
+          mutant("order of Accepts checked by the leader", "the core checks its own invariants")
+              .edit("Leader", "sentThrough == instance - 1", "true")
+              .caughtBy("proposals must be broadcast in order"),
+          mutant("in-flight bytes checked by the leader", "the core checks its own invariants")
+              .edit("Leader", "i <= through; i++", "i < through; i++")
+              .caughtBy("an empty window must hold no bytes"),
           mutant("proposals not counted", "counters agree with what happened")
               .edit("Leader", "counts.increment(ReplicaCounter.PROPOSALS);", "")
               .caughtBy("a counter is wrong"));

@@ -28,19 +28,17 @@ final class LearningMutants {
           mutant(
                   "commit notice beyond the own records",
                   "a node holds every value in its chosen prefix")
+              .without("CHOSEN_HELD")
               .caughtBy("applied another value")
               .edit(
                   "Learner",
                   "Math.min(announced, log.records().votedThrough(chosen + 1, ballot))",
-                  "announced")
-              .edit(
-                  "Log",
-                  "if (through < chosenThrough || through > records.tail()) {",
-                  "if (false) {"),
+                  "announced"),
           mutant("recovered chosen prefix too long", "the recovered chosen prefix is chosen")
               .needs(Fault.CRASH, Fault.LOSS, Fault.CAMPAIGN)
               .edit("Log", "store.chosenThrough(through);", "store.chosenThrough(records.tail());"),
           mutant("applied past chosen", "no entry is applied before it is chosen")
+              .without("APPLIED_CHOSEN")
               .edit(
                   "Learner",
                   "applied < log.chosenThrough() && count",
@@ -77,6 +75,7 @@ final class LearningMutants {
                   "record(instance, ballot, VoteRanges.VOTE);\n    }\n    if (instance ==",
                   "record(instance, Ballot.of(1, 0), VoteRanges.VOTE);\n    }\n    if (instance =="),
           mutant("chosen prefix jumps over what is missing", "the chosen prefix has no gaps")
+              .without("LEARNED_IN_ORDER")
               .edit(
                   "Learner",
                   "instance != log.chosenThrough() + 1 && instance != log.heldThrough() + 1",

@@ -45,6 +45,12 @@ record Mutant(
     return new Mutant(name, rule, List.copyOf(all), violation, faults, needsJournals, test);
   }
 
+  /** Turns off constants of the core's {@code Invariant}, so that a checker must find the bug. */
+  Mutant without(final String... invariants) {
+    final String others = "this != " + String.join(" && this != ", invariants);
+    return edit("Invariant", "if (!holds)", "if (!holds && " + others + ")");
+  }
+
   /** Requires a particular check to catch this mutant, because other checks may also fail. */
   Mutant caughtBy(final String text) {
     return new Mutant(name, rule, edits, text, faults, needsJournals, test);

@@ -12,6 +12,7 @@ final class PhaseOneMutants {
   static final List<Mutant> ALL =
       List.of(
           mutant("promise not synced", "a promise is durable before it is sent")
+              .without("PROMISE_DURABLE")
               .edit(
                   "Acceptor",
                   "if (!pending || log.durablePosition() < position) {",
@@ -25,20 +26,22 @@ final class PhaseOneMutants {
                   """,
                   ""),
           mutant("own ballot not synced", "a ballot is durable before it is used")
+              .without("PROMISE_DURABLE")
               .edit(
                   "Candidate",
                   "if (!active || log.durablePosition() < position) {",
                   "if (!active) {"),
           mutant("ballot reused after a restart", "a node's own ballots are never used again")
-              .edit("Election", "Math.max(log.promised(), highestSeen)) + 1", "highestSeen) + 1")
-              .edit("Log", "if (ballot <= promised()) {", "if (false) {"),
+              .without("PROMISE_INCREASES", "BALLOT_PROMISED")
+              .edit("Election", "Math.max(log.promised(), highestSeen)) + 1", "highestSeen) + 1"),
           mutant("ballot reused at the next election", "a node's own ballots are never used again")
+              .without("PROMISE_INCREASES", "BALLOT_PROMISED")
               .edit(
                   "Election",
                   "Ballot.round(Math.max(log.promised(), highestSeen)) + 1",
-                  "Math.max(1, Ballot.round(Math.max(log.promised(), highestSeen)))")
-              .edit("Log", "if (ballot <= promised()) {", "if (false) {"),
+                  "Math.max(1, Ballot.round(Math.max(log.promised(), highestSeen)))"),
           mutant("promises forgotten at a restart", "a promise never goes back")
+              .without("PROMISE_INCREASES", "PROMISE_KEPT", "VOTE_PROMISES")
               .edit(
                   "Log",
                   "private long chosenThrough;",
@@ -47,8 +50,6 @@ final class PhaseOneMutants {
                   "Log",
                   "Math.max(store.promised(), sealedBallot)",
                   "Math.max(promisedNow, sealedBallot)")
-              .edit("Log", "if (ballot <= promised()) {", "if (false) {")
-              .edit("Log", "if (ballot < promised()) {", "if (false) {")
               .edit(
                   "Log",
                   "lastPosition = store.promise(ballot);",
@@ -68,6 +69,7 @@ final class PhaseOneMutants {
                   "  private int nodes() { int n = 0; for (final boolean c : complete) { n += c ? 1 : 0;"
                       + " } return n; }\n  int completeCount() {"),
           mutant("phase-1 quorum one short", "a leader needs a phase-1 quorum of promises")
+              .without("ELECTED")
               .edit(
                   "Candidate",
                   "settings.configuration().quorums().phase1();",
@@ -79,6 +81,7 @@ final class PhaseOneMutants {
           mutant(
                   "flexible quorums that do not meet",
                   "every phase-1 quorum meets every phase-2 quorum")
+              .without("ELECTED")
               .edit(
                   "Candidate",
                   "settings.configuration().quorums().phase1();",
@@ -200,6 +203,7 @@ final class PhaseOneMutants {
                   "records.record(instance, ballot, state); highestRecorded",
                   "highestRecorded"),
           mutant("blank disk votes", "a node that lost its state does not vote")
+              .without("PROMISE_INCREASES", "PROMISE_KEPT", "VOTE_PROMISES")
               .edit(
                   "Log",
                   "records.record(instance, ballot, state); highestRecorded",
@@ -213,8 +217,6 @@ final class PhaseOneMutants {
                   "Log",
                   "Math.max(store.promised(), sealedBallot)",
                   "Math.max(promisedNow, sealedBallot)")
-              .edit("Log", "if (ballot <= promised()) {", "if (false) {")
-              .edit("Log", "if (ballot < promised()) {", "if (false) {")
               .edit(
                   "Log",
                   "lastPosition = store.promise(ballot);",

@@ -7,7 +7,6 @@ import java.util.List;
 
 /** Breaks the rules of votes, quorums and leading. */
 final class PhaseTwoMutants {
-  private static final String VOTE_GUARD = "if (ballot < promised()) {";
 
   static final List<Mutant> ALL =
       List.of(
@@ -46,16 +45,17 @@ final class PhaseTwoMutants {
                   "if (!append(value, offset, length)) {\n      return Replica.REFUSED;\n    }",
                   "append(value, offset, length);"),
           mutant("accept below the promise", "an Accept below the promise is rejected")
-              .edit("ReplicaInbox", "if (ballot < highest) {", "if (false) {")
-              .edit("Log", VOTE_GUARD, "if (false) {"),
+              .without("PROMISE_KEPT", "VOTE_PROMISES", "LEADER_CURRENT", "ONE_ROLE")
+              .edit("ReplicaInbox", "if (ballot < highest) {", "if (false) {"),
           mutant("stale Accept voted in the current ballot", "a vote is for its own ballot's value")
               .edit(
-                  "Replica",
+                  "ReplicaInbox",
                   "hears(from, ballot, base) &&",
-                  "(hears(from, ballot, base) || ballot < ballot() && follower.ballot() == ballot()) &&"),
+                  "(hears(from, ballot, base) || ballot < status.ballot() && state.follower.ballot() == status.ballot()) &&"),
           mutant(
                   "tie of two nodes in one round",
                   "ballots are totally ordered, by node in one round")
+              .without("PROMISE_KEPT", "VOTE_PROMISES", "LEADER_CURRENT", "ONE_ROLE")
               .edit(
                   "ReplicaInbox",
                   "if (ballot < highest) {",
@@ -63,12 +63,9 @@ final class PhaseTwoMutants {
               .edit(
                   "Acceptor",
                   "if (ballot < log.promised()) {",
-                  "if (Ballot.round(ballot) < Ballot.round(log.promised())) {")
-              .edit(
-                  "Log",
-                  VOTE_GUARD,
-                  "if (Ballot.round(ballot) < Ballot.round(store.promised())) {"),
+                  "if (Ballot.round(ballot) < Ballot.round(log.promised())) {"),
           mutant("promise not raised by an Accept", "an Accept above the promise raises it")
+              .without("PROMISE_INCREASES", "PROMISE_KEPT", "VOTE_PROMISES")
               .edit(
                   "Log",
                   "private long chosenThrough;",
@@ -81,8 +78,6 @@ final class PhaseTwoMutants {
                   "Log",
                   "    lastPosition = store.durablePosition();",
                   "    lastPosition = store.durablePosition(); promisedNow = store.promised();")
-              .edit("Log", "if (ballot <= promised()) {", "if (false) {")
-              .edit("Log", VOTE_GUARD, "if (false) {")
               .edit(
                   "Log",
                   "lastPosition = store.promise(ballot);",
@@ -140,19 +135,20 @@ final class PhaseTwoMutants {
               .failsTest("paxos.internal.PromisesTest", "shouldNotMixThePagesOfTwoIncarnations")
               .edit("Promises", "incarnation == incarnations[index]", "true"),
           mutant("deposed leader keeps proposing", "a leader steps down after a higher promise")
+              .without("PROMISE_KEPT", "VOTE_PROMISES", "BALLOT_PROMISED", "LEADER_CURRENT")
               .edit(
                   "ReplicaState",
                   "if (acceptor.onPrepare(from, ballot, attempt)) {\n      transitions.stepDownIfBelow(ballot);",
-                  "if (acceptor.onPrepare(from, ballot, attempt)) {")
-              .edit("Log", VOTE_GUARD, "if (false) {"),
+                  "if (acceptor.onPrepare(from, ballot, attempt)) {"),
           mutant("leader ignores a higher ballot", "a leader steps down for a higher ballot")
+              .without("PROMISE_KEPT", "VOTE_PROMISES", "BALLOT_PROMISED", "ONE_ROLE")
               .needs(Fault.PARTITIONED_LEADER)
               .edit(
                   "ReplicaInbox",
                   "if (ballot != state.follower.ballot()) {\n      state.transitions.stepDownIfBelow(ballot);\n    }",
-                  "")
-              .edit("Log", VOTE_GUARD, "if (false) {"),
+                  ""),
           mutant("instance window exceeded", "in-flight proposals fit the window")
+              .without("WITHIN_WINDOW", "BYTES_RELEASED")
               .edit("Leader", "&& open < settings.windowInstances()", "&& open < 1 << 20"),
           mutant("byte window exceeded", "in-flight proposals fit the window")
               .edit(

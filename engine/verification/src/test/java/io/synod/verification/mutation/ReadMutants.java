@@ -92,6 +92,7 @@ final class ReadMutants {
                   "Ballot.nodeId(ballot) != from || ballot != state.follower.ballot()",
                   "Ballot.nodeId(ballot) != from"),
           mutant("former leader still answered", "a promise ends answers to lower ballots")
+              .without("LEADER_CURRENT")
               .edit(
                   "RoleTransitions",
                   "if (follower.ballot() < ballot) {\n      follower.unfollow();\n    }",

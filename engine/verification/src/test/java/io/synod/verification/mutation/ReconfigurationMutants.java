@@ -15,6 +15,7 @@ final class ReconfigurationMutants {
   private static final List<Mutant> PROTOCOL =
       List.of(
           mutant("value proposed after a change", "a change is the last value of its ballot")
+              .without("CHANGE_IS_LAST")
               .needs(Fault.COMPETING_CHANGES)
               .edit("Leader", "return !hasProposedChange() && open", "return open"),
           mutant(
@@ -41,6 +42,7 @@ final class ReconfigurationMutants {
           mutant(
                   "values adopted after an adopted change",
                   "an adopted change is the last value of its ballot")
+              .without("CHANGE_IS_LAST")
               .needs(Fault.COMPETING_CHANGES)
               .edit(
                   "Leader",
@@ -89,6 +91,7 @@ final class ReconfigurationMutants {
           mutant(
                   "next configuration served early",
                   "a node takes part only in the configuration of its seal")
+              .without("VOTE_EFFECTIVE")
               .edit(
                   "ReplicaState",
                   "return number == configuration().number()",

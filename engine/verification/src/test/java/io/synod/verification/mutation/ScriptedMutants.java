@@ -85,6 +85,17 @@ final class ScriptedMutants {
           mutant("withdrawn claim kept", "a claim expires once its sender contradicts it")
               .edit("ConfigurationGossip", "isCatchingUp && !isWithdrawn", "isCatchingUp")
               .failsTest(FALSE_CLAIM, "shouldDropAConfigurationThatItsSenderNoLongerClaims"),
+          mutant("unproposed value learned", "a leader knows which values its ballot has")
+              .edit("ReplicaInbox", "|| isUnproposed(instance, ballot)", "")
+              .failsTest(FALSE_CLAIM, "shouldNotLearnAValueOfItsOwnBallotThatItHasNotProposed"),
+          mutant("invalid change stored", "a change from a peer is validated before it is stored")
+              .edit(
+                  "PeerDecoder",
+                  "isFalseChange(instance, buffer, valueOffset, accept.valueLength())",
+                  "false")
+              .failsTest(
+                  "server.internal.wire.ArbitraryMessagesTest",
+                  "shouldDropAChangeThatIsMalformedOrBelongsToAnotherInstance"),
           mutant("false heartbeat remembered", "the leader's next heartbeat refutes a false one")
               .edit("ReplicaInbox", "state.follower.isRefutedBy(tail, sequence)", "false")
               .failsTest(FALSE_CLAIM, "shouldForgetAHeartbeatThatTheLeadersNextOneRefutes"),

@@ -31,7 +31,8 @@ final class SeedSearch {
   /** The mutants of one class that are searched for among the same runs. */
   private record Family(String type, Set<Fault> faults, boolean needsJournals) {
     static Family of(final Mutant mutant) {
-      return new Family(mutant.edits().get(0).type(), mutant.faults(), mutant.needsJournals());
+      final Mutant.Edit last = mutant.edits().get(mutant.edits().size() - 1);
+      return new Family(last.type(), mutant.faults(), mutant.needsJournals());
     }
   }
 

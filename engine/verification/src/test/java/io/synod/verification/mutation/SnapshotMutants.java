@@ -62,6 +62,7 @@ final class SnapshotMutants {
           mutant(
                   "log compacted beyond the snapshot",
                   "the log is truncated only below a durable snapshot")
+              .without("COMPACTED_APPLIED")
               .edit(
                   "ChosenPrefix",
                   "    log.raiseCompactedThrough(through); state.enterIfSealed();",

@@ -17,6 +17,7 @@ final class VoteRecoveryMutants {
                   "active = isAcceptor && log.mayHaveLostVotes();",
                   "active = false;"),
           mutant("recovering node promises", "a recovering node answers no Prepare")
+              .without("VOTES_RECOVERED")
               .edit(
                   "Acceptor",
                   "if (voteRecovery.isActive() || !log.hasCapacity()) {",

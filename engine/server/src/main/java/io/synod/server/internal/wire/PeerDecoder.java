@@ -430,6 +430,9 @@ public final class PeerDecoder {
       return false;
     }
     final int valueOffset = body + blockLength + AcceptDecoder.valueHeaderLength();
+    if (isFalseChange(instance, buffer, valueOffset, accept.valueLength())) {
+      return false;
+    }
     handler.onAccept(
         from, ballot, base, instance, chosenThrough, buffer, valueOffset, accept.valueLength());
     return true;
@@ -512,6 +515,9 @@ public final class PeerDecoder {
       return false;
     }
     final int valueOffset = body + blockLength + LearnDecoder.valueHeaderLength();
+    if (isFalseChange(instance, buffer, valueOffset, learn.valueLength())) {
+      return false;
+    }
     handler.onLearn(from, instance, ballot, buffer, valueOffset, learn.valueLength());
     return true;
   }
@@ -537,6 +543,9 @@ public final class PeerDecoder {
       return false;
     }
     final int valueOffset = body + blockLength + VotedValueDecoder.valueHeaderLength();
+    if (isFalseChange(instance, buffer, valueOffset, votedValue.valueLength())) {
+      return false;
+    }
     handler.onVotedValue(
         from, ballot, instance, voted, buffer, valueOffset, votedValue.valueLength());
     return true;
@@ -694,6 +703,17 @@ public final class PeerDecoder {
     }
     handler.onConfiguration(from, latest);
     return true;
+  }
+
+  /** A node that stored an invalid change would fail when it is chosen, and after every restart. */
+  private static boolean isFalseChange(
+      final long instance, final DirectBuffer value, final int offset, final int length) {
+    try {
+      return ConfigurationCodec.isChange(value, offset, length)
+          && ConfigurationCodec.decode(value, offset, length).instance() != instance;
+    } catch (final IllegalArgumentException e) {
+      return true;
+    }
   }
 
   /** Only a ballot's owner may propose in it. */
