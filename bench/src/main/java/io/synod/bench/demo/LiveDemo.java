@@ -8,7 +8,7 @@ import io.synod.bench.run.LoadOptions;
 import io.synod.cli.internal.Termination;
 import io.synod.cli.internal.process.LoopbackCluster;
 import io.synod.client.internal.tls.Identity.Role;
-import io.synod.client.internal.tls.TemporaryAuthority;
+import io.synod.server.internal.pki.TemporaryAuthority;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

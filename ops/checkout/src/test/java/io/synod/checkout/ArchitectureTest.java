@@ -73,7 +73,7 @@ class ArchitectureTest {
           "membership frontend snapshot journal",
           "datadir",
           "config",
-          "cipher rsm wire metrics latency runtime");
+          "cipher pki rsm wire metrics latency runtime");
 
   private static final JavaClasses CLASSES = MainCode.CLASSES;
 

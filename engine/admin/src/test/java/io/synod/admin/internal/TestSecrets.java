@@ -1,6 +1,6 @@
 package io.synod.admin.internal;
 
-import io.synod.client.internal.tls.TestAuthority;
+import io.synod.server.internal.pki.TestAuthority;
 import java.nio.file.Path;
 import java.util.Map;
 

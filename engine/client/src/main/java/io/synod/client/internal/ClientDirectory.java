@@ -1,11 +1,8 @@
 package io.synod.client.internal;
 
-import io.synod.client.internal.tls.TemporaryAuthority;
-import io.synod.client.internal.tls.TlsContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,22 +64,5 @@ public record ClientDirectory(long clusterId, List<String> endpoints, List<Path>
     } catch (final NumberFormatException e) {
       throw new IllegalArgumentException(file + ": cluster.id must be a whole number", e);
     }
-  }
-
-  /**
-   * Writes the settings of a temporary cluster's client, and returns the directory. They turn TLS
-   * on if the directory has a certificate.
-   *
-   * @param members the members or their addresses, separated by commas.
-   */
-  public static Path write(final Path directory, final long clusterId, final String members) {
-    final List<String> lines =
-        new ArrayList<>(List.of("cluster.id=" + clusterId, "members=" + members));
-    if (Files.exists(directory.resolve(TlsContext.CERTIFICATE_FILE))) {
-      TemporaryAuthority.settingsOf(Path.of(""))
-          .forEach((name, file) -> lines.add(name + "=" + file));
-    }
-    TemporaryAuthority.write(directory, FILE, String.join("\n", lines) + "\n");
-    return directory;
   }
 }

@@ -8,12 +8,11 @@ import io.synod.api.Authoriser.Operation;
 import io.synod.client.ClientContext;
 import io.synod.client.RejectedException;
 import io.synod.client.SynodClient;
-import io.synod.client.internal.ClientDirectory;
 import io.synod.client.internal.tls.Identity.Role;
-import io.synod.client.internal.tls.TemporaryAuthority;
 import io.synod.examples.echo.EchoMachine;
 import io.synod.server.NodeContext;
 import io.synod.server.SynodNode;
+import io.synod.server.internal.pki.TemporaryAuthority;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -66,7 +65,7 @@ class SecurityExampleTest {
   }
 
   private static SynodClient connect(final Path clientDirectory) {
-    ClientDirectory.write(clientDirectory, 1, ENDPOINT);
+    TemporaryAuthority.writeClientSettings(clientDirectory, 1, ENDPOINT);
     final ClientContext context = ClientContext.load(clientDirectory);
 
     return SynodClient.connect(context);

@@ -8,11 +8,10 @@ import io.synod.cli.internal.process.ProcessCluster;
 import io.synod.cli.internal.process.Shell;
 import io.synod.client.AsyncClient;
 import io.synod.client.ClientContext;
-import io.synod.client.internal.ClientDirectory;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.client.internal.tls.Identity.Role;
-import io.synod.client.internal.tls.TemporaryAuthority;
 import io.synod.client.internal.tls.TlsContext;
+import io.synod.server.internal.pki.TemporaryAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -335,7 +334,7 @@ final class Testbed extends ProcessCluster {
     }
     final String name = "client-" + id;
     final Path directory =
-        ClientDirectory.write(
+        TemporaryAuthority.writeClientSettings(
             authority == null ? scratch.resolve(name) : clientDirectory(name),
             CLUSTER_ID,
             addresses(seeds));

@@ -1,8 +1,8 @@
 package io.synod.verification.conformance;
 
 import io.synod.client.internal.tls.Identity.Role;
-import io.synod.client.internal.tls.TemporaryAuthority;
 import io.synod.client.internal.tls.TlsContext;
+import io.synod.server.internal.pki.TemporaryAuthority;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.synod.verification.conformance;
 
 import io.synod.client.internal.tls.Identity.Role;
-import io.synod.client.internal.tls.TemporaryAuthority;
+import io.synod.server.internal.pki.TemporaryAuthority;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

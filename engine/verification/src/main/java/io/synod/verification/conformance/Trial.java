@@ -1,6 +1,6 @@
 package io.synod.verification.conformance;
 
-import io.synod.client.internal.tls.TemporaryAuthority;
+import io.synod.server.internal.pki.TemporaryAuthority;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;

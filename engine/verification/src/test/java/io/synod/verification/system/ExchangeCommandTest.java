@@ -11,6 +11,7 @@ import io.synod.examples.exchange.client.ExchangeCommands;
 import io.synod.examples.exchange.codec.Side;
 import io.synod.examples.exchange.protocol.ClientOrderId;
 import io.synod.examples.exchange.protocol.Symbols;
+import io.synod.server.internal.pki.TemporaryAuthority;
 import io.synod.testkit.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -80,7 +81,8 @@ class ExchangeCommandTest {
     try (LocalCluster started =
         LocalCluster.startWithTls(1, new ExchangeApplication()::createStateMachine, node -> {})) {
       final Path certificate = started.certificate("operator");
-      ClientDirectory.write(certificate, started.clusterId(), "1=" + started.endpoint(1));
+      TemporaryAuthority.writeClientSettings(
+          certificate, started.clusterId(), "1=" + started.endpoint(1));
       final String settings = Files.readString(certificate.resolve(ClientDirectory.FILE));
       Files.writeString(
           etc.resolve("node.properties"), settings.replace("file=", "file=" + certificate + "/"));

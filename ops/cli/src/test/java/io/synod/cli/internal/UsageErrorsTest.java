@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.internal.tls.Identity;
-import io.synod.client.internal.tls.TestAuthority;
+import io.synod.server.internal.pki.TestAuthority;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;

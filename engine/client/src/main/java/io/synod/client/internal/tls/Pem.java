@@ -30,8 +30,8 @@ import java.util.regex.Pattern;
 public final class Pem {
   private static final Pattern KEY =
       Pattern.compile("-----BEGIN (RSA |EC )?PRIVATE KEY-----([A-Za-z0-9+/=]+)-----END");
-  static final int SEQUENCE = 0x30;
-  static final int OCTET_STRING = 0x04;
+  private static final int SEQUENCE = 0x30;
+  private static final int OCTET_STRING = 0x04;
   private static final byte[] VERSION_0 = {0x02, 0x01, 0x00};
 
   private Pem() {}
@@ -77,7 +77,16 @@ public final class Pem {
     throw new IllegalArgumentException(mismatch);
   }
 
-  /** Returns a certificate or a key in PEM format. */
+  /** Returns a certificate in PEM format. */
+  public static String text(final X509Certificate certificate) {
+    try {
+      return text("CERTIFICATE", certificate.getEncoded());
+    } catch (final CertificateException e) {
+      throw new IllegalArgumentException("the certificate cannot be encoded: " + e, e);
+    }
+  }
+
+  /** Returns a block with a label such as PRIVATE KEY. */
   public static String text(final String label, final byte[] der) {
     final String body = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
     return "-----BEGIN " + label + "-----\n" + body + "\n-----END " + label + "-----\n";
@@ -124,7 +133,7 @@ public final class Pem {
   }
 
   /** Encodes a value of ASN.1 by the distinguished rules. */
-  static byte[] der(final int tag, final byte[]... parts) {
+  private static byte[] der(final int tag, final byte[]... parts) {
     final int length = Arrays.stream(parts).mapToInt(part -> part.length).sum();
     final ByteArrayOutputStream out = new ByteArrayOutputStream();
     out.write(tag);

@@ -7,13 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.client.internal.tls.Identity.Role;
-import io.synod.client.internal.tls.TestAuthority;
 import io.synod.client.internal.tls.TlsContext;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.control.ControlMessage.Bootstrap;
 import io.synod.server.internal.control.ControlMessage.Ticket;
 import io.synod.server.internal.control.TestService;
 import io.synod.server.internal.host.TestPorts;
+import io.synod.server.internal.pki.TestAuthority;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;

@@ -12,17 +12,19 @@ import io.synod.client.internal.tls.Identity.Role;
 import io.synod.client.internal.tls.Pem;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
+import io.synod.server.internal.pki.CertificateAuthority;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
-import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -224,6 +226,10 @@ public final class ClusterDirectory {
 
   private X509Certificate certify(final String party, final Identity identity, final int days)
       throws IOException {
+    if (authority.expiry().isBefore(Instant.now())) {
+      throw new UserException(
+          "the authority expired at " + authority.expiry() + ": run synod cert rotate");
+    }
     final KeyPair keys = CertificateAuthority.newKeys();
     final X509Certificate certificate = authority.issue(identity, keys.getPublic(), days);
     // The record comes first, so that no certificate exists that cannot be revoked by name.
@@ -258,15 +264,7 @@ public final class ClusterDirectory {
     }
   }
 
-  private static String text(final List<X509Certificate> certificates) throws IOException {
-    final StringBuilder text = new StringBuilder();
-    try {
-      for (final X509Certificate certificate : certificates) {
-        text.append(Pem.text("CERTIFICATE", certificate.getEncoded()));
-      }
-    } catch (final CertificateEncodingException e) {
-      throw new IOException(e);
-    }
-    return text.toString();
+  private static String text(final List<X509Certificate> certificates) {
+    return certificates.stream().map(Pem::text).collect(Collectors.joining());
   }
 }

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.cli.internal.CommandRun;
-import io.synod.client.internal.tls.Handshakes;
 import io.synod.client.internal.tls.Pem;
-import io.synod.client.internal.tls.TestAuthority;
 import io.synod.client.internal.tls.TlsContext;
 import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.pki.Handshakes;
+import io.synod.server.internal.pki.TestAuthority;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,6 +1,7 @@
-package io.synod.client.internal.tls;
+package io.synod.server.internal.pki;
 
 import io.synod.client.internal.tls.Identity.Role;
+import io.synod.client.internal.tls.TlsContext;
 import java.nio.file.Path;
 
 /** A certificate authority for tests. */

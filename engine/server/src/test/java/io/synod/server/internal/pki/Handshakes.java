@@ -1,7 +1,8 @@
-package io.synod.client.internal.tls;
+package io.synod.server.internal.pki;
 
 import static javax.net.ssl.SSLEngineResult.HandshakeStatus.NOT_HANDSHAKING;
 
+import io.synod.client.internal.tls.TlsContext;
 import java.nio.ByteBuffer;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;

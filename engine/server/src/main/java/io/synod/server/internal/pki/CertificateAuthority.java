@@ -1,6 +1,5 @@
-package io.synod.cli.internal.cert;
+package io.synod.server.internal.pki;
 
-import io.synod.cli.internal.UserException;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.client.internal.tls.Identity;
 import io.synod.client.internal.tls.Identity.Role;
@@ -19,7 +18,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Date;
 import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.BasicConstraints;
@@ -45,7 +46,7 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
  * of the nodes (X.509 name constraints). The URI that states an {@link Identity} is not
  * constrained, because browsers reject constraints on URIs, and every peer checks the cluster.
  */
-record CertificateAuthority(PrivateKey key, X509Certificate certificate) {
+public record CertificateAuthority(PrivateKey key, X509Certificate certificate) {
   private static final Duration VALIDITY = Duration.ofDays(3650);
 
   /** A validity starts early, so that a host whose clock is behind accepts the certificate. */
@@ -65,66 +66,69 @@ record CertificateAuthority(PrivateKey key, X509Certificate certificate) {
   private record Subject(
       X500Name name,
       PublicKey key,
+      Instant start,
       Instant expiry,
       List<GeneralName> names,
       List<GeneralSubtree> permitted,
       ExtendedKeyUsage purposes) {}
 
   /** Creates an authority that permits these hosts. */
-  static CertificateAuthority create(final long clusterId, final List<String> hosts) {
-    final KeyPair keys = newKeys();
-    final String tag = HexFormat.of().toHexDigits(RANDOM.nextInt());
-    final X500Name name = new X500Name("CN=Synod cluster " + clusterId + " authority " + tag);
+  public static CertificateAuthority create(final long clusterId, final List<String> hosts) {
     final List<GeneralSubtree> permitted =
         Stream.concat(LOOPBACK.stream(), hosts.stream())
             .map(CertificateAuthority::subtree)
             .distinct()
             .toList();
-    final Subject own =
-        new Subject(
-            name, keys.getPublic(), Instant.now().plus(VALIDITY), List.of(), permitted, BOTH);
-    return new CertificateAuthority(keys.getPrivate(), sign(own, name, keys));
+    return selfSigned(clusterId, backdatedNow(), permitted);
   }
 
-  static KeyPair newKeys() {
+  /** Creates an authority that permits every host, and that no browser should therefore trust. */
+  static CertificateAuthority unconstrained(final long clusterId, final Instant start) {
+    return selfSigned(clusterId, start, List.of());
+  }
+
+  public static KeyPair newKeys() {
     try {
       final KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
       generator.initialize(256);
       return generator.generateKeyPair();
     } catch (final GeneralSecurityException e) {
-      throw new UserException("this JVM cannot create an EC key: it needs jdk.crypto.ec", e);
+      throw new IllegalStateException(
+          "this JVM cannot create an EC key: it needs jdk.crypto.ec", e);
     }
   }
 
-  Instant expiry() {
+  public Instant expiry() {
     return certificate.getNotAfter().toInstant();
   }
 
-  /** Issues a certificate that expires no later than the authority. */
-  X509Certificate issue(final Identity party, final PublicKey publicKey, final int days) {
-    if (expiry().isBefore(Instant.now())) {
-      throw new UserException("the authority expired at " + expiry() + ": run synod cert rotate");
+  /** Issues a certificate that expires no later than the authority. Only a member's can serve. */
+  public X509Certificate issue(final Identity party, final PublicKey publicKey, final int days) {
+    final Instant expiry =
+        Collections.min(List.of(expiry(), Instant.now().plus(Duration.ofDays(days))));
+    return issue(party, publicKey, backdatedNow(), expiry, party.role() == Role.MEMBER);
+  }
+
+  X509Certificate issue(
+      final Identity party,
+      final PublicKey publicKey,
+      final Instant start,
+      final Instant expiry,
+      final boolean mayServe) {
+    final Set<String> hosts = new LinkedHashSet<>();
+    if (party.role() == Role.MEMBER) {
+      hosts.add(Endpoint.parse(party.name()).host());
+    }
+    if (mayServe) {
+      hosts.addAll(LOOPBACK);
     }
     final List<GeneralName> names = new ArrayList<>();
     names.add(new GeneralName(GeneralName.uniformResourceIdentifier, party.uri()));
-    final boolean isMember = party.role() == Role.MEMBER;
-    if (isMember) {
-      Stream.concat(Stream.of(Endpoint.parse(party.name()).host()), LOOPBACK.stream())
-          .distinct()
-          .forEach(host -> names.add(nameOf(host, "")));
-    }
-    final Instant expiry =
-        Collections.min(List.of(expiry(), Instant.now().plus(Duration.ofDays(days))));
+    hosts.forEach(host -> names.add(nameOf(host, "")));
     // A common name has at most 64 characters.
-    final String text = party.toString().replaceFirst("(.{64}).+", "$1");
+    final X500Name name = new X500Name("CN=" + party.toString().replaceFirst("(.{64}).+", "$1"));
     return sign(
-        new Subject(
-            new X500Name("CN=" + text),
-            publicKey,
-            expiry,
-            names,
-            List.of(),
-            isMember ? BOTH : CLIENT));
+        new Subject(name, publicKey, start, expiry, names, List.of(), mayServe ? BOTH : CLIENT));
   }
 
   /**
@@ -132,7 +136,7 @@ record CertificateAuthority(PrivateKey key, X509Certificate certificate) {
    * the same. Java ignores the constraints of a trusted certificate, so nodes and clients accept
    * the new host at once, and only browsers and Prometheus need the new certificate.
    */
-  CertificateAuthority permitting(final String host) throws IOException {
+  public CertificateAuthority permitting(final String host) throws IOException {
     final byte[] extension = certificate.getExtensionValue(Extension.nameConstraints.getId());
     final List<GeneralSubtree> permitted =
         new ArrayList<>(
@@ -147,13 +151,29 @@ record CertificateAuthority(PrivateKey key, X509Certificate certificate) {
   }
 
   /** Certifies a successor, so that parties which trust only this authority accept its parties. */
-  X509Certificate endorse(final CertificateAuthority successor) {
+  public X509Certificate endorse(final CertificateAuthority successor) {
     return sign(successor.asSubject(List.of()));
+  }
+
+  private static CertificateAuthority selfSigned(
+      final long clusterId, final Instant start, final List<GeneralSubtree> permitted) {
+    final KeyPair keys = newKeys();
+    final String tag = HexFormat.of().toHexDigits(RANDOM.nextInt());
+    final X500Name name = new X500Name("CN=Synod cluster " + clusterId + " authority " + tag);
+    final Instant expiry = Instant.now().plus(VALIDITY);
+    final Subject own =
+        new Subject(name, keys.getPublic(), start, expiry, List.of(), permitted, BOTH);
+    return new CertificateAuthority(keys.getPrivate(), sign(own, name, keys));
+  }
+
+  private static Instant backdatedNow() {
+    return Instant.now().minus(BACKDATING);
   }
 
   private Subject asSubject(final List<GeneralSubtree> permitted) {
     final X500Name name = X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());
-    return new Subject(name, certificate.getPublicKey(), expiry(), List.of(), permitted, BOTH);
+    return new Subject(
+        name, certificate.getPublicKey(), backdatedNow(), expiry(), List.of(), permitted, BOTH);
   }
 
   private X509Certificate sign(final Subject subject) {
@@ -166,7 +186,7 @@ record CertificateAuthority(PrivateKey key, X509Certificate certificate) {
         new JcaX509v3CertificateBuilder(
             issuer,
             new BigInteger(126, RANDOM).setBit(126),
-            Date.from(Instant.now().minus(BACKDATING)),
+            Date.from(subject.start()),
             Date.from(subject.expiry()),
             subject.name(),
             subject.key());
@@ -183,7 +203,8 @@ record CertificateAuthority(PrivateKey key, X509Certificate certificate) {
       return new JcaX509CertificateConverter()
           .getCertificate(builder.build(signer.build(keys.getPrivate())));
     } catch (final GeneralSecurityException | IOException | OperatorCreationException e) {
-      throw new UserException("the certificate " + subject.name() + " cannot be signed: " + e, e);
+      throw new IllegalStateException(
+          "the certificate " + subject.name() + " cannot be signed: " + e, e);
     }
   }
 

@@ -1,4 +1,4 @@
-package io.synod.client.internal.tls;
+package io.synod.server.internal.pki;
 
 import static io.synod.client.internal.tls.Identity.Role.CLIENT;
 import static io.synod.client.internal.tls.Identity.Role.MEMBER;
@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.ClientContext;
+import io.synod.client.internal.tls.Identity;
+import io.synod.client.internal.tls.TlsContext;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -123,7 +125,7 @@ class TlsContextTest {
 
   @Test
   void shouldWarnBeforeTheAuthorityExpires() {
-    final TlsContext lasting = TlsContext.of(authority.issue(CLIENT, "ann", Duration.ofDays(3000)));
+    final TlsContext lasting = TlsContext.of(authority.issue(CLIENT, "ann", Duration.ofDays(6000)));
 
     assertEquals("", lasting.warning(Instant.now()));
     assertContains("an authority in", lasting.warning(lasting.authorityExpiry().minusSeconds(60)));
