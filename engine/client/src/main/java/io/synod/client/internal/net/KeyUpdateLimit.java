@@ -16,6 +16,9 @@ import javax.net.ssl.SSLException;
  * and performs the thousands of key updates that it can hold. The engine has no callback for them,
  * but it asks the security providers for a cipher for each new key. This provider offers nothing.
  * It counts those requests during {@link #unwrap}, and ignores all others.
+ *
+ * <p>A provider is global, so only the owner of the JVM installs it. Without it, {@link TlsChannel}
+ * detects the same records, but only after the engine has done their work.
  */
 public final class KeyUpdateLimit extends Provider {
   private static final long serialVersionUID = 1;

@@ -1,6 +1,5 @@
 package io.synod.server.internal.listener;
 
-import io.synod.client.internal.net.KeyUpdateLimit;
 import io.synod.client.internal.net.SocketStream;
 import io.synod.client.internal.protocol.Greeting;
 import io.synod.client.internal.protocol.Service;
@@ -66,9 +65,6 @@ final class Port {
 
   Port(final TlsContext tls, final ListenerLimits limits, final int adminPort, final ErrorLog log) {
     this.tls = tls;
-    if (tls != null) {
-      KeyUpdateLimit.install();
-    }
     certificates = tls == null ? null : new CertificateWatch(tls, log);
     this.limits = limits;
     this.adminPort = adminPort;

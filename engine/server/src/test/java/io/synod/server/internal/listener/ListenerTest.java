@@ -21,6 +21,7 @@ import io.synod.client.internal.protocol.Greeting;
 import io.synod.client.internal.protocol.Greeting.Status;
 import io.synod.client.internal.tls.Identity.Role;
 import io.synod.client.internal.tls.TlsContext;
+import io.synod.server.SynodNode;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.server.internal.pki.TestAuthority;
 import java.io.IOException;
@@ -33,6 +34,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.Provider;
+import java.security.Security;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -247,6 +250,11 @@ class ListenerTest {
 
   @Test
   void shouldInterruptAndBanACertificateThatPacksKeyUpdatesIntoOneRecord() throws Exception {
+    runChild(InterruptedKeyUpdates.class);
+  }
+
+  @Test
+  void shouldBanThatCertificateWithoutInstallingASecurityProvider() throws Exception {
     runChild(PackedKeyUpdates.class);
   }
 
@@ -288,13 +296,28 @@ class ListenerTest {
     }
   }
 
+  static final class InterruptedKeyUpdates {
+    private InterruptedKeyUpdates() {}
+
+    public static void main(final String[] arguments) throws Exception {
+      SynodNode.installKeyUpdateLimit();
+      PackedKeyUpdates.attack(Path.of(arguments[0]), true);
+    }
+  }
+
   /** No TLS library sends such a record, so this attacker reaches into the JDK. */
   static final class PackedKeyUpdates {
     private PackedKeyUpdates() {}
 
     public static void main(final String[] arguments) throws Exception {
+      final List<Provider> providers = List.of(Security.getProviders());
+      attack(Path.of(arguments[0]), false);
+      assertEquals(providers, List.of(Security.getProviders()));
+    }
+
+    static void attack(final Path directory, final boolean isInterrupted) throws Exception {
       final ListenerTest test = new ListenerTest();
-      test.directory = Path.of(arguments[0]);
+      test.directory = directory;
       test.listen(ROOMY);
       try (TestPort port = test.port) {
         // The second record ends with a message that makes the engine throw.
@@ -316,7 +339,7 @@ class ListenerTest {
           System.out.println(
               "packed key updates took " + (System.nanoTime() - startNs) / 1_000_000 + " ms");
           // Allocation measures the work, whatever the load. Each update takes several kilobytes.
-          assertTrue(allocated < 3200 * 1024, allocated + " bytes");
+          assertTrue(!isInterrupted || allocated < 3200 * 1024, allocated + " bytes");
           port.awaitWarning("certificate of client attacker-" + lastType);
           assertTrue(awaitFailure(sibling).contains("banned"));
           final SocketStream again = port.connect(SESSION, 0, test.client);

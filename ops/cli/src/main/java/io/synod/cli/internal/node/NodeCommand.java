@@ -8,6 +8,7 @@ import io.synod.cli.internal.LogOptions;
 import io.synod.cli.internal.Termination;
 import io.synod.cli.internal.UserException;
 import io.synod.server.NodeApplication;
+import io.synod.server.SynodNode;
 import io.synod.server.common.NodeRemovedException;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
@@ -114,6 +115,9 @@ public class NodeCommand implements Callable<Integer> {
         NativeLibraries.load();
       } catch (final IllegalArgumentException | IllegalStateException e) {
         throw new UserException(e.getMessage(), e);
+      }
+      if (config.tls() != null) {
+        SynodNode.installKeyUpdateLimit();
       }
       return Termination.guard(
           () -> run(isSupervised ? supervised.await(application) : config, application));
