@@ -18,7 +18,7 @@ import io.synod.client.internal.protocol.Service;
 import io.synod.client.internal.tls.Identity.Role;
 import io.synod.codec.internal.frame.FeedFrame;
 import io.synod.server.internal.metrics.Metric;
-import io.synod.server.internal.pki.TestAuthority;
+import io.synod.server.internal.pki.TemporaryAuthority;
 import io.synod.server.internal.transport.TransportException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -142,7 +142,7 @@ class FeedTest {
   @ValueSource(booleans = {false, true})
   void shouldDeliverEachEventOnceThroughPartitionsAndRestarts(final boolean hasTls)
       throws IOException {
-    final TestAuthority authority = new TestAuthority(directory, TestCluster.CLUSTER_ID);
+    final TemporaryAuthority authority = new TemporaryAuthority(directory, TestCluster.CLUSTER_ID);
     final Path identity = authority.issue(Role.CLIENT, "app");
     final UnaryOperator<ClientContext> secure = context -> hasTls ? context.tls(identity) : context;
     final List<Socket> strangers = new ArrayList<>();

@@ -26,7 +26,7 @@ import io.synod.server.internal.host.NodeInternals;
 import io.synod.server.internal.host.NodeRunner;
 import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.metrics.Metric;
-import io.synod.server.internal.pki.TestAuthority;
+import io.synod.server.internal.pki.TemporaryAuthority;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.nio.file.Files;
@@ -54,12 +54,12 @@ class MemberTlsTest {
   private static final long CLUSTER_ID = 46;
 
   private final Map<Integer, Path> certificates = new HashMap<>();
-  private TestAuthority authority;
+  private TemporaryAuthority authority;
   private InProcessCluster cluster;
 
   @BeforeEach
   void start(@TempDir final Path directory) {
-    authority = new TestAuthority(directory.resolve("tls"), CLUSTER_ID);
+    authority = new TemporaryAuthority(directory.resolve("tls"), CLUSTER_ID);
     cluster =
         new InProcessCluster(
             Mode.OWN_THREADS,
@@ -271,7 +271,7 @@ class MemberTlsTest {
         NodeConfig.builder().set("profile", "small").set("http.port", "off");
     required.forEach(builder::set);
     builder.set("aeron.dir", cluster.directory().resolve("aeron-" + id).toString());
-    TestAuthority.settingsOf(certificate(id)).forEach(builder::set);
+    TemporaryAuthority.settingsOf(certificate(id)).forEach(builder::set);
     return builder;
   }
 }

@@ -14,7 +14,7 @@ import io.synod.server.internal.host.EchoWorkload;
 import io.synod.server.internal.host.NodeInternals;
 import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.metrics.Metric;
-import io.synod.server.internal.pki.TestAuthority;
+import io.synod.server.internal.pki.TemporaryAuthority;
 import io.synod.server.internal.runtime.NodeEvent;
 import io.synod.server.internal.runtime.OwnedDirectory;
 import java.io.IOException;
@@ -57,7 +57,7 @@ class NodeWarmUpTest {
             });
     final String address = context.get("members").substring("1=".length());
     final long clusterId = Long.parseLong(context.get("cluster.id"));
-    context.tls(new TestAuthority(directory, clusterId).issue(Role.MEMBER, address));
+    context.tls(new TemporaryAuthority(directory, clusterId).issue(Role.MEMBER, address));
     context.durability(Durability.DURABLE).bootstrap(true);
 
     try (SynodNode node = SynodNode.launch(context, echo.createStateMachine())) {

@@ -14,7 +14,7 @@ import io.synod.codec.internal.client.RejectedDecoder;
 import io.synod.server.internal.frontend.ConnectionLimits;
 import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.metrics.Metric;
-import io.synod.server.internal.pki.TestAuthority;
+import io.synod.server.internal.pki.TemporaryAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -98,16 +98,16 @@ class SessionTlsTest {
         "TLS");
 
     final Path foreign =
-        new TestAuthority(directory.resolve("foreign"), 1).issue(Role.CLIENT, "ann");
+        new TemporaryAuthority(directory.resolve("foreign"), 1).issue(Role.CLIENT, "ann");
     assertRefused(cluster.clientContext(1).clusterId(1).tls(foreign), "cluster");
 
     // This client trusts the node, and its own authority has copied the cluster's id.
-    final TestAuthority forger =
-        new TestAuthority(directory.resolve("forged"), cluster.clusterId());
+    final TemporaryAuthority forger =
+        new TemporaryAuthority(directory.resolve("forged"), cluster.clusterId());
     final Path forged = forger.issue(Role.CLIENT, "ann");
     final Path trusted =
         cluster.certificate(Role.CLIENT, "ann").resolve(TlsContext.AUTHORITIES_FILE);
-    TestAuthority.write(
+    TemporaryAuthority.write(
         forged, TlsContext.AUTHORITIES_FILE, forger.certificate() + Files.readString(trusted));
     assertRefused(cluster.clientContext(1).tls(forged), "certificate");
 

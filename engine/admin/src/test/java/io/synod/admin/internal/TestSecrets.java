@@ -1,6 +1,6 @@
 package io.synod.admin.internal;
 
-import io.synod.server.internal.pki.TestAuthority;
+import io.synod.server.internal.pki.TemporaryAuthority;
 import java.nio.file.Path;
 import java.util.Map;
 
@@ -21,6 +21,6 @@ public record TestSecrets(Path directory) {
   }
 
   public Path write(final String name, final String text) {
-    return TestAuthority.write(directory, name, text);
+    return TemporaryAuthority.write(directory, name, text);
   }
 }

@@ -22,7 +22,7 @@ import io.synod.server.NodeContext;
 import io.synod.server.SynodNode;
 import io.synod.server.common.Membership;
 import io.synod.server.internal.membership.Memberships;
-import io.synod.server.internal.pki.TestAuthority;
+import io.synod.server.internal.pki.TemporaryAuthority;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -61,13 +61,13 @@ class TlsTest {
 
   private final List<AutoCloseable> resources = new ArrayList<>();
   private final List<String> audit = new CopyOnWriteArrayList<>();
-  private TestAuthority authority;
+  private TemporaryAuthority authority;
   private TlsContext node;
   private AdminServer server;
 
   @BeforeEach
   void createAuthority() {
-    authority = new TestAuthority(directory, 1);
+    authority = new TemporaryAuthority(directory, 1);
   }
 
   @AfterEach
@@ -79,13 +79,13 @@ class TlsTest {
   void shouldRefuseAFirstStartAndChangeNothing() {
     assertRefused(
         "expired at",
-        TestAuthority.settingsOf(authority.issue(MEMBER, ADDRESS, Duration.ofDays(-1))));
+        TemporaryAuthority.settingsOf(authority.issue(MEMBER, ADDRESS, Duration.ofDays(-1))));
     assertRefused(
-        "a node needs a member's", TestAuthority.settingsOf(authority.issue(CLIENT, "ann")));
+        "a node needs a member's", TemporaryAuthority.settingsOf(authority.issue(CLIENT, "ann")));
     assertRefused("run synod cert issue member " + ADDRESS, authority.nodeSettings("other:9000"));
     assertRefused(
         "is for cluster 2, but cluster.id=1",
-        new TestAuthority(directory, 2).nodeSettings(ADDRESS));
+        new TemporaryAuthority(directory, 2).nodeSettings(ADDRESS));
     assertRefused("set all or none", Map.of("tls.key.file", "tls.key"));
     assertRefused("is not an address of this host", Map.of("admin.bind.address", "192.0.2.1"));
     assertRefused("without a port", Map.of("admin.bind.address", "127.0.0.1:80"));
@@ -148,7 +148,7 @@ class TlsTest {
     assertEquals(404, status(tls(operator), "POST /relay/2/v1/members"));
 
     // A stranger at the member's address must not receive the token.
-    addPeer(new TestAuthority(directory, 2).context(MEMBER, "peer:9000"));
+    addPeer(new TemporaryAuthority(directory, 2).context(MEMBER, "peer:9000"));
     assertEquals(502, status(tls(browser()), "GET /relay/2/v1/status", token));
   }
 
@@ -296,7 +296,7 @@ class TlsTest {
   private SSLContext browser() throws Exception {
     final KeyStore store = KeyStore.getInstance("JKS");
     store.load(null, null);
-    final Path file = TestAuthority.write(directory, "ca.crt", authority.certificate());
+    final Path file = TemporaryAuthority.write(directory, "ca.crt", authority.certificate());
     store.setCertificateEntry("ca", Pem.certificates(file).get(0));
     final TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
     trust.init(store);

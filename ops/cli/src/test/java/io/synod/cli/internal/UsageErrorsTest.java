@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.internal.tls.Identity;
-import io.synod.server.internal.pki.TestAuthority;
+import io.synod.server.internal.pki.TemporaryAuthority;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -104,7 +104,7 @@ class UsageErrorsTest {
 
   @Test
   void shouldRefuseAClientsIdentityBeforeItCallsANode() {
-    final Path client = new TestAuthority(directory, 7).issue(Identity.Role.CLIENT, "app");
+    final Path client = new TemporaryAuthority(directory, 7).issue(Identity.Role.CLIENT, "app");
     oneLine(
         "name an operator's directory",
         "members",

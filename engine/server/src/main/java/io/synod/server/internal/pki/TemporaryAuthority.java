@@ -24,7 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * The certificates of a temporary cluster, such as that of a warm-up, a demo or a test. The key of
  * their {@link CertificateAuthority} exists only in memory. Each party gets a directory.
  */
-public class TemporaryAuthority {
+public final class TemporaryAuthority {
   private static final Duration YEAR = Duration.ofDays(365);
 
   private final Path root;
@@ -40,17 +40,17 @@ public class TemporaryAuthority {
   }
 
   /** Returns the authority's own certificate in PEM. */
-  public final String certificate() {
+  public String certificate() {
     return Pem.text(authority.certificate());
   }
 
   /** Returns a party's directory for {@code ClientContext.tls}. The first call issues it. */
-  public final Path directory(final Role role, final String name) {
+  public Path directory(final Role role, final String name) {
     return issued.computeIfAbsent(role + " " + name, party -> issue(role, name));
   }
 
   /** Issues a certificate for a year, and returns the party's directory. */
-  public final Path issue(final Role role, final String name) {
+  public Path issue(final Role role, final String name) {
     return issue(role, name, YEAR);
   }
 
@@ -59,7 +59,7 @@ public class TemporaryAuthority {
    *
    * @param remaining the time until it expires. If this is negative, it has expired.
    */
-  public final Path issue(final Role role, final String name, final Duration remaining) {
+  public Path issue(final Role role, final String name, final Duration remaining) {
     final Path directory = root.resolve(role + "-" + name.replace(':', '-'));
     final KeyPair own = CertificateAuthority.newKeys();
     final Identity party = new Identity(clusterId, role, name, BigInteger.ZERO);
@@ -73,8 +73,13 @@ public class TemporaryAuthority {
     return directory;
   }
 
+  /** Issues a certificate and loads it. */
+  public TlsContext context(final Role role, final String name) {
+    return TlsContext.of(issue(role, name));
+  }
+
   /** Returns the TLS settings of the member with this advertised {@code host:port}. */
-  public final Map<String, String> nodeSettings(final String address) {
+  public Map<String, String> nodeSettings(final String address) {
     return settingsOf(directory(Role.MEMBER, address));
   }
 

@@ -17,7 +17,7 @@ import io.synod.server.internal.control.ControlMessage.Describe;
 import io.synod.server.internal.control.ControlMessage.Refusal;
 import io.synod.server.internal.control.ControlMessage.Unlisted;
 import io.synod.server.internal.listener.TestPort;
-import io.synod.server.internal.pki.TestAuthority;
+import io.synod.server.internal.pki.TemporaryAuthority;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -69,7 +69,7 @@ class ControlServerTest {
   @ValueSource(booleans = {false, true})
   void shouldNotDropAMembersCallForSilentCallers(
       final boolean hasTls, @TempDir final Path directory) throws Exception {
-    final TestAuthority authority = new TestAuthority(directory, 7);
+    final TemporaryAuthority authority = new TemporaryAuthority(directory, 7);
     final TlsContext member = hasTls ? authority.context(Role.MEMBER, "a:1") : null;
     final TlsContext client = hasTls ? authority.context(Role.CLIENT, "eve") : null;
     try (TestPort port = new TestPort(1, member, TestPort.ROOMY);

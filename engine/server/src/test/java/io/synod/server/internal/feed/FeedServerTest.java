@@ -23,7 +23,7 @@ import io.synod.codec.internal.frame.FeedFrame;
 import io.synod.server.TcpProxy;
 import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.listener.TestPort;
-import io.synod.server.internal.pki.TestAuthority;
+import io.synod.server.internal.pki.TemporaryAuthority;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -53,7 +53,7 @@ class FeedServerTest {
   private final List<Node> nodes = new ArrayList<>();
   private final Set<String> revoked = ConcurrentHashMap.newKeySet();
   private final UnsafeBuffer payload = new UnsafeBuffer(new byte[1 << 20]);
-  private TestAuthority authority;
+  private TemporaryAuthority authority;
   private Authoriser authoriser;
 
   private record Node(TestPort port, FeedAdmission admission, EventFeed feed) {
@@ -326,7 +326,8 @@ class FeedServerTest {
 
   private Node start(final boolean hasTls) throws IOException {
     final int id = nodes.size() + 1;
-    authority = hasTls && authority == null ? new TestAuthority(directory, CLUSTER) : authority;
+    authority =
+        hasTls && authority == null ? new TemporaryAuthority(directory, CLUSTER) : authority;
     final TestPort port =
         new TestPort(
             id, hasTls ? authority.context(Role.MEMBER, "node:" + id) : null, TestPort.ROOMY);

@@ -20,7 +20,7 @@ import io.synod.client.internal.protocol.Greeting.Status;
 import io.synod.client.internal.tls.Identity.Role;
 import io.synod.client.internal.tls.TlsContext;
 import io.synod.server.internal.metrics.Metric;
-import io.synod.server.internal.pki.TestAuthority;
+import io.synod.server.internal.pki.TemporaryAuthority;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -44,7 +44,7 @@ class ForwarderTest {
   private TlsContext client;
 
   private void listen(final boolean hasTls, final ListenerLimits limits) throws IOException {
-    final TestAuthority authority = hasTls ? new TestAuthority(directory, CLUSTER) : null;
+    final TemporaryAuthority authority = hasTls ? new TemporaryAuthority(directory, CLUSTER) : null;
     client = hasTls ? authority.context(Role.CLIENT, "app") : null;
     follower = new TestPort(1, hasTls ? authority.context(Role.MEMBER, "a:1") : null, limits);
     leader = new TestPort(2, hasTls ? authority.context(Role.MEMBER, "b:1") : null, ROOMY);

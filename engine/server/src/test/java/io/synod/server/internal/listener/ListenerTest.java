@@ -23,7 +23,7 @@ import io.synod.client.internal.tls.Identity.Role;
 import io.synod.client.internal.tls.TlsContext;
 import io.synod.server.SynodNode;
 import io.synod.server.internal.metrics.Metric;
-import io.synod.server.internal.pki.TestAuthority;
+import io.synod.server.internal.pki.TemporaryAuthority;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.AccessibleObject;
@@ -56,7 +56,7 @@ class ListenerTest {
   private static final long NEVER = 600_000;
 
   @TempDir private Path directory;
-  private TestAuthority authority;
+  private TemporaryAuthority authority;
   private TlsContext client;
   private TestPort port;
 
@@ -66,7 +66,7 @@ class ListenerTest {
   }
 
   private void listen(final ListenerLimits limits) throws IOException {
-    authority = new TestAuthority(directory, CLUSTER);
+    authority = new TemporaryAuthority(directory, CLUSTER);
     client = authority.context(Role.CLIENT, "app");
     port = new TestPort(1, authority.context(Role.MEMBER, "a:1"), limits);
   }
@@ -201,12 +201,13 @@ class ListenerTest {
    */
   @Test
   void shouldRefuseACertificateOfAnotherCluster() throws Exception {
-    final TestAuthority other = new TestAuthority(directory.resolve("other"), CLUSTER + 1);
-    authority = new TestAuthority(directory, CLUSTER);
+    final TemporaryAuthority other =
+        new TemporaryAuthority(directory.resolve("other"), CLUSTER + 1);
+    authority = new TemporaryAuthority(directory, CLUSTER);
     final Path node = authority.issue(Role.MEMBER, "a:1");
     final Path stranger = other.issue(Role.CLIENT, "app");
     for (final Path party : List.of(node, stranger)) {
-      TestAuthority.write(
+      TemporaryAuthority.write(
           party, TlsContext.AUTHORITIES_FILE, authority.certificate() + other.certificate());
     }
     port = new TestPort(1, TlsContext.of(node), ROOMY);

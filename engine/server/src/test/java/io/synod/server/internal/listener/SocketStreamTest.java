@@ -22,7 +22,7 @@ import io.synod.client.internal.protocol.Endpoint;
 import io.synod.client.internal.protocol.Greeting;
 import io.synod.client.internal.tls.Identity.Role;
 import io.synod.client.internal.tls.TlsContext;
-import io.synod.server.internal.pki.TestAuthority;
+import io.synod.server.internal.pki.TemporaryAuthority;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.ServerSocket;
@@ -43,13 +43,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class SocketStreamTest {
   @TempDir private Path directory;
-  private TestAuthority authority;
+  private TemporaryAuthority authority;
   private TlsContext client;
   private TestPort port;
 
   @BeforeEach
   void createAuthority() {
-    authority = new TestAuthority(directory, CLUSTER);
+    authority = new TemporaryAuthority(directory, CLUSTER);
   }
 
   @AfterEach
@@ -141,12 +141,12 @@ class SocketStreamTest {
     assertRefused(port.connect(SESSION, 0, TlsContext.of(expired)), "client old expired at");
     port.awaitWarning("expired");
 
-    final TestAuthority other = new TestAuthority(directory.resolve("other"), CLUSTER);
+    final TemporaryAuthority other = new TemporaryAuthority(directory.resolve("other"), CLUSTER);
     final Path foreign = other.issue(Role.CLIENT, "app");
     assertRefused(port.connect(SESSION, 0, TlsContext.of(foreign)), "TLS failed");
-    TestAuthority.write(foreign, TlsContext.AUTHORITIES_FILE, authority.certificate());
+    TemporaryAuthority.write(foreign, TlsContext.AUTHORITIES_FILE, authority.certificate());
     assertRefused(port.connect(SESSION, 0, TlsContext.of(foreign)), "not valid under the trusted");
-    TestAuthority.write(
+    TemporaryAuthority.write(
         foreign, TlsContext.AUTHORITIES_FILE, authority.certificate() + other.certificate());
     assertRefused(port.connect(SESSION, 0, TlsContext.of(foreign)), "does not trust its authority");
     assertNull(port.accepted.poll());

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.ClientContext;
+import io.synod.client.internal.tls.Handshakes;
 import io.synod.client.internal.tls.Identity;
 import io.synod.client.internal.tls.TlsContext;
 import java.io.IOException;
@@ -31,12 +32,12 @@ class TlsContextTest {
 
   @TempDir private Path directory;
 
-  private TestAuthority authority;
+  private TemporaryAuthority authority;
   private TlsContext node;
 
   @BeforeEach
   void createNode() {
-    authority = new TestAuthority(directory, 7);
+    authority = new TemporaryAuthority(directory, 7);
     node = authority.context(MEMBER, NODE);
   }
 
@@ -64,18 +65,18 @@ class TlsContextTest {
 
   @Test
   void shouldRefuseAnotherAuthorityOrClusterAndAnExpiredCertificate() {
-    final TestAuthority other = new TestAuthority(directory.resolve("other"), 7);
+    final TemporaryAuthority other = new TemporaryAuthority(directory.resolve("other"), 7);
     assertContains(
         "not valid under the trusted authorities",
         Handshakes.failure(other.context(CLIENT, "ann"), node));
     final Path forged = other.issue(CLIENT, "ann");
-    TestAuthority.write(forged, "ca.crt", authority.certificate());
+    TemporaryAuthority.write(forged, "ca.crt", authority.certificate());
     assertNotEquals("", Handshakes.failure(TlsContext.of(forged), node));
     assertContains("is refused by peers", TlsContext.of(forged).refusal());
 
-    final TestAuthority neighbour = new TestAuthority(directory.resolve("neighbour"), 8);
+    final TemporaryAuthority neighbour = new TemporaryAuthority(directory.resolve("neighbour"), 8);
     final Path stranger = neighbour.issue(CLIENT, "ann");
-    TestAuthority.write(stranger, "ca.crt", authority.certificate());
+    TemporaryAuthority.write(stranger, "ca.crt", authority.certificate());
     assertContains(
         "is for cluster 7, not for cluster 8", Handshakes.failure(TlsContext.of(stranger), node));
 
@@ -103,13 +104,13 @@ class TlsContextTest {
     authority.issue(MEMBER, "a:1", Duration.ofDays(1));
     final String secondKey = Files.readString(own.resolve("tls.key"));
 
-    TestAuthority.write(own, "tls.key", firstKey);
+    TemporaryAuthority.write(own, "tls.key", firstKey);
     assertFalse(context.reload());
     assertContains("keeps its former TLS files", context.warning(Instant.now()));
     assertEquals(first, context.own());
     assertEquals("", Handshakes.failure(node, context));
 
-    TestAuthority.write(own, "tls.key", secondKey);
+    TemporaryAuthority.write(own, "tls.key", secondKey);
     assertTrue(context.reload());
     assertNotEquals(first, context.own());
     assertContains("tls.crt expires at " + context.expiry(), context.warning(Instant.now()));
@@ -117,7 +118,7 @@ class TlsContextTest {
 
     final Path other = authority.issue(MEMBER, "b:1");
     for (final String file : List.of("tls.crt", "tls.key")) {
-      TestAuthority.write(own, file, Files.readString(other.resolve(file)));
+      TemporaryAuthority.write(own, file, Files.readString(other.resolve(file)));
     }
     assertFalse(context.reload());
     assertContains("needs a restart", context.warning(Instant.now()));
@@ -143,10 +144,10 @@ class TlsContextTest {
     Files.setPosixFilePermissions(
         ann.resolve("tls.key"), PosixFilePermissions.fromString("rw-r--r--"));
     assertRefused("chmod 600", () -> conclude(ann));
-    TestAuthority.write(
+    TemporaryAuthority.write(
         ann, "tls.key", Files.readString(authority.issue(CLIENT, "bob").resolve("tls.key")));
     assertRefused("is not the key of", () -> conclude(ann));
-    TestAuthority.write(ann, "tls.crt", authority.certificate());
+    TemporaryAuthority.write(ann, "tls.crt", authority.certificate());
     assertRefused("URI:synod://cluster-ID/ROLE/NAME", () -> conclude(ann));
   }
 

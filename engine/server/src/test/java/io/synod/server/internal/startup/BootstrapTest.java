@@ -13,7 +13,7 @@ import io.synod.server.internal.control.ControlMessage.Bootstrap;
 import io.synod.server.internal.control.ControlMessage.Ticket;
 import io.synod.server.internal.control.TestService;
 import io.synod.server.internal.host.TestPorts;
-import io.synod.server.internal.pki.TestAuthority;
+import io.synod.server.internal.pki.TemporaryAuthority;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -45,7 +45,7 @@ class BootstrapTest {
   @Test
   void shouldObeyOnlyAnAuthorisedOrderForThisProcess(@TempDir final Path directory)
       throws IOException, InterruptedException {
-    final TestAuthority authority = new TestAuthority(directory.resolve("own"), 7);
+    final TemporaryAuthority authority = new TemporaryAuthority(directory.resolve("own"), 7);
     final TlsContext own = authority.context(Role.MEMBER, address.toString());
     final TlsContext operator = authority.context(Role.OPERATOR, "alice");
     try (TestService service = new TestService(address, 7, own, member)) {
@@ -59,7 +59,8 @@ class BootstrapTest {
               null,
               authority.context(Role.CLIENT, "app"),
               authority.context(Role.MEMBER, "other:9000"),
-              new TestAuthority(directory.resolve("other"), 7).context(Role.OPERATOR, "alice"))) {
+              new TemporaryAuthority(directory.resolve("other"), 7)
+                  .context(Role.OPERATOR, "alice"))) {
         assertThrows(IOException.class, () -> TestService.ask(address, stranger, order));
       }
       final WaitingMember earlier = new WaitingMember(config(1, members));

@@ -21,7 +21,7 @@ import io.synod.server.internal.cipher.KeyRing;
 import io.synod.server.internal.control.ControlMessage.Link;
 import io.synod.server.internal.control.TestService;
 import io.synod.server.internal.host.TestPorts;
-import io.synod.server.internal.pki.TestAuthority;
+import io.synod.server.internal.pki.TemporaryAuthority;
 import io.synod.server.internal.wire.PeerNetwork;
 import io.synod.server.internal.wire.PeerStream;
 import java.io.IOException;
@@ -68,7 +68,7 @@ class SealedLinkTest {
   private final Map<Integer, TlsContext> contexts = new HashMap<>();
 
   @TempDir private Path directory;
-  private TestAuthority authority;
+  private TemporaryAuthority authority;
   private UdpRelay relay;
   private DatagramChannel attacker;
   private TestCluster cluster;
@@ -76,7 +76,7 @@ class SealedLinkTest {
 
   @BeforeEach
   void open() throws IOException {
-    authority = new TestAuthority(directory.resolve("own"), TestCluster.CLUSTER_ID);
+    authority = new TemporaryAuthority(directory.resolve("own"), TestCluster.CLUSTER_ID);
     attacker = DatagramChannel.open();
     attacker.configureBlocking(false);
     relay = new UdpRelay(outsidePort, insidePort);
@@ -157,11 +157,11 @@ class SealedLinkTest {
     assertRefused(authority.context(Role.OPERATOR, "alice"), "needs a certificate for the member");
     assertRefused(TlsContext.of(authority.issue(Role.MEMBER, name, Duration.ofDays(-1))), "");
     assertRefused(
-        new TestAuthority(directory.resolve("other"), TestCluster.CLUSTER_ID)
+        new TemporaryAuthority(directory.resolve("other"), TestCluster.CLUSTER_ID)
             .context(Role.MEMBER, name),
         "");
     assertRefused(
-        new TestAuthority(directory.resolve("foreign"), 8).context(Role.MEMBER, name), "");
+        new TemporaryAuthority(directory.resolve("foreign"), 8).context(Role.MEMBER, name), "");
     exchange(1, 2);
   }
 

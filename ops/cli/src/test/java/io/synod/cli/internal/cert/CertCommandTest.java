@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.cli.internal.CommandRun;
+import io.synod.client.internal.tls.Handshakes;
 import io.synod.client.internal.tls.Pem;
 import io.synod.client.internal.tls.TlsContext;
 import io.synod.server.internal.config.NodeConfig;
-import io.synod.server.internal.pki.Handshakes;
-import io.synod.server.internal.pki.TestAuthority;
+import io.synod.server.internal.pki.TemporaryAuthority;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -108,7 +108,7 @@ class CertCommandTest {
     final String key = Files.readString(root.resolve("ca/ca.key"));
     new ClusterDirectory(root).beginRotation();
     assertContains("has a certificate of the former authority", cert(1, "rotate --finish"));
-    TestAuthority.write(root.resolve("ca"), "ca.key", key);
+    TemporaryAuthority.write(root.resolve("ca"), "ca.key", key);
 
     cert(0, "rotate");
     assertEquals(2, Pem.certificates(root.resolve("client-app/ca.crt")).size());
@@ -119,7 +119,7 @@ class CertCommandTest {
   private TlsContext copy(final String party) throws IOException {
     final Path host = Files.createTempDirectory(parent, "host");
     for (final String file : List.of("tls.crt", "tls.key", "ca.crt")) {
-      TestAuthority.write(host, file, Files.readString(root.resolve(party).resolve(file)));
+      TemporaryAuthority.write(host, file, Files.readString(root.resolve(party).resolve(file)));
     }
     return TlsContext.of(host);
   }

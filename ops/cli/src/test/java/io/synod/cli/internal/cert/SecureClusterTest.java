@@ -17,7 +17,7 @@ import io.synod.client.internal.tls.Identity;
 import io.synod.client.internal.tls.TlsContext;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.metrics.Metric;
-import io.synod.server.internal.pki.TestAuthority;
+import io.synod.server.internal.pki.TemporaryAuthority;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -260,7 +260,7 @@ class SecureClusterTest {
   private static Path copy(final Path source, final Path target) throws IOException {
     try (Stream<Path> files = Files.list(source)) {
       for (final Path file : files.toList()) {
-        TestAuthority.write(target, file.getFileName().toString(), Files.readString(file));
+        TemporaryAuthority.write(target, file.getFileName().toString(), Files.readString(file));
       }
     }
     return target;

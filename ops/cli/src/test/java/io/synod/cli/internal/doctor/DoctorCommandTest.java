@@ -7,7 +7,7 @@ import io.synod.cli.internal.CommandRun;
 import io.synod.cli.internal.doctor.Finding.Verdict;
 import io.synod.client.internal.tls.Identity;
 import io.synod.server.internal.config.NodeConfig;
-import io.synod.server.internal.pki.TestAuthority;
+import io.synod.server.internal.pki.TemporaryAuthority;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -28,9 +28,9 @@ class DoctorCommandTest {
   void shouldReportACertificateThatPeersWouldRefuse() {
     final NodeConfig.Builder builder = settings("1=127.0.0.1:9000").set("profile", "small");
     final Path files =
-        new TestAuthority(root, 1)
+        new TemporaryAuthority(root, 1)
             .issue(Identity.Role.MEMBER, "127.0.0.1:9000", Duration.ofDays(-1));
-    TestAuthority.settingsOf(files).forEach(builder::set);
+    TemporaryAuthority.settingsOf(files).forEach(builder::set);
     final NodeConfig node = builder.build();
     final StringWriter out = new StringWriter();
     DoctorCommand.print(

@@ -9,7 +9,7 @@ import io.synod.cli.internal.CommandRun;
 import io.synod.cli.internal.SumMachine;
 import io.synod.client.internal.tls.Identity;
 import io.synod.server.internal.datadir.StoredMembership;
-import io.synod.server.internal.pki.TestAuthority;
+import io.synod.server.internal.pki.TemporaryAuthority;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.nio.file.Files;
@@ -38,7 +38,7 @@ class SupervisedNodeTest {
 
   @BeforeEach
   void writeSettings() throws IOException {
-    final TestAuthority authority = new TestAuthority(directory, 7);
+    final TemporaryAuthority authority = new TemporaryAuthority(directory, 7);
     for (int id = 1; id <= 3; id++) {
       final Path files = authority.issue(Identity.Role.MEMBER, address(id));
       Files.write(
@@ -191,10 +191,10 @@ class SupervisedNodeTest {
     assertFalse(Files.exists(data(2)));
   }
 
-  private Path party(final TestAuthority authority, final Identity.Role role) {
+  private Path party(final TemporaryAuthority authority, final Identity.Role role) {
     final Path files = authority.issue(role, "ann");
     final String members = "1=" + address(1) + ",2=" + address(2) + ",3=" + address(3);
-    TestAuthority.write(files, "cluster.properties", "cluster.id=7\nmembers=" + members);
+    TemporaryAuthority.write(files, "cluster.properties", "cluster.id=7\nmembers=" + members);
     return files;
   }
 

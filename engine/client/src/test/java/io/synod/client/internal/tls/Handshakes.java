@@ -1,8 +1,7 @@
-package io.synod.server.internal.pki;
+package io.synod.client.internal.tls;
 
 import static javax.net.ssl.SSLEngineResult.HandshakeStatus.NOT_HANDSHAKING;
 
-import io.synod.client.internal.tls.TlsContext;
 import java.nio.ByteBuffer;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -19,7 +18,7 @@ public final class Handshakes {
     return failure(client.newClientEngine(), server.newServerEngine());
   }
 
-  static String failure(final SSLEngine client, final SSLEngine server) {
+  public static String failure(final SSLEngine client, final SSLEngine server) {
     final ByteBuffer toServer = ByteBuffer.allocate(BUFFER_LENGTH);
     final ByteBuffer toClient = ByteBuffer.allocate(BUFFER_LENGTH);
     try {
