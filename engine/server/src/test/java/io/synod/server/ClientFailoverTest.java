@@ -96,7 +96,7 @@ class ClientFailoverTest implements ConnectionListener {
       cluster.await("a standby connection", () -> cluster.metric(3, Metric.CONNECTIONS) > 2);
       assertTrue(client.isConnected());
       assertEquals(1, events.size());
-      client.close();
+      cluster.disconnect(client);
       cluster.await("its end", () -> cluster.metric(3, Metric.CONNECTIONS) == 2);
     }
   }
