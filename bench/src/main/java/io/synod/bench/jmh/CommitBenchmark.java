@@ -10,6 +10,7 @@ import io.synod.paxos.internal.ReplicaTracer;
 import io.synod.paxos.internal.SnapshotHandler;
 import io.synod.paxos.internal.StateHashHandler;
 import io.synod.paxos.internal.ValueView;
+import io.synod.server.internal.datadir.Directories;
 import io.synod.server.internal.journal.Journal;
 import io.synod.server.internal.journal.JournalSettings;
 import io.synod.server.internal.wire.MessageKind;
@@ -22,7 +23,6 @@ import java.nio.file.Path;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
-import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -105,7 +105,7 @@ public class CommitBenchmark extends ForkedBenchmark {
   @TearDown
   public void close() {
     CloseHelper.quietCloseAll(journals);
-    IoUtil.delete(directory.toFile(), true);
+    CloseHelper.quietClose(() -> Directories.delete(directory));
     for (final MessageKind kind : MessageKind.values()) {
       final boolean isPhase2 = kind == MessageKind.ACCEPT || kind == MessageKind.ACCEPTED;
       WorkCheck.exactly(isPhase2 ? (NODES - 1) * commits : 0, received(kind), kind + " messages");

@@ -3,6 +3,7 @@ package io.synod.bench.jmh;
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.ValueView;
 import io.synod.paxos.internal.VoteStore;
+import io.synod.server.internal.datadir.Directories;
 import io.synod.server.internal.journal.Journal;
 import java.io.IOException;
 import java.nio.MappedByteBuffer;
@@ -57,7 +58,7 @@ public class JournalBenchmark extends ForkedBenchmark {
         read(journal, instance, new ValueView());
       } finally {
         CloseHelper.quietClose(journal);
-        IoUtil.delete(directory.toFile(), true);
+        CloseHelper.quietClose(() -> Directories.delete(directory));
       }
     }
   }
@@ -85,7 +86,7 @@ public class JournalBenchmark extends ForkedBenchmark {
     @TearDown
     public void close() {
       CloseHelper.quietClose(journal);
-      IoUtil.delete(directory.toFile(), true);
+      CloseHelper.quietClose(() -> Directories.delete(directory));
     }
   }
 

@@ -11,6 +11,7 @@ import io.synod.cli.internal.process.ChildProcess;
 import io.synod.cli.internal.process.LoopbackCluster;
 import io.synod.cli.internal.process.Shell;
 import io.synod.client.internal.tls.Identity;
+import io.synod.server.internal.datadir.Directories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -22,7 +23,6 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.agrona.IoUtil;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -157,7 +157,7 @@ class ConsoleTest {
       throws Exception {
     cluster.kill(3);
     browser.await("#member-3", "Unreachable");
-    IoUtil.delete(directory.resolve("node-3").toFile(), false);
+    Directories.delete(directory.resolve("node-3"));
     cluster.start(3, "--supervised", "--set=bootstrap=false");
     browser.await("#member-3", "Not ready\\s+Waits, .* run synod members replace 3");
     browser.await("#verdict", "Degraded\\s+Node 3 is not ready");

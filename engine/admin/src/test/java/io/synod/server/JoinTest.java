@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.SynodClient;
 import io.synod.server.common.NodeRemovedException;
+import io.synod.server.internal.datadir.Directories;
 import io.synod.server.internal.datadir.StoredMembership;
 import io.synod.server.internal.metrics.Metric;
 import java.io.IOException;
@@ -20,7 +21,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
-import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,7 +40,7 @@ class JoinTest {
     try (TestCluster cluster = start("server", "server", "server")) {
       commit(cluster, 1, 2, 3);
       cluster.stop(3);
-      IoUtil.delete(directory.resolve("node-3").toFile(), false);
+      Directories.delete(directory.resolve("node-3"));
       assertFails("synod members replace 3", () -> cluster.start(3, false, new EchoMachine()));
       assertFails("has already run with node 3", () -> cluster.start(3, true, new EchoMachine()));
       assertFails(
@@ -177,7 +177,7 @@ class JoinTest {
     try (TestCluster cluster = start("server", "server", "observer")) {
       cluster.change(new MembershipChange().promote(3));
       cluster.stop(3);
-      IoUtil.delete(directory.resolve("node-3").toFile(), false);
+      Directories.delete(directory.resolve("node-3"));
       final SynodNode wiped = cluster.start(3, false, new EchoMachine());
       cluster.await(
           "the warning", () -> wiped.warnings().toString().contains("synod members replace 3"));

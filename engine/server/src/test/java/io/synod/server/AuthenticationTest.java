@@ -19,6 +19,7 @@ import io.synod.client.NotSentException;
 import io.synod.client.ReplyListener;
 import io.synod.client.SynodClient;
 import io.synod.client.internal.tls.Identity.Role;
+import io.synod.server.internal.datadir.Directories;
 import io.synod.server.internal.host.TestPorts;
 import io.synod.server.internal.metrics.Metric;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +32,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
-import org.agrona.IoUtil;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
@@ -226,7 +226,7 @@ class AuthenticationTest {
 
   /** The observer's incarnation restarts at 1, while its peer remembers its earlier keys. */
   @Test
-  void shouldHearAnObserverThatComesBackWithAnEmptyDirectory() {
+  void shouldHearAnObserverThatComesBackWithAnEmptyDirectory() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, BASE_PORT, "server", "observer")) {
       cluster.useTls();
       start(cluster, 1, true);
@@ -237,7 +237,7 @@ class AuthenticationTest {
         awaitAll(cluster);
         cluster.stop(2);
       }
-      IoUtil.delete(directory.resolve("node-2").toFile(), false);
+      Directories.delete(directory.resolve("node-2"));
 
       start(cluster, 2, true);
 

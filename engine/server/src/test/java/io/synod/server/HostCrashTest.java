@@ -134,7 +134,7 @@ class HostCrashTest {
   /** Tears the last record, which is beyond the sync watermark. */
   private void tearEnd(final int id) throws IOException {
     final Path segment;
-    try (Stream<Path> files = Files.walk(data(id))) {
+    try (Stream<Path> files = Files.walk(data(id).resolve("segments"))) {
       segment = files.filter(file -> file.toString().endsWith(".cq4")).sorted().toList().get(0);
     }
     try (FileChannel channel =

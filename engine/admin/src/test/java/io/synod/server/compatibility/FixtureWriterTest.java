@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.Map;
@@ -175,7 +176,10 @@ class FixtureWriterTest {
 
   private static Iterable<Path> files(final Path directory) throws IOException {
     try (Stream<Path> paths = Files.walk(directory)) {
-      return paths.filter(Files::isRegularFile).sorted().toList();
+      return paths
+          .filter(path -> Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS))
+          .sorted()
+          .toList();
     }
   }
 }

@@ -3,10 +3,10 @@ package io.synod.examples.quickstart;
 import net.openhft.chronicle.queue.ChronicleQueue;
 import net.openhft.chronicle.queue.ExcerptTailer;
 
-/** Prints the local node's stored events with a plain Chronicle tailer. */
+/** Prints the events in a node's data.dir/feed with a plain Chronicle tailer. */
 public final class TailExample {
   public static void main(String[] args) {
-    try (ChronicleQueue queue = ChronicleQueue.single(args[0]); // data.dir/feed
+    try (ChronicleQueue queue = ChronicleQueue.singleBuilder(args[0]).readOnly(true).build();
         ExcerptTailer tailer = queue.createTailer()) {
       while (!Thread.currentThread().isInterrupted()) {
         tailer.readDocument(

@@ -3,6 +3,7 @@ package io.synod.verification.chaos;
 import io.synod.cli.internal.Json;
 import io.synod.cli.internal.Termination;
 import io.synod.cli.internal.process.ChildProcess;
+import io.synod.server.internal.datadir.Directories;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -15,7 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.agrona.IoUtil;
+import org.agrona.CloseHelper;
 
 /** Runs rounds, each in a new sandbox, and reports on them. */
 final class Campaign {
@@ -129,7 +130,7 @@ final class Campaign {
   private void deleteLogs(final Path directory) {
     for (final File file : directory.toFile().listFiles()) {
       if (!keepsLogs && !RoundResult.FILE.equals(file.getName())) {
-        IoUtil.delete(file, true);
+        CloseHelper.quietClose(() -> Directories.delete(file.toPath()));
       }
     }
   }

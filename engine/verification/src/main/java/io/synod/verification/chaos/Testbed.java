@@ -12,6 +12,7 @@ import io.synod.client.internal.protocol.Endpoint;
 import io.synod.client.internal.tls.Identity.Role;
 import io.synod.client.internal.tls.TlsContext;
 import io.synod.server.internal.pki.TemporaryAuthority;
+import io.synod.server.internal.datadir.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +27,6 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.agrona.IoUtil;
 import org.agrona.concurrent.SleepingMillisIdleStrategy;
 
 /**
@@ -227,7 +227,7 @@ final class Testbed extends ProcessCluster {
   /** Kills a node and deletes its data directory. */
   void wipe(final int id) throws IOException {
     crash(id);
-    IoUtil.delete(dataDirectory(id).toFile(), false);
+    Directories.delete(dataDirectory(id));
     host(id).reboot();
   }
 

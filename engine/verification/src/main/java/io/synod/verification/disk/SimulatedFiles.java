@@ -95,7 +95,8 @@ final class SimulatedFiles implements AutoCloseable {
     final Map<String, Object> names = new TreeMap<>();
     if (Files.isDirectory(directory)) {
       try (Stream<Path> paths = Files.list(directory)) {
-        for (final Path path : paths.toList()) {
+        // Every crash loses the links for Chronicle readers, which the journal never syncs.
+        for (final Path path : paths.filter(each -> !Files.isSymbolicLink(each)).toList()) {
           names.put(
               path.getFileName().toString(), Files.isDirectory(path) ? DIRECTORY : image(path));
         }

@@ -17,6 +17,7 @@ import io.synod.cli.internal.process.Shell;
 import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
 import io.synod.client.internal.tls.Identity.Role;
+import io.synod.server.internal.datadir.Directories;
 import io.synod.server.internal.metrics.Metric;
 import io.synod.verification.archive.DigestLoad.Reply;
 import io.synod.verification.archive.DigestLoad.State;
@@ -36,7 +37,6 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.agrona.CloseHelper;
-import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -179,7 +179,7 @@ class DisasterTest {
     killArchiver();
     cluster.close();
     load.close();
-    IDS.forEach(id -> IoUtil.delete(directory.resolve("node-" + id).toFile(), false));
+    IDS.forEach(id -> CloseHelper.close(() -> Directories.delete(directory.resolve("node-" + id))));
     synod("archive", "verify", location(clusterId), APPLICATION);
   }
 

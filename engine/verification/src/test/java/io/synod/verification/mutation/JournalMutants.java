@@ -225,6 +225,11 @@ final class JournalMutants {
               .failsTest(
                   JOURNAL + "AbortedStartTest", "shouldSyncTheEmptyDirectoryOfAnAbortedStart")
               .edit("PreviousSegments", "disk.sync(incarnation);", ""),
+          mutant("end mark hides corruption", "an end mark never replaces a complete frame header")
+              .failsTest(
+                  JOURNAL + "ChronicleCompatibilityTest",
+                  "shouldNeitherMarkNorShowASegmentWithACorruptFrame")
+              .edit("PreviousSegments", "FrameHeader.isComplete(header.getInt(0))", "false"),
           mutant("mark renamed before its fsync", "a mark is synced before it gets its name")
               .failsTest(JOURNAL + "TruncationTest", "shouldKeepTheMarkInAHostCrash")
               .edit("Directories", "disk.sync(fresh, channel);", ""),

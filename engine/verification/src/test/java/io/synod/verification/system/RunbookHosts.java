@@ -11,6 +11,7 @@ import io.synod.cli.internal.status.ClusterFinder;
 import io.synod.cli.internal.status.ClusterView;
 import io.synod.client.internal.protocol.Endpoint;
 import io.synod.server.common.Membership;
+import io.synod.server.internal.datadir.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.agrona.IoUtil;
+import org.agrona.CloseHelper;
 
 /**
  * The hosts on which {@link RunbookTest} executes commands. An address such as 10.0.0.1:9000 stands
@@ -161,7 +162,9 @@ final class RunbookHosts extends ProcessCluster {
     hosts.forEach(host -> kill(id(host)));
     started.removeAll(hosts);
     hosts.forEach(
-        host -> IoUtil.delete(directory.resolve(host + "/var/lib/synod").toFile(), false));
+        host ->
+            CloseHelper.close(
+                () -> Directories.delete(directory.resolve(host + "/var/lib/synod"))));
   }
 
   /** Waits for a removed node to end by itself and without an error. */

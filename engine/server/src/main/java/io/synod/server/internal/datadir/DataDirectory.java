@@ -12,7 +12,9 @@ import java.util.stream.Stream;
 /** The layout of a data directory, and the checks that it is empty or belongs to a given node. */
 public final class DataDirectory {
   public static final String SEGMENTS = "segments";
+  public static final String QUEUE_VIEW = "journal";
   public static final String SEGMENT_SUFFIX = ".cq4";
+  public static final String QUEUE_METADATA = "metadata.cq4t";
   private static final String INCARNATION_PATTERN = "[0-9]{19}";
 
   private DataDirectory() {}
@@ -24,6 +26,12 @@ public final class DataDirectory {
     }
     final List<String> others = new ArrayList<>(Directories.contents(directory));
     others.removeAll(List.of(DirectoryLock.FILE_NAME, NodeManifest.NEW_FILE_NAME));
+    // Chronicle creates the directory that it is asked to read, even before the node's first start.
+    final Path view = directory.resolve(QUEUE_VIEW);
+    if (Files.isDirectory(view)
+        && Directories.contents(view).stream().allMatch(QUEUE_METADATA::equals)) {
+      others.remove(QUEUE_VIEW);
+    }
     if (!others.isEmpty()) {
       throw new JournalException(
           "the data directory "

@@ -159,7 +159,10 @@ public final class Directories {
     }
   }
 
-  /** Deletes a file or a directory tree, if it exists. */
+  /**
+   * Deletes a file or a directory tree, if it exists. Unlike Agrona's {@code IoUtil.delete}, it
+   * removes dangling links, which a data directory has.
+   */
   public static void delete(final Path root) throws IOException {
     if (!Files.exists(root)) {
       return;

@@ -310,6 +310,11 @@ public final class NodeAgent implements Agent {
     return latency;
   }
 
+  /** The journal, for the methods that any thread may call. */
+  Journal journal() {
+    return journal;
+  }
+
   /** The transport, for the methods that any thread may call. */
   PeerTransport peers() {
     return peers;

@@ -626,6 +626,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
                 () -> List.of(adminServer == null ? "" : adminServer.warning()),
                 () -> List.of(listener.certificateWarning()),
                 () -> List.of(agent.feed().problem()),
+                () -> List.of(agent.journal().queueViewWarning()),
                 agent.archiveProgress()::warnings,
                 agent.group()::clockWarnings,
                 agent.group()::applicationWarnings));

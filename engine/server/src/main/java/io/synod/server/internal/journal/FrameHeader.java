@@ -9,6 +9,9 @@ final class FrameHeader {
   private static final int METADATA = 1 << 30;
   private static final int FLAGS = INCOMPLETE | METADATA;
 
+  /** Sends a tailer on to the next file. To recovery it is one more header that is not complete. */
+  static final int END_OF_FILE = INCOMPLETE | METADATA;
+
   private FrameHeader() {}
 
   static boolean isComplete(final int header) {

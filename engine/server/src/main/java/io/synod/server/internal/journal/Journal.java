@@ -61,6 +61,7 @@ public final class Journal implements LogStore, AutoCloseable {
   private RecordAppender appender;
   private SegmentPreallocator preallocator;
   private Syncer syncer;
+  private QueueView queueView;
   private BlockIndex newestIndex;
   private boolean isNextWanted;
   private int newestSegment;
@@ -190,14 +191,15 @@ public final class Journal implements LogStore, AutoCloseable {
       onDisk(earlier::restore);
       beginAfterTruncation(recovery);
       reader = new SegmentReader(segments, maps);
-      final boolean isTorn =
-          new JournalRecovery(settings, segments, maps, state, recent, recovery, progress)
-              .run(directory, host.workers());
+      final JournalRecovery scan =
+          new JournalRecovery(settings, segments, maps, state, recent, recovery, progress);
+      final boolean isTorn = scan.run(directory, host.workers());
       state.promised = Math.max(state.promised, directory.synced().promised());
       recoverSeal();
       if (isTorn || directory.isSyncedLost(state.nextRecord)) {
         directory.manifest(directory.manifest().withMayHaveLostVotes(true));
       }
+      queueView = new QueueView(settings.directory(), earlier.end(scan.unbrokenEnds()));
       onDisk(earlier::sync);
       openAppender();
     } catch (final IOException | RuntimeException | InternalError ex) {
@@ -425,7 +427,8 @@ public final class Journal implements LogStore, AutoCloseable {
       preallocator.want(appender.segment().segment() + 1, segments());
     }
     final TruncationMark mark = retained.mark(state.promised);
-    return new Truncation(host.disk(), settings.directory(), mark, files, preallocator.pool());
+    return new Truncation(
+        host.disk(), settings.directory(), mark, files, preallocator.pool(), queueView);
   }
 
   /** Returns the highest instance in any released segment, also before a restart, or 0 if none. */
@@ -465,6 +468,11 @@ public final class Journal implements LogStore, AutoCloseable {
    */
   public boolean hasFsyncFailed() {
     return hasFsyncFailed || (syncer != null && syncer.failure() != null);
+  }
+
+  /** See {@link QueueView#warning}. Any thread may call this. */
+  public String queueViewWarning() {
+    return queueView.warning();
   }
 
   /** See {@link SegmentPreallocator#ping}. */
@@ -570,6 +578,7 @@ public final class Journal implements LogStore, AutoCloseable {
     sync();
     persistPromise();
     directory.opened(settings.durability(), segment);
+    queueView.add(segments.get(newestSegment));
   }
 
   private void beginAfterTruncation(final Recovery recovery) {
@@ -648,10 +657,13 @@ public final class Journal implements LogStore, AutoCloseable {
     }
     final SegmentAppender ended = appender.segment();
     try {
+      ended.end();
       begin(next);
     } catch (final IOException | RuntimeException | InternalError ex) {
       throw failed("the journal cannot be written", ex);
     }
+    final Segment begun = segments.get(newestSegment);
+    preallocator.release(() -> queueView.add(begun));
     maps.keep(ended.segment(), ended.memory(), ended);
     return true;
   }

@@ -43,6 +43,7 @@ final class JournalRecovery {
   private final VoteStore.Recovery sink;
   private final RecoveryProgress progress;
   private final SegmentScanner scanner = new SegmentScanner();
+  private final int[] unbrokenEnds;
   private ReadAhead ahead;
   private int segmentIndex;
   private long readBytes;
@@ -66,6 +67,7 @@ final class JournalRecovery {
     this.recent = recent;
     this.sink = sink;
     this.progress = progress;
+    unbrokenEnds = new int[segments.size()];
   }
 
   /**
@@ -116,6 +118,14 @@ final class JournalRecovery {
   }
 
   /**
+   * Returns for each segment the offset after the unbroken run of records with which it starts, or
+   * 0 if there is none. A tailer gets no further.
+   */
+  int[] unbrokenEnds() {
+    return unbrokenEnds;
+  }
+
+  /**
    * Refuses to start if the promise may be lost. The segment that the manifest names was synced, so
    * it must be readable unless compaction deleted it. In that case the truncation mark holds the
    * earlier promises, and the sync watermark holds the later ones.
@@ -145,10 +155,15 @@ final class JournalRecovery {
     final long end = Fallocate.endOfData(segment.file());
     scanner.wrap(memory, 0, (int) Math.min(memory.capacity(), end));
     boolean isAtEnd = false;
+    boolean isUnbroken = true;
     while (!isAtEnd) {
       memory.readOn(scanner.position());
       scanner.trust(ahead.intactThrough(index, scanner.position()));
       final SegmentScanner.Found found = scanner.next();
+      isUnbroken &= found == SegmentScanner.Found.RECORD;
+      if (isUnbroken) {
+        unbrokenEnds[index] = scanner.position();
+      }
       if (found == SegmentScanner.Found.RECORD) {
         onRecord(segment, successor);
       } else if (state.nextRecord == successor) {

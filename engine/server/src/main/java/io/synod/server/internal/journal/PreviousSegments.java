@@ -3,12 +3,17 @@ package io.synod.server.internal.journal;
 import io.synod.server.internal.datadir.DataDirectory;
 import io.synod.server.internal.datadir.Disk;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 
 /** The start-up steps that write to the segments of earlier incarnations: repair and sync. */
 final class PreviousSegments {
-  /** Either {@link #restore} or {@link #sync}. */
+  /** A step that works on files. */
   interface Step {
     void run() throws IOException;
   }
@@ -43,6 +48,42 @@ final class PreviousSegments {
     RedoRecovery.run(disk, home, directory.previous(), segments);
     if (directory.mayEndInPieces()) {
       new TornTail(disk, segments, directory).cut();
+    }
+  }
+
+  /**
+   * Marks the end of each segment that no roll has ended, so that tailers go on to the next one.
+   *
+   * @param ends see {@link JournalRecovery#unbrokenEnds()}.
+   * @return the segments that have the mark. A tailer would never get past one of the others.
+   */
+  List<Segment> end(final int[] ends) throws IOException {
+    final List<Segment> ended = new ArrayList<>();
+    for (int i = 0; i < ends.length; i++) {
+      if (ends[i] > 0 && end(segments.get(i).file(), ends[i])) {
+        ended.add(segments.get(i));
+      }
+    }
+    return ended;
+  }
+
+  /**
+   * The offset follows from a checksummed length, so it is that of a frame header and never inside
+   * a record. The mark replaces only a header that is not complete either, so a later recovery
+   * finds the same with and without it.
+   */
+  private boolean end(final Path file, final int offset) throws IOException {
+    final ByteBuffer header = ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.nativeOrder());
+    try (FileChannel channel =
+        FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+      channel.read(header, offset);
+      if (offset > channel.size() || FrameHeader.isComplete(header.getInt(0))) {
+        return false;
+      }
+      if (header.getInt(0) != FrameHeader.END_OF_FILE) {
+        disk.write(file, channel, header.clear().putInt(0, FrameHeader.END_OF_FILE), offset);
+      }
+      return true;
     }
   }
 

@@ -76,7 +76,7 @@ final class RecordAppender implements AutoCloseable {
     segmentHeader
         .wrap(appender.memory().buffer(), offset + RecordView.MESSAGE_HEADER_LENGTH)
         .clusterId(settings.clusterId())
-        .segment(appender.segment())
+        .segment(Math.toIntExact(appender.segment()))
         .configuration(state.configuration)
         .nodeId(settings.nodeId());
     encode(

@@ -171,6 +171,11 @@ final class SegmentAppender implements AutoCloseable {
     tail = offset + claimed;
   }
 
+  /** Tells tailers that nothing more will be appended. The last claim has reserved the space. */
+  void end() {
+    memory.buffer().putIntRelease(SegmentScanner.align(tail), FrameHeader.END_OF_FILE);
+  }
+
   /** Releases everything except the file's channel. The memory must not be read afterwards. */
   @Override
   public void close() {

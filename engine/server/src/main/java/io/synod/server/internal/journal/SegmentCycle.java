@@ -15,9 +15,13 @@ import net.openhft.chronicle.queue.rollcycles.RollCycleArithmetic;
 /**
  * A Chronicle roll cycle that names a segment's file and keeps the queue from rolling on its own.
  * The queue's clock is frozen at the segment number, in seconds since the epoch, because file names
- * have no finer resolution. Segment 1 is therefore {@code 19700101-000001.cq4}.
+ * have no finer resolution. Segment 1 is therefore {@code 19700101-000001.cq4}. No stock roll cycle
+ * has such names, so other processes can open the segments only through the {@link QueueView}.
  */
 public final class SegmentCycle implements RollCycle, TimeProvider {
+  /** A cycle is an int, whose highest value Chronicle uses for "none". */
+  static final long MAX_SEGMENT = Integer.MAX_VALUE - 1;
+
   private static final String FORMAT = "yyyyMMdd-HHmmss";
   private static final DateTimeFormatter NAMES = DateTimeFormatter.ofPattern(FORMAT, Locale.ROOT);
   private static final int MILLIS_PER_SEGMENT = 1000;

@@ -1,5 +1,6 @@
 package io.synod.server.internal.journal;
 
+import io.synod.server.internal.datadir.DataDirectory;
 import io.synod.server.internal.datadir.Directories;
 import io.synod.server.internal.datadir.Disk;
 import io.synod.server.internal.datadir.Fallocate;
@@ -22,7 +23,6 @@ import java.util.Deque;
 final class SegmentPool {
   private static final String DIRECTORY = "spare";
   private static final String SUFFIX = ".spare";
-  private static final String METADATA = "metadata.cq4t";
   private static final int METADATA_LENGTH = 128 * 1024;
 
   private final Disk disk;
@@ -107,7 +107,7 @@ final class SegmentPool {
     Directories.createForOwner(place);
     final Path file = place.resolve(name);
     try {
-      Files.write(place.resolve(METADATA), new byte[METADATA_LENGTH]);
+      Files.write(place.resolve(DataDirectory.QUEUE_METADATA), new byte[METADATA_LENGTH]);
       final Path spare;
       synchronized (this) {
         spare = files.poll();

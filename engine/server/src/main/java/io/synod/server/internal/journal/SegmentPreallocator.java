@@ -1,5 +1,6 @@
 package io.synod.server.internal.journal;
 
+import io.synod.server.internal.config.Remedies;
 import io.synod.server.internal.datadir.Fallocate;
 import io.synod.server.internal.datadir.Host;
 import io.synod.server.internal.runtime.Worker;
@@ -109,7 +110,7 @@ final class SegmentPreallocator implements AutoCloseable {
     return next.getAndSet(null);
   }
 
-  /** Closes a resource on the background thread, without waiting. */
+  /** Closes a resource or runs a chore on the background thread, in order and without waiting. */
   void release(final AutoCloseable unused) {
     released.add(unused);
     worker.wake();
@@ -203,6 +204,10 @@ final class SegmentPreallocator implements AutoCloseable {
   }
 
   private SegmentAppender prepare(final long segment, final boolean isFirst) throws IOException {
+    if (segment > SegmentCycle.MAX_SEGMENT) {
+      throw new IOException(
+          "the journal has used all its segment numbers; " + Remedies.replace(settings.nodeId()));
+    }
     checkSpace();
     final Path blank = pool.take(segment);
     try {

@@ -22,18 +22,21 @@ public final class Truncation implements LogStore.Deletion {
   private final TruncationMark mark;
   private final List<Path> files;
   private final SegmentPool pool;
+  private final QueueView view;
 
   Truncation(
       final Disk disk,
       final Path directory,
       final TruncationMark mark,
       final List<Path> files,
-      final SegmentPool pool) {
+      final SegmentPool pool,
+      final QueueView view) {
     this.disk = disk;
     this.directory = directory;
     this.mark = mark;
     this.files = files;
     this.pool = pool;
+    this.view = view;
   }
 
   /** Whether no segment was released. */
@@ -53,6 +56,7 @@ public final class Truncation implements LogStore.Deletion {
     if (isEmpty()) {
       return;
     }
+    view.removeBefore(mark.firstSegment());
     try {
       mark.write(disk, directory);
       for (final Path file : files) {

@@ -27,7 +27,7 @@ import java.util.UUID;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.agrona.IoUtil;
+import org.agrona.CloseHelper;
 
 /**
  * Creates the data directory of one node of a new cluster from a snapshot of another cluster. A
@@ -124,7 +124,7 @@ public final class RestoredData {
     final Path part = Directories.staging(directory);
     final Path existing = HostLimits.nearestExisting(directory);
     try {
-      IoUtil.delete(part.toFile(), false);
+      CloseHelper.close(() -> Directories.delete(part));
       createJournal(PackageSettings.journal(config, part, true, true));
       final SnapshotMetadata head =
           origin.inNewCluster(config.clusterId(), config.applicationName());
@@ -156,7 +156,7 @@ public final class RestoredData {
     } catch (final IOException e) {
       throw new UncheckedIOException(e);
     } finally {
-      IoUtil.delete(part.toFile(), false);
+      CloseHelper.close(() -> Directories.delete(part));
     }
   }
 

@@ -106,6 +106,26 @@ class EventQueueTest {
   }
 
   @Test
+  void shouldLetAReadOnlyTailerFollowRollsAndARestart() throws IOException {
+    try (EventQueue queue = open()) {
+      append(queue, 1, 1, 8000);
+    }
+    final List<Long> read = new ArrayList<>();
+    try (ChronicleQueue stock = ChronicleQueue.singleBuilder(directory).readOnly(true).build();
+        ExcerptTailer tailer = stock.createTailer();
+        EventQueue queue = open()) {
+      for (int number = 2; number <= 600; number++) {
+        append(queue, number, 1, 8000);
+        while (tailer.readDocument(event -> read.add(event.read("number").int64()))) {
+          // Read until no event is left.
+        }
+      }
+    }
+    assertTrue(files().size() > 3);
+    assertEquals(numbers(1, 600), read);
+  }
+
+  @Test
   void shouldShowGapsByTheirNumbers() {
     try (EventQueue queue = open()) {
       append(queue, 1, 10, 10);
@@ -375,7 +395,7 @@ class EventQueueTest {
   /** Reads the queue with Chronicle's API alone, as any other process could. */
   private List<Long> tail() {
     final List<Long> numbers = new ArrayList<>();
-    try (ChronicleQueue queue = ChronicleQueue.single(directory.toString());
+    try (ChronicleQueue queue = ChronicleQueue.singleBuilder(directory).readOnly(true).build();
         ExcerptTailer tailer = queue.createTailer()) {
       while (tailer.readDocument(
           event -> {

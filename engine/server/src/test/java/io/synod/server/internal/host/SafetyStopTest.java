@@ -11,6 +11,7 @@ import io.synod.server.EchoMachine;
 import io.synod.server.SynodNode;
 import io.synod.server.TestCluster;
 import io.synod.server.common.SafetyStopException;
+import io.synod.server.internal.datadir.Directories;
 import io.synod.server.internal.datadir.JournalException;
 import io.synod.server.internal.datadir.SafetyStop;
 import io.synod.server.internal.journal.FailingJournals;
@@ -19,7 +20,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.agrona.IoUtil;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -33,7 +33,7 @@ class SafetyStopTest {
   @Test
   @Tag("slow")
   @Tag("essential")
-  void shouldRefuseEveryRestartOfAWipedNodeThatHasStopped() {
+  void shouldRefuseEveryRestartOfAWipedNodeThatHasStopped() throws Exception {
     // Only the leader that has heard the second incarnation notices the wipe, so it must stay.
     try (TestCluster cluster =
         new TestCluster(
@@ -57,7 +57,7 @@ class SafetyStopTest {
       cluster.start(other, false, new EchoMachine());
       cluster.awaitLeader();
       cluster.stop(wiped);
-      IoUtil.delete(cluster.context(wiped).dataDirectory().toFile(), false);
+      Directories.delete(cluster.context(wiped).dataDirectory());
 
       // The bootstrap would be refused if another node answered.
       final List<Integer> others = List.of(other, other % 3 + 1);

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.paxos.internal.Ballot;
+import io.synod.server.internal.datadir.Directories;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +21,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import org.agrona.IoUtil;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -50,7 +50,7 @@ class JournalCrashTest {
     final int killsPerDirectory = 2 * KILLS;
     for (int i = 0; i * killsPerDirectory < kills; i++) {
       kill(killsPerDirectory, new Random(i));
-      IoUtil.delete(temp.resolve("d").toFile(), false);
+      Directories.delete(temp.resolve("d"));
     }
   }
 

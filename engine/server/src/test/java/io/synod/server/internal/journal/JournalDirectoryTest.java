@@ -277,7 +277,7 @@ class JournalDirectoryTest {
   @Test
   void shouldRefuseWhenTheNewestSegmentIsGone() throws IOException {
     write();
-    try (Stream<Path> files = Files.walk(directory)) {
+    try (Stream<Path> files = Files.walk(directory.resolve("segments"))) {
       for (final Path file : files.filter(f -> f.toString().endsWith(".cq4")).toList()) {
         Files.delete(file);
       }
@@ -378,7 +378,7 @@ class JournalDirectoryTest {
       for (final Path file : files.toList()) {
         content.put(
             file.toString(),
-            Files.isDirectory(file) ? "" : Arrays.hashCode(Files.readAllBytes(file)) + "");
+            Files.isRegularFile(file) ? Arrays.hashCode(Files.readAllBytes(file)) + "" : "");
       }
     } catch (final IOException ex) {
       throw new UncheckedIOException(ex);

@@ -33,7 +33,8 @@ final class JournalFiles {
           @Override
           public FileVisitResult preVisitDirectory(
               final Path directory, final BasicFileAttributes attributes) {
-            if (directory.endsWith("spare")) {
+            if (directory.endsWith("spare")
+                || directory.equals(from.resolve(DataDirectory.QUEUE_VIEW))) {
               // Recovery never reads this directory, and a running node modifies it.
               return FileVisitResult.SKIP_SUBTREE;
             }

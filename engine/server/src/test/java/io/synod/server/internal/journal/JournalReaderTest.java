@@ -24,6 +24,7 @@ import io.synod.server.internal.journal.tools.JournalVisitor;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
@@ -272,7 +273,7 @@ class JournalReaderTest {
     final Map<Path, FileTime> times = new TreeMap<>();
     try (Stream<Path> files = Files.walk(original)) {
       for (final Path file : files.toList()) {
-        times.put(file, Files.getLastModifiedTime(file));
+        times.put(file, Files.getLastModifiedTime(file, LinkOption.NOFOLLOW_LINKS));
       }
     }
     return times;

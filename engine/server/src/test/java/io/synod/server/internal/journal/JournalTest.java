@@ -404,7 +404,7 @@ class JournalTest {
   }
 
   private static void deleteSegments(final Path directory) {
-    try (Stream<Path> files = Files.walk(directory)) {
+    try (Stream<Path> files = Files.walk(directory.resolve("segments"))) {
       for (final Path file : files.filter(each -> each.toString().endsWith(".cq4")).toList()) {
         Files.delete(file);
       }
@@ -414,7 +414,7 @@ class JournalTest {
   }
 
   private static long segmentFiles(final Path directory) throws IOException {
-    try (Stream<Path> files = Files.walk(directory)) {
+    try (Stream<Path> files = Files.walk(directory.resolve("segments"))) {
       return files.filter(file -> file.toString().endsWith(".cq4")).count();
     }
   }

@@ -11,6 +11,7 @@ import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.ValueView;
 import io.synod.paxos.internal.VoteStore;
 import io.synod.server.internal.datadir.DataDirectory;
+import io.synod.server.internal.datadir.Directories;
 import io.synod.server.internal.datadir.FreeSpaceProbe;
 import io.synod.server.internal.datadir.Host;
 import io.synod.server.internal.datadir.JournalException;
@@ -30,7 +31,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -89,7 +89,7 @@ public final class RecoveryFuzzTarget implements FuzzTarget {
 
   @Override
   public boolean run(final byte[] input) throws IOException {
-    IoUtil.delete(directory.toFile(), false);
+    Directories.delete(directory);
     for (final Map.Entry<Path, byte[]> file : files.entrySet()) {
       Files.createDirectories(file.getKey().getParent());
       Files.write(

@@ -234,7 +234,7 @@ class TruncationTest {
   }
 
   private static List<Path> segments(final Path directory) throws IOException {
-    try (Stream<Path> files = Files.walk(directory)) {
+    try (Stream<Path> files = Files.walk(directory.resolve("segments"))) {
       return files.filter(file -> file.toString().endsWith(".cq4")).sorted().toList();
     }
   }

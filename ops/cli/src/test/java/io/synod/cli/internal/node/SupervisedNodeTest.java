@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.cli.internal.CommandRun;
 import io.synod.cli.internal.SumMachine;
 import io.synod.client.internal.tls.Identity;
+import io.synod.server.internal.datadir.Directories;
 import io.synod.server.internal.datadir.StoredMembership;
 import io.synod.server.internal.pki.TemporaryAuthority;
 import java.io.IOException;
@@ -17,7 +18,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.agrona.IoUtil;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -88,7 +88,7 @@ class SupervisedNodeTest {
 
     // No node that is running knows that node 3 has ever voted.
     stopAll();
-    IoUtil.delete(data(3).toFile(), false);
+    Directories.delete(data(3));
     start(3);
     assertRun(1, "All members must wait", "bootstrap", settings(3), "--timeout=1s");
     stop(3);
@@ -122,7 +122,7 @@ class SupervisedNodeTest {
     assertRun(0, "backup in", "backup", late, operator);
     stopAll();
     for (int id = 1; id <= 3; id++) {
-      IoUtil.delete(data(id).toFile(), false);
+      Directories.delete(data(id));
       final Path file = Path.of(settings(id));
       Files.writeString(file, Files.readString(file).replace("cluster.id=7", "cluster.id=8"));
       restoreAndStart(id, id == 3 ? early : late);
@@ -140,7 +140,7 @@ class SupervisedNodeTest {
 
     // Node 3 loses its disk while the nodes that know of its votes are down.
     stopAll();
-    IoUtil.delete(data(3).toFile(), false);
+    Directories.delete(data(3));
     restoreAndStart(3, late);
     assertRun(1, "All members must wait", "bootstrap", settings(3), "--timeout=1s");
     restoreAndStart(1, "a source that is gone");

@@ -129,7 +129,7 @@ class UnsafeRecoverCommandTest {
   }
 
   private void corruptTheLastVote() throws IOException {
-    try (var files = Files.walk(data())) {
+    try (var files = Files.walk(data().resolve("segments"))) {
       final Path segment =
           files.filter(file -> file.toString().endsWith(".cq4")).findFirst().orElseThrow();
       final byte[] bytes = Files.readAllBytes(segment);

@@ -30,6 +30,7 @@ import io.synod.server.internal.snapshot.SnapshotMetadata;
 import io.synod.server.internal.snapshot.SnapshotSchedule;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -303,7 +304,7 @@ class RestoreCommandTest {
       for (final Path file : files.toList()) {
         assertEquals(
             Map.of("uid", 1234, "gid", 5678),
-            Files.readAttributes(file, "unix:uid,gid"),
+            Files.readAttributes(file, "unix:uid,gid", LinkOption.NOFOLLOW_LINKS),
             file.toString());
       }
     }
