@@ -11,7 +11,7 @@ import java.util.zip.CRC32C;
 final class PersistedPromise {
   private static final Path FILE = Path.of("data", "sync-watermark");
   private static final int PLACE_LENGTH = 4096;
-  private static final int LENGTH = 32;
+  private static final int LENGTH = 40;
 
   private PersistedPromise() {}
 
@@ -22,12 +22,12 @@ final class PersistedPromise {
     long promised = 0;
     if (file != null) {
       final ByteBuffer bytes = ByteBuffer.wrap(file.stable());
-      for (int at = 0; at + LENGTH + Long.BYTES <= bytes.limit(); at += PLACE_LENGTH) {
+      for (int at = 0; at + LENGTH <= bytes.limit(); at += PLACE_LENGTH) {
         final CRC32C crc = new CRC32C();
-        crc.update(bytes.slice(at, LENGTH));
-        if (bytes.getLong(at + LENGTH) == crc.getValue() && bytes.getLong(at + 8) > sequence) {
+        crc.update(bytes.slice(at + 4, LENGTH - 4));
+        if (bytes.getInt(at) == (int) crc.getValue() && bytes.getLong(at + 8) > sequence) {
           sequence = bytes.getLong(at + 8);
-          promised = bytes.getLong(at + 24);
+          promised = bytes.getLong(at + 32);
         }
       }
     }

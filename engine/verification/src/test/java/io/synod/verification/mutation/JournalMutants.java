@@ -21,7 +21,10 @@ final class JournalMutants {
           mutant(
                   "promise in the watermark file not synced",
                   "a promise is on disk before it is sent")
-              .edit("SyncWatermarkFile", "    disk.sync(file, channel);\n", ""),
+              .edit(
+                  "SlottedFile",
+                  "disk.sync(path, channel);",
+                  "if (!path.endsWith(SyncWatermark.FILE_NAME)) { disk.sync(path, channel); }"),
           mutant(
                   "promise of a vote not synced",
                   "a vote that raises the promise is synced like one")

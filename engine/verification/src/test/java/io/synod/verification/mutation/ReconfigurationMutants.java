@@ -286,7 +286,10 @@ final class ReconfigurationMutants {
                   "paxos.internal.ConfigurationTest",
                   "shouldRetireAnAddressUntilAMemberHasItAgain"),
           mutant("seal not synced", "a seal is on disk before the node takes its new roles")
-              .edit("SealFile", "disk.sync(file, channel);", ""));
+              .edit(
+                  "SlottedFile",
+                  "disk.sync(path, channel);",
+                  "if (!path.endsWith(SealFile.FILE_NAME)) { disk.sync(path, channel); }"));
 
   private ReconfigurationMutants() {}
 }

@@ -4,23 +4,14 @@ import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.ConfigurationCodec;
 import io.synod.server.internal.config.Remedies;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The {@code seal} file, which holds the newest configuration that has taken effect on this node.
- * Clients wait while a seal is written, so the file is preallocated and overwritten in place. That
- * takes one fdatasync, whereas a rename takes two fsyncs that both commit file system metadata.
- *
- * <p>The file has four slots. Writes alternate between the even and the odd slots, so the previous
- * seal is intact whenever the host crashes. Each seal is stored twice, so that one bad sector
- * cannot make the node fall back to the previous one. A slot holds a CRC32C, a length and the
- * encoded configuration.
+ * Clients wait while a seal is written, so it is a preallocated {@link SlottedFile}.
  */
 public final class SealFile {
   public static final String FILE_NAME = "seal";
@@ -28,18 +19,13 @@ public final class SealFile {
   /** The distance between slots in bytes. The longest configuration takes about 18 KiB. */
   public static final int SLOT_LENGTH = 20 * 1024;
 
-  private static final int BLOCK_LENGTH = 4096;
-  private static final int GENERATIONS = 2;
-  private static final int SLOTS = 2 * GENERATIONS;
-  private static final int HEADER_LENGTH = 2 * Integer.BYTES;
-
-  private final Path file;
+  private final SlottedFile file;
   private Configuration newest;
-  private int generation;
+  private long sequence;
   private int durableNumber;
 
   private SealFile(final Path directory) {
-    file = directory.resolve(FILE_NAME);
+    file = new SlottedFile(directory.resolve(FILE_NAME), SLOT_LENGTH);
   }
 
   /**
@@ -52,7 +38,7 @@ public final class SealFile {
       throws IOException {
     final SealFile seal = new SealFile(directory);
     if (manifest.membership().sealed() > 0) {
-      seal.readSlots();
+      seal.readNewest();
       seal.durableNumber = manifest.membership().sealed();
       seal.require(seal.durableNumber, manifest.nodeId());
     }
@@ -81,7 +67,7 @@ public final class SealFile {
               + " must not vote again; "
               + Remedies.replace(nodeId)
               + ": file="
-              + file
+              + file.path()
               + " found="
               + number()
               + " expected="
@@ -100,85 +86,46 @@ public final class SealFile {
    * another fsync alone would not write them.
    */
   public void rewrite(final Disk disk) throws IOException {
-    write(disk, newest, generation);
+    write(disk, newest, sequence);
   }
 
   /** Creates the file with the first configuration, and syncs it and its directory entry. */
   public void create(final Disk disk, final Configuration origin) throws IOException {
-    try (FileChannel channel =
-        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-      disk.write(file, channel, ByteBuffer.allocate(SLOTS * SLOT_LENGTH), 0);
-    }
-    disk.sync(file.getParent());
+    file.create(disk);
     write(disk, origin);
   }
 
   /** Overwrites the older seal, and syncs the file before returning. */
   public void write(final Disk disk, final Configuration configuration) throws IOException {
-    write(disk, configuration, (generation + 1) % GENERATIONS);
+    write(disk, configuration, sequence + 1);
   }
 
-  private void write(final Disk disk, final Configuration configuration, final int target)
+  private void write(final Disk disk, final Configuration configuration, final long target)
       throws IOException {
-    final byte[] encoded = ConfigurationCodec.encode(configuration);
-    // Whole blocks are written, so the kernel need not first read a block that may be unreadable.
-    final ByteBuffer bytes =
-        ByteBuffer.allocate(BitUtil.align(HEADER_LENGTH + encoded.length, BLOCK_LENGTH));
-    bytes.putInt(0).putInt(encoded.length).put(encoded).putInt(0, checksum(bytes, encoded.length));
-
-    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-      for (long slot = target; slot < SLOTS; slot += GENERATIONS) {
-        disk.write(file, channel, bytes.clear(), slot * SLOT_LENGTH);
-      }
-      disk.sync(file, channel);
+    try (FileChannel channel = FileChannel.open(file.path(), StandardOpenOption.WRITE)) {
+      file.write(disk, channel, target, ConfigurationCodec.encode(configuration));
     }
     newest = configuration;
-    generation = target;
+    sequence = target;
     durableNumber = configuration.number();
   }
 
-  private void readSlots() throws IOException {
-    if (!Files.exists(file)) {
+  private void readNewest() throws IOException {
+    final SlottedFile.Revision found = file.read();
+    if (found == null) {
       return;
     }
-    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-      for (int slot = 0; slot < SLOTS; slot++) {
-        final Configuration found = readSlot(channel, slot);
-        if (found != null && found.number() > number()) {
-          newest = found;
-          generation = slot % GENERATIONS;
-        }
-      }
-    }
-  }
-
-  /** Returns null if the slot is blank, torn or unreadable. */
-  private Configuration readSlot(final FileChannel channel, final int slot) {
-    final ByteBuffer bytes = ByteBuffer.allocate(SLOT_LENGTH);
+    final UnsafeBuffer contents = new UnsafeBuffer(found.contents());
     try {
-      channel.read(bytes, (long) slot * SLOT_LENGTH);
-    } catch (final IOException ex) {
-      return null;
-    }
-    final int length = bytes.getInt(Integer.BYTES);
-    if (length < 1
-        || length > SLOT_LENGTH - HEADER_LENGTH
-        || bytes.getInt(0) != checksum(bytes, length)) {
-      return null;
-    }
-    try {
-      return ConfigurationCodec.decode(new UnsafeBuffer(bytes), HEADER_LENGTH, length);
+      newest = ConfigurationCodec.decode(contents, 0, contents.capacity());
+      sequence = found.sequence();
     } catch (final IllegalArgumentException ex) {
       throw new JournalException(
           "the seal is intact but not understood; run the version of Synod that wrote it: file="
-              + file
+              + file.path()
               + " reason="
               + ex.getMessage(),
           ex);
     }
-  }
-
-  private static int checksum(final ByteBuffer slot, final int length) {
-    return new Checksum().compute(slot.duplicate(), Integer.BYTES, Integer.BYTES + length);
   }
 }

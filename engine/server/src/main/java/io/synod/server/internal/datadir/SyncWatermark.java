@@ -2,20 +2,15 @@ package io.synod.server.internal.datadir;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.zip.CRC32C;
 
 /**
  * The last synced position and the highest promise, stored in a file apart from the records. No
  * later record describes the tail of a journal, so without the watermark a lost tail would look as
  * if it had never been written.
  *
- * <p>The file has four slots and holds the two newest watermarks. Writes alternate between the even
- * and the odd slots, so one watermark is intact whenever the host crashes. Each is stored twice,
- * because it may be the only durable copy of a new promise.
+ * <p>It is a {@link SlottedFile}, because an election waits for it, and it may hold the only
+ * durable copy of a new promise.
  *
  * @param sequence increases by one with every write; -1 if the file is missing or corrupt.
  * @param position the number of the record through which everything is synced.
@@ -31,9 +26,7 @@ public record SyncWatermark(long sequence, long position, long promised) {
   public static final SyncWatermark NONE = new SyncWatermark(0, 0, 0);
 
   private static final SyncWatermark UNKNOWN = new SyncWatermark(-1, 0, 0);
-  private static final int GENERATIONS = 2;
-  private static final int SLOTS = 2 * GENERATIONS;
-  private static final int LENGTH = 4 * Long.BYTES;
+  private static final int LENGTH = 3 * Long.BYTES;
   private static final long FORMAT = 1;
 
   /**
@@ -43,17 +36,17 @@ public record SyncWatermark(long sequence, long position, long promised) {
    * @throws JournalException if a newer version of Synod wrote the file.
    */
   public static SyncWatermark read(final Path directory) throws IOException {
-    final Path file = directory.resolve(FILE_NAME);
-    SyncWatermark newest = UNKNOWN;
-    if (Files.exists(file)) {
-      try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-        for (int slot = 0; slot < SLOTS; slot++) {
-          final SyncWatermark found = read(channel, slot);
-          newest = found.sequence > newest.sequence ? found : newest;
-        }
-      }
+    final SlottedFile.Revision found = file(directory).read();
+    if (found == null || found.sequence() < 0) {
+      return UNKNOWN;
     }
-    return newest;
+    final ByteBuffer bytes = found.contents();
+    if (bytes.remaining() != LENGTH || bytes.getLong() != FORMAT) {
+      throw new JournalException(
+          "a newer version of Synod wrote the sync watermark; run that version: file="
+              + directory.resolve(FILE_NAME));
+    }
+    return new SyncWatermark(found.sequence(), bytes.getLong(), bytes.getLong());
   }
 
   /** Whether an intact watermark was found. */
@@ -66,47 +59,11 @@ public record SyncWatermark(long sequence, long position, long promised) {
     return new SyncWatermark(sequence + 1, newPosition, newPromised);
   }
 
-  /**
-   * Writes to the slots that do not hold the previous watermark. It writes whole blocks, so the
-   * kernel need not first read a block that may be unreadable.
-   */
-  void write(final FileChannel channel) throws IOException {
-    final ByteBuffer bytes = ByteBuffer.allocate(SLOT_LENGTH);
-    bytes.putLong(FORMAT).putLong(sequence).putLong(position).putLong(promised);
-    bytes.putLong(checksum(bytes));
-    for (long slot = sequence % GENERATIONS; slot < SLOTS; slot += GENERATIONS) {
-      bytes.clear();
-      while (bytes.hasRemaining()) {
-        channel.write(bytes, slot * SLOT_LENGTH + bytes.position());
-      }
-    }
+  byte[] encode() {
+    return ByteBuffer.allocate(LENGTH).putLong(FORMAT).putLong(position).putLong(promised).array();
   }
 
-  private static SyncWatermark read(final FileChannel channel, final int slot) {
-    final ByteBuffer bytes = ByteBuffer.allocate(LENGTH + Long.BYTES);
-    try {
-      channel.read(bytes, (long) slot * SLOT_LENGTH);
-    } catch (final IOException ex) {
-      // The disk cannot read this block. Rely on the other slots.
-      return UNKNOWN;
-    }
-    if (bytes.hasRemaining() || bytes.getLong(LENGTH) != checksum(bytes)) {
-      return UNKNOWN;
-    }
-    if (bytes.getLong(0) != FORMAT) {
-      throw new JournalException(
-          "a newer version of Synod wrote the sync watermark; run that version: format="
-              + bytes.getLong(0)
-              + " supported="
-              + FORMAT);
-    }
-    return new SyncWatermark(
-        bytes.getLong(Long.BYTES), bytes.getLong(2 * Long.BYTES), bytes.getLong(3 * Long.BYTES));
-  }
-
-  private static long checksum(final ByteBuffer bytes) {
-    final CRC32C crc = new CRC32C();
-    crc.update(bytes.slice(0, LENGTH));
-    return crc.getValue();
+  static SlottedFile file(final Path directory) {
+    return new SlottedFile(directory.resolve(FILE_NAME), SLOT_LENGTH);
   }
 }

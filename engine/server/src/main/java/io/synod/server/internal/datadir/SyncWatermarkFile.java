@@ -9,7 +9,7 @@ import org.agrona.CloseHelper;
 /** The open file of the {@link SyncWatermark}. Only one thread may write it at a time. */
 public final class SyncWatermarkFile implements AutoCloseable {
   private final Disk disk;
-  private final Path file;
+  private final SlottedFile file;
   private final FileChannel channel;
   private volatile SyncWatermark mark;
 
@@ -22,8 +22,8 @@ public final class SyncWatermarkFile implements AutoCloseable {
   public SyncWatermarkFile(final Disk disk, final Path directory, final SyncWatermark found)
       throws IOException {
     this.disk = disk;
-    file = directory.resolve(SyncWatermark.FILE_NAME);
-    channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    file = SyncWatermark.file(directory);
+    channel = FileChannel.open(file.path(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     disk.sync(directory);
     mark = new SyncWatermark(Math.max(0, found.sequence()), 0, -1);
   }
@@ -41,8 +41,7 @@ public final class SyncWatermarkFile implements AutoCloseable {
   /** Replaces the watermark, and syncs it before returning. */
   public void write(final long position, final long promised) throws IOException {
     final SyncWatermark next = mark.next(position, promised);
-    next.write(channel);
-    disk.sync(file, channel);
+    file.write(disk, channel, next.sequence(), next.encode());
     mark = next;
   }
 

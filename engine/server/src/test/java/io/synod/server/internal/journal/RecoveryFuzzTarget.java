@@ -58,7 +58,7 @@ public final class RecoveryFuzzTarget implements FuzzTarget {
   private static final int VOTES = 24;
   private static final int VALUE_LENGTH = 600;
   private static final int REDO_HEADER_LENGTH = RedoBlock.LENGTH - RedoBlock.MAX_BYTES;
-  private static final int MARK_LENGTH = 4 * Long.BYTES;
+  private static final int MARK_LENGTH = 5 * Long.BYTES;
 
   private final Path directory;
   private final Part part;
@@ -207,12 +207,9 @@ public final class RecoveryFuzzTarget implements FuzzTarget {
   }
 
   private static byte[] sealSlots(final byte[] bytes) {
-    for (int at = 0;
-        at <= bytes.length - MARK_LENGTH - Long.BYTES;
-        at += SyncWatermark.SLOT_LENGTH) {
+    for (int at = 0; at <= bytes.length - MARK_LENGTH; at += SyncWatermark.SLOT_LENGTH) {
       ByteBuffer.wrap(bytes)
-          .putLong(
-              at + MARK_LENGTH, Integer.toUnsignedLong(FuzzInput.checksum(bytes, at, MARK_LENGTH)));
+          .putInt(at, FuzzInput.checksum(bytes, at + Integer.BYTES, MARK_LENGTH - Integer.BYTES));
     }
     return bytes;
   }

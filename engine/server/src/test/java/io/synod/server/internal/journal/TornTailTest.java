@@ -234,13 +234,12 @@ class TornTailTest {
   @Test
   void shouldRefuseAMarkOfANewerVersion() throws IOException {
     final Path left = written();
-    final ByteBuffer mark = ByteBuffer.allocate(5 * Long.BYTES).putLong(0, 2);
+    final ByteBuffer mark = ByteBuffer.allocate(5 * Long.BYTES);
+    // The checksum, the length, the sequence number and the format.
+    mark.putInt(0).putInt(3 * Long.BYTES).putLong(1_000_000).putLong(2);
     final CRC32C crc = new CRC32C();
-    crc.update(mark.slice(0, 4 * Long.BYTES));
-    write(
-        left.resolve(SyncWatermark.FILE_NAME),
-        0,
-        mark.putLong(4 * Long.BYTES, crc.getValue()).array());
+    crc.update(mark.slice(Integer.BYTES, mark.capacity() - Integer.BYTES));
+    write(left.resolve(SyncWatermark.FILE_NAME), 0, mark.putInt(0, (int) crc.getValue()).array());
     final String message =
         assertThrows(JournalException.class, () -> reopen(left, new Held())).getMessage();
     assertTrue(message.contains("newer version"), message);
